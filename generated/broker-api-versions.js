@@ -1,6 +1,6 @@
 import { apis } from "./protocol.js";
-import { KafkaConnection, parseBootstrap, softwareOf } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, KafkaConnection, parseBootstrap, printLine, softwareOf } from "./client2.js";
+import "./output.js";
 import { bootstrapServersFor, clusterOptions, withCluster } from "./cluster2.js";
 const kafkaApis = new Map(`
 0 Produce 3 13

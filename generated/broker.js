@@ -1,7 +1,2831 @@
-import { AssertionError, ByPartition, ClusterError, OffsetWaiters, Slots, WeakPairs, assert, emptyBytes, giveBack, must, partitionKey, pause, randomUuid, zeroUuid } from "./common.js";
+import { AssertionError, ByPartition, ClusterError, EndOfTurn, OffsetWaiters, Slots, TimerQueue, WeakPairs, assert, emptyBytes, giveBack, must, partitionKey, pause, randomUuid, zeroUuid } from "./common.js";
 import { ProtocolError, Reader, apis, batchBaseOffset, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeResponse, errorCodes, errorInfo, forEachBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
 import { brokerConfigDef, brokerConfigs, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
 import { GroupCoordinator } from "./coordinator.js";
+// packages/broker/src/connection.ts
+var CloseConnection = class extends Error {
+	name = "CloseConnection";
+};
+// packages/broker/src/recompress.ts
+const maxDecompressedBytes = 2 ** 31 - 1;
+function recompress(batch, header, config) {
+	const { compressionType, maxMessageBytes } = config;
+	if (compressionType === "producer") return {
+		kind: "stored",
+		batch,
+		header
+	};
+	const codec = compressionType === "uncompressed" ? "none" : compressionType;
+	if (header.compression === codec) return {
+		kind: "stored",
+		batch,
+		header
+	};
+	try {
+		const { records } = decodeBatch(batch, 0, { maxDecompressedBytes });
+		const { producerId, producerEpoch, baseSequence } = header;
+		const encoded = encodeBatch({
+			records,
+			compression: codec,
+			...levelOf(codec, config),
+			producerId,
+			producerEpoch,
+			baseSequence
+		});
+		if (encoded.length > maxMessageBytes) {
+			const errorMessage = `The record batch is ${encoded.length} bytes long as ${compressionType}, which the topic wants; it allows ${maxMessageBytes}.`;
+			return {
+				kind: "refused",
+				errorCode: errorCodes.MESSAGE_TOO_LARGE,
+				errorMessage
+			};
+		}
+		return {
+			kind: "stored",
+			batch: encoded,
+			header: readBatchHeader(encoded, 0)
+		};
+	} catch (error) {
+		if (!(error instanceof ProtocolError)) throw error;
+		return {
+			kind: "refused",
+			errorCode: errorCodes.INVALID_RECORD,
+			errorMessage: error.message
+		};
+	}
+}
+const levelOf = (codec, { compressionGzipLevel, compressionZstdLevel }) => codec === "gzip" ? { compressionLevel: compressionGzipLevel } : codec === "zstd" ? { compressionLevel: compressionZstdLevel } : {};
+// packages/broker/src/topic-configs.ts
+const topicConfig = (image, config, brokerId, topicName) => effectiveTopicConfig(image, config.properties, topicName, brokerId);
+const replicaConfigs = new WeakPairs();
+function topicReplicaConfig(image, config, brokerId, topicName) {
+	const topic = topicConfig(image, config, brokerId, topicName);
+	return replicaConfigs.get(config, topic, () => replicaConfig(topic, config));
+}
+function replicaConfig(topic, config) {
+	return {
+		log: {
+			segmentBytes: topic.segmentBytes,
+			segmentMs: topic.segmentMs,
+			segmentJitterMs: topic.segmentJitterMs,
+			indexIntervalBytes: topic.indexIntervalBytes,
+			segmentIndexBytes: topic.segmentIndexBytes,
+			retentionMs: topic.retentionMs,
+			retentionBytes: topic.retentionBytes,
+			cleanupDelete: topic.cleanupPolicy.includes("delete"),
+			cleanupCompact: topic.cleanupPolicy.includes("compact"),
+			flushMessages: topic.flushMessages,
+			flushMs: topic.flushMs,
+			timestampType: topic.messageTimestampType,
+			fileDeleteDelayMs: topic.fileDeleteDelayMs,
+			producerIdExpirationMs: config.producerIdExpirationMs,
+			minCleanableDirtyRatio: topic.minCleanableDirtyRatio,
+			deleteRetentionMs: topic.deleteRetentionMs,
+			minCompactionLagMs: topic.minCompactionLagMs,
+			maxCompactionLagMs: topic.maxCompactionLagMs
+		},
+		minInsyncReplicas: topic.minInsyncReplicas
+	};
+}
+// packages/broker/src/topics.ts
+const consumerOffsetsTopic = "__consumer_offsets";
+const transactionStateTopic = "__transaction_state";
+const clusterMetadataTopic = "__cluster_metadata";
+const internalTopics = new Set([consumerOffsetsTopic, transactionStateTopic]);
+const maxTopicNameLength = 249;
+const topicNamePattern = /^[a-zA-Z0-9._-]+$/;
+function topicNameProblem(name) {
+	if (name === "") return "the empty string is not allowed";
+	if (name === "." || name === "..") return "'.' or '..' is not allowed";
+	if (name.length > maxTopicNameLength) return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${maxTopicNameLength}`;
+	if (!topicNamePattern.test(name)) return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
+	return null;
+}
+const isAlive = (image, id) => image.brokers.get(id)?.fenced === false;
+function endpointOf(broker, listenerName) {
+	return broker?.endpoints.find((endpoint) => endpoint.listener === listenerName);
+}
+function nodeOf(broker, listenerName) {
+	const endpoint = endpointOf(broker, listenerName);
+	if (broker === void 0 || endpoint === void 0) return void 0;
+	return {
+		nodeId: broker.id,
+		host: endpoint.host,
+		port: endpoint.port,
+		rack: broker.rack
+	};
+}
+function clusterView(context) {
+	const brokers = [];
+	for (const broker of context.image().brokers.values()) {
+		const node = broker.fenced ? void 0 : nodeOf(broker, context.connection.listenerName);
+		if (node !== void 0) brokers.push(node);
+	}
+	brokers.sort((a, b) => a.nodeId - b.nodeId);
+	return {
+		brokers,
+		controllerId: (brokers.find((broker) => broker.nodeId === context.nodeId) ?? brokers[0])?.nodeId ?? -1
+	};
+}
+var LeaderHints = class {
+	#image;
+	#listenerName;
+	#nodes = new Map();
+	constructor(image, listenerName) {
+		this.#image = image;
+		this.#listenerName = listenerName;
+	}
+	add(leader) {
+		if (this.#nodes.has(leader.leaderId)) return;
+		const node = nodeOf(this.#image.brokers.get(leader.leaderId), this.#listenerName);
+		if (node !== void 0) this.#nodes.set(leader.leaderId, node);
+	}
+	leaderOf(topicId, partition) {
+		const image = partitionOf(this.#image.topicsById.get(topicId), partition);
+		if (image === void 0 || image.leader < 0) return void 0;
+		return {
+			leaderId: image.leader,
+			leaderEpoch: image.leaderEpoch
+		};
+	}
+	get nodes() {
+		return [...this.#nodes.values()];
+	}
+};
+const partitionOf = (topic, partition) => topic?.partitions[partition];
+// packages/broker/src/api/handler.ts
+function handler(definition) {
+	return definition;
+}
+// packages/broker/src/api/00-produce.ts
+const maxTimeoutMs$1 = 9e5;
+const unpackedBytesMax = 268435456;
+const produce = handler({
+	api: apis.produce,
+	versions: {
+		min: 3,
+		max: 13
+	},
+	handle: (request, context) => {
+		const { appends, plan } = planAppends(request, context.image(), context);
+		const appended = context.replicas.append({
+			acks: request.acks,
+			timeoutMs: Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs$1),
+			partitions: appends
+		});
+		giveBackRecords(request);
+		return request.acks === 0 ? appended.then((results) => closeOnError(plan, results, context)) : appended.then((results) => answer$3(plan, results, context));
+	},
+	errorResponse: ({ topicData }, errorCode) => ({
+		throttleTimeMs: 0,
+		responses: topicData.map(({ name, topicId, partitionData }) => ({
+			name,
+			topicId,
+			partitionResponses: partitionData.map(({ index }) => failed$14(index, errorCode))
+		}))
+	})
+});
+function giveBackRecords({ topicData }) {
+	for (const { partitionData } of topicData) for (const { records } of partitionData) if (records !== null) giveBack(records);
+}
+function planAppends(request, image, context) {
+	const appends = [];
+	const unpacking = { leftBytes: unpackedBytesMax };
+	return {
+		appends,
+		plan: { topics: request.topicData.map((topicRequest) => {
+			const topic = context.header.apiVersion >= 13 ? image.topicsById.get(topicRequest.topicId) : image.topicsByName.get(topicRequest.name);
+			const slots = topicRequest.partitionData.map((partition) => {
+				const slot = {
+					topic,
+					index: partition.index,
+					sizeBytes: partition.records?.length ?? 0
+				};
+				const checked = checkPartition(request, topic, partition, unpacking, context);
+				if (checked.kind === "refused") return {
+					...slot,
+					outcome: {
+						kind: "answered",
+						answer: checked.answer
+					}
+				};
+				appends.push(checked.append);
+				const { topicId, header } = checked.append;
+				const at = appends.length - 1;
+				return {
+					...slot,
+					outcome: {
+						kind: "appends",
+						at,
+						topicId,
+						recordCount: header.recordCount
+					}
+				};
+			});
+			return {
+				name: topicRequest.name,
+				topicId: topicRequest.topicId,
+				slots
+			};
+		}) }
+	};
+}
+function checkPartition(request, topic, partition, unpacking, context) {
+	const { index } = partition;
+	if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) return refused$2(index, errorCodes.INVALID_REQUIRED_ACKS);
+	if (topic === void 0) {
+		const byId = context.header.apiVersion >= 13;
+		return refused$2(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	}
+	if (internalTopics.has(topic.name)) return refused$2(index, errorCodes.INVALID_TOPIC_EXCEPTION, `${topic.name} is written by brokers alone`);
+	if (partitionOf(topic, index) === void 0) return refused$2(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	return checkBatch(request, topic, partition, unpacking, context);
+}
+function checkBatch(request, topic, { index, records }, unpacking, context) {
+	const config = topicConfig(context.image(), context.config, context.nodeId, topic.name);
+	const nowMs = context.clock.wallMs();
+	const checked = validateProduceBatch(records, {
+		apiVersion: context.header.apiVersion,
+		maxMessageBytes: config.maxMessageBytes,
+		compactedTopic: config.cleanupPolicy.includes("compact"),
+		timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
+		timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
+		timestampType: config.messageTimestampType === "LogAppendTime" ? "logAppendTime" : "createTime",
+		nowMs,
+		unpacking,
+		inspectCompressed: context.config.inspectCompressed || config.compressionType !== "producer"
+	});
+	if (!checked.ok) return refused$2(index, checked.errorCode, checked.errorMessage, checked.recordErrors);
+	if (checked.header.isTransactional) return request.transactionalId === null ? refused$2(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) : refused$2(index, errorCodes.INVALID_TXN_STATE, "transactions are not supported");
+	const stored = recompress(records, checked.header, config);
+	if (stored.kind === "refused") return refused$2(index, stored.errorCode, stored.errorMessage);
+	const { batch, header } = stored;
+	return {
+		kind: "append",
+		append: {
+			topicId: topic.id,
+			partition: index,
+			batch,
+			header
+		}
+	};
+}
+const refused$2 = (...failure) => ({
+	kind: "refused",
+	answer: failed$14(...failure)
+});
+const failed$14 = (index, errorCode, errorMessage = null, recordErrors = []) => ({
+	index,
+	errorCode,
+	errorMessage,
+	recordErrors,
+	baseOffset: -1,
+	logAppendTimeMs: -1,
+	logStartOffset: -1
+});
+function answer$3(plan, results, context) {
+	const hints = new LeaderHints(context.image(), context.connection.listenerName);
+	return {
+		responses: plan.topics.map(({ name, topicId, slots }) => ({
+			name,
+			topicId,
+			partitionResponses: slots.map((slot) => answerSlot(slot, results, {
+				context,
+				hints
+			}))
+		})),
+		throttleTimeMs: 0,
+		nodeEndpoints: hints.nodes
+	};
+}
+function answerSlot(slot, results, { context, hints }) {
+	if (slot.outcome.kind === "answered") {
+		count$1(slot, slot.outcome.answer.errorCode, 0, context);
+		return slot.outcome.answer;
+	}
+	const { at, topicId, recordCount } = slot.outcome;
+	const result = results[at];
+	count$1(slot, result.errorCode, recordCount, context);
+	const partition = {
+		index: slot.index,
+		errorCode: result.errorCode,
+		errorMessage: result.errorMessage,
+		recordErrors: [],
+		baseOffset: result.baseOffset,
+		logAppendTimeMs: result.logAppendTimeMs,
+		logStartOffset: result.logStartOffset
+	};
+	if (result.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return partition;
+	const leader = result.currentLeader ?? hints.leaderOf(topicId, slot.index);
+	if (leader === void 0) return partition;
+	hints.add(leader);
+	return {
+		...partition,
+		currentLeader: leader
+	};
+}
+function closeOnError(plan, results, context) {
+	const hints = new LeaderHints(context.image(), context.connection.listenerName);
+	for (const { slots } of plan.topics) for (const slot of slots) {
+		const { errorCode } = answerSlot(slot, results, {
+			context,
+			hints
+		});
+		if (errorCode !== errorCodes.NONE) throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`);
+	}
+	return null;
+}
+function count$1(slot, errorCode, recordCount, { metrics }) {
+	const ofTopic = slot.topic === void 0 ? void 0 : metrics.ofTopic(slot.topic.name);
+	for (const topic of ofTopic === void 0 ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
+		topic.produceRequests.add();
+		if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(slot.sizeBytes);
+		if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add();
+		else {
+			topic.messagesIn.add(recordCount);
+			topic.bytesIn.add(slot.sizeBytes);
+		}
+	}
+}
+// packages/broker/src/near-replica.ts
+function nearReplica({ image, replicas, nodeId }, { topicId, partition, fetchOffset }, rack) {
+	const { brokers } = image();
+	if (brokers.get(nodeId)?.rack === rack) return null;
+	return replicas.followersWith(topicId, partition, fetchOffset).find((id) => {
+		const broker = brokers.get(id);
+		return broker?.rack === rack && !broker.fenced;
+	}) ?? null;
+}
+// packages/broker/src/api/01-fetch.ts
+const maxWaitMs$1 = 3e5;
+const answerMaxBytes = 4194304;
+const fetch = handler({
+	api: apis.fetch,
+	versions: {
+		min: 4,
+		max: 18
+	},
+	handle: async (request, context) => {
+		const { consumerSessions, connection, header } = context;
+		const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection);
+		if (about.kind === "refused") return failedSession(about.errorCode);
+		const topics = about.kind === "full" ? request.topics : about.session.topics();
+		const plan = planReads({
+			...request,
+			topics
+		}, context);
+		const maxBytes = Math.min(Math.max(request.maxBytes, 0), context.config.fetchMaxBytes, answerMaxBytes);
+		const { responses, ...rest } = answer$2(plan, await context.replicas.fetch({
+			maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), maxWaitMs$1),
+			minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
+			maxBytes,
+			isolation: request.isolationLevel === 1 ? "readCommitted" : "readUncommitted",
+			allowFollower: context.header.apiVersion >= 11,
+			partitions: plan.reads
+		}, context.connection), context);
+		const news = about.session?.news(responses) ?? responses;
+		return {
+			...rest,
+			sessionId: about.session?.sessionId ?? 0,
+			responses: about.kind === "full" ? responses : news
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => sessionErrors.has(errorCode) ? failedSession(errorCode) : {
+		throttleTimeMs: 0,
+		responses: topics.map(({ topic, topicId, partitions }) => ({
+			topic,
+			topicId,
+			partitions: partitions.map(({ partition }) => failed$13(partition, errorCode))
+		}))
+	}
+});
+function planReads(request, context) {
+	const image = context.image();
+	const { apiVersion } = context.header;
+	const replicaId = apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId;
+	const reads = [];
+	const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : "";
+	let isUrgent = false;
+	return {
+		reads,
+		topics: request.topics.map((topicRequest) => {
+			const byId = apiVersion >= 13;
+			const topic = byId ? image.topicsById.get(topicRequest.topicId) : image.topicsByName.get(topicRequest.topic);
+			const unknown = byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+			return {
+				request: topicRequest,
+				slots: topicRequest.partitions.map((asked) => {
+					const slot = {
+						partitionIndex: asked.partition,
+						topicName: topic?.name ?? null
+					};
+					const refused = (errorCode) => ({
+						...slot,
+						outcome: {
+							kind: "refused",
+							errorCode
+						}
+					});
+					if (replicaId >= 0) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED);
+					if (topic === void 0) return refused(unknown);
+					if (partitionOf(topic, asked.partition) === void 0) return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+					const read = {
+						topicId: topic.id,
+						partition: asked.partition,
+						fetchOffset: asked.fetchOffset,
+						currentLeaderEpoch: asked.currentLeaderEpoch,
+						lastFetchedEpoch: asked.lastFetchedEpoch,
+						maxBytes: Math.max(asked.partitionMaxBytes, 0)
+					};
+					const replica = rack === "" ? null : nearReplica(context, read, rack);
+					const here = replica === null ? void 0 : context.replicas.partition(topic.id, asked.partition);
+					if (replica !== null && here !== void 0) {
+						isUrgent = true;
+						return {
+							...slot,
+							outcome: {
+								kind: "elsewhere",
+								replica,
+								partition: here
+							}
+						};
+					}
+					reads.push(read);
+					return {
+						...slot,
+						outcome: {
+							kind: "reads",
+							at: reads.length - 1
+						}
+					};
+				})
+			};
+		}),
+		isUrgent
+	};
+}
+function answer$2(plan, results, context) {
+	const hints = new LeaderHints(context.image(), context.connection.listenerName);
+	let sizeBytes = 0;
+	for (const { records } of results) sizeBytes += records.length;
+	context.metrics.consumerFetchBytes.record(sizeBytes);
+	const responses = plan.topics.map(({ request, slots }) => ({
+		topic: request.topic,
+		topicId: request.topicId,
+		partitions: slots.map((slot) => {
+			const partition = partitionAnswer$1(slot, plan, results, hints);
+			count(slot.topicName, partition, context);
+			return partition;
+		})
+	}));
+	return {
+		throttleTimeMs: 0,
+		errorCode: errorCodes.NONE,
+		sessionId: 0,
+		responses,
+		nodeEndpoints: hints.nodes
+	};
+}
+function partitionAnswer$1({ partitionIndex, outcome }, { reads }, results, hints) {
+	switch (outcome.kind) {
+		case "refused": return failed$13(partitionIndex, outcome.errorCode);
+		case "elsewhere": {
+			const { highWatermark, lastStableOffset, logStartOffset } = outcome.partition;
+			const told = {
+				highWatermark,
+				lastStableOffset,
+				logStartOffset
+			};
+			const preferredReadReplica = outcome.replica;
+			return {
+				...failed$13(partitionIndex, errorCodes.NONE),
+				...told,
+				preferredReadReplica
+			};
+		}
+		case "reads": return describe$2(reads[outcome.at], results[outcome.at], hints);
+	}
+}
+const sessionErrors = new Set([
+	errorCodes.FETCH_SESSION_ID_NOT_FOUND,
+	errorCodes.INVALID_FETCH_SESSION_EPOCH,
+	errorCodes.FETCH_SESSION_TOPIC_ID_ERROR
+]);
+const failedSession = (errorCode) => ({
+	throttleTimeMs: 0,
+	errorCode,
+	sessionId: 0,
+	responses: []
+});
+const failed$13 = (partitionIndex, errorCode) => ({
+	partitionIndex,
+	errorCode,
+	highWatermark: -1,
+	lastStableOffset: -1,
+	logStartOffset: -1,
+	abortedTransactions: isUnknown(errorCode) ? [] : null,
+	preferredReadReplica: -1,
+	records: emptyBytes
+});
+const isUnknown = (errorCode) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID;
+function describe$2(read, result, hints) {
+	const partition = {
+		partitionIndex: read.partition,
+		errorCode: result.errorCode,
+		highWatermark: result.highWatermark,
+		lastStableOffset: result.lastStableOffset,
+		logStartOffset: result.logStartOffset,
+		abortedTransactions: isUnknown(result.errorCode) ? [] : result.abortedTransactions,
+		preferredReadReplica: -1,
+		records: result.records
+	};
+	if (result.diverging !== null) return {
+		...partition,
+		divergingEpoch: result.diverging
+	};
+	const leader = result.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER || result.errorCode === errorCodes.FENCED_LEADER_EPOCH ? result.currentLeader ?? hints.leaderOf(read.topicId, read.partition) : void 0;
+	if (leader === void 0) return partition;
+	hints.add(leader);
+	return {
+		...partition,
+		currentLeader: leader
+	};
+}
+function count(topicName, partition, { metrics }) {
+	const ofTopic = topicName === null ? void 0 : metrics.ofTopic(topicName);
+	for (const topic of ofTopic === void 0 ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
+		topic.fetchRequests.add();
+		topic.bytesOut.add(partition.records?.length ?? 0);
+		if (partition.errorCode !== errorCodes.NONE) topic.failedFetchRequests.add();
+	}
+}
+// packages/broker/src/api/duplicates.ts
+function duplicatesOf(items) {
+	const seen = new Set();
+	const twice = new Set();
+	for (const item of items) (seen.has(item) ? twice : seen).add(item);
+	return twice;
+}
+function partitionsByTopic(topics) {
+	const asked = new Map();
+	for (const [name, partitions] of topics) {
+		const ofTopic = asked.get(name) ?? new Set();
+		asked.set(name, ofTopic);
+		for (const partition of partitions) ofTopic.add(partition);
+	}
+	return asked;
+}
+// packages/broker/src/api/02-list-offsets.ts
+const sinceVersion = new Map([
+	[-1, 1],
+	[-2, 1],
+	[-3, 7],
+	[-4, 8],
+	[-5, 9],
+	[-6, 11]
+]);
+const earliestPendingUpload = -6;
+const latestTiered = -5;
+const listOffsets = handler({
+	api: apis.listOffsets,
+	versions: {
+		min: 1,
+		max: 11
+	},
+	handle: (request, context) => {
+		const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
+		return {
+			throttleTimeMs: 0,
+			topics: request.topics.map(({ name, partitions }) => ({
+				name,
+				partitions: partitions.map((partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$12(partition.partitionIndex, errorCodes.INVALID_REQUEST) : lookUp(name, partition, request, context))
+			}))
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name, partitions }) => ({
+		name,
+		partitions: partitions.map(({ partitionIndex }) => failed$12(partitionIndex, errorCode))
+	})) })
+});
+function lookUp(topicName, { partitionIndex, timestamp, currentLeaderEpoch }, request, context) {
+	const topic = context.image().topicsByName.get(topicName);
+	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$12(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	if (timestamp < 0 && context.header.apiVersion < (sinceVersion.get(timestamp) ?? Number.POSITIVE_INFINITY)) return failed$12(partitionIndex, errorCodes.UNSUPPORTED_VERSION);
+	const found = context.replicas.listOffset({
+		topicId: topic.id,
+		partition: partitionIndex,
+		timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
+		isolation: request.isolationLevel === 1 ? "readCommitted" : "readUncommitted",
+		currentLeaderEpoch
+	});
+	return {
+		partitionIndex,
+		errorCode: found.errorCode,
+		timestamp: found.timestampMs,
+		offset: found.offset,
+		leaderEpoch: found.leaderEpoch
+	};
+}
+const failed$12 = (partitionIndex, errorCode) => ({
+	partitionIndex,
+	errorCode,
+	timestamp: -1,
+	offset: -1,
+	leaderEpoch: -1
+});
+// packages/broker/src/authorized-operations.ts
+const operation = {
+	read: 3,
+	write: 4,
+	create: 5,
+	delete: 6,
+	alter: 7,
+	describe: 8,
+	clusterAction: 9,
+	describeConfigs: 10,
+	alterConfigs: 11,
+	idempotentWrite: 12
+};
+const bits = (operations) => operations.reduce((all, code) => all | 1 << code, 0);
+const notAsked = -0x80000000;
+const clusterOperations = bits([
+	operation.create,
+	operation.alter,
+	operation.describe,
+	operation.clusterAction,
+	operation.describeConfigs,
+	operation.alterConfigs,
+	operation.idempotentWrite
+]);
+const topicOperations = bits([
+	operation.read,
+	operation.write,
+	operation.create,
+	operation.delete,
+	operation.alter,
+	operation.describe,
+	operation.describeConfigs,
+	operation.alterConfigs
+]);
+const groupOperations = bits([
+	operation.read,
+	operation.delete,
+	operation.describe,
+	operation.describeConfigs,
+	operation.alterConfigs
+]);
+// packages/broker/src/partition-views.ts
+var PartitionViews = class {
+	#image;
+	#listenerName;
+	#states = new Map();
+	#offline = new Map();
+	constructor(image, listenerName) {
+		this.#image = image;
+		this.#listenerName = listenerName;
+	}
+	of({ partition, leader, leaderEpoch, replicas, isr }) {
+		const state = this.#stateOf(leader);
+		return {
+			errorCode: errorOfLeader[state],
+			partitionIndex: partition,
+			leaderId: state === "reachable" ? leader : -1,
+			leaderEpoch,
+			replicaNodes: replicas,
+			isrNodes: isr,
+			offlineReplicas: this.#offlineOf(replicas)
+		};
+	}
+	#stateOf(id) {
+		let state = this.#states.get(id);
+		if (state === void 0) {
+			const endpoint = endpointOf(this.#image.brokers.get(id), this.#listenerName);
+			if (!isAlive(this.#image, id)) state = "down";
+			else state = endpoint === void 0 ? "elsewhere" : "reachable";
+			this.#states.set(id, state);
+		}
+		return state;
+	}
+	#offlineOf(replicas) {
+		let offline = this.#offline.get(replicas);
+		if (offline === void 0) {
+			offline = replicas.filter((id) => this.#stateOf(id) !== "reachable");
+			this.#offline.set(replicas, offline);
+		}
+		return offline;
+	}
+};
+const errorOfLeader = {
+	reachable: errorCodes.NONE,
+	elsewhere: errorCodes.LISTENER_NOT_FOUND,
+	down: errorCodes.LEADER_NOT_AVAILABLE
+};
+const failedTopic = (errorCode, name, topicId) => ({
+	errorCode,
+	name,
+	topicId,
+	isInternal: name !== null && internalTopics.has(name),
+	partitions: [],
+	topicAuthorizedOperations: notAsked
+});
+// packages/broker/src/api/03-metadata.ts
+const metadata = handler({
+	api: apis.metadata,
+	versions: {
+		min: 0,
+		max: 13
+	},
+	handle: (request, context) => {
+		const { brokers, controllerId } = clusterView(context);
+		const withClusterOperations = request.includeClusterAuthorizedOperations;
+		return {
+			throttleTimeMs: 0,
+			brokers,
+			clusterId: context.clusterId,
+			controllerId,
+			topics: topicAnswers(request, context),
+			clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
+			errorCode: errorCodes.NONE
+		};
+	},
+	errorResponse: ({ topics }, errorCode, image) => ({
+		brokers: [],
+		topics: (topics ?? []).map(({ name, topicId }) => {
+			const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name);
+			return failedTopic(errorCode, name ?? topic?.name ?? null, topic?.id ?? topicId);
+		})
+	})
+});
+function topicAnswers(request, context) {
+	const image = context.image();
+	const operations = request.includeTopicAuthorizedOperations ? topicOperations : notAsked;
+	const views = new PartitionViews(image, context.connection.listenerName);
+	const describe = (topic) => describeTopic(topic, views, operations, context.header.apiVersion);
+	const { topics } = request;
+	if (topics === null || context.header.apiVersion === 0 && topics.length === 0) return [...image.topicsByName.values()].map(describe);
+	const answers = [];
+	const seen = new Set();
+	for (const { name, topicId } of topics) {
+		const asked = name ?? topicId;
+		if (seen.has(asked)) continue;
+		seen.add(asked);
+		if (context.header.apiVersion < 12 && (name === null || topicId !== "AAAAAAAAAAAAAAAAAAAAAA")) {
+			answers.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? "", topicId));
+			continue;
+		}
+		const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name);
+		if (topic !== void 0) answers.push(describe(topic));
+		else if (name === null) answers.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId));
+		else answers.push(failedTopic(missing(name, request, context), name, zeroUuid));
+	}
+	return answers;
+}
+function missing(name, request, context) {
+	if (context.config.autoCreateTopicsEnable && request.allowAutoTopicCreation) return context.topicCreator.requested(name);
+	return topicNameProblem(name) === null ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.INVALID_TOPIC_EXCEPTION;
+}
+function describeTopic(topic, views, operations, apiVersion) {
+	return {
+		errorCode: errorCodes.NONE,
+		name: topic.name,
+		topicId: topic.id,
+		isInternal: internalTopics.has(topic.name),
+		partitions: topic.partitions.map((partition) => forVersion(views.of(partition), apiVersion)),
+		topicAuthorizedOperations: operations
+	};
+}
+function forVersion(answer, apiVersion) {
+	if (apiVersion === 0) return withoutOffline(answer);
+	return apiVersion < 6 && answer.errorCode === errorCodes.LISTENER_NOT_FOUND ? {
+		...answer,
+		errorCode: errorCodes.LEADER_NOT_AVAILABLE
+	} : answer;
+}
+function withoutOffline(answer) {
+	const offline = new Set(answer.offlineReplicas);
+	if (offline.size === 0) return answer;
+	const online = (id) => !offline.has(id);
+	return {
+		...answer,
+		errorCode: answer.errorCode === errorCodes.NONE ? errorCodes.REPLICA_NOT_AVAILABLE : answer.errorCode,
+		replicaNodes: answer.replicaNodes.filter(online),
+		isrNodes: answer.isrNodes.filter(online)
+	};
+}
+// packages/broker/src/api/08-offset-commit.ts
+const firstVersionWithGroupIdNotFound = 9;
+const firstVersionWithTopicIds$1 = 10;
+const offsetCommit = handler({
+	api: apis.offsetCommit,
+	versions: {
+		min: 2,
+		max: 10
+	},
+	handle: async (request, context) => {
+		const { apiVersion } = context.header;
+		const image = context.image();
+		const requested = request.topics.map((topic) => {
+			const found = apiVersion >= firstVersionWithTopicIds$1 ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name);
+			const partitionCount = found?.partitions.length ?? 0;
+			const isThere = (index) => index >= 0 && index < partitionCount;
+			return {
+				topic,
+				name: found?.name ?? topic.name,
+				isKnown: found !== void 0,
+				isThere
+			};
+		});
+		const committed = await context.groups.commitOffsets({
+			groupId: request.groupId,
+			generationId: request.generationIdOrMemberEpoch,
+			memberId: request.memberId,
+			groupInstanceId: request.groupInstanceId,
+			retentionTimeMs: request.retentionTimeMs,
+			knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
+			topics: requested.map(({ topic, name, isThere }) => ({
+				name,
+				partitions: topic.partitions.filter((partition) => isThere(partition.partitionIndex)).map((partition) => ({
+					partition: partition.partitionIndex,
+					offset: partition.committedOffset,
+					leaderEpoch: partition.committedLeaderEpoch,
+					metadata: partition.committedMetadata
+				}))
+			}))
+		});
+		return {
+			throttleTimeMs: 0,
+			topics: requested.map(({ topic, isKnown, isThere }, at) => answer$1(topic, {
+				committed: committed.topics[at],
+				missing: isKnown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
+				isThere
+			}))
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name, topicId, partitions }) => ({
+		name,
+		topicId,
+		partitions: partitions.map(({ partitionIndex }) => ({
+			partitionIndex,
+			errorCode
+		}))
+	})) })
+});
+const unknownTopic = (context) => context.header.apiVersion >= firstVersionWithTopicIds$1 ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+function answer$1(topic, outcome) {
+	const results = outcome.committed?.partitions.values();
+	return {
+		name: topic.name,
+		topicId: topic.topicId,
+		partitions: topic.partitions.map(({ partitionIndex }) => ({
+			partitionIndex,
+			errorCode: outcome.isThere(partitionIndex) ? results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : outcome.missing
+		}))
+	};
+}
+// packages/broker/src/api/09-offset-fetch.ts
+const firstVersionWithGroupErrors = 2;
+const firstVersionWithGroups = 8;
+const firstVersionWithTopicIds = 10;
+const offsetFetch = handler({
+	api: apis.offsetFetch,
+	versions: {
+		min: 1,
+		max: 10
+	},
+	handle: (request, context) => {
+		const { apiVersion } = context.header;
+		if (apiVersion >= firstVersionWithGroups) return {
+			throttleTimeMs: 0,
+			groups: request.groups.map((group) => fetchGroup(group, request.requireStable, context))
+		};
+		const { groupId, requireStable } = request;
+		const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
+			name,
+			partitions: partitionIndexes
+		}));
+		const { errorCode, topics } = context.groups.fetchOffsets({
+			groupId,
+			requireStable,
+			topics: wanted ?? null
+		});
+		return {
+			throttleTimeMs: 0,
+			errorCode,
+			topics: apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE ? spread(request.topics ?? [], errorCode) : topics.map((topic) => ({
+				name: topic.name,
+				partitions: topic.partitions.map(partitionAnswer)
+			}))
+		};
+	},
+	errorResponse: ({ topics, groups }, errorCode) => ({
+		topics: spread(topics ?? [], errorCode),
+		errorCode,
+		groups: groups.map(({ groupId }) => ({
+			groupId,
+			topics: [],
+			errorCode
+		}))
+	})
+});
+function fetchGroup(group, requireStable, context) {
+	const byId = context.header.apiVersion >= firstVersionWithTopicIds;
+	const image = context.image();
+	const named = group.topics?.map((topic) => ({
+		...topic,
+		name: byId ? image.topicsById.get(topic.topicId)?.name : topic.name
+	}));
+	const { errorCode, topics } = context.groups.fetchOffsets({
+		groupId: group.groupId,
+		requireStable,
+		topics: named?.flatMap(({ name, partitionIndexes }) => name === void 0 ? [] : [{
+			name,
+			partitions: partitionIndexes
+		}]) ?? null
+	});
+	const { groupId } = group;
+	if (errorCode !== errorCodes.NONE) return {
+		groupId,
+		errorCode,
+		topics: []
+	};
+	const unknown = (named ?? []).filter((topic) => topic.name === void 0);
+	return {
+		groupId,
+		errorCode,
+		topics: [...(byId ? withTopicIds(topics, image) : topics).map((topic) => ({
+			...topic,
+			partitions: topic.partitions.map(partitionAnswer)
+		})), ...unknown.map(({ topicId, partitionIndexes }) => ({
+			name: "",
+			topicId,
+			partitions: partitionIndexes.map((each) => noOffset$2(each, errorCodes.UNKNOWN_TOPIC_ID))
+		}))]
+	};
+}
+function withTopicIds(topics, image) {
+	return topics.flatMap((topic) => {
+		const topicId = image.topicsByName.get(topic.name)?.id;
+		return topicId === void 0 ? [] : [{
+			...topic,
+			topicId
+		}];
+	});
+}
+const partitionAnswer = (fetched) => ({
+	partitionIndex: fetched.partition,
+	committedOffset: fetched.offset,
+	committedLeaderEpoch: fetched.leaderEpoch,
+	metadata: fetched.metadata,
+	errorCode: fetched.errorCode
+});
+const spread = (topics, errorCode) => topics.map(({ name, partitionIndexes }) => ({
+	name,
+	partitions: partitionIndexes.map((partition) => noOffset$2(partition, errorCode))
+}));
+const noOffset$2 = (partitionIndex, errorCode) => ({
+	partitionIndex,
+	committedOffset: -1,
+	committedLeaderEpoch: -1,
+	metadata: "",
+	errorCode
+});
+// packages/broker/src/api/10-find-coordinator.ts
+const keyTypes = {
+	group: 0,
+	transaction: 1
+};
+const firstVersionWithKeys = 4;
+const findCoordinator = handler({
+	api: apis.findCoordinator,
+	versions: {
+		min: 0,
+		max: 6
+	},
+	handle: (request, context) => {
+		if (context.image().topicsByName.has("__consumer_offsets") || request.keyType !== keyTypes.group) return answer(request, context);
+		return untilCreated(context).then(() => answer(request, context));
+	},
+	errorResponse: ({ coordinatorKeys }, errorCode) => ({
+		...none(errorCode, null),
+		coordinators: coordinatorKeys.map((key) => ({
+			key,
+			...none(errorCode, null)
+		}))
+	})
+});
+async function untilCreated(context) {
+	const isThere = context.imageWaiters.until((image) => image.topicsByName.has(consumerOffsetsTopic));
+	const created = context.topicCreator.create(context.config.consumerOffsetsTopic);
+	await Promise.race([isThere, created.then((comes) => comes ? isThere : void 0)]);
+}
+function answer(request, context) {
+	if (context.header.apiVersion < firstVersionWithKeys) return {
+		throttleTimeMs: 0,
+		...find(request.key, request.keyType, context)
+	};
+	return {
+		throttleTimeMs: 0,
+		coordinators: request.coordinatorKeys.map((key) => ({
+			key,
+			...find(key, request.keyType, context)
+		}))
+	};
+}
+function find(key, keyType, context) {
+	if (keyType === keyTypes.transaction) return none(errorCodes.UNSUPPORTED_VERSION, "This cluster has no transactions.");
+	if (keyType !== keyTypes.group) return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`);
+	const image = context.image();
+	const leader = (image.topicsByName.get("__consumer_offsets")?.partitions)?.[context.groups.partitionFor(key)]?.leader ?? -1;
+	const endpoint = endpointOf(image.brokers.get(leader), context.connection.listenerName);
+	if (endpoint === void 0 || !isAlive(image, leader)) return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null);
+	const { host, port } = endpoint;
+	return {
+		errorCode: errorCodes.NONE,
+		errorMessage: null,
+		nodeId: leader,
+		host,
+		port
+	};
+}
+const none = (errorCode, errorMessage) => ({
+	errorCode,
+	errorMessage,
+	nodeId: -1,
+	host: "",
+	port: -1
+});
+// packages/broker/src/api/11-join-group.ts
+const firstVersionWithRequiredId = 4;
+const firstVersionWithSkip = 9;
+const joinGroup = handler({
+	api: apis.joinGroup,
+	versions: {
+		min: 0,
+		max: 9
+	},
+	handle: async (request, context) => {
+		const { apiVersion, clientId } = context.header;
+		return {
+			throttleTimeMs: 0,
+			...await context.groups.joinGroup({
+				groupId: request.groupId,
+				memberId: request.memberId,
+				groupInstanceId: request.groupInstanceId,
+				clientId: clientId ?? "",
+				clientHost: clientHost(context.connection.remoteAddress),
+				sessionTimeoutMs: request.sessionTimeoutMs,
+				rebalanceTimeoutMs: request.rebalanceTimeoutMs,
+				protocolType: request.protocolType,
+				protocols: request.protocols,
+				reason: request.reason,
+				requireKnownMemberId: apiVersion >= firstVersionWithRequiredId,
+				supportsSkippingAssignment: apiVersion >= firstVersionWithSkip
+			})
+		};
+	},
+	errorResponse: ({ memberId }, errorCode) => ({
+		errorCode,
+		generationId: -1,
+		protocolName: "",
+		leader: "",
+		memberId,
+		members: []
+	})
+});
+const clientHost = (remoteAddress) => `/${remoteAddress.replace(/^::ffff:/i, "")}`;
+// packages/broker/src/api/12-heartbeat.ts
+const heartbeat = handler({
+	api: apis.heartbeat,
+	versions: {
+		min: 0,
+		max: 4
+	},
+	handle: async (request, context) => {
+		const { errorCode } = await context.groups.heartbeat(request);
+		return {
+			throttleTimeMs: 0,
+			errorCode
+		};
+	},
+	errorResponse: (_request, errorCode) => ({ errorCode })
+});
+// packages/broker/src/api/13-leave-group.ts
+const firstVersionWithMembers = 3;
+const leaveGroup = handler({
+	api: apis.leaveGroup,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: async (request, context) => {
+		const isBatched = context.header.apiVersion >= firstVersionWithMembers;
+		const { errorCode, members } = await context.groups.leaveGroup({
+			groupId: request.groupId,
+			members: isBatched ? request.members : [{
+				memberId: request.memberId,
+				groupInstanceId: null,
+				reason: null
+			}]
+		});
+		if (isBatched) return {
+			throttleTimeMs: 0,
+			errorCode,
+			members
+		};
+		return {
+			throttleTimeMs: 0,
+			errorCode: errorCode || (members[0]?.errorCode ?? errorCodes.NONE)
+		};
+	},
+	errorResponse: ({ members }, errorCode) => ({
+		errorCode,
+		members: members.map(({ memberId, groupInstanceId }) => ({
+			memberId,
+			groupInstanceId,
+			errorCode
+		}))
+	})
+});
+// packages/broker/src/api/14-sync-group.ts
+const firstVersionWithProtocol = 5;
+const syncGroup = handler({
+	api: apis.syncGroup,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: async (request, context) => {
+		const { protocolType, protocolName } = request;
+		if (context.header.apiVersion >= firstVersionWithProtocol && (protocolType === null || protocolName === null)) return failed$11(request, errorCodes.INCONSISTENT_GROUP_PROTOCOL);
+		return {
+			throttleTimeMs: 0,
+			...await context.groups.syncGroup(request)
+		};
+	},
+	errorResponse: failed$11
+});
+function failed$11(_request, errorCode) {
+	return {
+		throttleTimeMs: 0,
+		errorCode,
+		assignment: emptyBytes
+	};
+}
+// packages/broker/src/api/15-describe-groups.ts
+const firstVersionWithNotFound = 6;
+const describeGroups = handler({
+	api: apis.describeGroups,
+	versions: {
+		min: 0,
+		max: 6
+	},
+	handle: (request, context) => {
+		const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound;
+		return {
+			throttleTimeMs: 0,
+			groups: request.groups.map((groupId) => {
+				const described = context.groups.describeGroup(groupId);
+				const isMissing = described.errorCode === errorCodes.GROUP_ID_NOT_FOUND;
+				const isServed = described.errorCode === errorCodes.NONE || isMissing;
+				return {
+					...described,
+					errorCode: isMissing && hidesNotFound ? errorCodes.NONE : described.errorCode,
+					authorizedOperations: request.includeAuthorizedOperations && isServed ? groupOperations : notAsked
+				};
+			})
+		};
+	},
+	errorResponse: ({ groups }, errorCode) => ({ groups: groups.map((groupId) => ({
+		errorCode,
+		groupId,
+		groupState: "",
+		protocolType: "",
+		protocolData: "",
+		members: []
+	})) })
+});
+// packages/broker/src/api/16-list-groups.ts
+const listGroups = handler({
+	api: apis.listGroups,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: (request, context) => ({
+		throttleTimeMs: 0,
+		...context.groups.listGroups(request)
+	}),
+	errorResponse: (_request, errorCode) => ({
+		errorCode,
+		groups: []
+	})
+});
+// packages/broker/src/api/17-sasl-handshake.ts
+const saslHandshake = handler({
+	api: apis.saslHandshake,
+	versions: {
+		min: 0,
+		max: 1
+	},
+	handle: (_request, _context) => ({
+		errorCode: errorCodes.ILLEGAL_SASL_STATE,
+		mechanisms: []
+	}),
+	errorResponse: (_request, errorCode) => ({
+		errorCode,
+		mechanisms: []
+	})
+});
+// packages/broker/src/features.ts
+const supportedFeatures = [{
+	name: "metadata.version",
+	minVersion: 7,
+	maxVersion: 30,
+	finalizedVersion: 30
+}, {
+	name: "kraft.version",
+	minVersion: 1,
+	maxVersion: 1,
+	finalizedVersion: 1
+}];
+// packages/broker/src/api/18-api-versions.ts
+const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+const maxSoftwareLength = 256;
+const isSoftwareText = (text) => text.length <= maxSoftwareLength && softwarePattern.test(text);
+const advertisedFromZero = new Set([apis.produce.key]);
+function advertised(handlers) {
+	return [...handlers].map(({ api, versions }) => ({
+		apiKey: api.key,
+		minVersion: advertisedFromZero.has(api.key) ? 0 : versions.min,
+		maxVersion: versions.max
+	})).sort((a, b) => a.apiKey - b.apiKey);
+}
+const apiVersions = (table) => handler({
+	api: apis.apiVersions,
+	versions: {
+		min: 0,
+		max: 4
+	},
+	handle: (request, context) => {
+		const { apiVersion } = context.header;
+		if (apiVersion >= 3) {
+			const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
+			if (!isSoftwareText(name) || !isSoftwareText(version)) return failed$10(request, errorCodes.INVALID_REQUEST);
+			context.connection.clientSoftware = {
+				name,
+				version
+			};
+		}
+		const features = supportedFeatures.filter((feature) => apiVersion >= 4 || feature.minVersion > 0);
+		return {
+			errorCode: errorCodes.NONE,
+			apiKeys: [...table()],
+			throttleTimeMs: 0,
+			supportedFeatures: features.map(({ name, minVersion, maxVersion }) => ({
+				name,
+				minVersion,
+				maxVersion
+			})),
+			finalizedFeaturesEpoch: context.image().endOffset,
+			finalizedFeatures: supportedFeatures.map(({ name, finalizedVersion }) => ({
+				name,
+				maxVersionLevel: finalizedVersion,
+				minVersionLevel: finalizedVersion
+			}))
+		};
+	},
+	errorResponse: failed$10
+});
+function failed$10(_request, errorCode) {
+	return {
+		errorCode,
+		apiKeys: [],
+		throttleTimeMs: 0
+	};
+}
+// packages/broker/src/forward.ts
+const maxForwardMs = 3e5;
+async function forward(controller, kind, request, timeoutMs) {
+	const boundedMs = Math.min(Math.max(timeoutMs, 1), maxForwardMs);
+	try {
+		return {
+			kind: "answered",
+			response: await controller.request(kind, request, boundedMs)
+		};
+	} catch (error) {
+		if (!(error instanceof ClusterError)) throw error;
+		return {
+			kind: "failed",
+			errorCode: errorCodeOf(error),
+			errorMessage: error.message
+		};
+	}
+}
+function inParts(topics, partitionCount) {
+	const parts = [];
+	let room = 0;
+	for (const topic of topics) {
+		const count = Math.max(1, partitionCount(topic));
+		if (count > room || parts.length === 0) {
+			parts.push([]);
+			room = 500;
+		}
+		parts.at(-1)?.push(topic);
+		room -= count;
+	}
+	return parts;
+}
+function errorCodeOf(error) {
+	switch (error.code) {
+		case "RPC_TIMEOUT":
+		case "RPC_UNAVAILABLE": return errorCodes.REQUEST_TIMED_OUT;
+		case "NOT_CONTROLLER":
+		case "STOPPING": return errorCodes.NOT_CONTROLLER;
+		case "DISK_FULL":
+		case "DISK_FAILED":
+		case "CORRUPT":
+		case "WRONG_DIRECTORY":
+		case "BAD_CONFIG":
+		case "CANNOT_LISTEN":
+		case "RPC_INVALID": return errorCodes.UNKNOWN_SERVER_ERROR;
+	}
+}
+// packages/broker/src/api/told-changes.ts
+const namesMax = 100;
+function tellChange({ logEvent, header, connection }, phrase, names, fields = {}) {
+	if (names.length === 0) return;
+	logEvent("info", phrase, {
+		names: names.slice(0, namesMax),
+		...names.length > namesMax ? { count: names.length } : {},
+		...fields,
+		clientId: header.clientId,
+		client: connection.remoteAddress
+	});
+}
+const doneOf = (answers) => answers.filter(({ errorCode }) => errorCode === errorCodes.NONE);
+function tellConfigChange(context, image, { resourceType, resourceName, changes }) {
+	const overrides = image.configs.get(configKey(resourceType, resourceName));
+	const told = changes.map(({ name, operation, value }) => {
+		if ((resourceType === "topic" ? topicConfigs.get(name) : brokerConfigDef(name))?.sensitive !== false) return {
+			name,
+			operation
+		};
+		return {
+			name,
+			operation,
+			before: overrides?.get(name) ?? null,
+			value
+		};
+	});
+	tellChange(context, "settings changed", [`${resourceType} ${resourceName === "" ? "default" : resourceName}`], { changes: told });
+}
+// packages/broker/src/api/19-create-topics.ts
+const createTopics = handler({
+	api: apis.createTopics,
+	versions: {
+		min: 2,
+		max: 7
+	},
+	handle: async (request, context) => {
+		const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
+		const answers = new Map();
+		const wanted = [];
+		for (const topic of request.topics) if (duplicates.has(topic.name)) answers.set(topic.name, failed$9(topic.name, errorCodes.INVALID_REQUEST, "Duplicate topic name."));
+		else if (topic.name === "__cluster_metadata") {
+			const message = `Creation of internal topic ${clusterMetadataTopic} is prohibited.`;
+			answers.set(topic.name, failed$9(topic.name, errorCodes.INVALID_REQUEST, message));
+		} else wanted.push(topic);
+		if (wanted.length > 0) await create(wanted, request, answers, context);
+		return {
+			throttleTimeMs: 0,
+			topics: [...answers.values()]
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ name }) => failed$9(name, errorCode, null))
+	})
+});
+async function create(wanted, request, answers, context) {
+	const deadlineMs = context.clock.monotonicMs() + request.timeoutMs;
+	const created = [];
+	let failure = null;
+	for (const part of inParts(wanted, partitionCountOf$1)) {
+		const forwarded = failure ?? await forwardPart(part, request, deadlineMs, context);
+		if (forwarded.kind === "answered") {
+			take(forwarded.response.topics, part, created, answers, context);
+			continue;
+		}
+		failure = forwarded;
+		const { errorCode, errorMessage } = forwarded;
+		for (const { name } of part) answers.set(name, failed$9(name, errorCode, errorMessage));
+	}
+	if (request.validateOnly) return;
+	tellChange(context, "topics created", created);
+	await context.imageWaiters.until((image) => created.every((name) => image.topicsByName.has(name)));
+}
+const partitionCountOf$1 = (topic) => Math.max(topic.numPartitions, topic.assignments.length);
+function forwardPart(part, { validateOnly }, deadlineMs, context) {
+	const topics = part.map((topic) => ({
+		name: topic.name,
+		partitionCount: topic.numPartitions,
+		replicationFactor: topic.replicationFactor,
+		assignments: topic.assignments.map(({ partitionIndex, brokerIds }) => ({
+			partition: partitionIndex,
+			brokerIds
+		})),
+		configs: topic.configs
+	}));
+	const leftMs = deadlineMs - context.clock.monotonicMs();
+	return forward(context.controller, "createTopics", {
+		validateOnly,
+		topics
+	}, leftMs);
+}
+function take(topics, part, created, answers, context) {
+	const configsByName = new Map(part.map((topic) => [topic.name, topic.configs]));
+	for (const topic of topics) {
+		if (topic.errorCode !== errorCodes.NONE) {
+			answers.set(topic.name, failed$9(topic.name, topic.errorCode, topic.errorMessage));
+			continue;
+		}
+		created.push(topic.name);
+		answers.set(topic.name, {
+			name: topic.name,
+			topicId: topic.topicId,
+			errorCode: errorCodes.NONE,
+			errorMessage: null,
+			numPartitions: topic.partitionCount,
+			replicationFactor: topic.replicationFactor,
+			configs: configsOfNew(configsByName.get(topic.name) ?? [], context)
+		});
+	}
+}
+const failed$9 = (name, errorCode, errorMessage) => ({
+	name,
+	errorCode,
+	errorMessage,
+	configs: []
+});
+function configsOfNew(overrides, context) {
+	const own = new Map(overrides.map(({ name, value }) => [name, value]));
+	const { config, nodeId } = context;
+	return describeTopicConfigs(context.image(), config.properties, "", nodeId).map(({ name, value, readOnly, source, isSensitive }) => {
+		const override = own.get(name) ?? null;
+		return {
+			name,
+			value: override ?? value,
+			readOnly,
+			configSource: override === null ? source : configSources.DYNAMIC_TOPIC_CONFIG,
+			isSensitive
+		};
+	});
+}
+// packages/broker/src/api/20-delete-topics.ts
+const deleteTopics = handler({
+	api: apis.deleteTopics,
+	versions: {
+		min: 1,
+		max: 6
+	},
+	handle: async (request, context) => {
+		const asked = context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName);
+		const duplicates = duplicatesOf(asked.map((topic) => resolvedId(topic, context)));
+		const responses = [];
+		const wanted = [];
+		const refused = new Set();
+		for (const topic of asked) {
+			const id = resolvedId(topic, context);
+			const problem = duplicates.has(id) ? "Duplicate topic name or id." : problemOf(topic);
+			if (problem === null) wanted.push(topic);
+			else if (!refused.has(id)) {
+				refused.add(id);
+				responses.push(failed$8(topic, errorCodes.INVALID_REQUEST, problem));
+			}
+		}
+		const removed = wanted.length === 0 ? [] : await remove(wanted, request, context);
+		return {
+			throttleTimeMs: 0,
+			responses: [...responses, ...removed]
+		};
+	},
+	errorResponse: ({ topics, topicNames }, errorCode) => ({
+		throttleTimeMs: 0,
+		responses: [...topics, ...topicNames.map(byName)].map((topic) => failed$8(topic, errorCode, null))
+	})
+});
+const byName = (name) => ({
+	name,
+	topicId: zeroUuid
+});
+function resolvedId({ name, topicId }, context) {
+	if (name === null) return topicId;
+	return context.image().topicsByName.get(name)?.id ?? `name ${name}`;
+}
+function problemOf({ name, topicId }) {
+	if (name !== null && topicId !== "AAAAAAAAAAAAAAAAAAAAAA") return "You may not specify both topic name and topic id.";
+	return name === null && topicId === "AAAAAAAAAAAAAAAAAAAAAA" ? "Neither topic name nor id were specified." : null;
+}
+async function remove(wanted, { timeoutMs }, context) {
+	const { clock, controller } = context;
+	const deadlineMs = clock.monotonicMs() + timeoutMs;
+	const answers = [];
+	let failure = null;
+	for (const part of inParts(wanted, (topic) => partitionCountOf(topic, context))) {
+		const topics = part.map(({ name, topicId }) => ({
+			name,
+			topicId: name === null ? topicId : null
+		}));
+		const forwarded = failure ?? await forward(controller, "deleteTopics", { topics }, deadlineMs - clock.monotonicMs());
+		if (forwarded.kind === "answered") {
+			for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics) answers.push({
+				name,
+				topicId,
+				errorCode: codeFor(errorCode, context),
+				errorMessage
+			});
+			continue;
+		}
+		failure = forwarded;
+		const { errorCode, errorMessage } = forwarded;
+		for (const topic of part) answers.push(failed$8(topic, errorCode, errorMessage));
+	}
+	tellChange(context, "topics deleted", doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ""));
+	const gone = answers.flatMap(({ errorCode, topicId }) => errorCode === errorCodes.NONE && topicId !== void 0 ? [topicId] : []);
+	await context.imageWaiters.until((image) => gone.every((id) => !image.topicsById.has(id)));
+	return answers;
+}
+const codeFor = (errorCode, { header }) => errorCode === errorCodes.TOPIC_DELETION_DISABLED && header.apiVersion < 3 ? errorCodes.INVALID_REQUEST : errorCode;
+function partitionCountOf(topic, context) {
+	const { topicsById, topicsByName } = context.image();
+	return (topic.name ? topicsByName.get(topic.name) : topicsById.get(topic.topicId))?.partitions.length ?? 0;
+}
+const failed$8 = ({ name, topicId }, errorCode, errorMessage) => ({
+	name,
+	topicId,
+	errorCode,
+	errorMessage
+});
+// packages/broker/src/api/21-delete-records.ts
+const maxTimeoutMs = 3e5;
+const deleteRecords = handler({
+	api: apis.deleteRecords,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => {
+		const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs);
+		const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
+		const topics = await Promise.all(request.topics.map(async ({ name, partitions }) => ({
+			name,
+			partitions: await Promise.all(partitions.map(async (partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$7(partition, errorCodes.INVALID_REQUEST) : await deleteBelow(name, partition, timeoutMs, context)))
+		})));
+		tellChange(context, "records deleted", topics.flatMap(({ name, partitions }) => doneOf(partitions).map(({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`)));
+		return {
+			throttleTimeMs: 0,
+			topics
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ name, partitions }) => ({
+			name,
+			partitions: partitions.map((partition) => failed$7(partition, errorCode))
+		}))
+	})
+});
+async function deleteBelow(topicName, partition, timeoutMs, context) {
+	const { partitionIndex, offset } = partition;
+	const topic = context.image().topicsByName.get(topicName);
+	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$7(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	if (internalTopics.has(topicName)) return failed$7(partition, errorCodes.INVALID_TOPIC_EXCEPTION);
+	const { cleanupPolicy } = topicConfig(context.image(), context.config, context.nodeId, topicName);
+	if (!cleanupPolicy.includes("delete")) return failed$7(partition, errorCodes.POLICY_VIOLATION);
+	const result = await context.replicas.deleteRecords({
+		topicId: topic.id,
+		partition: partitionIndex,
+		offset,
+		timeoutMs
+	});
+	return {
+		partitionIndex,
+		lowWatermark: result.lowWatermark,
+		errorCode: result.errorCode
+	};
+}
+const failed$7 = ({ partitionIndex }, errorCode) => ({
+	partitionIndex,
+	lowWatermark: -1,
+	errorCode
+});
+// packages/broker/src/api/22-init-producer-id.ts
+const initProducerId = handler({
+	api: apis.initProducerId,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: async (request, context) => {
+		const { transactionalId } = request;
+		if (transactionalId === "") return failed$6(errorCodes.INVALID_REQUEST);
+		if (transactionalId !== null) {
+			const { clientId } = context.header;
+			context.logEvent("warn", "transactional producer refused", {
+				transactionalId,
+				clientId
+			});
+			return failed$6(errorCodes.UNSUPPORTED_VERSION);
+		}
+		const next = await context.producerIds.next();
+		return next.kind === "assigned" ? {
+			throttleTimeMs: 0,
+			errorCode: errorCodes.NONE,
+			producerId: next.producerId,
+			producerEpoch: 0
+		} : failed$6(next.errorCode);
+	},
+	errorResponse: (_request, errorCode) => failed$6(errorCode)
+});
+const failed$6 = (errorCode) => ({
+	throttleTimeMs: 0,
+	errorCode,
+	producerId: -1,
+	producerEpoch: -1
+});
+// packages/broker/src/api/23-offset-for-leader-epoch.ts
+const offsetForLeaderEpoch = handler({
+	api: apis.offsetForLeaderEpoch,
+	versions: {
+		min: 2,
+		max: 4
+	},
+	handle: (request, context) => {
+		const image = context.image();
+		return {
+			throttleTimeMs: 0,
+			topics: request.topics.map(({ topic: name, partitions }) => {
+				const topic = image.topicsByName.get(name);
+				return {
+					topic: name,
+					partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
+						if (topic === void 0 || partitionOf(topic, partition) === void 0) return failed$5(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+						const asked = {
+							topicId: topic.id,
+							partition,
+							currentLeaderEpoch,
+							leaderEpoch
+						};
+						return {
+							partition,
+							...context.replicas.offsetForLeaderEpoch(asked)
+						};
+					})
+				};
+			})
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ topic, partitions }) => ({
+			topic,
+			partitions: partitions.map(({ partition }) => failed$5(partition, errorCode))
+		}))
+	})
+});
+const failed$5 = (partition, errorCode) => ({
+	partition,
+	errorCode,
+	leaderEpoch: -1,
+	endOffset: -1
+});
+// packages/broker/src/api/29-describe-acls.ts
+const describeAcls = handler({
+	api: apis.describeAcls,
+	versions: {
+		min: 1,
+		max: 3
+	},
+	handle: (_request, _context) => ({
+		throttleTimeMs: 0,
+		errorCode: errorCodes.SECURITY_DISABLED,
+		errorMessage: "No Authorizer is configured on the broker",
+		resources: []
+	}),
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode,
+		errorMessage: null,
+		resources: []
+	})
+});
+// packages/broker/src/api/alter-configs.ts
+const resourceTypes = {
+	topic: 2,
+	broker: 4,
+	brokerLogger: 8,
+	clientMetrics: 16,
+	group: 32
+};
+const refusedPlan = (errorMessage, errorCode = errorCodes.INVALID_REQUEST) => ({
+	kind: "refused",
+	errorCode,
+	errorMessage
+});
+const keyOf$1 = (resource) => `${resource.resourceType} ${resource.resourceName}`;
+async function alterResources(asked, validateOnly, context) {
+	const duplicates = duplicatesOf(asked.map(keyOf$1));
+	const answers = new Map();
+	const resources = [];
+	for (const resource of asked) {
+		const { resourceType, resourceName } = resource;
+		const plan = duplicates.has(keyOf$1(resource)) ? refusedPlan("Each resource must appear at most once.") : resource.plan;
+		const kind = kindOf(resourceType);
+		if (plan.kind === "refused") answers.set(keyOf$1(resource), {
+			...plan,
+			resourceType,
+			resourceName
+		});
+		else if (kind === null) {
+			const errorMessage = `Configurations of resource type ${resourceType} are not supported.`;
+			answers.set(keyOf$1(resource), {
+				errorCode: errorCodes.INVALID_REQUEST,
+				errorMessage,
+				resourceType,
+				resourceName
+			});
+		} else resources.push({
+			resourceType: kind,
+			resourceName,
+			changes: plan.changes
+		});
+	}
+	if (resources.length > 0) for (const answer of await send(resources, validateOnly, context)) answers.set(keyOf$1(answer), answer);
+	return [...answers.values()];
+}
+async function send(resources, validateOnly, context) {
+	const { requestTimeoutMs } = context.config;
+	const before = context.image();
+	const forwarded = await forward(context.controller, "alterConfigs", {
+		validateOnly,
+		resources
+	}, requestTimeoutMs);
+	const outcomes = forwarded.kind === "answered" ? forwarded.response.resources : resources.map((resource) => ({
+		...resource,
+		errorCode: forwarded.errorCode,
+		errorMessage: forwarded.errorMessage
+	}));
+	for (const [at, { errorCode }] of outcomes.entries()) {
+		const resource = resources[at];
+		if (errorCode !== errorCodes.NONE || validateOnly || resource === void 0) continue;
+		tellConfigChange(context, before, resource);
+	}
+	return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
+		errorCode,
+		errorMessage,
+		resourceType: resourceTypes[resourceType],
+		resourceName
+	}));
+}
+function kindOf(resourceType) {
+	if (resourceType === resourceTypes.topic) return "topic";
+	return resourceType === resourceTypes.broker ? "broker" : null;
+}
+const failedResources = ({ resources }, errorCode) => ({
+	throttleTimeMs: 0,
+	responses: resources.map(({ resourceType, resourceName }) => ({
+		errorCode,
+		errorMessage: null,
+		resourceType,
+		resourceName
+	}))
+});
+// packages/broker/src/api/32-describe-configs.ts
+const describeConfigs = handler({
+	api: apis.describeConfigs,
+	versions: {
+		min: 1,
+		max: 4
+	},
+	handle: (request, context) => {
+		return {
+			throttleTimeMs: 0,
+			results: [...new Map(request.resources.map((resource) => [`${resource.resourceType} ${resource.resourceName}`, resource])).values()].map((resource) => describe$1(resource, request, context))
+		};
+	},
+	errorResponse: ({ resources }, errorCode) => ({
+		throttleTimeMs: 0,
+		results: resources.map((resource) => failed$4(resource, errorCode, null))
+	})
+});
+function describe$1(resource, request, context) {
+	const { resourceType, resourceName, configurationKeys } = resource;
+	const found = configsOf(resource, context);
+	if (found.kind === "refused") return failed$4(resource, found.errorCode, found.errorMessage);
+	const keys = configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys);
+	const configs = found.configs.filter((config) => keys === null || keys.has(config.name)).map((config) => answerOf(config, request));
+	return {
+		errorCode: errorCodes.NONE,
+		errorMessage: null,
+		resourceType,
+		resourceName,
+		configs
+	};
+}
+const failed$4 = ({ resourceType, resourceName }, errorCode, errorMessage) => ({
+	errorCode,
+	errorMessage,
+	resourceType,
+	resourceName,
+	configs: []
+});
+const refused$1 = (errorCode, errorMessage) => ({
+	kind: "refused",
+	errorCode,
+	errorMessage
+});
+function configsOf({ resourceType, resourceName }, context) {
+	const image = context.image();
+	const { properties } = context.config;
+	if (resourceType === resourceTypes.topic) {
+		const problem = topicNameProblem(resourceName);
+		if (problem !== null) return refused$1(errorCodes.INVALID_TOPIC_EXCEPTION, problem);
+		if (!image.topicsByName.has(resourceName)) return refused$1(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`);
+		return {
+			kind: "found",
+			configs: describeTopicConfigs(image, properties, resourceName, context.nodeId)
+		};
+	}
+	if (resourceType !== resourceTypes.broker) return refused$1(errorCodes.INVALID_REQUEST, `Configurations of resource type ${resourceType} are not supported.`);
+	if (resourceName !== "" && resourceName !== String(context.nodeId)) {
+		const message = `Unexpected broker id, expected ${context.nodeId} or empty string, but received ${resourceName}`;
+		return refused$1(errorCodes.INVALID_REQUEST, message);
+	}
+	const brokerId = resourceName === "" ? null : context.nodeId;
+	return {
+		kind: "found",
+		configs: describeBrokerConfigs(image, properties, brokerId)
+	};
+}
+const answerOf = (config, request) => ({
+	name: config.name,
+	value: config.value,
+	readOnly: config.readOnly,
+	configSource: config.source,
+	isSensitive: config.isSensitive,
+	synonyms: request.includeSynonyms ? config.synonyms : [],
+	configType: config.configType,
+	documentation: request.includeDocumentation ? config.documentation : null
+});
+// packages/broker/src/api/33-alter-configs.ts
+const alterConfigs = handler({
+	api: apis.alterConfigs,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => {
+		return {
+			throttleTimeMs: 0,
+			responses: await alterResources(request.resources.map((resource) => ({
+				...resource,
+				plan: planOf$1(resource, context)
+			})), request.validateOnly, context)
+		};
+	},
+	errorResponse: failedResources
+});
+function planOf$1({ resourceType, resourceName, configs }, context) {
+	const twice = duplicatesOf(configs.map((config) => config.name));
+	if (twice.size > 0) return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(", ")}`);
+	const kind = resourceType === resourceTypes.topic ? "topic" : "broker";
+	const changes = [];
+	for (const { name, value } of configs) {
+		if (value === null) return refusedPlan(`Null value not supported for ${name}`);
+		changes.push({
+			name,
+			operation: "set",
+			value
+		});
+	}
+	const kept = new Set(configs.map((config) => config.name));
+	for (const name of context.image().configs.get(`${kind}:${resourceName}`)?.keys() ?? []) if (!kept.has(name)) changes.push({
+		name,
+		operation: "delete",
+		value: null
+	});
+	return {
+		kind: "changes",
+		changes
+	};
+}
+// packages/broker/src/api/35-describe-log-dirs.ts
+const describeLogDirs = handler({
+	api: apis.describeLogDirs,
+	versions: {
+		min: 1,
+		max: 5
+	},
+	handle: async (request, context) => {
+		const directory = await context.replicas.describeLogDirs();
+		const isAsked = filterOf(request);
+		const replicas = directory.replicas.filter((each) => isAsked(each.topicName, each.partition));
+		const topics = Array.from(Map.groupBy(replicas, (each) => each.topicName), ([name, ofTopic]) => ({
+			name,
+			partitions: ofTopic.map(({ partition, sizeBytes, offsetLag }) => ({
+				partitionIndex: partition,
+				partitionSize: sizeBytes,
+				offsetLag,
+				isFutureKey: false
+			}))
+		}));
+		return {
+			throttleTimeMs: 0,
+			errorCode: errorCodes.NONE,
+			results: [{
+				errorCode: directory.errorCode,
+				logDir: context.config.logDir,
+				topics,
+				totalBytes: directory.volume?.totalBytes ?? -1,
+				usableBytes: directory.volume?.usableBytes ?? -1
+			}]
+		};
+	},
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode,
+		results: [{
+			errorCode,
+			logDir: "",
+			topics: []
+		}]
+	})
+});
+function filterOf({ topics }) {
+	if (topics === null) return () => true;
+	const asked = partitionsByTopic(topics.map(({ topic, partitions }) => [topic, partitions]));
+	return (topic, partition) => asked.get(topic)?.has(partition) ?? false;
+}
+// packages/broker/src/api/37-create-partitions.ts
+const createPartitions = handler({
+	api: apis.createPartitions,
+	versions: {
+		min: 0,
+		max: 3
+	},
+	handle: async (request, context) => {
+		const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
+		const wanted = request.topics.filter((topic) => !duplicates.has(topic.name));
+		const refused = [...duplicates].map((name) => ({
+			name,
+			errorCode: errorCodes.INVALID_REQUEST,
+			errorMessage: "Duplicate topic in request."
+		}));
+		const results = wanted.length === 0 ? [] : await grow(wanted, request, context);
+		return {
+			throttleTimeMs: 0,
+			results: [...refused, ...results]
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		results: topics.map(({ name }) => ({
+			name,
+			errorCode,
+			errorMessage: null
+		}))
+	})
+});
+async function grow(wanted, { timeoutMs, validateOnly }, context) {
+	const topics = wanted.map(({ name, count, assignments }) => ({
+		name,
+		count,
+		assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null
+	}));
+	const forwarded = await forward(context.controller, "createPartitions", {
+		validateOnly,
+		topics
+	}, timeoutMs);
+	if (forwarded.kind === "failed") {
+		const { errorCode, errorMessage } = forwarded;
+		return wanted.map(({ name }) => ({
+			name,
+			errorCode,
+			errorMessage
+		}));
+	}
+	const results = forwarded.response.topics;
+	if (!validateOnly) {
+		const done = new Set(doneOf(results).map(({ name }) => name));
+		const grown = topics.filter(({ name }) => done.has(name));
+		tellChange(context, "partitions added", grown.map(({ name, count }) => `${name} to ${count}`));
+		await context.imageWaiters.until((image) => grown.every(({ name, count }) => (image.topicsByName.get(name)?.partitions.length ?? count) >= count));
+	}
+	return results.map(({ name, errorCode, errorMessage }) => ({
+		name,
+		errorCode,
+		errorMessage
+	}));
+}
+// packages/broker/src/api/42-delete-groups.ts
+const deleteGroups = handler({
+	api: apis.deleteGroups,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => {
+		const groupIds = [...new Set(request.groupsNames)];
+		const results = await Promise.all(groupIds.map(async (groupId) => ({
+			groupId,
+			...await context.groups.deleteGroup(groupId)
+		})));
+		tellChange(context, "groups deleted", doneOf(results).map(({ groupId }) => groupId));
+		return {
+			throttleTimeMs: 0,
+			results
+		};
+	},
+	errorResponse: ({ groupsNames }, errorCode) => ({
+		throttleTimeMs: 0,
+		results: groupsNames.map((groupId) => ({
+			groupId,
+			errorCode
+		}))
+	})
+});
+// packages/broker/src/api/43-elect-leaders.ts
+const electionKinds = ["preferred", "unclean"];
+const electLeaders = handler({
+	api: apis.electLeaders,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => {
+		const kind = electionKinds[request.electionType];
+		const partitions = partitionsOf(request);
+		if (kind === void 0) return failed$3(partitions, errorCodes.INVALID_REQUEST, `Unknown election type ${request.electionType}.`);
+		const forwarded = await forward(context.controller, "electLeaders", {
+			kind,
+			partitions
+		}, request.timeoutMs);
+		if (forwarded.kind === "failed") return failed$3(partitions, forwarded.errorCode, forwarded.errorMessage);
+		const { errorCode, errorMessage, partitions: results } = forwarded.response;
+		if (errorCode !== errorCodes.NONE) return failed$3(partitions, errorCode, errorMessage);
+		tellChange(context, "leaders elected", doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`), { electionType: kind });
+		return {
+			throttleTimeMs: 0,
+			errorCode,
+			replicaElectionResults: byTopic$2(partitions === null ? results.filter((result) => result.errorCode !== errorCodes.ELECTION_NOT_NEEDED) : results)
+		};
+	},
+	errorResponse: (request, errorCode) => failed$3(partitionsOf(request), errorCode, null)
+});
+const partitionsOf = ({ topicPartitions }) => topicPartitions?.flatMap(({ topic, partitions }) => [...new Set(partitions)].map((partition) => ({
+	topic,
+	partition
+}))) ?? null;
+const failed$3 = (partitions, errorCode, errorMessage) => ({
+	throttleTimeMs: 0,
+	errorCode,
+	replicaElectionResults: byTopic$2((partitions ?? []).map((asked) => ({
+		...asked,
+		errorCode,
+		errorMessage
+	})))
+});
+function byTopic$2(results) {
+	const topics = Map.groupBy(results, ({ topic }) => topic);
+	return Array.from(topics, ([topic, ofTopic]) => ({
+		topic,
+		partitionResult: ofTopic.map(({ partition, errorCode, errorMessage }) => ({
+			partitionId: partition,
+			errorCode,
+			errorMessage
+		}))
+	}));
+}
+// packages/broker/src/api/44-incremental-alter-configs.ts
+const operations = [
+	"set",
+	"delete",
+	"append",
+	"subtract"
+];
+const incrementalAlterConfigs = handler({
+	api: apis.incrementalAlterConfigs,
+	versions: {
+		min: 0,
+		max: 1
+	},
+	handle: async (request, context) => {
+		return {
+			throttleTimeMs: 0,
+			responses: await alterResources(request.resources.map((resource) => ({
+				...resource,
+				plan: planOf(resource)
+			})), request.validateOnly, context)
+		};
+	},
+	errorResponse: failedResources
+});
+function planOf({ configs }) {
+	const twice = duplicatesOf(configs.map((config) => config.name));
+	if (twice.size > 0) return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(", ")}`);
+	const changes = [];
+	for (const { name, configOperation, value } of configs) {
+		const operation = operations[configOperation];
+		if (operation === void 0) return refusedPlan(`Unknown operation type ${configOperation} for ${name}`);
+		if (operation !== "delete" && value === null) return refusedPlan(`Null value not supported for ${name}`);
+		changes.push({
+			name,
+			operation,
+			value: operation === "delete" ? null : value
+		});
+	}
+	return {
+		kind: "changes",
+		changes
+	};
+}
+// packages/broker/src/api/45-alter-partition-reassignments.ts
+const alterPartitionReassignments = handler({
+	api: apis.alterPartitionReassignments,
+	versions: {
+		min: 0,
+		max: 1
+	},
+	handle: async (request, context) => {
+		const { allowReplicationFactorChange } = request;
+		const asked = askedOf(request);
+		const duplicates = duplicatesOf(asked.map(keyOf));
+		const { answers, failure } = await reassign(asked.filter((each) => !duplicates.has(keyOf(each))), request, context);
+		for (const each of asked) {
+			const errorMessage = `${each.topic}-${each.partition} is named more than once.`;
+			if (duplicates.has(keyOf(each))) answers.push({
+				...each,
+				errorCode: errorCodes.INVALID_REQUEST,
+				errorMessage
+			});
+		}
+		return {
+			throttleTimeMs: 0,
+			allowReplicationFactorChange,
+			errorCode: failure?.errorCode ?? errorCodes.NONE,
+			errorMessage: failure?.errorMessage ?? null,
+			responses: failure === null ? byTopic$1(request, answers) : []
+		};
+	},
+	errorResponse: (request, errorCode) => ({
+		throttleTimeMs: 0,
+		allowReplicationFactorChange: request.allowReplicationFactorChange,
+		errorCode,
+		errorMessage: null,
+		responses: byTopic$1(request, askedOf(request).map((each) => ({
+			...each,
+			errorCode,
+			errorMessage: null
+		})))
+	})
+});
+const askedOf = ({ topics }) => topics.flatMap(({ name, partitions }) => partitions.map(({ partitionIndex, replicas }) => ({
+	topic: name,
+	partition: partitionIndex,
+	replicas
+})));
+const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
+async function reassign(wanted, { timeoutMs, allowReplicationFactorChange }, context) {
+	const { clock, controller, imageWaiters } = context;
+	const deadlineMs = clock.monotonicMs() + timeoutMs;
+	const answers = [];
+	let failure = null;
+	for (const partitions of inParts(wanted, () => 1)) {
+		const forwarded = failure ?? await forward(controller, "alterPartitionReassignments", {
+			allowReplicationFactorChange,
+			partitions
+		}, deadlineMs - clock.monotonicMs());
+		if (forwarded.kind === "answered") {
+			answers.push(...forwarded.response.partitions);
+			continue;
+		}
+		if (answers.length === 0) return {
+			answers,
+			failure: forwarded
+		};
+		failure = forwarded;
+		const { errorCode, errorMessage } = forwarded;
+		for (const each of partitions) answers.push({
+			...each,
+			errorCode,
+			errorMessage
+		});
+	}
+	const done = new Set(doneOf(answers).map(keyOf));
+	const begun = wanted.filter((each) => done.has(keyOf(each)));
+	tellChange(context, "partitions reassigned", begun.map(({ topic, partition, replicas }) => replicas === null ? `${topic}-${partition} back` : `${topic}-${partition} to ${replicas.join(",")}`));
+	await imageWaiters.until((image) => begun.every((each) => isShown(image, each)));
+	return {
+		answers,
+		failure: null
+	};
+}
+function isShown(image, { topic, partition, replicas }) {
+	const found = image.topicsByName.get(topic)?.partitions[partition];
+	return found === void 0 || (replicas === null ? !isMoving(found) : isTarget(found, replicas));
+}
+const isMoving = ({ addingReplicas, removingReplicas }) => addingReplicas.length + removingReplicas.length > 0;
+function isTarget({ replicas, removingReplicas }, target) {
+	return replicas.filter((id) => !removingReplicas.includes(id)).join() === target.join();
+}
+function byTopic$1(request, answers) {
+	const topics = new Map();
+	for (const { name } of request.topics) topics.set(name, []);
+	for (const { topic, partition, errorCode, errorMessage } of answers) topics.get(topic)?.push({
+		partitionIndex: partition,
+		errorCode,
+		errorMessage
+	});
+	return [...topics].map(([name, partitions]) => ({
+		name,
+		partitions
+	}));
+}
+// packages/broker/src/api/46-list-partition-reassignments.ts
+const listPartitionReassignments = handler({
+	api: apis.listPartitionReassignments,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: (request, context) => {
+		const image = context.image();
+		const topics = [];
+		if (request.topics === null) for (const topic of image.topicsByName.values()) push(topics, topic, () => true);
+		else {
+			const asked = partitionsByTopic(request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]));
+			for (const [name, partitions] of asked) push(topics, image.topicsByName.get(name), (p) => partitions.has(p));
+		}
+		return {
+			throttleTimeMs: 0,
+			errorCode: errorCodes.NONE,
+			errorMessage: null,
+			topics
+		};
+	},
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode,
+		errorMessage: null,
+		topics: []
+	})
+});
+function push(topics, topic, isAsked) {
+	if (topic === void 0) return;
+	const partitions = topic.partitions.filter((p) => isAsked(p.partition) && p.addingReplicas.length + p.removingReplicas.length > 0).map(({ partition, replicas, addingReplicas, removingReplicas }) => ({
+		partitionIndex: partition,
+		replicas,
+		addingReplicas: addingReplicas.filter((id) => !removingReplicas.includes(id)),
+		removingReplicas
+	}));
+	if (partitions.length > 0) topics.push({
+		name: topic.name,
+		partitions
+	});
+}
+// packages/broker/src/api/47-offset-delete.ts
+const offsetDelete = handler({
+	api: apis.offsetDelete,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: async (request, context) => {
+		const image = context.image();
+		const requested = request.topics.map(({ name, partitions }) => {
+			const partitionCount = image.topicsByName.get(name)?.partitions.length ?? 0;
+			const isThere = (index) => index >= 0 && index < partitionCount;
+			return {
+				name,
+				indexes: partitions.map((each) => each.partitionIndex),
+				isThere
+			};
+		});
+		const deleted = await context.groups.deleteOffsets({
+			groupId: request.groupId,
+			topics: requested.map(({ name, indexes, isThere }) => ({
+				name,
+				partitions: indexes.filter(isThere)
+			}))
+		});
+		const { errorCode } = deleted;
+		if (errorCode !== errorCodes.NONE) return failed$2(request, errorCode);
+		return {
+			errorCode,
+			throttleTimeMs: 0,
+			topics: requested.map(({ name, indexes, isThere }, at) => {
+				const results = deleted.topics[at]?.partitions.values();
+				return {
+					name,
+					partitions: indexes.map((partitionIndex) => ({
+						partitionIndex,
+						errorCode: isThere(partitionIndex) ? results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+					}))
+				};
+			})
+		};
+	},
+	errorResponse: failed$2
+});
+function failed$2(_request, errorCode) {
+	return {
+		errorCode,
+		throttleTimeMs: 0,
+		topics: []
+	};
+}
+// packages/broker/src/api/55-describe-quorum.ts
+const controllerListener = "CONTROLLER";
+const describeQuorum = handler({
+	api: apis.describeQuorum,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => {
+		const forwarded = await forward(context.controller, "describeQuorum", {}, context.config.requestTimeoutMs);
+		if (forwarded.kind === "failed") return failed$1(forwarded.errorCode, forwarded.errorMessage);
+		const quorum = forwarded.response;
+		if (quorum.errorCode !== errorCodes.NONE) return failed$1(quorum.errorCode, quorum.errorMessage);
+		const described = {
+			partitionIndex: 0,
+			errorCode: errorCodes.NONE,
+			errorMessage: null,
+			leaderId: quorum.leaderId,
+			leaderEpoch: quorum.leaderEpoch,
+			highWatermark: quorum.highWatermark,
+			currentVoters: quorum.voters.map(replicaState),
+			observers: quorum.observers.map(replicaState)
+		};
+		const topics = [...partitionsByTopic(request.topics.map(({ topicName, partitions }) => [topicName, partitions.map(({ partitionIndex }) => partitionIndex)]))].map(([topicName, partitions]) => ({
+			topicName,
+			partitions: [...partitions].map((partition) => topicName === "__cluster_metadata" && partition === 0 ? described : unknown(partition))
+		}));
+		const nodes = [...new Map([...quorum.observers, ...quorum.voters].map((each) => [each.nodeId, each])).values()].filter(({ host }) => host !== "").map(({ nodeId, host, port }) => ({
+			nodeId,
+			listeners: [{
+				name: controllerListener,
+				host,
+				port
+			}]
+		}));
+		return {
+			errorCode: errorCodes.NONE,
+			errorMessage: null,
+			topics,
+			nodes
+		};
+	},
+	errorResponse: (_request, errorCode) => failed$1(errorCode, null)
+});
+const failed$1 = (errorCode, errorMessage) => ({
+	errorCode,
+	errorMessage,
+	topics: [],
+	nodes: []
+});
+const replicaState = (replica) => ({
+	replicaId: replica.nodeId,
+	replicaDirectoryId: replica.directoryId,
+	logEndOffset: replica.logEndOffset,
+	lastFetchTimestamp: replica.lastFetchTimestampMs,
+	lastCaughtUpTimestamp: replica.lastCaughtUpTimestampMs
+});
+const unknown = (partitionIndex) => ({
+	partitionIndex,
+	errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+	errorMessage: null,
+	leaderId: -1,
+	leaderEpoch: -1,
+	highWatermark: -1,
+	currentVoters: [],
+	observers: []
+});
+// packages/broker/src/api/60-describe-cluster.ts
+const endpointTypes = {
+	broker: 1,
+	controller: 2
+};
+const describeCluster = handler({
+	api: apis.describeCluster,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: (request, context) => {
+		const refusal = refusalOf(request, "broker", context);
+		if (refusal !== null) return refusal;
+		const { brokers, controllerId } = clusterView(context);
+		const live = brokers.map((node) => ({
+			...node,
+			brokerId: node.nodeId,
+			isFenced: false
+		}));
+		const all = request.includeFencedBrokers ? [...live, ...fencedBrokers(context)] : live;
+		return described(request, context, {
+			controllerId,
+			brokers: all
+		});
+	},
+	errorResponse: failed
+});
+const describeControllers = handler({
+	api: apis.describeCluster,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: (request, context) => {
+		const refusal = refusalOf(request, "controller", context);
+		if (refusal !== null) return refusal;
+		const { leaderId, voters } = context.quorum();
+		const brokers = voters.map(({ nodeId, host, port }) => ({
+			brokerId: nodeId,
+			host,
+			port,
+			rack: null,
+			isFenced: false
+		}));
+		return described(request, context, {
+			controllerId: leaderId ?? -1,
+			brokers
+		});
+	},
+	errorResponse: failed
+});
+const described = ({ endpointType, includeClusterAuthorizedOperations }, { clusterId }, nodes) => ({
+	throttleTimeMs: 0,
+	errorCode: errorCodes.NONE,
+	errorMessage: null,
+	endpointType,
+	clusterId,
+	...nodes,
+	clusterAuthorizedOperations: includeClusterAuthorizedOperations ? clusterOperations : notAsked
+});
+function refusalOf(request, own, { clusterId, header }) {
+	const { endpointType } = request;
+	if (endpointType === endpointTypes[own]) return null;
+	const other = own === "broker" ? "controller" : "broker";
+	const isOther = endpointType === endpointTypes[other];
+	const mismatch = header.apiVersion === 0 ? errorCodes.INVALID_REQUEST : errorCodes.MISMATCHED_ENDPOINT_TYPE;
+	return {
+		...failed(request, isOther ? mismatch : errorCodes.UNSUPPORTED_ENDPOINT_TYPE),
+		errorMessage: isOther ? `This is a ${own}'s endpoint, and the request is for one of a ${other}.` : `Unsupported endpoint type ${endpointType}`,
+		endpointType: endpointTypes.broker,
+		clusterId
+	};
+}
+function failed({ endpointType }, errorCode) {
+	return {
+		throttleTimeMs: 0,
+		errorCode,
+		errorMessage: null,
+		endpointType,
+		clusterId: "",
+		controllerId: -1,
+		brokers: [],
+		clusterAuthorizedOperations: notAsked
+	};
+}
+function fencedBrokers(context) {
+	const { listenerName } = context.connection;
+	return [...context.image().brokers.values()].filter((broker) => broker.fenced).sort((a, b) => a.id - b.id).flatMap((broker) => {
+		const node = nodeOf(broker, listenerName);
+		if (node === void 0) return [];
+		const { host, port, rack } = node;
+		return [{
+			brokerId: broker.id,
+			host,
+			port,
+			rack,
+			isFenced: true
+		}];
+	});
+}
+// packages/broker/src/api/61-describe-producers.ts
+const describeProducers = handler({
+	api: apis.describeProducers,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: (request, context) => {
+		const asked = partitionsByTopic(request.topics.map(({ name, partitionIndexes }) => [name, partitionIndexes]));
+		const image = context.image();
+		return {
+			throttleTimeMs: 0,
+			topics: Array.from(asked, ([name, partitions]) => {
+				const topic = image.topicsByName.get(name);
+				return {
+					name,
+					partitions: Array.from(partitions, (partitionIndex) => {
+						const { errorCode, producers } = topic !== void 0 && partitionOf(topic, partitionIndex) !== void 0 ? context.replicas.producers(topic.id, partitionIndex) : {
+							errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+							producers: []
+						};
+						return {
+							partitionIndex,
+							errorCode,
+							errorMessage: null,
+							activeProducers: Array.from(producers, (producer) => ({
+								producerId: producer.producerId,
+								producerEpoch: producer.producerEpoch,
+								lastSequence: producer.batches.at(-1)?.lastSequence ?? -1,
+								lastTimestamp: producer.lastTimestampMs,
+								coordinatorEpoch: producer.coordinatorEpoch,
+								currentTxnStartOffset: producer.currentTransactionFirstOffset
+							}))
+						};
+					})
+				};
+			})
+		};
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ name, partitionIndexes }) => ({
+			name,
+			partitions: partitionIndexes.map((partitionIndex) => ({
+				partitionIndex,
+				errorCode,
+				errorMessage: null,
+				activeProducers: []
+			}))
+		}))
+	})
+});
+// packages/broker/src/api/64-unregister-broker.ts
+const unregisterBroker = handler({
+	api: apis.unregisterBroker,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: async (request, context) => {
+		const { brokerId } = request;
+		const forwarded = await forward(context.controller, "unregisterBroker", { brokerId }, context.config.requestTimeoutMs);
+		const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
+		if (errorCode === errorCodes.NONE) tellChange(context, "broker unregistered", [`${brokerId}`]);
+		return {
+			throttleTimeMs: 0,
+			errorCode,
+			errorMessage
+		};
+	},
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode,
+		errorMessage: null
+	})
+});
+// packages/broker/src/api/74-list-config-resources.ts
+const known = Object.values(resourceTypes);
+const listConfigResources = handler({
+	api: apis.listConfigResources,
+	versions: {
+		min: 0,
+		max: 1
+	},
+	handle: (request, context) => {
+		if (context.header.apiVersion === 0) return empty(request, errorCodes.NONE);
+		const asked = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes);
+		if ([...asked].some((type) => !known.includes(type))) return empty(request, errorCodes.UNSUPPORTED_VERSION);
+		const { topicsByName, brokers } = context.image();
+		const configResources = [];
+		const list = (resourceType, names) => {
+			if (!asked.has(resourceType)) return;
+			for (const name of names) configResources.push({
+				resourceName: `${name}`,
+				resourceType
+			});
+		};
+		list(resourceTypes.topic, topicsByName.keys());
+		list(resourceTypes.broker, brokers.keys());
+		return {
+			throttleTimeMs: 0,
+			errorCode: errorCodes.NONE,
+			configResources
+		};
+	},
+	errorResponse: empty
+});
+function empty(_request, errorCode) {
+	return {
+		throttleTimeMs: 0,
+		errorCode,
+		configResources: []
+	};
+}
+// packages/broker/src/api/75-describe-topic-partitions.ts
+const describeTopicPartitions = handler({
+	api: apis.describeTopicPartitions,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: (request, context) => {
+		const image = context.image();
+		const { cursor } = request;
+		const named = new Set(request.topics.map((topic) => topic.name));
+		if (!(cursor === null || named.size === 0 || named.has(cursor.topicName)) || cursor !== null && cursor.partitionIndex < 0) return {
+			throttleTimeMs: 0,
+			topics: [...named].map((name) => failedTopic(errorCodes.INVALID_REQUEST, name, zeroUuid)),
+			nextCursor: null
+		};
+		const from = cursor?.topicName ?? "";
+		return page([...named.size === 0 ? image.topicsByName.keys() : named].filter((name) => name >= from).sort(), request, image, context);
+	},
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ name }) => failedTopic(errorCode, name, zeroUuid)),
+		nextCursor: null
+	})
+});
+function page(names, { cursor, responsePartitionLimit }, image, context) {
+	let left = Math.max(1, Math.min(responsePartitionLimit, context.config.maxRequestPartitionSizeLimit));
+	const views = new PartitionViews(image, context.connection.listenerName);
+	const topics = [];
+	const upTo = (nextCursor) => ({
+		throttleTimeMs: 0,
+		topics,
+		nextCursor
+	});
+	for (const name of names) {
+		if (left === 0) return upTo({
+			topicName: name,
+			partitionIndex: 0
+		});
+		const topic = image.topicsByName.get(name);
+		if (topic === void 0) {
+			const code = topicNameProblem(name) === null ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.INVALID_TOPIC_EXCEPTION;
+			topics.push(failedTopic(code, name, zeroUuid));
+			continue;
+		}
+		const first = name === cursor?.topicName ? cursor.partitionIndex : 0;
+		const end = Math.min(topic.partitions.length, first + left);
+		topics.push(describe(topic, topic.partitions.slice(first, end), views));
+		left -= Math.max(0, end - first);
+		if (end < topic.partitions.length) return upTo({
+			topicName: name,
+			partitionIndex: end
+		});
+	}
+	return upTo(null);
+}
+function describe(topic, partitions, views) {
+	return {
+		errorCode: errorCodes.NONE,
+		name: topic.name,
+		topicId: topic.id,
+		isInternal: internalTopics.has(topic.name),
+		partitions: partitions.map((partition) => ({
+			...views.of(partition),
+			eligibleLeaderReplicas: partition.elr ?? [],
+			lastKnownElr: partition.lastKnownElr ?? []
+		})),
+		topicAuthorizedOperations: topicOperations
+	};
+}
+// packages/broker/src/api/80-add-raft-voter.ts
+const hostLengthMax = 255;
+const askAgainMs = 100;
+const readyWaitMaxMs = 5e3;
+async function addOnceReady(request, timeoutMs, { controller, clock }) {
+	const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs / 2, readyWaitMaxMs);
+	for (;;) {
+		const forwarded = await forward(controller, "addRaftVoter", request, timeoutMs);
+		if (!(forwarded.kind === "answered" && forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT) || clock.monotonicMs() + askAgainMs > deadlineMs) return forwarded;
+		await pause(clock, askAgainMs);
+	}
+}
+function objectionTo(place) {
+	if (place === void 0) return "it names no listener, so nobody could reach the voter.";
+	const { name, host, port } = place;
+	if (host === "" || host.length > hostLengthMax || /[\s\p{Cc}]/u.test(host)) return `listener ${name} has no host that could be reached.`;
+	return port === 0 ? `listener ${name} has port 0.` : null;
+}
+// packages/broker/src/api/table.ts
+const adminHandlers = [
+	saslHandshake,
+	createTopics,
+	deleteTopics,
+	describeConfigs,
+	alterConfigs,
+	createPartitions,
+	electLeaders,
+	incrementalAlterConfigs,
+	alterPartitionReassignments,
+	listPartitionReassignments,
+	describeQuorum,
+	unregisterBroker,
+	handler({
+		api: apis.addRaftVoter,
+		versions: {
+			min: 0,
+			max: 1
+		},
+		handle: async (request, context) => {
+			const { clusterId, voterId, voterDirectoryId, listeners, timeoutMs, ackWhenCommitted } = request;
+			const place = listeners.find(({ name }) => name === "CONTROLLER") ?? listeners[0];
+			const objection = objectionTo(place);
+			if (objection !== null || place === void 0) {
+				const errorMessage = `Add voter request: ${objection}`;
+				return {
+					throttleTimeMs: 0,
+					errorCode: errorCodes.INVALID_REQUEST,
+					errorMessage
+				};
+			}
+			const { host, port } = place;
+			const forwarded = await addOnceReady({
+				clusterId,
+				nodeId: voterId,
+				directoryId: voterDirectoryId,
+				host,
+				port,
+				waitsForCommit: ackWhenCommitted ?? true
+			}, timeoutMs, context);
+			const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
+			if (errorCode === errorCodes.NONE) tellChange(context, "voter added", [`${voterId}`]);
+			return {
+				throttleTimeMs: 0,
+				errorCode,
+				errorMessage
+			};
+		},
+		errorResponse: (_request, errorCode) => ({
+			throttleTimeMs: 0,
+			errorCode,
+			errorMessage: null
+		})
+	}),
+	handler({
+		api: apis.removeRaftVoter,
+		versions: {
+			min: 0,
+			max: 0
+		},
+		handle: async (request, context) => {
+			const { clusterId, voterId, voterDirectoryId } = request;
+			const forwarded = await forward(context.controller, "removeRaftVoter", {
+				clusterId,
+				nodeId: voterId,
+				directoryId: voterDirectoryId
+			}, context.config.requestTimeoutMs);
+			const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
+			if (errorCode === errorCodes.NONE) tellChange(context, "voter removed", [`${voterId}`]);
+			return {
+				throttleTimeMs: 0,
+				errorCode,
+				errorMessage
+			};
+		},
+		errorResponse: (_request, errorCode) => ({
+			throttleTimeMs: 0,
+			errorCode,
+			errorMessage: null
+		})
+	})
+];
+const handlers = [
+	...adminHandlers,
+	produce,
+	fetch,
+	listOffsets,
+	metadata,
+	offsetCommit,
+	offsetFetch,
+	findCoordinator,
+	joinGroup,
+	heartbeat,
+	leaveGroup,
+	syncGroup,
+	describeGroups,
+	listGroups,
+	deleteRecords,
+	initProducerId,
+	offsetForLeaderEpoch,
+	describeAcls,
+	describeLogDirs,
+	deleteGroups,
+	offsetDelete,
+	describeCluster,
+	describeProducers,
+	listConfigResources,
+	describeTopicPartitions
+];
+const controllerHandlers = [...adminHandlers, describeControllers];
+new Map([...handlers, apiVersions(() => [])].map(({ api, errorResponse }) => [api.key, errorResponse]));
 // packages/broker/src/families.ts
 var Counter = class {
 	value = 0;
@@ -412,2420 +3236,6 @@ function ofFamilies(domain, type, families, items) {
 		}];
 	});
 }
-// packages/broker/src/connection.ts
-var CloseConnection = class extends Error {
-	name = "CloseConnection";
-};
-// packages/broker/src/recompress.ts
-const maxDecompressedBytes = 2 ** 31 - 1;
-function recompress(batch, header, config) {
-	const { compressionType, maxMessageBytes } = config;
-	if (compressionType === "producer") return {
-		kind: "stored",
-		batch,
-		header
-	};
-	const codec = compressionType === "uncompressed" ? "none" : compressionType;
-	if (header.compression === codec) return {
-		kind: "stored",
-		batch,
-		header
-	};
-	try {
-		const { records } = decodeBatch(batch, 0, { maxDecompressedBytes });
-		const { producerId, producerEpoch, baseSequence } = header;
-		const encoded = encodeBatch({
-			records,
-			compression: codec,
-			...levelOf(codec, config),
-			producerId,
-			producerEpoch,
-			baseSequence
-		});
-		if (encoded.length > maxMessageBytes) {
-			const errorMessage = `The record batch is ${encoded.length} bytes long as ${compressionType}, which the topic wants; it allows ${maxMessageBytes}.`;
-			return {
-				kind: "refused",
-				errorCode: errorCodes.MESSAGE_TOO_LARGE,
-				errorMessage
-			};
-		}
-		return {
-			kind: "stored",
-			batch: encoded,
-			header: readBatchHeader(encoded, 0)
-		};
-	} catch (error) {
-		if (!(error instanceof ProtocolError)) throw error;
-		return {
-			kind: "refused",
-			errorCode: errorCodes.INVALID_RECORD,
-			errorMessage: error.message
-		};
-	}
-}
-const levelOf = (codec, { compressionGzipLevel, compressionZstdLevel }) => codec === "gzip" ? { compressionLevel: compressionGzipLevel } : codec === "zstd" ? { compressionLevel: compressionZstdLevel } : {};
-// packages/broker/src/topic-configs.ts
-const topicConfig = (image, config, brokerId, topicName) => effectiveTopicConfig(image, config.properties, topicName, brokerId);
-const replicaConfigs = new WeakPairs();
-function topicReplicaConfig(image, config, brokerId, topicName) {
-	const topic = topicConfig(image, config, brokerId, topicName);
-	return replicaConfigs.get(config, topic, () => replicaConfig(topic, config));
-}
-function replicaConfig(topic, config) {
-	return {
-		log: {
-			segmentBytes: topic.segmentBytes,
-			segmentMs: topic.segmentMs,
-			segmentJitterMs: topic.segmentJitterMs,
-			indexIntervalBytes: topic.indexIntervalBytes,
-			segmentIndexBytes: topic.segmentIndexBytes,
-			retentionMs: topic.retentionMs,
-			retentionBytes: topic.retentionBytes,
-			cleanupDelete: topic.cleanupPolicy.includes("delete"),
-			cleanupCompact: topic.cleanupPolicy.includes("compact"),
-			flushMessages: topic.flushMessages,
-			flushMs: topic.flushMs,
-			timestampType: topic.messageTimestampType,
-			fileDeleteDelayMs: topic.fileDeleteDelayMs,
-			producerIdExpirationMs: config.producerIdExpirationMs,
-			minCleanableDirtyRatio: topic.minCleanableDirtyRatio,
-			deleteRetentionMs: topic.deleteRetentionMs,
-			minCompactionLagMs: topic.minCompactionLagMs,
-			maxCompactionLagMs: topic.maxCompactionLagMs
-		},
-		minInsyncReplicas: topic.minInsyncReplicas
-	};
-}
-// packages/broker/src/topics.ts
-const consumerOffsetsTopic = "__consumer_offsets";
-const transactionStateTopic = "__transaction_state";
-const clusterMetadataTopic = "__cluster_metadata";
-const internalTopics = new Set([consumerOffsetsTopic, transactionStateTopic]);
-const maxTopicNameLength = 249;
-const topicNamePattern = /^[a-zA-Z0-9._-]+$/;
-function topicNameProblem(name) {
-	if (name === "") return "the empty string is not allowed";
-	if (name === "." || name === "..") return "'.' or '..' is not allowed";
-	if (name.length > maxTopicNameLength) return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${maxTopicNameLength}`;
-	if (!topicNamePattern.test(name)) return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
-	return null;
-}
-const isAlive = (image, id) => image.brokers.get(id)?.fenced === false;
-function endpointOf(broker, listenerName) {
-	return broker?.endpoints.find((endpoint) => endpoint.listener === listenerName);
-}
-function nodeOf(broker, listenerName) {
-	const endpoint = endpointOf(broker, listenerName);
-	if (broker === void 0 || endpoint === void 0) return void 0;
-	return {
-		nodeId: broker.id,
-		host: endpoint.host,
-		port: endpoint.port,
-		rack: broker.rack
-	};
-}
-function clusterView(context) {
-	const brokers = [];
-	for (const broker of context.image().brokers.values()) {
-		const node = broker.fenced ? void 0 : nodeOf(broker, context.connection.listenerName);
-		if (node !== void 0) brokers.push(node);
-	}
-	brokers.sort((a, b) => a.nodeId - b.nodeId);
-	return {
-		brokers,
-		controllerId: (brokers.find((broker) => broker.nodeId === context.nodeId) ?? brokers[0])?.nodeId ?? -1
-	};
-}
-var LeaderHints = class {
-	#image;
-	#listenerName;
-	#nodes = new Map();
-	constructor(image, listenerName) {
-		this.#image = image;
-		this.#listenerName = listenerName;
-	}
-	add(leader) {
-		if (this.#nodes.has(leader.leaderId)) return;
-		const node = nodeOf(this.#image.brokers.get(leader.leaderId), this.#listenerName);
-		if (node !== void 0) this.#nodes.set(leader.leaderId, node);
-	}
-	leaderOf(topicId, partition) {
-		const image = partitionOf(this.#image.topicsById.get(topicId), partition);
-		if (image === void 0 || image.leader < 0) return void 0;
-		return {
-			leaderId: image.leader,
-			leaderEpoch: image.leaderEpoch
-		};
-	}
-	get nodes() {
-		return [...this.#nodes.values()];
-	}
-};
-const partitionOf = (topic, partition) => topic?.partitions[partition];
-// packages/broker/src/api/handler.ts
-function handler(api, versions, handle) {
-	return {
-		api,
-		versions,
-		handle: (request, context) => handle(request, context)
-	};
-}
-// packages/broker/src/api/00-produce.ts
-const maxTimeoutMs$1 = 9e5;
-const unpackedBytesMax = 268435456;
-const produce = handler(apis.produce, {
-	min: 3,
-	max: 13
-}, (request, context) => {
-	const { appends, plan } = planAppends(request, context.image(), context);
-	const appended = context.replicas.append({
-		acks: request.acks,
-		timeoutMs: Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs$1),
-		partitions: appends
-	});
-	giveBackRecords(request);
-	return request.acks === 0 ? appended.then((results) => closeOnError(plan, results, context)) : appended.then((results) => answer$3(plan, results, context));
-});
-function giveBackRecords({ topicData }) {
-	for (const { partitionData } of topicData) for (const { records } of partitionData) if (records !== null) giveBack(records);
-}
-function planAppends(request, image, context) {
-	const appends = [];
-	const unpacking = { leftBytes: unpackedBytesMax };
-	return {
-		appends,
-		plan: { topics: request.topicData.map((topicRequest) => {
-			const topic = context.header.apiVersion >= 13 ? image.topicsById.get(topicRequest.topicId) : image.topicsByName.get(topicRequest.name);
-			const slots = topicRequest.partitionData.map((partition) => {
-				const slot = {
-					topic,
-					index: partition.index,
-					sizeBytes: partition.records?.length ?? 0
-				};
-				const checked = checkPartition(request, topic, partition, unpacking, context);
-				if (checked.kind === "refused") return {
-					...slot,
-					outcome: {
-						kind: "answered",
-						answer: checked.answer
-					}
-				};
-				appends.push(checked.append);
-				const { topicId, header } = checked.append;
-				const at = appends.length - 1;
-				return {
-					...slot,
-					outcome: {
-						kind: "appends",
-						at,
-						topicId,
-						recordCount: header.recordCount
-					}
-				};
-			});
-			return {
-				name: topicRequest.name,
-				topicId: topicRequest.topicId,
-				slots
-			};
-		}) }
-	};
-}
-function checkPartition(request, topic, partition, unpacking, context) {
-	const { index } = partition;
-	if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) return refused$2(index, errorCodes.INVALID_REQUIRED_ACKS);
-	if (topic === void 0) {
-		const byId = context.header.apiVersion >= 13;
-		return refused$2(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
-	}
-	if (internalTopics.has(topic.name)) return refused$2(index, errorCodes.INVALID_TOPIC_EXCEPTION, `${topic.name} is written by brokers alone`);
-	if (partitionOf(topic, index) === void 0) return refused$2(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
-	return checkBatch(request, topic, partition, unpacking, context);
-}
-function checkBatch(request, topic, { index, records }, unpacking, context) {
-	const config = topicConfig(context.image(), context.config, context.nodeId, topic.name);
-	const nowMs = context.clock.wallMs();
-	const checked = validateProduceBatch(records, {
-		apiVersion: context.header.apiVersion,
-		maxMessageBytes: config.maxMessageBytes,
-		compactedTopic: config.cleanupPolicy.includes("compact"),
-		timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
-		timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
-		timestampType: config.messageTimestampType === "LogAppendTime" ? "logAppendTime" : "createTime",
-		nowMs,
-		unpacking,
-		inspectCompressed: context.config.inspectCompressed || config.compressionType !== "producer"
-	});
-	if (!checked.ok) return refused$2(index, checked.errorCode, checked.errorMessage, checked.recordErrors);
-	if (checked.header.isTransactional) return request.transactionalId === null ? refused$2(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) : refused$2(index, errorCodes.INVALID_TXN_STATE, "transactions are not supported");
-	const stored = recompress(records, checked.header, config);
-	if (stored.kind === "refused") return refused$2(index, stored.errorCode, stored.errorMessage);
-	const { batch, header } = stored;
-	return {
-		kind: "append",
-		append: {
-			topicId: topic.id,
-			partition: index,
-			batch,
-			header
-		}
-	};
-}
-const refused$2 = (index, errorCode, errorMessage = null, recordErrors = []) => ({
-	kind: "refused",
-	answer: {
-		index,
-		errorCode,
-		errorMessage,
-		recordErrors,
-		baseOffset: -1,
-		logAppendTimeMs: -1,
-		logStartOffset: -1
-	}
-});
-function answer$3(plan, results, context) {
-	const hints = new LeaderHints(context.image(), context.connection.listenerName);
-	return {
-		responses: plan.topics.map(({ name, topicId, slots }) => ({
-			name,
-			topicId,
-			partitionResponses: slots.map((slot) => answerSlot(slot, results, {
-				context,
-				hints
-			}))
-		})),
-		throttleTimeMs: 0,
-		nodeEndpoints: hints.nodes
-	};
-}
-function answerSlot(slot, results, { context, hints }) {
-	if (slot.outcome.kind === "answered") {
-		count$1(slot, slot.outcome.answer.errorCode, 0, context);
-		return slot.outcome.answer;
-	}
-	const { at, topicId, recordCount } = slot.outcome;
-	const result = results[at];
-	count$1(slot, result.errorCode, recordCount, context);
-	const partition = {
-		index: slot.index,
-		errorCode: result.errorCode,
-		errorMessage: result.errorMessage,
-		recordErrors: [],
-		baseOffset: result.baseOffset,
-		logAppendTimeMs: result.logAppendTimeMs,
-		logStartOffset: result.logStartOffset
-	};
-	if (result.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return partition;
-	const leader = result.currentLeader ?? hints.leaderOf(topicId, slot.index);
-	if (leader === void 0) return partition;
-	hints.add(leader);
-	return {
-		...partition,
-		currentLeader: leader
-	};
-}
-function closeOnError(plan, results, context) {
-	const hints = new LeaderHints(context.image(), context.connection.listenerName);
-	for (const { slots } of plan.topics) for (const slot of slots) {
-		const { errorCode } = answerSlot(slot, results, {
-			context,
-			hints
-		});
-		if (errorCode !== errorCodes.NONE) throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`);
-	}
-	return null;
-}
-function count$1(slot, errorCode, recordCount, { metrics }) {
-	const ofTopic = slot.topic === void 0 ? void 0 : metrics.ofTopic(slot.topic.name);
-	for (const topic of ofTopic === void 0 ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
-		topic.produceRequests.add();
-		if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(slot.sizeBytes);
-		if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add();
-		else {
-			topic.messagesIn.add(recordCount);
-			topic.bytesIn.add(slot.sizeBytes);
-		}
-	}
-}
-// packages/broker/src/near-replica.ts
-function nearReplica({ image, replicas, nodeId }, { topicId, partition, fetchOffset }, rack) {
-	const { brokers } = image();
-	if (brokers.get(nodeId)?.rack === rack) return null;
-	return replicas.followersWith(topicId, partition, fetchOffset).find((id) => {
-		const broker = brokers.get(id);
-		return broker?.rack === rack && !broker.fenced;
-	}) ?? null;
-}
-// packages/broker/src/api/01-fetch.ts
-const maxWaitMs$1 = 3e5;
-const answerMaxBytes = 4194304;
-const fetch = handler(apis.fetch, {
-	min: 4,
-	max: 18
-}, async (request, context) => {
-	const { consumerSessions, connection, header } = context;
-	const about = consumerSessions.fetch(request, header.apiVersion >= 13, connection);
-	if (about.kind === "refused") return {
-		throttleTimeMs: 0,
-		errorCode: about.errorCode,
-		sessionId: 0,
-		responses: []
-	};
-	const topics = about.kind === "full" ? request.topics : about.session.topics();
-	const plan = planReads({
-		...request,
-		topics
-	}, context);
-	const maxBytes = Math.min(Math.max(request.maxBytes, 0), context.config.fetchMaxBytes, answerMaxBytes);
-	const { responses, ...rest } = answer$2(plan, await context.replicas.fetch({
-		maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), maxWaitMs$1),
-		minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
-		maxBytes,
-		isolation: request.isolationLevel === 1 ? "readCommitted" : "readUncommitted",
-		allowFollower: context.header.apiVersion >= 11,
-		partitions: plan.reads
-	}, context.connection), context);
-	const news = about.session?.news(responses) ?? responses;
-	return {
-		...rest,
-		sessionId: about.session?.sessionId ?? 0,
-		responses: about.kind === "full" ? responses : news
-	};
-});
-function planReads(request, context) {
-	const image = context.image();
-	const { apiVersion } = context.header;
-	const replicaId = apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId;
-	const reads = [];
-	const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : "";
-	let isUrgent = false;
-	return {
-		reads,
-		topics: request.topics.map((topicRequest) => {
-			const byId = apiVersion >= 13;
-			const topic = byId ? image.topicsById.get(topicRequest.topicId) : image.topicsByName.get(topicRequest.topic);
-			const unknown = byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
-			return {
-				request: topicRequest,
-				slots: topicRequest.partitions.map((asked) => {
-					const slot = {
-						partitionIndex: asked.partition,
-						topicName: topic?.name ?? null
-					};
-					const refused = (errorCode) => ({
-						...slot,
-						outcome: {
-							kind: "refused",
-							errorCode
-						}
-					});
-					if (replicaId >= 0) return refused(errorCodes.TOPIC_AUTHORIZATION_FAILED);
-					if (topic === void 0) return refused(unknown);
-					if (partitionOf(topic, asked.partition) === void 0) return refused(errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
-					const read = {
-						topicId: topic.id,
-						partition: asked.partition,
-						fetchOffset: asked.fetchOffset,
-						currentLeaderEpoch: asked.currentLeaderEpoch,
-						lastFetchedEpoch: asked.lastFetchedEpoch,
-						maxBytes: Math.max(asked.partitionMaxBytes, 0)
-					};
-					const replica = rack === "" ? null : nearReplica(context, read, rack);
-					const here = replica === null ? void 0 : context.replicas.partition(topic.id, asked.partition);
-					if (replica !== null && here !== void 0) {
-						isUrgent = true;
-						return {
-							...slot,
-							outcome: {
-								kind: "elsewhere",
-								replica,
-								partition: here
-							}
-						};
-					}
-					reads.push(read);
-					return {
-						...slot,
-						outcome: {
-							kind: "reads",
-							at: reads.length - 1
-						}
-					};
-				})
-			};
-		}),
-		isUrgent
-	};
-}
-function answer$2(plan, results, context) {
-	const hints = new LeaderHints(context.image(), context.connection.listenerName);
-	let sizeBytes = 0;
-	for (const { records } of results) sizeBytes += records.length;
-	context.metrics.consumerFetchBytes.record(sizeBytes);
-	const responses = plan.topics.map(({ request, slots }) => ({
-		topic: request.topic,
-		topicId: request.topicId,
-		partitions: slots.map((slot) => {
-			const partition = partitionAnswer$1(slot, plan, results, hints);
-			count(slot.topicName, partition, context);
-			return partition;
-		})
-	}));
-	return {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.NONE,
-		sessionId: 0,
-		responses,
-		nodeEndpoints: hints.nodes
-	};
-}
-function partitionAnswer$1({ partitionIndex, outcome }, { reads }, results, hints) {
-	switch (outcome.kind) {
-		case "refused": return failed$8(partitionIndex, outcome.errorCode);
-		case "elsewhere": {
-			const { highWatermark, lastStableOffset, logStartOffset } = outcome.partition;
-			const told = {
-				highWatermark,
-				lastStableOffset,
-				logStartOffset
-			};
-			const preferredReadReplica = outcome.replica;
-			return {
-				...failed$8(partitionIndex, errorCodes.NONE),
-				...told,
-				preferredReadReplica
-			};
-		}
-		case "reads": return describe$2(reads[outcome.at], results[outcome.at], hints);
-	}
-}
-const failed$8 = (partitionIndex, errorCode) => ({
-	partitionIndex,
-	errorCode,
-	highWatermark: -1,
-	lastStableOffset: -1,
-	logStartOffset: -1,
-	abortedTransactions: isUnknown(errorCode) ? [] : null,
-	preferredReadReplica: -1,
-	records: emptyBytes
-});
-const isUnknown = (errorCode) => errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID;
-function describe$2(read, result, hints) {
-	const partition = {
-		partitionIndex: read.partition,
-		errorCode: result.errorCode,
-		highWatermark: result.highWatermark,
-		lastStableOffset: result.lastStableOffset,
-		logStartOffset: result.logStartOffset,
-		abortedTransactions: isUnknown(result.errorCode) ? [] : result.abortedTransactions,
-		preferredReadReplica: -1,
-		records: result.records
-	};
-	if (result.diverging !== null) return {
-		...partition,
-		divergingEpoch: result.diverging
-	};
-	const leader = result.errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER || result.errorCode === errorCodes.FENCED_LEADER_EPOCH ? result.currentLeader ?? hints.leaderOf(read.topicId, read.partition) : void 0;
-	if (leader === void 0) return partition;
-	hints.add(leader);
-	return {
-		...partition,
-		currentLeader: leader
-	};
-}
-function count(topicName, partition, { metrics }) {
-	const ofTopic = topicName === null ? void 0 : metrics.ofTopic(topicName);
-	for (const topic of ofTopic === void 0 ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
-		topic.fetchRequests.add();
-		topic.bytesOut.add(partition.records?.length ?? 0);
-		if (partition.errorCode !== errorCodes.NONE) topic.failedFetchRequests.add();
-	}
-}
-// packages/broker/src/api/duplicates.ts
-function duplicatesOf(items) {
-	const seen = new Set();
-	const twice = new Set();
-	for (const item of items) (seen.has(item) ? twice : seen).add(item);
-	return twice;
-}
-// packages/broker/src/api/02-list-offsets.ts
-const sinceVersion = new Map([
-	[-1, 1],
-	[-2, 1],
-	[-3, 7],
-	[-4, 8],
-	[-5, 9],
-	[-6, 11]
-]);
-const earliestPendingUpload = -6;
-const latestTiered = -5;
-const listOffsets = handler(apis.listOffsets, {
-	min: 1,
-	max: 11
-}, (request, context) => {
-	const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
-	return {
-		throttleTimeMs: 0,
-		topics: request.topics.map(({ name, partitions }) => ({
-			name,
-			partitions: partitions.map((partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$7(partition.partitionIndex, errorCodes.INVALID_REQUEST) : lookUp(name, partition, request, context))
-		}))
-	};
-});
-function lookUp(topicName, { partitionIndex, timestamp, currentLeaderEpoch }, request, context) {
-	const topic = context.image().topicsByName.get(topicName);
-	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$7(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
-	if (timestamp < 0 && context.header.apiVersion < (sinceVersion.get(timestamp) ?? Number.POSITIVE_INFINITY)) return failed$7(partitionIndex, errorCodes.UNSUPPORTED_VERSION);
-	const found = context.replicas.listOffset({
-		topicId: topic.id,
-		partition: partitionIndex,
-		timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
-		isolation: request.isolationLevel === 1 ? "readCommitted" : "readUncommitted",
-		currentLeaderEpoch
-	});
-	return {
-		partitionIndex,
-		errorCode: found.errorCode,
-		timestamp: found.timestampMs,
-		offset: found.offset,
-		leaderEpoch: found.leaderEpoch
-	};
-}
-const failed$7 = (partitionIndex, errorCode) => ({
-	partitionIndex,
-	errorCode,
-	timestamp: -1,
-	offset: -1,
-	leaderEpoch: -1
-});
-// packages/broker/src/authorized-operations.ts
-const operation = {
-	read: 3,
-	write: 4,
-	create: 5,
-	delete: 6,
-	alter: 7,
-	describe: 8,
-	clusterAction: 9,
-	describeConfigs: 10,
-	alterConfigs: 11,
-	idempotentWrite: 12
-};
-const bits = (operations) => operations.reduce((all, code) => all | 1 << code, 0);
-const notAsked = -0x80000000;
-const clusterOperations = bits([
-	operation.create,
-	operation.alter,
-	operation.describe,
-	operation.clusterAction,
-	operation.describeConfigs,
-	operation.alterConfigs,
-	operation.idempotentWrite
-]);
-const topicOperations = bits([
-	operation.read,
-	operation.write,
-	operation.create,
-	operation.delete,
-	operation.alter,
-	operation.describe,
-	operation.describeConfigs,
-	operation.alterConfigs
-]);
-const groupOperations = bits([
-	operation.read,
-	operation.delete,
-	operation.describe,
-	operation.describeConfigs,
-	operation.alterConfigs
-]);
-// packages/broker/src/partition-views.ts
-var PartitionViews = class {
-	#image;
-	#listenerName;
-	#states = new Map();
-	#offline = new Map();
-	constructor(image, listenerName) {
-		this.#image = image;
-		this.#listenerName = listenerName;
-	}
-	of({ partition, leader, leaderEpoch, replicas, isr }) {
-		const state = this.#stateOf(leader);
-		return {
-			errorCode: errorOfLeader[state],
-			partitionIndex: partition,
-			leaderId: state === "reachable" ? leader : -1,
-			leaderEpoch,
-			replicaNodes: replicas,
-			isrNodes: isr,
-			offlineReplicas: this.#offlineOf(replicas)
-		};
-	}
-	#stateOf(id) {
-		let state = this.#states.get(id);
-		if (state === void 0) {
-			const endpoint = endpointOf(this.#image.brokers.get(id), this.#listenerName);
-			if (!isAlive(this.#image, id)) state = "down";
-			else state = endpoint === void 0 ? "elsewhere" : "reachable";
-			this.#states.set(id, state);
-		}
-		return state;
-	}
-	#offlineOf(replicas) {
-		let offline = this.#offline.get(replicas);
-		if (offline === void 0) {
-			offline = replicas.filter((id) => this.#stateOf(id) !== "reachable");
-			this.#offline.set(replicas, offline);
-		}
-		return offline;
-	}
-};
-const errorOfLeader = {
-	reachable: errorCodes.NONE,
-	elsewhere: errorCodes.LISTENER_NOT_FOUND,
-	down: errorCodes.LEADER_NOT_AVAILABLE
-};
-// packages/broker/src/api/03-metadata.ts
-const metadata = handler(apis.metadata, {
-	min: 0,
-	max: 13
-}, (request, context) => {
-	const { brokers, controllerId } = clusterView(context);
-	const withClusterOperations = request.includeClusterAuthorizedOperations;
-	return {
-		throttleTimeMs: 0,
-		brokers,
-		clusterId: context.clusterId,
-		controllerId,
-		topics: topicAnswers(request, context),
-		clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
-		errorCode: errorCodes.NONE
-	};
-});
-function topicAnswers(request, context) {
-	const image = context.image();
-	const operations = request.includeTopicAuthorizedOperations ? topicOperations : notAsked;
-	const views = new PartitionViews(image, context.connection.listenerName);
-	const describe = (topic) => describeTopic(topic, views, operations, context.header.apiVersion);
-	const { topics } = request;
-	if (topics === null || context.header.apiVersion === 0 && topics.length === 0) return [...image.topicsByName.values()].map(describe);
-	const answers = [];
-	const seen = new Set();
-	for (const { name, topicId } of topics) {
-		const asked = name ?? topicId;
-		if (seen.has(asked)) continue;
-		seen.add(asked);
-		if (context.header.apiVersion < 12 && (name === null || topicId !== "AAAAAAAAAAAAAAAAAAAAAA")) {
-			answers.push(failed$6(errorCodes.INVALID_REQUEST, name ?? "", topicId));
-			continue;
-		}
-		const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name);
-		if (topic !== void 0) answers.push(describe(topic));
-		else if (name === null) answers.push(failed$6(errorCodes.UNKNOWN_TOPIC_ID, null, topicId));
-		else answers.push(failed$6(missing(name, request, context), name, zeroUuid));
-	}
-	return answers;
-}
-function missing(name, request, context) {
-	if (context.config.autoCreateTopicsEnable && request.allowAutoTopicCreation) return context.topicCreator.requested(name);
-	return topicNameProblem(name) === null ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.INVALID_TOPIC_EXCEPTION;
-}
-const failed$6 = (errorCode, name, topicId) => ({
-	errorCode,
-	name,
-	topicId,
-	isInternal: name !== null && internalTopics.has(name),
-	partitions: [],
-	topicAuthorizedOperations: notAsked
-});
-function describeTopic(topic, views, operations, apiVersion) {
-	return {
-		errorCode: errorCodes.NONE,
-		name: topic.name,
-		topicId: topic.id,
-		isInternal: internalTopics.has(topic.name),
-		partitions: topic.partitions.map((partition) => forVersion(views.of(partition), apiVersion)),
-		topicAuthorizedOperations: operations
-	};
-}
-function forVersion(answer, apiVersion) {
-	if (apiVersion === 0) return withoutOffline(answer);
-	return apiVersion < 6 && answer.errorCode === errorCodes.LISTENER_NOT_FOUND ? {
-		...answer,
-		errorCode: errorCodes.LEADER_NOT_AVAILABLE
-	} : answer;
-}
-function withoutOffline(answer) {
-	const offline = new Set(answer.offlineReplicas);
-	if (offline.size === 0) return answer;
-	const online = (id) => !offline.has(id);
-	return {
-		...answer,
-		errorCode: answer.errorCode === errorCodes.NONE ? errorCodes.REPLICA_NOT_AVAILABLE : answer.errorCode,
-		replicaNodes: answer.replicaNodes.filter(online),
-		isrNodes: answer.isrNodes.filter(online)
-	};
-}
-// packages/broker/src/api/08-offset-commit.ts
-const firstVersionWithGroupIdNotFound = 9;
-const firstVersionWithTopicIds$1 = 10;
-const offsetCommit = handler(apis.offsetCommit, {
-	min: 2,
-	max: 10
-}, async (request, context) => {
-	const { apiVersion } = context.header;
-	const image = context.image();
-	const requested = request.topics.map((topic) => {
-		const found = apiVersion >= firstVersionWithTopicIds$1 ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name);
-		const partitionCount = found?.partitions.length ?? 0;
-		const isThere = (index) => index >= 0 && index < partitionCount;
-		return {
-			topic,
-			name: found?.name ?? topic.name,
-			isKnown: found !== void 0,
-			isThere
-		};
-	});
-	const committed = await context.groups.commitOffsets({
-		groupId: request.groupId,
-		generationId: request.generationIdOrMemberEpoch,
-		memberId: request.memberId,
-		groupInstanceId: request.groupInstanceId,
-		retentionTimeMs: request.retentionTimeMs,
-		knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
-		topics: requested.map(({ topic, name, isThere }) => ({
-			name,
-			partitions: topic.partitions.filter((partition) => isThere(partition.partitionIndex)).map((partition) => ({
-				partition: partition.partitionIndex,
-				offset: partition.committedOffset,
-				leaderEpoch: partition.committedLeaderEpoch,
-				metadata: partition.committedMetadata
-			}))
-		}))
-	});
-	return {
-		throttleTimeMs: 0,
-		topics: requested.map(({ topic, isKnown, isThere }, at) => answer$1(topic, {
-			committed: committed.topics[at],
-			missing: isKnown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
-			isThere
-		}))
-	};
-});
-const unknownTopic = (context) => context.header.apiVersion >= firstVersionWithTopicIds$1 ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
-function answer$1(topic, outcome) {
-	const results = outcome.committed?.partitions.values();
-	return {
-		name: topic.name,
-		topicId: topic.topicId,
-		partitions: topic.partitions.map(({ partitionIndex }) => ({
-			partitionIndex,
-			errorCode: outcome.isThere(partitionIndex) ? results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : outcome.missing
-		}))
-	};
-}
-// packages/broker/src/api/09-offset-fetch.ts
-const firstVersionWithGroupErrors = 2;
-const firstVersionWithGroups = 8;
-const firstVersionWithTopicIds = 10;
-const offsetFetch = handler(apis.offsetFetch, {
-	min: 1,
-	max: 10
-}, (request, context) => {
-	const { apiVersion } = context.header;
-	if (apiVersion >= firstVersionWithGroups) return {
-		throttleTimeMs: 0,
-		groups: request.groups.map((group) => fetchGroup(group, request.requireStable, context))
-	};
-	const { groupId, requireStable } = request;
-	const wanted = request.topics?.map(({ name, partitionIndexes }) => ({
-		name,
-		partitions: partitionIndexes
-	}));
-	const { errorCode, topics } = context.groups.fetchOffsets({
-		groupId,
-		requireStable,
-		topics: wanted ?? null
-	});
-	return {
-		throttleTimeMs: 0,
-		errorCode,
-		topics: apiVersion < firstVersionWithGroupErrors && errorCode !== errorCodes.NONE ? (wanted ?? []).map((topic) => ({
-			name: topic.name,
-			partitions: topic.partitions.map((partition) => noOffset$2(partition, errorCode))
-		})) : topics.map((topic) => ({
-			name: topic.name,
-			partitions: topic.partitions.map(partitionAnswer)
-		}))
-	};
-});
-function fetchGroup(group, requireStable, context) {
-	const byId = context.header.apiVersion >= firstVersionWithTopicIds;
-	const image = context.image();
-	const named = group.topics?.map((topic) => ({
-		...topic,
-		name: byId ? image.topicsById.get(topic.topicId)?.name : topic.name
-	}));
-	const { errorCode, topics } = context.groups.fetchOffsets({
-		groupId: group.groupId,
-		requireStable,
-		topics: named?.flatMap(({ name, partitionIndexes }) => name === void 0 ? [] : [{
-			name,
-			partitions: partitionIndexes
-		}]) ?? null
-	});
-	const { groupId } = group;
-	if (errorCode !== errorCodes.NONE) return {
-		groupId,
-		errorCode,
-		topics: []
-	};
-	const unknown = (named ?? []).filter((topic) => topic.name === void 0);
-	return {
-		groupId,
-		errorCode,
-		topics: [...(byId ? withTopicIds(topics, image) : topics).map((topic) => ({
-			...topic,
-			partitions: topic.partitions.map(partitionAnswer)
-		})), ...unknown.map(({ topicId, partitionIndexes }) => ({
-			name: "",
-			topicId,
-			partitions: partitionIndexes.map((each) => noOffset$2(each, errorCodes.UNKNOWN_TOPIC_ID))
-		}))]
-	};
-}
-function withTopicIds(topics, image) {
-	return topics.flatMap((topic) => {
-		const topicId = image.topicsByName.get(topic.name)?.id;
-		return topicId === void 0 ? [] : [{
-			...topic,
-			topicId
-		}];
-	});
-}
-const partitionAnswer = (fetched) => ({
-	partitionIndex: fetched.partition,
-	committedOffset: fetched.offset,
-	committedLeaderEpoch: fetched.leaderEpoch,
-	metadata: fetched.metadata,
-	errorCode: fetched.errorCode
-});
-const noOffset$2 = (partitionIndex, errorCode) => ({
-	partitionIndex,
-	committedOffset: -1,
-	committedLeaderEpoch: -1,
-	metadata: "",
-	errorCode
-});
-// packages/broker/src/api/10-find-coordinator.ts
-const keyTypes = {
-	group: 0,
-	transaction: 1
-};
-const firstVersionWithKeys = 4;
-const findCoordinator = handler(apis.findCoordinator, {
-	min: 0,
-	max: 6
-}, (request, context) => {
-	if (context.image().topicsByName.has("__consumer_offsets") || request.keyType !== keyTypes.group) return answer(request, context);
-	return untilCreated(context).then(() => answer(request, context));
-});
-async function untilCreated(context) {
-	const isThere = context.imageWaiters.until((image) => image.topicsByName.has(consumerOffsetsTopic));
-	const created = context.topicCreator.create(context.config.consumerOffsetsTopic);
-	await Promise.race([isThere, created.then((comes) => comes ? isThere : void 0)]);
-}
-function answer(request, context) {
-	if (context.header.apiVersion < firstVersionWithKeys) return {
-		throttleTimeMs: 0,
-		...find(request.key, request.keyType, context)
-	};
-	return {
-		throttleTimeMs: 0,
-		coordinators: request.coordinatorKeys.map((key) => ({
-			key,
-			...find(key, request.keyType, context)
-		}))
-	};
-}
-function find(key, keyType, context) {
-	if (keyType === keyTypes.transaction) return none(errorCodes.UNSUPPORTED_VERSION, "This cluster has no transactions.");
-	if (keyType !== keyTypes.group) return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`);
-	const image = context.image();
-	const leader = (image.topicsByName.get("__consumer_offsets")?.partitions)?.[context.groups.partitionFor(key)]?.leader ?? -1;
-	const endpoint = endpointOf(image.brokers.get(leader), context.connection.listenerName);
-	if (endpoint === void 0 || !isAlive(image, leader)) return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null);
-	const { host, port } = endpoint;
-	return {
-		errorCode: errorCodes.NONE,
-		errorMessage: null,
-		nodeId: leader,
-		host,
-		port
-	};
-}
-const none = (errorCode, errorMessage) => ({
-	errorCode,
-	errorMessage,
-	nodeId: -1,
-	host: "",
-	port: -1
-});
-// packages/broker/src/api/11-join-group.ts
-const firstVersionWithRequiredId = 4;
-const firstVersionWithSkip = 9;
-const joinGroup = handler(apis.joinGroup, {
-	min: 0,
-	max: 9
-}, async (request, context) => {
-	const { apiVersion, clientId } = context.header;
-	return {
-		throttleTimeMs: 0,
-		...await context.groups.joinGroup({
-			groupId: request.groupId,
-			memberId: request.memberId,
-			groupInstanceId: request.groupInstanceId,
-			clientId: clientId ?? "",
-			clientHost: clientHost(context.connection.remoteAddress),
-			sessionTimeoutMs: request.sessionTimeoutMs,
-			rebalanceTimeoutMs: request.rebalanceTimeoutMs,
-			protocolType: request.protocolType,
-			protocols: request.protocols,
-			reason: request.reason,
-			requireKnownMemberId: apiVersion >= firstVersionWithRequiredId,
-			supportsSkippingAssignment: apiVersion >= firstVersionWithSkip
-		})
-	};
-});
-const clientHost = (remoteAddress) => `/${remoteAddress.replace(/^::ffff:/i, "")}`;
-// packages/broker/src/api/12-heartbeat.ts
-const heartbeat = handler(apis.heartbeat, {
-	min: 0,
-	max: 4
-}, async (request, context) => {
-	const { errorCode } = await context.groups.heartbeat(request);
-	return {
-		throttleTimeMs: 0,
-		errorCode
-	};
-});
-// packages/broker/src/api/13-leave-group.ts
-const firstVersionWithMembers = 3;
-const leaveGroup = handler(apis.leaveGroup, {
-	min: 0,
-	max: 5
-}, async (request, context) => {
-	const isBatched = context.header.apiVersion >= firstVersionWithMembers;
-	const { errorCode, members } = await context.groups.leaveGroup({
-		groupId: request.groupId,
-		members: isBatched ? request.members : [{
-			memberId: request.memberId,
-			groupInstanceId: null,
-			reason: null
-		}]
-	});
-	if (isBatched) return {
-		throttleTimeMs: 0,
-		errorCode,
-		members
-	};
-	return {
-		throttleTimeMs: 0,
-		errorCode: errorCode || (members[0]?.errorCode ?? errorCodes.NONE)
-	};
-});
-// packages/broker/src/api/14-sync-group.ts
-const firstVersionWithProtocol = 5;
-const syncGroup = handler(apis.syncGroup, {
-	min: 0,
-	max: 5
-}, async (request, context) => {
-	const { protocolType, protocolName } = request;
-	if (context.header.apiVersion >= firstVersionWithProtocol && (protocolType === null || protocolName === null)) return {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.INCONSISTENT_GROUP_PROTOCOL,
-		assignment: emptyBytes
-	};
-	return {
-		throttleTimeMs: 0,
-		...await context.groups.syncGroup(request)
-	};
-});
-// packages/broker/src/api/15-describe-groups.ts
-const firstVersionWithNotFound = 6;
-const describeGroups = handler(apis.describeGroups, {
-	min: 0,
-	max: 6
-}, (request, context) => {
-	const hidesNotFound = context.header.apiVersion < firstVersionWithNotFound;
-	return {
-		throttleTimeMs: 0,
-		groups: request.groups.map((groupId) => {
-			const described = context.groups.describeGroup(groupId);
-			const isMissing = described.errorCode === errorCodes.GROUP_ID_NOT_FOUND;
-			const isServed = described.errorCode === errorCodes.NONE || isMissing;
-			return {
-				...described,
-				errorCode: isMissing && hidesNotFound ? errorCodes.NONE : described.errorCode,
-				authorizedOperations: request.includeAuthorizedOperations && isServed ? groupOperations : notAsked
-			};
-		})
-	};
-});
-// packages/broker/src/api/16-list-groups.ts
-const listGroups = handler(apis.listGroups, {
-	min: 0,
-	max: 5
-}, (request, context) => ({
-	throttleTimeMs: 0,
-	...context.groups.listGroups(request)
-}));
-// packages/broker/src/api/17-sasl-handshake.ts
-const saslHandshake = handler(apis.saslHandshake, {
-	min: 0,
-	max: 1
-}, (_request, _context) => ({
-	errorCode: errorCodes.ILLEGAL_SASL_STATE,
-	mechanisms: []
-}));
-// packages/broker/src/forward.ts
-const maxForwardMs = 3e5;
-async function forward(controller, kind, request, timeoutMs) {
-	const boundedMs = Math.min(Math.max(timeoutMs, 1), maxForwardMs);
-	try {
-		return {
-			kind: "answered",
-			response: await controller.request(kind, request, boundedMs)
-		};
-	} catch (error) {
-		if (!(error instanceof ClusterError)) throw error;
-		return {
-			kind: "failed",
-			errorCode: errorCodeOf(error),
-			errorMessage: error.message
-		};
-	}
-}
-function inParts(topics, partitionCount) {
-	const parts = [];
-	let room = 0;
-	for (const topic of topics) {
-		const count = Math.max(1, partitionCount(topic));
-		if (count > room || parts.length === 0) {
-			parts.push([]);
-			room = 500;
-		}
-		parts.at(-1)?.push(topic);
-		room -= count;
-	}
-	return parts;
-}
-function errorCodeOf(error) {
-	switch (error.code) {
-		case "RPC_TIMEOUT":
-		case "RPC_UNAVAILABLE": return errorCodes.REQUEST_TIMED_OUT;
-		case "NOT_CONTROLLER":
-		case "STOPPING": return errorCodes.NOT_CONTROLLER;
-		case "DISK_FULL":
-		case "DISK_FAILED":
-		case "CORRUPT":
-		case "WRONG_DIRECTORY":
-		case "BAD_CONFIG":
-		case "CANNOT_LISTEN":
-		case "RPC_INVALID": return errorCodes.UNKNOWN_SERVER_ERROR;
-	}
-}
-// packages/broker/src/api/told-changes.ts
-const namesMax = 100;
-function tellChange({ logEvent, header, connection }, phrase, names, fields = {}) {
-	if (names.length === 0) return;
-	logEvent("info", phrase, {
-		names: names.slice(0, namesMax),
-		...names.length > namesMax ? { count: names.length } : {},
-		...fields,
-		clientId: header.clientId,
-		client: connection.remoteAddress
-	});
-}
-const doneOf = (answers) => answers.filter(({ errorCode }) => errorCode === errorCodes.NONE);
-function tellConfigChange(context, image, { resourceType, resourceName, changes }) {
-	const overrides = image.configs.get(configKey(resourceType, resourceName));
-	const told = changes.map(({ name, operation, value }) => {
-		if ((resourceType === "topic" ? topicConfigs.get(name) : brokerConfigDef(name))?.sensitive !== false) return {
-			name,
-			operation
-		};
-		return {
-			name,
-			operation,
-			before: overrides?.get(name) ?? null,
-			value
-		};
-	});
-	tellChange(context, "settings changed", [`${resourceType} ${resourceName === "" ? "default" : resourceName}`], { changes: told });
-}
-// packages/broker/src/api/19-create-topics.ts
-const createTopics = handler(apis.createTopics, {
-	min: 2,
-	max: 7
-}, async (request, context) => {
-	const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
-	const answers = new Map();
-	const wanted = [];
-	for (const topic of request.topics) if (duplicates.has(topic.name)) answers.set(topic.name, failed$5(topic.name, errorCodes.INVALID_REQUEST, "Duplicate topic name."));
-	else if (topic.name === "__cluster_metadata") {
-		const message = `Creation of internal topic ${clusterMetadataTopic} is prohibited.`;
-		answers.set(topic.name, failed$5(topic.name, errorCodes.INVALID_REQUEST, message));
-	} else wanted.push(topic);
-	if (wanted.length > 0) await create(wanted, request, answers, context);
-	return {
-		throttleTimeMs: 0,
-		topics: [...answers.values()]
-	};
-});
-async function create(wanted, request, answers, context) {
-	const deadlineMs = context.clock.monotonicMs() + request.timeoutMs;
-	const created = [];
-	let failure = null;
-	for (const part of inParts(wanted, partitionCountOf$1)) {
-		const forwarded = failure ?? await forwardPart(part, request, deadlineMs, context);
-		if (forwarded.kind === "answered") {
-			take(forwarded.response.topics, part, created, answers, context);
-			continue;
-		}
-		failure = forwarded;
-		const { errorCode, errorMessage } = forwarded;
-		for (const { name } of part) answers.set(name, failed$5(name, errorCode, errorMessage));
-	}
-	if (request.validateOnly) return;
-	tellChange(context, "topics created", created);
-	await context.imageWaiters.until((image) => created.every((name) => image.topicsByName.has(name)));
-}
-const partitionCountOf$1 = (topic) => Math.max(topic.numPartitions, topic.assignments.length);
-function forwardPart(part, { validateOnly }, deadlineMs, context) {
-	const topics = part.map((topic) => ({
-		name: topic.name,
-		partitionCount: topic.numPartitions,
-		replicationFactor: topic.replicationFactor,
-		assignments: topic.assignments.map(({ partitionIndex, brokerIds }) => ({
-			partition: partitionIndex,
-			brokerIds
-		})),
-		configs: topic.configs
-	}));
-	const leftMs = deadlineMs - context.clock.monotonicMs();
-	return forward(context.controller, "createTopics", {
-		validateOnly,
-		topics
-	}, leftMs);
-}
-function take(topics, part, created, answers, context) {
-	const configsByName = new Map(part.map((topic) => [topic.name, topic.configs]));
-	for (const topic of topics) {
-		if (topic.errorCode !== errorCodes.NONE) {
-			answers.set(topic.name, failed$5(topic.name, topic.errorCode, topic.errorMessage));
-			continue;
-		}
-		created.push(topic.name);
-		answers.set(topic.name, {
-			name: topic.name,
-			topicId: topic.topicId,
-			errorCode: errorCodes.NONE,
-			errorMessage: null,
-			numPartitions: topic.partitionCount,
-			replicationFactor: topic.replicationFactor,
-			configs: configsOfNew(configsByName.get(topic.name) ?? [], context)
-		});
-	}
-}
-const failed$5 = (name, errorCode, errorMessage) => ({
-	name,
-	errorCode,
-	errorMessage,
-	configs: []
-});
-function configsOfNew(overrides, context) {
-	const own = new Map(overrides.map(({ name, value }) => [name, value]));
-	const { config, nodeId } = context;
-	return describeTopicConfigs(context.image(), config.properties, "", nodeId).map(({ name, value, readOnly, source, isSensitive }) => {
-		const override = own.get(name) ?? null;
-		return {
-			name,
-			value: override ?? value,
-			readOnly,
-			configSource: override === null ? source : configSources.DYNAMIC_TOPIC_CONFIG,
-			isSensitive
-		};
-	});
-}
-// packages/broker/src/api/20-delete-topics.ts
-const deleteTopics = handler(apis.deleteTopics, {
-	min: 1,
-	max: 6
-}, async (request, context) => {
-	const asked = context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName);
-	const duplicates = duplicatesOf(asked.map((topic) => resolvedId(topic, context)));
-	const responses = [];
-	const wanted = [];
-	const refused = new Set();
-	for (const topic of asked) {
-		const id = resolvedId(topic, context);
-		const problem = duplicates.has(id) ? "Duplicate topic name or id." : problemOf(topic);
-		if (problem === null) wanted.push(topic);
-		else if (!refused.has(id)) {
-			refused.add(id);
-			responses.push(failed$4(topic, errorCodes.INVALID_REQUEST, problem));
-		}
-	}
-	const removed = wanted.length === 0 ? [] : await remove(wanted, request, context);
-	return {
-		throttleTimeMs: 0,
-		responses: [...responses, ...removed]
-	};
-});
-const byName = (name) => ({
-	name,
-	topicId: zeroUuid
-});
-function resolvedId({ name, topicId }, context) {
-	if (name === null) return topicId;
-	return context.image().topicsByName.get(name)?.id ?? `name ${name}`;
-}
-function problemOf({ name, topicId }) {
-	if (name !== null && topicId !== "AAAAAAAAAAAAAAAAAAAAAA") return "You may not specify both topic name and topic id.";
-	return name === null && topicId === "AAAAAAAAAAAAAAAAAAAAAA" ? "Neither topic name nor id were specified." : null;
-}
-async function remove(wanted, { timeoutMs }, context) {
-	const { clock, controller } = context;
-	const deadlineMs = clock.monotonicMs() + timeoutMs;
-	const answers = [];
-	let failure = null;
-	for (const part of inParts(wanted, (topic) => partitionCountOf(topic, context))) {
-		const topics = part.map(({ name, topicId }) => ({
-			name,
-			topicId: name === null ? topicId : null
-		}));
-		const forwarded = failure ?? await forward(controller, "deleteTopics", { topics }, deadlineMs - clock.monotonicMs());
-		if (forwarded.kind === "answered") {
-			for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics) answers.push({
-				name,
-				topicId,
-				errorCode: codeFor(errorCode, context),
-				errorMessage
-			});
-			continue;
-		}
-		failure = forwarded;
-		const { errorCode, errorMessage } = forwarded;
-		for (const topic of part) answers.push(failed$4(topic, errorCode, errorMessage));
-	}
-	tellChange(context, "topics deleted", doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ""));
-	const gone = answers.flatMap(({ errorCode, topicId }) => errorCode === errorCodes.NONE && topicId !== void 0 ? [topicId] : []);
-	await context.imageWaiters.until((image) => gone.every((id) => !image.topicsById.has(id)));
-	return answers;
-}
-const codeFor = (errorCode, { header }) => errorCode === errorCodes.TOPIC_DELETION_DISABLED && header.apiVersion < 3 ? errorCodes.INVALID_REQUEST : errorCode;
-function partitionCountOf(topic, context) {
-	const { topicsById, topicsByName } = context.image();
-	return (topic.name ? topicsByName.get(topic.name) : topicsById.get(topic.topicId))?.partitions.length ?? 0;
-}
-const failed$4 = ({ name, topicId }, errorCode, errorMessage) => ({
-	name,
-	topicId,
-	errorCode,
-	errorMessage
-});
-// packages/broker/src/api/21-delete-records.ts
-const maxTimeoutMs = 3e5;
-const deleteRecords = handler(apis.deleteRecords, {
-	min: 0,
-	max: 2
-}, async (request, context) => {
-	const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs);
-	const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
-	const topics = await Promise.all(request.topics.map(async ({ name, partitions }) => ({
-		name,
-		partitions: await Promise.all(partitions.map(async (partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$3(partition, errorCodes.INVALID_REQUEST) : await deleteBelow(name, partition, timeoutMs, context)))
-	})));
-	tellChange(context, "records deleted", topics.flatMap(({ name, partitions }) => doneOf(partitions).map(({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`)));
-	return {
-		throttleTimeMs: 0,
-		topics
-	};
-});
-async function deleteBelow(topicName, partition, timeoutMs, context) {
-	const { partitionIndex, offset } = partition;
-	const topic = context.image().topicsByName.get(topicName);
-	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$3(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
-	if (internalTopics.has(topicName)) return failed$3(partition, errorCodes.INVALID_TOPIC_EXCEPTION);
-	const { cleanupPolicy } = topicConfig(context.image(), context.config, context.nodeId, topicName);
-	if (!cleanupPolicy.includes("delete")) return failed$3(partition, errorCodes.POLICY_VIOLATION);
-	const result = await context.replicas.deleteRecords({
-		topicId: topic.id,
-		partition: partitionIndex,
-		offset,
-		timeoutMs
-	});
-	return {
-		partitionIndex,
-		lowWatermark: result.lowWatermark,
-		errorCode: result.errorCode
-	};
-}
-const failed$3 = ({ partitionIndex }, errorCode) => ({
-	partitionIndex,
-	lowWatermark: -1,
-	errorCode
-});
-// packages/broker/src/api/22-init-producer-id.ts
-const initProducerId = handler(apis.initProducerId, {
-	min: 0,
-	max: 5
-}, async (request, context) => {
-	const { transactionalId } = request;
-	if (transactionalId === "") return failed$2(errorCodes.INVALID_REQUEST);
-	if (transactionalId !== null) {
-		const { clientId } = context.header;
-		context.logEvent("warn", "transactional producer refused", {
-			transactionalId,
-			clientId
-		});
-		return failed$2(errorCodes.UNSUPPORTED_VERSION);
-	}
-	const next = await context.producerIds.next();
-	return next.kind === "assigned" ? {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.NONE,
-		producerId: next.producerId,
-		producerEpoch: 0
-	} : failed$2(next.errorCode);
-});
-const failed$2 = (errorCode) => ({
-	throttleTimeMs: 0,
-	errorCode,
-	producerId: -1,
-	producerEpoch: -1
-});
-// packages/broker/src/api/23-offset-for-leader-epoch.ts
-const offsetForLeaderEpoch = handler(apis.offsetForLeaderEpoch, {
-	min: 2,
-	max: 4
-}, (request, context) => {
-	const image = context.image();
-	return {
-		throttleTimeMs: 0,
-		topics: request.topics.map(({ topic: name, partitions }) => {
-			const topic = image.topicsByName.get(name);
-			return {
-				topic: name,
-				partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
-					if (topic === void 0 || partitionOf(topic, partition) === void 0) return {
-						partition,
-						errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-						leaderEpoch: -1,
-						endOffset: -1
-					};
-					const asked = {
-						topicId: topic.id,
-						partition,
-						currentLeaderEpoch,
-						leaderEpoch
-					};
-					return {
-						partition,
-						...context.replicas.offsetForLeaderEpoch(asked)
-					};
-				})
-			};
-		})
-	};
-});
-// packages/broker/src/api/29-describe-acls.ts
-const describeAcls = handler(apis.describeAcls, {
-	min: 1,
-	max: 3
-}, (_request, _context) => ({
-	throttleTimeMs: 0,
-	errorCode: errorCodes.SECURITY_DISABLED,
-	errorMessage: "No Authorizer is configured on the broker",
-	resources: []
-}));
-// packages/broker/src/api/alter-configs.ts
-const resourceTypes = {
-	topic: 2,
-	broker: 4,
-	brokerLogger: 8,
-	clientMetrics: 16,
-	group: 32
-};
-const refusedPlan = (errorMessage, errorCode = errorCodes.INVALID_REQUEST) => ({
-	kind: "refused",
-	errorCode,
-	errorMessage
-});
-const keyOf$1 = (resource) => `${resource.resourceType} ${resource.resourceName}`;
-async function alterResources(asked, validateOnly, context) {
-	const duplicates = duplicatesOf(asked.map(keyOf$1));
-	const answers = new Map();
-	const resources = [];
-	for (const resource of asked) {
-		const { resourceType, resourceName } = resource;
-		const plan = duplicates.has(keyOf$1(resource)) ? refusedPlan("Each resource must appear at most once.") : resource.plan;
-		const kind = kindOf(resourceType);
-		if (plan.kind === "refused") answers.set(keyOf$1(resource), {
-			...plan,
-			resourceType,
-			resourceName
-		});
-		else if (kind === null) {
-			const errorMessage = `Configurations of resource type ${resourceType} are not supported.`;
-			answers.set(keyOf$1(resource), {
-				errorCode: errorCodes.INVALID_REQUEST,
-				errorMessage,
-				resourceType,
-				resourceName
-			});
-		} else resources.push({
-			resourceType: kind,
-			resourceName,
-			changes: plan.changes
-		});
-	}
-	if (resources.length > 0) for (const answer of await send(resources, validateOnly, context)) answers.set(keyOf$1(answer), answer);
-	return [...answers.values()];
-}
-async function send(resources, validateOnly, context) {
-	const { requestTimeoutMs } = context.config;
-	const before = context.image();
-	const forwarded = await forward(context.controller, "alterConfigs", {
-		validateOnly,
-		resources
-	}, requestTimeoutMs);
-	const outcomes = forwarded.kind === "answered" ? forwarded.response.resources : resources.map((resource) => ({
-		...resource,
-		errorCode: forwarded.errorCode,
-		errorMessage: forwarded.errorMessage
-	}));
-	for (const [at, { errorCode }] of outcomes.entries()) {
-		const resource = resources[at];
-		if (errorCode !== errorCodes.NONE || validateOnly || resource === void 0) continue;
-		tellConfigChange(context, before, resource);
-	}
-	return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
-		errorCode,
-		errorMessage,
-		resourceType: resourceTypes[resourceType],
-		resourceName
-	}));
-}
-function kindOf(resourceType) {
-	if (resourceType === resourceTypes.topic) return "topic";
-	return resourceType === resourceTypes.broker ? "broker" : null;
-}
-// packages/broker/src/api/32-describe-configs.ts
-const describeConfigs = handler(apis.describeConfigs, {
-	min: 1,
-	max: 4
-}, (request, context) => {
-	return {
-		throttleTimeMs: 0,
-		results: [...new Map(request.resources.map((resource) => [`${resource.resourceType} ${resource.resourceName}`, resource])).values()].map((resource) => describe$1(resource, request, context))
-	};
-});
-function describe$1(resource, request, context) {
-	const { resourceType, resourceName, configurationKeys } = resource;
-	const found = configsOf(resource, context);
-	if (found.kind === "refused") {
-		const { errorCode, errorMessage } = found;
-		return {
-			errorCode,
-			errorMessage,
-			resourceType,
-			resourceName,
-			configs: []
-		};
-	}
-	const keys = configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys);
-	const configs = found.configs.filter((config) => keys === null || keys.has(config.name)).map((config) => answerOf(config, request));
-	return {
-		errorCode: errorCodes.NONE,
-		errorMessage: null,
-		resourceType,
-		resourceName,
-		configs
-	};
-}
-const refused$1 = (errorCode, errorMessage) => ({
-	kind: "refused",
-	errorCode,
-	errorMessage
-});
-function configsOf({ resourceType, resourceName }, context) {
-	const image = context.image();
-	const { properties } = context.config;
-	if (resourceType === resourceTypes.topic) {
-		const problem = topicNameProblem(resourceName);
-		if (problem !== null) return refused$1(errorCodes.INVALID_TOPIC_EXCEPTION, problem);
-		if (!image.topicsByName.has(resourceName)) return refused$1(errorCodes.UNKNOWN_TOPIC_OR_PARTITION, `The topic '${resourceName}' does not exist.`);
-		return {
-			kind: "found",
-			configs: describeTopicConfigs(image, properties, resourceName, context.nodeId)
-		};
-	}
-	if (resourceType !== resourceTypes.broker) return refused$1(errorCodes.INVALID_REQUEST, `Configurations of resource type ${resourceType} are not supported.`);
-	if (resourceName !== "" && resourceName !== String(context.nodeId)) {
-		const message = `Unexpected broker id, expected ${context.nodeId} or empty string, but received ${resourceName}`;
-		return refused$1(errorCodes.INVALID_REQUEST, message);
-	}
-	const brokerId = resourceName === "" ? null : context.nodeId;
-	return {
-		kind: "found",
-		configs: describeBrokerConfigs(image, properties, brokerId)
-	};
-}
-const answerOf = (config, request) => ({
-	name: config.name,
-	value: config.value,
-	readOnly: config.readOnly,
-	configSource: config.source,
-	isSensitive: config.isSensitive,
-	synonyms: request.includeSynonyms ? config.synonyms : [],
-	configType: config.configType,
-	documentation: request.includeDocumentation ? config.documentation : null
-});
-// packages/broker/src/api/33-alter-configs.ts
-const alterConfigs = handler(apis.alterConfigs, {
-	min: 0,
-	max: 2
-}, async (request, context) => {
-	return {
-		throttleTimeMs: 0,
-		responses: await alterResources(request.resources.map((resource) => ({
-			...resource,
-			plan: planOf$1(resource, context)
-		})), request.validateOnly, context)
-	};
-});
-function planOf$1({ resourceType, resourceName, configs }, context) {
-	const twice = duplicatesOf(configs.map((config) => config.name));
-	if (twice.size > 0) return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(", ")}`);
-	const kind = resourceType === resourceTypes.topic ? "topic" : "broker";
-	const changes = [];
-	for (const { name, value } of configs) {
-		if (value === null) return refusedPlan(`Null value not supported for ${name}`);
-		changes.push({
-			name,
-			operation: "set",
-			value
-		});
-	}
-	const kept = new Set(configs.map((config) => config.name));
-	for (const name of context.image().configs.get(`${kind}:${resourceName}`)?.keys() ?? []) if (!kept.has(name)) changes.push({
-		name,
-		operation: "delete",
-		value: null
-	});
-	return {
-		kind: "changes",
-		changes
-	};
-}
-// packages/broker/src/api/35-describe-log-dirs.ts
-const describeLogDirs = handler(apis.describeLogDirs, {
-	min: 1,
-	max: 5
-}, async (request, context) => {
-	const directory = await context.replicas.describeLogDirs();
-	const isAsked = filterOf(request);
-	const topics = new Map();
-	for (const { topicName, partition, sizeBytes, offsetLag } of directory.replicas) {
-		if (!isAsked(topicName, partition)) continue;
-		const partitions = topics.get(topicName) ?? [];
-		topics.set(topicName, partitions);
-		partitions.push({
-			partitionIndex: partition,
-			partitionSize: sizeBytes,
-			offsetLag,
-			isFutureKey: false
-		});
-	}
-	return {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.NONE,
-		results: [{
-			errorCode: directory.errorCode,
-			logDir: context.config.logDir,
-			topics: [...topics].map(([name, partitions]) => ({
-				name,
-				partitions
-			})),
-			totalBytes: directory.volume?.totalBytes ?? -1,
-			usableBytes: directory.volume?.usableBytes ?? -1
-		}]
-	};
-});
-function filterOf({ topics }) {
-	if (topics === null) return () => true;
-	const asked = new Map();
-	for (const { topic, partitions } of topics) {
-		const set = asked.get(topic) ?? new Set();
-		asked.set(topic, set);
-		for (const partition of partitions) set.add(partition);
-	}
-	return (topic, partition) => asked.get(topic)?.has(partition) ?? false;
-}
-// packages/broker/src/api/37-create-partitions.ts
-const createPartitions = handler(apis.createPartitions, {
-	min: 0,
-	max: 3
-}, async (request, context) => {
-	const duplicates = duplicatesOf(request.topics.map((topic) => topic.name));
-	const wanted = request.topics.filter((topic) => !duplicates.has(topic.name));
-	const refused = [...duplicates].map((name) => ({
-		name,
-		errorCode: errorCodes.INVALID_REQUEST,
-		errorMessage: "Duplicate topic in request."
-	}));
-	const results = wanted.length === 0 ? [] : await grow(wanted, request, context);
-	return {
-		throttleTimeMs: 0,
-		results: [...refused, ...results]
-	};
-});
-async function grow(wanted, { timeoutMs, validateOnly }, context) {
-	const topics = wanted.map(({ name, count, assignments }) => ({
-		name,
-		count,
-		assignments: assignments?.map(({ brokerIds }) => brokerIds) ?? null
-	}));
-	const forwarded = await forward(context.controller, "createPartitions", {
-		validateOnly,
-		topics
-	}, timeoutMs);
-	if (forwarded.kind === "failed") {
-		const { errorCode, errorMessage } = forwarded;
-		return wanted.map(({ name }) => ({
-			name,
-			errorCode,
-			errorMessage
-		}));
-	}
-	const results = forwarded.response.topics;
-	if (!validateOnly) {
-		const done = new Set(doneOf(results).map(({ name }) => name));
-		const grown = topics.filter(({ name }) => done.has(name));
-		tellChange(context, "partitions added", grown.map(({ name, count }) => `${name} to ${count}`));
-		await context.imageWaiters.until((image) => grown.every(({ name, count }) => (image.topicsByName.get(name)?.partitions.length ?? count) >= count));
-	}
-	return results.map(({ name, errorCode, errorMessage }) => ({
-		name,
-		errorCode,
-		errorMessage
-	}));
-}
-// packages/broker/src/api/42-delete-groups.ts
-const deleteGroups = handler(apis.deleteGroups, {
-	min: 0,
-	max: 2
-}, async (request, context) => {
-	const groupIds = [...new Set(request.groupsNames)];
-	const results = await Promise.all(groupIds.map(async (groupId) => ({
-		groupId,
-		...await context.groups.deleteGroup(groupId)
-	})));
-	tellChange(context, "groups deleted", doneOf(results).map(({ groupId }) => groupId));
-	return {
-		throttleTimeMs: 0,
-		results
-	};
-});
-// packages/broker/src/api/43-elect-leaders.ts
-const electionKinds = ["preferred", "unclean"];
-const electLeaders = handler(apis.electLeaders, {
-	min: 0,
-	max: 2
-}, async (request, context) => {
-	const kind = electionKinds[request.electionType];
-	const partitions = partitionsOf(request);
-	if (kind === void 0) return failed$1(partitions, errorCodes.INVALID_REQUEST, `Unknown election type ${request.electionType}.`);
-	const forwarded = await forward(context.controller, "electLeaders", {
-		kind,
-		partitions
-	}, request.timeoutMs);
-	if (forwarded.kind === "failed") return failed$1(partitions, forwarded.errorCode, forwarded.errorMessage);
-	const { errorCode, errorMessage, partitions: results } = forwarded.response;
-	if (errorCode !== errorCodes.NONE) return failed$1(partitions, errorCode, errorMessage);
-	tellChange(context, "leaders elected", doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`), { electionType: kind });
-	return {
-		throttleTimeMs: 0,
-		errorCode,
-		replicaElectionResults: byTopic$2(partitions === null ? results.filter((result) => result.errorCode !== errorCodes.ELECTION_NOT_NEEDED) : results)
-	};
-});
-const partitionsOf = ({ topicPartitions }) => topicPartitions?.flatMap(({ topic, partitions }) => [...new Set(partitions)].map((partition) => ({
-	topic,
-	partition
-}))) ?? null;
-const failed$1 = (partitions, errorCode, errorMessage) => ({
-	throttleTimeMs: 0,
-	errorCode,
-	replicaElectionResults: byTopic$2((partitions ?? []).map((asked) => ({
-		...asked,
-		errorCode,
-		errorMessage
-	})))
-});
-function byTopic$2(results) {
-	const topics = new Map();
-	for (const { topic, partition, errorCode, errorMessage } of results) {
-		const list = topics.get(topic) ?? [];
-		topics.set(topic, list);
-		list.push({
-			partitionId: partition,
-			errorCode,
-			errorMessage
-		});
-	}
-	return [...topics].map(([topic, partitionResult]) => ({
-		topic,
-		partitionResult
-	}));
-}
-// packages/broker/src/api/44-incremental-alter-configs.ts
-const operations = [
-	"set",
-	"delete",
-	"append",
-	"subtract"
-];
-const incrementalAlterConfigs = handler(apis.incrementalAlterConfigs, {
-	min: 0,
-	max: 1
-}, async (request, context) => {
-	return {
-		throttleTimeMs: 0,
-		responses: await alterResources(request.resources.map((resource) => ({
-			...resource,
-			plan: planOf(resource)
-		})), request.validateOnly, context)
-	};
-});
-function planOf({ configs }) {
-	const twice = duplicatesOf(configs.map((config) => config.name));
-	if (twice.size > 0) return refusedPlan(`Error due to duplicate config keys: ${[...twice].join(", ")}`);
-	const changes = [];
-	for (const { name, configOperation, value } of configs) {
-		const operation = operations[configOperation];
-		if (operation === void 0) return refusedPlan(`Unknown operation type ${configOperation} for ${name}`);
-		if (operation !== "delete" && value === null) return refusedPlan(`Null value not supported for ${name}`);
-		changes.push({
-			name,
-			operation,
-			value: operation === "delete" ? null : value
-		});
-	}
-	return {
-		kind: "changes",
-		changes
-	};
-}
-// packages/broker/src/api/45-alter-partition-reassignments.ts
-const alterPartitionReassignments = handler(apis.alterPartitionReassignments, {
-	min: 0,
-	max: 1
-}, async (request, context) => {
-	const { allowReplicationFactorChange } = request;
-	const asked = request.topics.flatMap(({ name, partitions }) => partitions.map(({ partitionIndex, replicas }) => ({
-		topic: name,
-		partition: partitionIndex,
-		replicas
-	})));
-	const duplicates = duplicatesOf(asked.map(keyOf));
-	const { answers, failure } = await reassign(asked.filter((each) => !duplicates.has(keyOf(each))), request, context);
-	for (const each of asked) {
-		const errorMessage = `${each.topic}-${each.partition} is named more than once.`;
-		if (duplicates.has(keyOf(each))) answers.push({
-			...each,
-			errorCode: errorCodes.INVALID_REQUEST,
-			errorMessage
-		});
-	}
-	return {
-		throttleTimeMs: 0,
-		allowReplicationFactorChange,
-		errorCode: failure?.errorCode ?? errorCodes.NONE,
-		errorMessage: failure?.errorMessage ?? null,
-		responses: failure === null ? byTopic$1(request, answers) : []
-	};
-});
-const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
-async function reassign(wanted, { timeoutMs, allowReplicationFactorChange }, context) {
-	const { clock, controller, imageWaiters } = context;
-	const deadlineMs = clock.monotonicMs() + timeoutMs;
-	const answers = [];
-	let failure = null;
-	for (const partitions of inParts(wanted, () => 1)) {
-		const forwarded = failure ?? await forward(controller, "alterPartitionReassignments", {
-			allowReplicationFactorChange,
-			partitions
-		}, deadlineMs - clock.monotonicMs());
-		if (forwarded.kind === "answered") {
-			answers.push(...forwarded.response.partitions);
-			continue;
-		}
-		if (answers.length === 0) return {
-			answers,
-			failure: forwarded
-		};
-		failure = forwarded;
-		const { errorCode, errorMessage } = forwarded;
-		for (const each of partitions) answers.push({
-			...each,
-			errorCode,
-			errorMessage
-		});
-	}
-	const done = new Set(doneOf(answers).map(keyOf));
-	const begun = wanted.filter((each) => done.has(keyOf(each)));
-	tellChange(context, "partitions reassigned", begun.map(({ topic, partition, replicas }) => replicas === null ? `${topic}-${partition} back` : `${topic}-${partition} to ${replicas.join(",")}`));
-	await imageWaiters.until((image) => begun.every((each) => isShown(image, each)));
-	return {
-		answers,
-		failure: null
-	};
-}
-function isShown(image, { topic, partition, replicas }) {
-	const found = image.topicsByName.get(topic)?.partitions[partition];
-	return found === void 0 || (replicas === null ? !isMoving(found) : isTarget(found, replicas));
-}
-const isMoving = ({ addingReplicas, removingReplicas }) => addingReplicas.length + removingReplicas.length > 0;
-function isTarget({ replicas, removingReplicas }, target) {
-	return replicas.filter((id) => !removingReplicas.includes(id)).join() === target.join();
-}
-function byTopic$1(request, answers) {
-	const topics = new Map();
-	for (const { name } of request.topics) topics.set(name, []);
-	for (const { topic, partition, errorCode, errorMessage } of answers) topics.get(topic)?.push({
-		partitionIndex: partition,
-		errorCode,
-		errorMessage
-	});
-	return [...topics].map(([name, partitions]) => ({
-		name,
-		partitions
-	}));
-}
-// packages/broker/src/api/46-list-partition-reassignments.ts
-const listPartitionReassignments = handler(apis.listPartitionReassignments, {
-	min: 0,
-	max: 0
-}, (request, context) => {
-	const image = context.image();
-	const topics = [];
-	if (request.topics === null) for (const topic of image.topicsByName.values()) push(topics, topic, () => true);
-	else {
-		const asked = new Map();
-		for (const { name, partitionIndexes } of request.topics) {
-			const partitions = asked.get(name) ?? new Set();
-			asked.set(name, partitions);
-			for (const partition of partitionIndexes) partitions.add(partition);
-		}
-		for (const [name, partitions] of asked) push(topics, image.topicsByName.get(name), (p) => partitions.has(p));
-	}
-	return {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.NONE,
-		errorMessage: null,
-		topics
-	};
-});
-function push(topics, topic, isAsked) {
-	if (topic === void 0) return;
-	const partitions = topic.partitions.filter((p) => isAsked(p.partition) && p.addingReplicas.length + p.removingReplicas.length > 0).map(({ partition, replicas, addingReplicas, removingReplicas }) => ({
-		partitionIndex: partition,
-		replicas,
-		addingReplicas: addingReplicas.filter((id) => !removingReplicas.includes(id)),
-		removingReplicas
-	}));
-	if (partitions.length > 0) topics.push({
-		name: topic.name,
-		partitions
-	});
-}
-// packages/broker/src/api/47-offset-delete.ts
-const offsetDelete = handler(apis.offsetDelete, {
-	min: 0,
-	max: 0
-}, async (request, context) => {
-	const image = context.image();
-	const requested = request.topics.map(({ name, partitions }) => {
-		const partitionCount = image.topicsByName.get(name)?.partitions.length ?? 0;
-		const isThere = (index) => index >= 0 && index < partitionCount;
-		return {
-			name,
-			indexes: partitions.map((each) => each.partitionIndex),
-			isThere
-		};
-	});
-	const deleted = await context.groups.deleteOffsets({
-		groupId: request.groupId,
-		topics: requested.map(({ name, indexes, isThere }) => ({
-			name,
-			partitions: indexes.filter(isThere)
-		}))
-	});
-	const { errorCode } = deleted;
-	if (errorCode !== errorCodes.NONE) return {
-		errorCode,
-		throttleTimeMs: 0,
-		topics: []
-	};
-	return {
-		errorCode,
-		throttleTimeMs: 0,
-		topics: requested.map(({ name, indexes, isThere }, at) => {
-			const results = deleted.topics[at]?.partitions.values();
-			return {
-				name,
-				partitions: indexes.map((partitionIndex) => ({
-					partitionIndex,
-					errorCode: isThere(partitionIndex) ? results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-				}))
-			};
-		})
-	};
-});
-// packages/broker/src/api/55-describe-quorum.ts
-const controllerListener$1 = "CONTROLLER";
-const describeQuorum = handler(apis.describeQuorum, {
-	min: 0,
-	max: 2
-}, async (request, context) => {
-	const forwarded = await forward(context.controller, "describeQuorum", {}, context.config.requestTimeoutMs);
-	const failure = forwarded.kind === "failed" ? forwarded : forwarded.response;
-	if (forwarded.kind === "failed" || forwarded.response.errorCode !== errorCodes.NONE) {
-		const { errorCode, errorMessage } = failure;
-		return {
-			errorCode,
-			errorMessage,
-			topics: [],
-			nodes: []
-		};
-	}
-	const quorum = forwarded.response;
-	const described = {
-		partitionIndex: 0,
-		errorCode: errorCodes.NONE,
-		errorMessage: null,
-		leaderId: quorum.leaderId,
-		leaderEpoch: quorum.leaderEpoch,
-		highWatermark: quorum.highWatermark,
-		currentVoters: quorum.voters.map(replicaState),
-		observers: quorum.observers.map(replicaState)
-	};
-	const topics = [...askedOnce(request)].map(([topicName, partitions]) => ({
-		topicName,
-		partitions: [...partitions].map((partition) => topicName === "__cluster_metadata" && partition === 0 ? described : unknown(partition))
-	}));
-	const nodes = [...new Map([...quorum.observers, ...quorum.voters].map((each) => [each.nodeId, each])).values()].filter(({ host }) => host !== "").map(({ nodeId, host, port }) => ({
-		nodeId,
-		listeners: [{
-			name: controllerListener$1,
-			host,
-			port
-		}]
-	}));
-	return {
-		errorCode: errorCodes.NONE,
-		errorMessage: null,
-		topics,
-		nodes
-	};
-});
-function askedOnce({ topics }) {
-	const asked = new Map();
-	for (const { topicName, partitions } of topics) {
-		const indexes = asked.get(topicName) ?? new Set();
-		asked.set(topicName, indexes);
-		for (const { partitionIndex } of partitions) indexes.add(partitionIndex);
-	}
-	return asked;
-}
-const replicaState = (replica) => ({
-	replicaId: replica.nodeId,
-	replicaDirectoryId: replica.directoryId,
-	logEndOffset: replica.logEndOffset,
-	lastFetchTimestamp: replica.lastFetchTimestampMs,
-	lastCaughtUpTimestamp: replica.lastCaughtUpTimestampMs
-});
-const unknown = (partitionIndex) => ({
-	partitionIndex,
-	errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-	errorMessage: null,
-	leaderId: -1,
-	leaderEpoch: -1,
-	highWatermark: -1,
-	currentVoters: [],
-	observers: []
-});
-// packages/broker/src/api/60-describe-cluster.ts
-const endpointTypes = {
-	broker: 1,
-	controller: 2
-};
-const describeCluster = handler(apis.describeCluster, {
-	min: 0,
-	max: 2
-}, (request, context) => {
-	const refusal = refusalOf(request, "broker", context);
-	if (refusal !== null) return refusal;
-	const { brokers, controllerId } = clusterView(context);
-	const live = brokers.map((node) => ({
-		...node,
-		brokerId: node.nodeId,
-		isFenced: false
-	}));
-	const all = request.includeFencedBrokers ? [...live, ...fencedBrokers(context)] : live;
-	return described(request, context, {
-		controllerId,
-		brokers: all
-	});
-});
-const describeControllers = handler(apis.describeCluster, {
-	min: 0,
-	max: 2
-}, (request, context) => {
-	const refusal = refusalOf(request, "controller", context);
-	if (refusal !== null) return refusal;
-	const { leaderId, voters } = context.quorum();
-	const brokers = voters.map(({ nodeId, host, port }) => ({
-		brokerId: nodeId,
-		host,
-		port,
-		rack: null,
-		isFenced: false
-	}));
-	return described(request, context, {
-		controllerId: leaderId ?? -1,
-		brokers
-	});
-});
-const described = ({ endpointType, includeClusterAuthorizedOperations }, { clusterId }, nodes) => ({
-	throttleTimeMs: 0,
-	errorCode: errorCodes.NONE,
-	errorMessage: null,
-	endpointType,
-	clusterId,
-	...nodes,
-	clusterAuthorizedOperations: includeClusterAuthorizedOperations ? clusterOperations : notAsked
-});
-function refusalOf({ endpointType }, own, { clusterId, header }) {
-	if (endpointType === endpointTypes[own]) return null;
-	const other = own === "broker" ? "controller" : "broker";
-	const isOther = endpointType === endpointTypes[other];
-	const mismatch = header.apiVersion === 0 ? errorCodes.INVALID_REQUEST : errorCodes.MISMATCHED_ENDPOINT_TYPE;
-	return {
-		throttleTimeMs: 0,
-		errorCode: isOther ? mismatch : errorCodes.UNSUPPORTED_ENDPOINT_TYPE,
-		errorMessage: isOther ? `This is a ${own}'s endpoint, and the request is for one of a ${other}.` : `Unsupported endpoint type ${endpointType}`,
-		endpointType: endpointTypes.broker,
-		clusterId,
-		controllerId: -1,
-		brokers: [],
-		clusterAuthorizedOperations: notAsked
-	};
-}
-function fencedBrokers(context) {
-	const { listenerName } = context.connection;
-	return [...context.image().brokers.values()].filter((broker) => broker.fenced).sort((a, b) => a.id - b.id).flatMap((broker) => {
-		const node = nodeOf(broker, listenerName);
-		if (node === void 0) return [];
-		const { host, port, rack } = node;
-		return [{
-			brokerId: broker.id,
-			host,
-			port,
-			rack,
-			isFenced: true
-		}];
-	});
-}
-// packages/broker/src/api/61-describe-producers.ts
-const describeProducers = handler(apis.describeProducers, {
-	min: 0,
-	max: 0
-}, (request, context) => {
-	const asked = new Map();
-	for (const { name, partitionIndexes } of request.topics) asked.set(name, new Set([...asked.get(name) ?? [], ...partitionIndexes]));
-	const image = context.image();
-	return {
-		throttleTimeMs: 0,
-		topics: Array.from(asked, ([name, partitions]) => {
-			const topic = image.topicsByName.get(name);
-			return {
-				name,
-				partitions: Array.from(partitions, (partitionIndex) => {
-					const { errorCode, producers } = topic !== void 0 && partitionOf(topic, partitionIndex) !== void 0 ? context.replicas.producers(topic.id, partitionIndex) : {
-						errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-						producers: []
-					};
-					return {
-						partitionIndex,
-						errorCode,
-						errorMessage: null,
-						activeProducers: Array.from(producers, (producer) => ({
-							producerId: producer.producerId,
-							producerEpoch: producer.producerEpoch,
-							lastSequence: producer.batches.at(-1)?.lastSequence ?? -1,
-							lastTimestamp: producer.lastTimestampMs,
-							coordinatorEpoch: producer.coordinatorEpoch,
-							currentTxnStartOffset: producer.currentTransactionFirstOffset
-						}))
-					};
-				})
-			};
-		})
-	};
-});
-// packages/broker/src/api/64-unregister-broker.ts
-const unregisterBroker = handler(apis.unregisterBroker, {
-	min: 0,
-	max: 0
-}, async (request, context) => {
-	const { brokerId } = request;
-	const forwarded = await forward(context.controller, "unregisterBroker", { brokerId }, context.config.requestTimeoutMs);
-	const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-	if (errorCode === errorCodes.NONE) tellChange(context, "broker unregistered", [`${brokerId}`]);
-	return {
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage
-	};
-});
-// packages/broker/src/api/74-list-config-resources.ts
-const known = Object.values(resourceTypes);
-const listConfigResources = handler(apis.listConfigResources, {
-	min: 0,
-	max: 1
-}, (request, context) => {
-	const none = {
-		throttleTimeMs: 0,
-		configResources: []
-	};
-	if (context.header.apiVersion === 0) return {
-		...none,
-		errorCode: errorCodes.NONE
-	};
-	const asked = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes);
-	if ([...asked].some((type) => !known.includes(type))) return {
-		...none,
-		errorCode: errorCodes.UNSUPPORTED_VERSION
-	};
-	const { topicsByName, brokers } = context.image();
-	const configResources = [];
-	const list = (resourceType, names) => {
-		if (!asked.has(resourceType)) return;
-		for (const name of names) configResources.push({
-			resourceName: `${name}`,
-			resourceType
-		});
-	};
-	list(resourceTypes.topic, topicsByName.keys());
-	list(resourceTypes.broker, brokers.keys());
-	return {
-		throttleTimeMs: 0,
-		errorCode: errorCodes.NONE,
-		configResources
-	};
-});
-// packages/broker/src/api/75-describe-topic-partitions.ts
-const describeTopicPartitions = handler(apis.describeTopicPartitions, {
-	min: 0,
-	max: 0
-}, (request, context) => {
-	const image = context.image();
-	const { cursor } = request;
-	const named = new Set(request.topics.map((topic) => topic.name));
-	if (!(cursor === null || named.size === 0 || named.has(cursor.topicName)) || cursor !== null && cursor.partitionIndex < 0) return {
-		throttleTimeMs: 0,
-		topics: [...named].map((name) => failed(name, errorCodes.INVALID_REQUEST)),
-		nextCursor: null
-	};
-	const from = cursor?.topicName ?? "";
-	return page([...named.size === 0 ? image.topicsByName.keys() : named].filter((name) => name >= from).sort(), request, image, context);
-});
-function page(names, { cursor, responsePartitionLimit }, image, context) {
-	let left = Math.max(1, Math.min(responsePartitionLimit, context.config.maxRequestPartitionSizeLimit));
-	const views = new PartitionViews(image, context.connection.listenerName);
-	const topics = [];
-	for (const name of names) {
-		if (left === 0) return {
-			throttleTimeMs: 0,
-			topics,
-			nextCursor: {
-				topicName: name,
-				partitionIndex: 0
-			}
-		};
-		const topic = image.topicsByName.get(name);
-		if (topic === void 0) {
-			const code = topicNameProblem(name) === null ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.INVALID_TOPIC_EXCEPTION;
-			topics.push(failed(name, code));
-			continue;
-		}
-		const first = name === cursor?.topicName ? cursor.partitionIndex : 0;
-		const end = Math.min(topic.partitions.length, first + left);
-		topics.push(describe(topic, topic.partitions.slice(first, end), views));
-		left -= Math.max(0, end - first);
-		if (end < topic.partitions.length) return {
-			throttleTimeMs: 0,
-			topics,
-			nextCursor: {
-				topicName: name,
-				partitionIndex: end
-			}
-		};
-	}
-	return {
-		throttleTimeMs: 0,
-		topics,
-		nextCursor: null
-	};
-}
-const failed = (name, errorCode) => ({
-	errorCode,
-	name,
-	topicId: zeroUuid,
-	isInternal: internalTopics.has(name),
-	partitions: [],
-	topicAuthorizedOperations: notAsked
-});
-function describe(topic, partitions, views) {
-	return {
-		errorCode: errorCodes.NONE,
-		name: topic.name,
-		topicId: topic.id,
-		isInternal: internalTopics.has(topic.name),
-		partitions: partitions.map((partition) => ({
-			...views.of(partition),
-			eligibleLeaderReplicas: partition.elr ?? [],
-			lastKnownElr: partition.lastKnownElr ?? []
-		})),
-		topicAuthorizedOperations: topicOperations
-	};
-}
-// packages/broker/src/api/80-add-raft-voter.ts
-const controllerListener = "CONTROLLER";
-const hostLengthMax = 255;
-const askAgainMs = 100;
-const readyWaitMaxMs = 5e3;
-const addRaftVoter = handler(apis.addRaftVoter, {
-	min: 0,
-	max: 1
-}, async (request, context) => {
-	const { clusterId, voterId, voterDirectoryId, listeners, timeoutMs, ackWhenCommitted } = request;
-	const place = listeners.find(({ name }) => name === controllerListener) ?? listeners[0];
-	const objection = objectionTo(place);
-	if (objection !== null || place === void 0) {
-		const errorMessage = `Add voter request: ${objection}`;
-		return {
-			throttleTimeMs: 0,
-			errorCode: errorCodes.INVALID_REQUEST,
-			errorMessage
-		};
-	}
-	const { host, port } = place;
-	const forwarded = await addOnceReady({
-		clusterId,
-		nodeId: voterId,
-		directoryId: voterDirectoryId,
-		host,
-		port,
-		waitsForCommit: ackWhenCommitted ?? true
-	}, timeoutMs, context);
-	const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-	if (errorCode === errorCodes.NONE) tellChange(context, "voter added", [`${voterId}`]);
-	return {
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage
-	};
-});
-async function addOnceReady(request, timeoutMs, { controller, clock }) {
-	const deadlineMs = clock.monotonicMs() + Math.min(timeoutMs / 2, readyWaitMaxMs);
-	for (;;) {
-		const forwarded = await forward(controller, "addRaftVoter", request, timeoutMs);
-		if (!(forwarded.kind === "answered" && forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT) || clock.monotonicMs() + askAgainMs > deadlineMs) return forwarded;
-		await pause(clock, askAgainMs);
-	}
-}
-function objectionTo(place) {
-	if (place === void 0) return "it names no listener, so nobody could reach the voter.";
-	const { name, host, port } = place;
-	if (host === "" || host.length > hostLengthMax || /[\s\p{Cc}]/u.test(host)) return `listener ${name} has no host that could be reached.`;
-	return port === 0 ? `listener ${name} has port 0.` : null;
-}
-// packages/broker/src/api/81-remove-raft-voter.ts
-const removeRaftVoter = handler(apis.removeRaftVoter, {
-	min: 0,
-	max: 0
-}, async (request, context) => {
-	const { clusterId, voterId, voterDirectoryId } = request;
-	const forwarded = await forward(context.controller, "removeRaftVoter", {
-		clusterId,
-		nodeId: voterId,
-		directoryId: voterDirectoryId
-	}, context.config.requestTimeoutMs);
-	const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-	if (errorCode === errorCodes.NONE) tellChange(context, "voter removed", [`${voterId}`]);
-	return {
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage
-	};
-});
-// packages/broker/src/api/table.ts
-const handlers = [
-	produce,
-	fetch,
-	listOffsets,
-	metadata,
-	offsetCommit,
-	offsetFetch,
-	findCoordinator,
-	joinGroup,
-	heartbeat,
-	leaveGroup,
-	syncGroup,
-	describeGroups,
-	listGroups,
-	saslHandshake,
-	createTopics,
-	deleteTopics,
-	deleteRecords,
-	initProducerId,
-	offsetForLeaderEpoch,
-	describeAcls,
-	describeConfigs,
-	alterConfigs,
-	describeLogDirs,
-	createPartitions,
-	deleteGroups,
-	electLeaders,
-	incrementalAlterConfigs,
-	alterPartitionReassignments,
-	listPartitionReassignments,
-	offsetDelete,
-	describeQuorum,
-	describeCluster,
-	describeProducers,
-	unregisterBroker,
-	listConfigResources,
-	describeTopicPartitions,
-	addRaftVoter,
-	removeRaftVoter
-];
 // packages/broker/src/auto-create.ts
 const maxInFlight = 1e3;
 const retryAfterMs = 250;
@@ -3411,65 +3821,6 @@ var ConsumerSessions = class {
 		if (this.#sessions.delete(session.sessionId)) this.#partitionCount -= session.size;
 	}
 };
-// packages/broker/src/features.ts
-const supportedFeatures = [{
-	name: "metadata.version",
-	minVersion: 7,
-	maxVersion: 30,
-	finalizedVersion: 30
-}, {
-	name: "kraft.version",
-	minVersion: 1,
-	maxVersion: 1,
-	finalizedVersion: 1
-}];
-// packages/broker/src/api/18-api-versions.ts
-const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
-const maxSoftwareLength = 256;
-const isSoftwareText = (text) => text.length <= maxSoftwareLength && softwarePattern.test(text);
-const advertisedFromZero = new Set([apis.produce.key]);
-function advertised(handlers) {
-	return [...handlers].map(({ api, versions }) => ({
-		apiKey: api.key,
-		minVersion: advertisedFromZero.has(api.key) ? 0 : versions.min,
-		maxVersion: versions.max
-	})).sort((a, b) => a.apiKey - b.apiKey);
-}
-const apiVersions = (table) => handler(apis.apiVersions, {
-	min: 0,
-	max: 4
-}, (request, context) => {
-	const { apiVersion } = context.header;
-	if (apiVersion >= 3) {
-		const { clientSoftwareName: name, clientSoftwareVersion: version } = request;
-		if (!isSoftwareText(name) || !isSoftwareText(version)) return {
-			errorCode: errorCodes.INVALID_REQUEST,
-			apiKeys: [],
-			throttleTimeMs: 0
-		};
-		context.connection.clientSoftware = {
-			name,
-			version
-		};
-	}
-	const features = supportedFeatures.filter((feature) => apiVersion >= 4 || feature.minVersion > 0);
-	return {
-		errorCode: errorCodes.NONE,
-		apiKeys: [...table()],
-		throttleTimeMs: 0,
-		supportedFeatures: features.map(({ name, minVersion, maxVersion }) => ({
-			name,
-			minVersion,
-			maxVersion
-		})),
-		finalizedFeaturesEpoch: context.image().endOffset,
-		finalizedFeatures: supportedFeatures.map(({ name, finalizedVersion }) => ({
-			name,
-			maxVersionLevel: finalizedVersion,
-			minVersionLevel: finalizedVersion
-		}))
-	};
-});
 // packages/broker/src/dispatch.ts
 const headerStartBytes = 8;
 var Dispatcher = class {
@@ -4095,110 +4446,6 @@ var ColdPace = class {
 		this.#lookedBytes = bytes;
 	}
 };
-// packages/broker/src/replication/timers.ts
-var TimerQueue = class {
-	#clock;
-	#heap = [];
-	#armedForMs = 1e400;
-	#disarm = () => {};
-	constructor(clock) {
-		this.#clock = clock;
-	}
-	get size() {
-		return this.#heap.length;
-	}
-	at(deadlineMs, run) {
-		const timer = {
-			deadlineMs,
-			run,
-			index: this.#heap.length
-		};
-		this.#heap.push(timer);
-		this.#up(timer);
-		if (deadlineMs < this.#armedForMs) this.#arm(deadlineMs);
-		return timer;
-	}
-	cancel(timer) {
-		const hole = timer.index;
-		if (hole < 0) return;
-		timer.index = -1;
-		const last = this.#heap.pop();
-		if (last === timer) return;
-		last.index = hole;
-		this.#heap[hole] = last;
-		this.#up(last);
-		this.#down(last);
-	}
-	stop() {
-		this.#disarm();
-		for (const timer of this.#heap) timer.index = -1;
-		this.#heap.length = 0;
-		this.#armedForMs = 1e400;
-	}
-	#arm(deadlineMs) {
-		this.#disarm();
-		this.#armedForMs = deadlineMs;
-		this.#disarm = this.#clock.wakeAt(deadlineMs, () => this.#wake());
-	}
-	#wake() {
-		this.#armedForMs = 1e400;
-		this.#disarm = () => {};
-		const nowMs = this.#clock.monotonicMs();
-		for (let next = this.#heap[0]; next && next.deadlineMs <= nowMs; next = this.#heap[0]) {
-			this.cancel(next);
-			next.run();
-		}
-		const next = this.#heap[0];
-		if (next && next.deadlineMs < this.#armedForMs) this.#arm(next.deadlineMs);
-	}
-	#up(timer) {
-		const heap = this.#heap;
-		while (timer.index > 0) {
-			const at = timer.index - 1 >> 1;
-			const parent = heap[at];
-			if (parent.deadlineMs <= timer.deadlineMs) return;
-			heap[timer.index] = parent;
-			parent.index = timer.index;
-			heap[at] = timer;
-			timer.index = at;
-		}
-	}
-	#down(timer) {
-		const heap = this.#heap;
-		for (;;) {
-			let at = timer.index * 2 + 1;
-			if (at >= heap.length) return;
-			const right = heap[at + 1];
-			if (right && right.deadlineMs < heap[at].deadlineMs) at++;
-			const child = heap[at];
-			if (timer.deadlineMs <= child.deadlineMs) return;
-			heap[timer.index] = child;
-			child.index = timer.index;
-			heap[at] = timer;
-			timer.index = at;
-		}
-	}
-};
-var EndOfTurn = class {
-	#clock;
-	#run;
-	#cancel = null;
-	constructor(clock, run) {
-		this.#clock = clock;
-		this.#run = run;
-	}
-	request() {
-		if (this.#cancel) return;
-		this.#cancel = this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
-			this.#cancel = null;
-			this.#run();
-		});
-	}
-	stop() {
-		this.#cancel?.();
-		this.#cancel = null;
-	}
-};
 // packages/broker/src/replication/alter-partition-queue.ts
 const alterPartitionTimeoutMs = 5e3;
 const lostAttemptMaxMs = 3e4;
@@ -4348,16 +4595,17 @@ var FollowerPosition = class {
 		if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1;
 		this.currentLeaderEpoch = named.currentLeaderEpoch;
 		this.partitionEpoch = named.partitionEpoch;
-		if (named.fetchOffset !== this.fetchOffset) {
-			this.cold?.read.release();
-			this.cold = null;
-		}
+		if (named.fetchOffset !== this.fetchOffset) this.releaseCold();
 		this.fetchOffset = named.fetchOffset;
 		this.lastFetchedEpoch = named.lastFetchedEpoch;
 		this.logStartOffset = named.logStartOffset;
 		this.maxBytes = named.maxBytes;
 		this.isAnswered = false;
 		this.isTaken = false;
+	}
+	releaseCold() {
+		this.cold?.read.release();
+		this.cold = null;
 	}
 	told(result) {
 		const isTaken = result.errorCode === 0 && !result.diverging;
@@ -4430,7 +4678,10 @@ var FetchSessions = class {
 	}
 	unhosted(partition) {
 		const positions = partition.takePositions();
-		for (const position of positions) position.hosted = null;
+		for (const position of positions) {
+			position.releaseCold();
+			position.hosted = null;
+		}
 		this.changed(positions);
 		for (const position of positions) this.#list(position);
 	}
@@ -4496,6 +4747,7 @@ var FetchSessions = class {
 		else this.#unhosted.set(key, new Set([position]));
 	}
 	#unlist(position) {
+		position.releaseCold();
 		if (position.hosted) {
 			position.hosted.removePosition(position);
 			position.hosted = null;
@@ -4628,9 +4880,15 @@ var Flusher = class {
 			this.#durable(partition, unwritten !== null);
 		}, (error) => {
 			partition.isFlushing = false;
-			if (!(error instanceof ClusterError)) throw error;
-			this.#failed(partition, error);
+			this.#fail(partition, error);
 		});
+	}
+	sync(partition) {
+		partition.log.flush().catch((error) => this.#fail(partition, error));
+	}
+	#fail(partition, error) {
+		if (!(error instanceof ClusterError)) throw error;
+		this.#failed(partition, error);
 	}
 };
 // packages/broker/src/replication/isr.ts
@@ -5375,8 +5633,7 @@ var LeaderSide = class {
 				if (!(error instanceof ClusterError)) throw error;
 				return toldOf(partition, { errorCode: readErrorCode(error) });
 			} finally {
-				position.cold?.read.release();
-				position.cold = null;
+				position.releaseCold();
 			}
 			if (records.length === 0) return { kind: "full" };
 		}
@@ -6509,7 +6766,7 @@ var Housekeeping = class {
 	}
 	#flushIfDue(partition) {
 		const { clock } = this.#options.context;
-		if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.request(partition);
+		if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition);
 	}
 	#spread(among, job) {
 		const { storageFailed } = this.#options;
@@ -7764,24 +8021,6 @@ const groupConfig = (properties) => ({
 	offsetsCommitTimeoutMs: properties.number("offsets.commit.timeout.ms"),
 	offsetsLoadBufferBytes: properties.number("offsets.load.buffer.size")
 });
-// packages/broker/src/api/controller-table.ts
-const controllerHandlers = [
-	saslHandshake,
-	createTopics,
-	deleteTopics,
-	describeConfigs,
-	alterConfigs,
-	createPartitions,
-	electLeaders,
-	incrementalAlterConfigs,
-	alterPartitionReassignments,
-	listPartitionReassignments,
-	describeQuorum,
-	describeControllers,
-	unregisterBroker,
-	addRaftVoter,
-	removeRaftVoter
-];
 // packages/broker/src/controller-endpoint.ts
 var ControllerEndpoint = class {
 	#dispatcher;

@@ -1,6 +1,7 @@
+import { exitCodes, printJson, printLine } from "./client2.js";
 import { readHistory, verdictLines } from "./report.js";
-import { judge } from "./history2.js";
-import { exitCodes, printJson, printLine } from "./output.js";
+import { judge } from "./verdict.js";
+import "./output.js";
 // packages/cli/src/commands/chaos-check.ts
 async function check(file, options) {
 	const history = await readHistory(file);

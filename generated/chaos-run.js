@@ -3,19 +3,18 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { apis, errorCodes } from "./protocol.js";
 import { HistoryFile, clock, readHistory, verdictLines } from "./report.js";
-import { judge } from "./history2.js";
+import { judge } from "./verdict.js";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
 import { Prng, shellWord } from "./common.js";
-import { CliError, bold, count, dim, exitCodes, printJson, printLine } from "./output.js";
-import "./client2.js";
+import { CliError, ClusterClient, PartitionReader, Producer, bold, count, deleteTopics, dim, exitCodes, listOffsets, outcomeText, printJson, printLine, withClient } from "./client2.js";
 import { scenarios } from "./scenarios.js";
-import { ClusterClient, PartitionReader, Producer, deleteTopics, listOffsets, outcomeText, withClient } from "./cli-client.js";
-import { fetchStatus, newCluster, nodeDirectory, parseOverrides, postToNode, processState, readPid, requireNode, requireState, signal, spawnNode, startNodes, stopNodes, waitUntilGone, waitUntilReady } from "./cli-local-cluster.js";
+import { fetchStatus, newCluster, nodeDirectory, parseOverrides, postToNode, processState, readPid, requireNode, requireState, signal, spawnNode, startNodes, stopNodes, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
 import { tmpdir } from "node:os";
 import { connect, createServer } from "node:net";
 import { Transform } from "node:stream";
 import { spawn } from "node:child_process";
-// packages/cli/src/chaos/load/topics.ts
+import "./output.js";
+// packages/chaos/src/load/topics.ts
 const partitionsMax = 2;
 const rolledTopics = 3;
 const retentionMs = 2e4;
@@ -75,7 +74,7 @@ function topicsWithCompaction(name, partitions, configs) {
 		expiring
 	];
 }
-// packages/cli/src/chaos/load/counters.ts
+// packages/chaos/src/load/counters.ts
 var LoadCounters = class {
 	unknown = 0;
 	errors = 0;
@@ -109,7 +108,7 @@ var LoadCounters = class {
 		return [...this.#lastAckMs.values()].filter((lastMs) => lastMs < before).length;
 	}
 };
-// packages/cli/src/chaos/load/records.ts
+// packages/chaos/src/load/records.ts
 const hotKeys = 8;
 const coldKeys = 128;
 const coldEvery = 8;
@@ -154,7 +153,7 @@ function numberOf({ key, value, headers }) {
 	return isSame(sent.key, key) && isSame(sent.value, value) ? number : -1;
 }
 const isSame = (sent, read) => sent === null || read === null ? sent === read : Buffer.compare(sent, read) === 0;
-// packages/cli/src/chaos/load/partition-writer.ts
+// packages/chaos/src/load/partition-writer.ts
 const recordsPerSendMax = 100;
 const batchBytes = 1e6;
 const requestTimeoutMs = 1500;
@@ -250,7 +249,7 @@ var Sender = class Sender {
 		}
 	}
 };
-// packages/cli/src/chaos/load/reading.ts
+// packages/chaos/src/load/reading.ts
 const errorPauseMs = 100;
 const drainTimeoutMs = 12e4;
 const drainAttempts = 3;
@@ -331,7 +330,7 @@ async function readOnce(options, stream) {
 	for (const position of positions.filter(isRead)) file.readToEnd(`${position.topic}/${position.partition}`, stream);
 	return positions.filter((position) => !isRead(position)).map(({ topic, partition }) => `${topic}-${partition}`);
 }
-// packages/cli/src/chaos/load/load.ts
+// packages/chaos/src/load/load.ts
 const clientTimeouts = {
 	retryTimeoutMs: 1e4,
 	queryTimeoutMs: 1e3,
@@ -416,7 +415,7 @@ var Load = class {
 		return client;
 	}
 };
-// packages/cli/src/chaos/torture/victim.ts
+// packages/chaos/src/torture/victim.ts
 const remedies = {
 	kill: "start",
 	stop: "start",
@@ -432,7 +431,7 @@ const remedies = {
 };
 const faults = Object.keys(remedies);
 const isFault = (word) => Object.hasOwn(remedies, word);
-// packages/cli/src/chaos/torture/torture.ts
+// packages/chaos/src/torture/torture.ts
 const remedyOrder = [
 	"reconnect",
 	"resume",
@@ -505,7 +504,7 @@ var Torture = class {
 		}
 	}
 };
-// packages/cli/src/chaos/run.ts
+// packages/chaos/src/run.ts
 const calmMs = 1e3;
 const restMinMs = 300;
 const restMaxMs = 1500;
@@ -610,7 +609,7 @@ function live({ file, say }, torture, load) {
 	const timer = setInterval(() => void tell(), liveEveryMs);
 	return () => clearInterval(timer);
 }
-// packages/cli/src/chaos/network/link-proxy.ts
+// packages/chaos/src/network/link-proxy.ts
 const connectionsMax = 512;
 const delayedBytesMax = 1048576;
 var Valve = class {
@@ -731,7 +730,7 @@ var LinkProxy = class LinkProxy {
 		});
 	}
 };
-// packages/cli/src/chaos/network/link-network.ts
+// packages/chaos/src/network/link-network.ts
 const slowMs = 100;
 const silent = new Set([
 	"cut",
@@ -831,7 +830,7 @@ var LinkNetwork = class LinkNetwork {
 		return !silent.has(sender) && !deaf.has(receiver);
 	}
 };
-// packages/cli/src/chaos/own-cluster.ts
+// packages/chaos/src/own-cluster.ts
 var OwnCluster = class OwnCluster {
 	directory;
 	state;
@@ -877,7 +876,7 @@ var OwnCluster = class OwnCluster {
 		});
 	}
 };
-// packages/cli/src/chaos/torture/wait-until.ts
+// packages/chaos/src/torture/wait-until.ts
 const pauseMs = 50;
 async function waitUntil(what, wound, timeoutMs, longestMs = timeoutMs) {
 	const startedMs = performance.now();
@@ -896,7 +895,7 @@ async function waitUntil(what, wound, timeoutMs, longestMs = timeoutMs) {
 		await setTimeout$1(pauseMs);
 	}
 }
-// packages/cli/src/chaos/torture/leaders.ts
+// packages/chaos/src/torture/leaders.ts
 async function leaderIn(view, { topic, partition, timeoutMs }) {
 	let leader = -1;
 	const look = async () => {
@@ -915,7 +914,7 @@ async function controllerIn(view, timeoutMs) {
 	await waitUntil("an active controller", look, timeoutMs);
 	return controller;
 }
-// packages/cli/src/chaos/torture/hook-victim.ts
+// packages/chaos/src/torture/hook-victim.ts
 const leaderTimeoutMs$1 = 6e4;
 const healTimeoutMs$1 = 18e4;
 const commandTimeoutMs = 6e4;
@@ -1064,7 +1063,7 @@ function runShell(text, timeoutMs = commandTimeoutMs) {
 		});
 	});
 }
-// packages/cli/src/chaos/torture/local-victim.ts
+// packages/chaos/src/torture/local-victim.ts
 const goneTimeoutMs = 5e3;
 const fullTimeoutMs = 2e4;
 const leaderTimeoutMs = 3e4;
@@ -1215,7 +1214,7 @@ function endOn(status, { topicId, partition }) {
 	const own = status?.partitions.find((each) => each.topicId === topicId && each.partition === partition);
 	return own?.local ? `is at offset ${own.local.logEndOffset}` : "has no copy yet";
 }
-// packages/cli/src/chaos/stage.ts
+// packages/chaos/src/stage.ts
 const usage = (text) => new CliError(text, exitCodes.usage);
 function stageOf(options, scenario, say) {
 	const { dir, bootstrapServer, hooks, killCommand, healCommand, override } = options;

@@ -1,5 +1,6 @@
-import { CliError, exitCodes } from "./output.js";
-import { bootstrapServersOf, defaultDirectory, readPid, readState } from "./cli-local-cluster.js";
+import { CliError, exitCodes } from "./client2.js";
+import "./output.js";
+import { bootstrapServersOf, defaultDirectory, readPid, readState } from "./cluster-processes.js";
 import { Option } from "./commander.js";
 import { createRequire } from "node:module";
 // packages/cli/src/program/options.ts

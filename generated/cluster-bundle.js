@@ -1,9 +1,10 @@
+import { CliError, printJson, printLine } from "./client2.js";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { arch, cpus, platform, release, tmpdir, totalmem } from "node:os";
 import { join, resolve } from "node:path";
-import { endOfLog, fetchText, requireState, settingsInFile, shownSettings } from "./cli-local-cluster.js";
-import { CliError, printJson, printLine } from "./output.js";
+import { endOfLog, fetchText, requireState, settingsInFile, shownSettings } from "./cluster-processes.js";
+import "./output.js";
 // packages/cli/src/commands/cluster-bundle.ts
 const answerTimeoutMs = 3e3;
 const logBytesMax = 8388608;

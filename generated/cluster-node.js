@@ -1,6 +1,7 @@
+import { CliError, count, exitCodes, printJson, printLine } from "./client2.js";
 import { setTimeout } from "node:timers/promises";
-import { CliError, count, exitCodes, printJson, printLine } from "./output.js";
-import { isLed, look, processState, readPid, requireNode, requireState, requireUsableConfig, signal, spawnNode, stopNodes, tellIgnored, waitUntilGone, waitUntilReady } from "./cli-local-cluster.js";
+import "./output.js";
+import { isLed, look, processState, readPid, requireNode, requireState, requireUsableConfig, signal, spawnNode, stopNodes, tellIgnored, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
 // packages/cli/src/commands/cluster-node.ts
 async function one(action, id, options) {
 	const state = requireState(options.dir);

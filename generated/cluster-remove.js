@@ -1,8 +1,8 @@
 import { rm } from "node:fs/promises";
 import { apis, errorCodes } from "./protocol.js";
-import { outcomeText, withClient } from "./cli-client.js";
-import { bootstrapServersOf, nodeDirectory, readPid, requireNode, requireState, stopNodes, writeState } from "./cli-local-cluster.js";
-import { CliError, bold, count, printJson, printLine } from "./output.js";
+import { CliError, bold, count, outcomeText, printJson, printLine, withClient } from "./client2.js";
+import { bootstrapServersOf, nodeDirectory, readPid, requireNode, requireState, stopNodes, writeState } from "./cluster-processes.js";
+import "./output.js";
 import { describedQuorum } from "./quorum2.js";
 import { removeVoter } from "./quorum-voters2.js";
 import { currentMoves, evacuate, moveAll } from "./reassign.js";

@@ -1,7 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { leaderlessLines } from "./server.js";
-import { bootstrapServersOf, isInternal, isLed, look, quorumFault, requireState } from "./cli-local-cluster.js";
-import { bold, count, dim, exitCodes, green, printJson, red, table, yellow } from "./output.js";
+import { bold, count, dim, exitCodes, green, printJson, red, table, yellow } from "./client2.js";
+import { bootstrapServersOf, isInternal, isLed, look, quorumFault, requireState } from "./cluster-processes.js";
+import "./output.js";
 // packages/cli/src/commands/cluster-status.ts
 const partitionRowsMax = 40;
 const diskWaitMaxMs = 3e3;

@@ -1,6 +1,7 @@
+import { CliError, bold, count, dim, printJson, printLine } from "./client2.js";
 import { rm } from "node:fs/promises";
-import { CliError, bold, count, dim, printJson, printLine } from "./output.js";
-import { bootstrapServersOf, fetchStatus, isInCharge, isInternal, joinNode, leaveAlone, newCluster, nodeDirectory, parseOverrides, readPid, readState, requireNode, requireState, settingsOf, shownSettings, startNodes, stopNodes, takeOver, tellIgnored, withEdits, withOverrides, writeState } from "./cli-local-cluster.js";
+import "./output.js";
+import { bootstrapServersOf, fetchStatus, isInCharge, isInternal, joinNode, leaveAlone, newCluster, nodeDirectory, parseOverrides, readPid, readState, requireNode, requireState, settingsOf, shownSettings, startNodes, stopNodes, takeOver, tellIgnored, withEdits, withOverrides, writeState } from "./cluster-processes.js";
 // packages/cli/src/commands/cluster.ts
 async function up(options) {
 	const known = readState(options.dir);

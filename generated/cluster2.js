@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { parseProperties, textOfFile } from "./server.js";
-import { withClient } from "./cli-client.js";
-import { CliError } from "./output.js";
+import { CliError, withClient } from "./client2.js";
+import "./output.js";
 import { bootstrapOf } from "./cli-program.js";
 import { hosts, one } from "./options.js";
 import { runningNodes } from "./running-nodes.js";

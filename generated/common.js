@@ -12,6 +12,8 @@ function must(value, message) {
 function unreachable(value) {
 	throw new AssertionError(`unreachable: ${JSON.stringify(value)}`);
 }
+// packages/common/src/beside.ts
+const beside = ({ url }, name) => url.replace(/[^/]+(\.\w+)$/, `${name}$1`);
 // packages/common/src/by-partition.ts
 var ByPartition = class {
 	#byTopic = new Map();
@@ -96,6 +98,65 @@ var ClusterError = class extends Error {
 	}
 	get retriable() {
 		return clusterErrorCodes[this.code].retriable;
+	}
+};
+// packages/common/src/heap.ts
+var Heap = class {
+	#items = [];
+	#isBefore;
+	constructor(isBefore) {
+		this.#isBefore = isBefore;
+	}
+	get size() {
+		return this.#items.length;
+	}
+	get first() {
+		return this.#items[0];
+	}
+	put(item) {
+		if (item.place < 0) item.place = this.#items.push(item) - 1;
+		this.#rise(item);
+		this.#sink(item);
+	}
+	remove(item) {
+		const hole = item.place;
+		if (hole < 0) return;
+		item.place = -1;
+		const last = this.#items.pop();
+		if (last === item) return;
+		last.place = hole;
+		this.#items[hole] = last;
+		this.#rise(last);
+		this.#sink(last);
+	}
+	clear() {
+		for (const item of this.#items) item.place = -1;
+		this.#items.length = 0;
+	}
+	#rise(item) {
+		while (item.place > 0) {
+			const parent = this.#items[item.place - 1 >> 1];
+			if (!this.#isBefore(item, parent)) return;
+			this.#swap(parent, item);
+		}
+	}
+	#sink(item) {
+		for (;;) {
+			const at = item.place * 2 + 1;
+			const left = this.#items[at];
+			const right = this.#items[at + 1];
+			if (left === void 0) return;
+			const child = right !== void 0 && this.#isBefore(right, left) ? right : left;
+			if (!this.#isBefore(child, item)) return;
+			this.#swap(item, child);
+		}
+	}
+	#swap(upper, lower) {
+		const { place } = upper;
+		upper.place = lower.place;
+		lower.place = place;
+		this.#items[upper.place] = upper;
+		this.#items[place] = lower;
 	}
 };
 // packages/common/src/ids.ts
@@ -245,6 +306,91 @@ var Slots = class {
 		}
 	}
 };
+// packages/common/src/timers.ts
+var Timer = class {
+	fire;
+	deadlineMs = 1e400;
+	place = -1;
+	constructor(fire) {
+		this.fire = fire;
+	}
+	get isArmed() {
+		return this.place >= 0;
+	}
+};
+var TimerQueue = class {
+	#clock;
+	#heap = new Heap((a, b) => a.deadlineMs < b.deadlineMs);
+	#isStopped = false;
+	#wakesAtMs = 1e400;
+	#cancelWake = () => {};
+	constructor(clock) {
+		this.#clock = clock;
+	}
+	get size() {
+		return this.#heap.size;
+	}
+	at(deadlineMs, fire) {
+		const timer = new Timer(fire);
+		this.#arm(timer, deadlineMs);
+		return timer;
+	}
+	arm(timer, delayMs) {
+		this.#arm(timer, this.#clock.monotonicMs() + delayMs);
+	}
+	cancel(timer) {
+		this.#heap.remove(timer);
+	}
+	stop() {
+		this.#isStopped = true;
+		this.#cancelWake();
+		this.#heap.clear();
+	}
+	#arm(timer, deadlineMs) {
+		if (this.#isStopped) return;
+		timer.deadlineMs = deadlineMs;
+		this.#heap.put(timer);
+		this.#wakeInTime();
+	}
+	#wakeInTime() {
+		const deadlineMs = this.#heap.first?.deadlineMs ?? 1e400;
+		if (deadlineMs >= this.#wakesAtMs) return;
+		this.#cancelWake();
+		this.#wakesAtMs = deadlineMs;
+		this.#cancelWake = this.#clock.wakeAt(deadlineMs, () => this.#wake());
+	}
+	#wake() {
+		this.#wakesAtMs = 1e400;
+		const nowMs = this.#clock.monotonicMs();
+		for (;;) {
+			const timer = this.#heap.first;
+			if (timer === void 0 || timer.deadlineMs > nowMs) break;
+			this.#heap.remove(timer);
+			timer.fire();
+		}
+		this.#wakeInTime();
+	}
+};
+var EndOfTurn = class {
+	#clock;
+	#run;
+	#cancel = null;
+	constructor(clock, run) {
+		this.#clock = clock;
+		this.#run = run;
+	}
+	request() {
+		if (this.#cancel) return;
+		this.#cancel = this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
+			this.#cancel = null;
+			this.#run();
+		});
+	}
+	stop() {
+		this.#cancel?.();
+		this.#cancel = null;
+	}
+};
 // packages/common/src/voters.ts
 const isEveryInterface = (host) => [
 	"",
@@ -268,6 +414,38 @@ var WeakPairs = class {
 		return value;
 	}
 };
-export { AssertionError, ByPartition, ClusterError, OffsetWaiters, Prng, Slots, WeakPairs, assert, clusterErrorCodes, concatBytes, emptyBytes, equalBytes, giveBack, hold, isEveryInterface, isPassing, letGo, must, ownBytes, partitionKey, passOn, pause, randomUuid, shellWord, unreachable, uuidFromBytes, uuidPattern, zeroUuid };
+// packages/common/src/message-fields.ts
+const single = (number, type) => ({
+	number,
+	type,
+	form: "single"
+});
+const repeated = (number, type) => ({
+	number,
+	type,
+	form: "list"
+});
+const int = (number) => single(number, "int");
+const bool = (number) => single(number, "bool");
+const text = (number) => single(number, "text");
+const bytes = (number) => single(number, "bytes");
+const word = (number, words) => single(number, { words });
+const message = (number, fields) => single(number, { fields });
+const ints = (number) => repeated(number, "int");
+const texts = (number) => repeated(number, "text");
+const list = (number, fields) => repeated(number, { fields });
+const intLists = (number) => repeated(number, { items: ints(1) });
+const nullable = (field) => field.form === "list" ? {
+	number: field.number,
+	type: { items: {
+		...field,
+		number: 1
+	} },
+	form: "nullable"
+} : {
+	...field,
+	form: "nullable"
+};
+export { AssertionError, ByPartition, ClusterError, EndOfTurn, OffsetWaiters, Prng, Slots, Timer, TimerQueue, WeakPairs, assert, beside, bool, bytes, clusterErrorCodes, concatBytes, emptyBytes, equalBytes, giveBack, hold, int, intLists, ints, isEveryInterface, isPassing, letGo, list, message, must, nullable, ownBytes, partitionKey, passOn, pause, randomUuid, shellWord, text, texts, unreachable, uuidFromBytes, uuidPattern, word, zeroUuid };
 
 //# sourceMappingURL=common.js.map

@@ -1,7 +1,7 @@
 import { apis, errorCodes } from "./protocol.js";
 import { shellWord } from "./common.js";
-import { outcomeText, withClient } from "./cli-client.js";
-import { CliError, exitCodes, printJson, printLine, table } from "./output.js";
+import { CliError, exitCodes, outcomeText, printJson, printLine, table, withClient } from "./client2.js";
+import "./output.js";
 import { parseSetting, reportOutcomes } from "./topics.js";
 // packages/cli/src/commands/configs.ts
 const topicType = 2;

@@ -1,6 +1,7 @@
 import { apis, errorCodes } from "./protocol.js";
 import { parseProperties } from "./server.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, printLine } from "./client2.js";
+import "./output.js";
 import { clusterOptions, controllerOption, readText, withCluster } from "./cluster2.js";
 import { Refusal, exceptionText, refusalOf } from "./errors.js";
 import { ScriptUsageError, flag, many, one } from "./options.js";

@@ -1,4 +1,4 @@
-import { ClusterClient } from "./cli-client.js";
+import { ClusterClient, writeOut } from "./client2.js";
 import { bootstrapServersFor, clusterOptions, untilReached } from "./cluster2.js";
 import { flag, many, one } from "./options.js";
 import { recordSource } from "./consumer-source.js";
@@ -7,7 +7,7 @@ import { logLine, messageOf } from "./log2.js";
 import { pollPatiently } from "./patience.js";
 import { fstatSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import { writeOut } from "./output.js";
+import "./output.js";
 import { settingsOf } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
 // packages/cli/src/scripts/data/record-printer.ts

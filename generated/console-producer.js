@@ -1,4 +1,5 @@
-import { ClusterClient, linesOf } from "./cli-client.js";
+import { ClusterClient } from "./client2.js";
+import { linesOf } from "./lines.js";
 import { bootstrapServersFor, clusterOptions } from "./cluster2.js";
 import { ScriptUsageError, flag, many, one, optional } from "./options.js";
 import { isTrue, settingsOf } from "./settings.js";

@@ -1,5 +1,5 @@
-import { PartitionReader, Subscription, listOffsets, withClient } from "./cli-client.js";
-import { CliError, exitCodes, writeOut } from "./output.js";
+import { CliError, PartitionReader, Subscription, exitCodes, listOffsets, withClient, writeOut } from "./client2.js";
+import "./output.js";
 import { stopSignal } from "./stop-signal.js";
 // packages/cli/src/commands/consume.ts
 const commitIntervalMs = 1e3;

@@ -1,10 +1,10 @@
 import { apis, errorCodes } from "./protocol.js";
-import { CliError, exitCodes, printLine } from "./output.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, exceptionText } from "./errors.js";
 import { ScriptUsageError, flag, many, one, optional } from "./options.js";
 import { columns, widthsFor } from "./columns.js";
-import { commitOffsets, fetchCommittedOffsets, partitionName } from "./cli-client.js";
+import { CliError, commitOffsets, exitCodes, fetchCommittedOffsets, partitionName, printLine } from "./client2.js";
 import { byPartition, consumerGroupsOf, describedGroup, listedGroups, partitionsNamed } from "./groups2.js";
 import { logOffsets } from "./log-offsets.js";
 import { atMostOneOf, oneActionOf } from "./exclusive.js";

@@ -1,6 +1,5 @@
-import { ClusterClient } from "./cli-client.js";
-import { runConsume } from "./cli-perf.js";
-import "./perf2.js";
+import { ClusterClient } from "./client2.js";
+import { runConsume } from "./perf2.js";
 import { bootstrapServersFor, clusterOptions, untilReached } from "./cluster2.js";
 import { ScriptUsageError, flag, many, one, optional } from "./options.js";
 import { everyInterval, printMetrics, untilSignal } from "./load.js";

@@ -1,4 +1,4 @@
-import { ClusterClient, GroupMember, PartitionReader, Subscription, listOffsets } from "./cli-client.js";
+import { ClusterClient, GroupMember, PartitionReader, Subscription, listOffsets } from "./client2.js";
 import { ScriptUsageError } from "./options.js";
 import { logLine } from "./log2.js";
 import { isTrue, wholeSetting } from "./settings.js";

@@ -1,5 +1,5 @@
 import { ProtocolError, Writer, codecOf, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, errorCodes, forEachBatch, offsetCommitValue, verifyBatchCrc } from "./protocol.js";
-import { assert, emptyBytes, equalBytes, must } from "./common.js";
+import { Timer, TimerQueue, assert, emptyBytes, equalBytes, must } from "./common.js";
 // packages/coordinator/src/partition-for.ts
 function javaHashCode(text) {
 	let hash = 0;
@@ -138,7 +138,7 @@ function maybePrepareRebalance(host, group, reason) {
 }
 function prepareRebalance(host, group, reason) {
 	if (group.state === "CompletingRebalance") failSyncs(host, group, errorCodes.REBALANCE_IN_PROGRESS);
-	host.timers.disarm(group.syncTimer);
+	host.timers.cancel(group.syncTimer);
 	group.pendingSync.clear();
 	const isInitial = group.state === "Empty";
 	group.transitionTo("PreparingRebalance");
@@ -173,7 +173,7 @@ function onJoinDeadline(host, group) {
 	} else completeJoin(host, group);
 }
 function completeJoin(host, group) {
-	host.timers.disarm(group.joinTimer);
+	host.timers.cancel(group.joinTimer);
 	group.initialDelayLeftMs = null;
 	for (const member of group.members()) if (member.parkedJoin === null && member.groupInstanceId === null) drop(host, group, member, "did not join in time");
 	if (group.size === 0) becomeEmpty(host, group);
@@ -308,7 +308,7 @@ function failSyncs(host, group, errorCode) {
 	}
 }
 function drop(host, group, member, reason) {
-	host.timers.disarm(member.session);
+	host.timers.cancel(member.session);
 	group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ""));
 	member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID));
 	member.parkedSync = null;
@@ -395,7 +395,7 @@ function turnAway(host, group, memberId) {
 function takePending(host, group, memberId) {
 	const timer = group.pendingMembers.get(memberId);
 	if (timer === void 0) return false;
-	host.timers.disarm(timer);
+	host.timers.cancel(timer);
 	return group.pendingMembers.delete(memberId);
 }
 function hasRoomFor(host, group, memberId) {
@@ -583,7 +583,7 @@ function takeOverAssignment(host, group, joining) {
 }
 function fenceAndReplace(host, group, oldMemberId, successor) {
 	const old = group.mustMember(oldMemberId);
-	host.timers.disarm(old.session);
+	host.timers.cancel(old.session);
 	group.takeParkedJoin(old)?.reply(joinError(errorCodes.FENCED_INSTANCE_ID, oldMemberId));
 	old.parkedSync?.(syncError(errorCodes.FENCED_INSTANCE_ID));
 	old.parkedSync = null;
@@ -1389,109 +1389,6 @@ var ShardLoader = class {
 		if (held !== void 0 && isCommit) for (const record of held) this.#stored.replay(record);
 	}
 };
-// packages/coordinator/src/timers.ts
-var Timer = class {
-	fire;
-	deadlineMs = 1e400;
-	queuedAtMs = 1e400;
-	constructor(fire) {
-		this.fire = fire;
-	}
-	get armed() {
-		return this.deadlineMs !== 1e400;
-	}
-};
-var Timers = class {
-	#clock;
-	#heap = [];
-	#stopped = false;
-	#alarmAtMs = 1e400;
-	#cancelAlarm = null;
-	constructor(clock) {
-		this.#clock = clock;
-	}
-	nowMs() {
-		return this.#clock.monotonicMs();
-	}
-	arm(timer, delayMs) {
-		if (this.#stopped) return;
-		timer.deadlineMs = this.nowMs() + delayMs;
-		if (timer.deadlineMs < timer.queuedAtMs) this.#push(timer);
-		this.#setAlarm();
-	}
-	disarm(timer) {
-		timer.deadlineMs = 1e400;
-	}
-	get count() {
-		return this.#heap.length;
-	}
-	stop() {
-		this.#stopped = true;
-		this.#heap.length = 0;
-		this.#cancelAlarm?.();
-		this.#cancelAlarm = null;
-		this.#alarmAtMs = 1e400;
-	}
-	#setAlarm() {
-		const atMs = this.#heap[0]?.atMs ?? 1e400;
-		if (atMs === this.#alarmAtMs) return;
-		this.#cancelAlarm?.();
-		this.#alarmAtMs = atMs;
-		this.#cancelAlarm = atMs === 1e400 ? null : this.#clock.wakeAt(atMs, () => this.#wake());
-	}
-	#wake() {
-		this.#cancelAlarm = null;
-		this.#alarmAtMs = 1e400;
-		const nowMs = this.nowMs();
-		for (let head = this.#heap[0]; head !== void 0 && head.atMs <= nowMs; head = this.#heap[0]) {
-			this.#pop();
-			const { timer } = head;
-			if (timer.queuedAtMs !== head.atMs) continue;
-			timer.queuedAtMs = 1e400;
-			if (timer.deadlineMs > nowMs) {
-				if (timer.armed) this.#push(timer);
-				continue;
-			}
-			timer.deadlineMs = 1e400;
-			timer.fire();
-		}
-		this.#setAlarm();
-	}
-	#push(timer) {
-		timer.queuedAtMs = timer.deadlineMs;
-		const heap = this.#heap;
-		const entry = {
-			atMs: timer.deadlineMs,
-			timer
-		};
-		let at = heap.length;
-		heap.push(entry);
-		while (at > 0) {
-			const parent = at - 1 >> 1;
-			const above = heap[parent];
-			if (above.atMs <= entry.atMs) break;
-			heap[at] = above;
-			at = parent;
-		}
-		heap[at] = entry;
-	}
-	#pop() {
-		const heap = this.#heap;
-		const last = heap.pop();
-		if (last === void 0 || heap.length === 0) return;
-		let at = 0;
-		for (;;) {
-			let child = 2 * at + 1;
-			const right = heap[child + 1];
-			if (right !== void 0 && right.atMs < heap[child].atMs) child++;
-			const below = heap[child];
-			if (below === void 0 || below.atMs >= last.atMs) break;
-			heap[at] = below;
-			at = child;
-		}
-		heap[at] = last;
-	}
-};
 // packages/coordinator/src/shard.ts
 const maxRecordsPerBatch = 1e3;
 const tombstoneRetryMs = 1e3;
@@ -1519,7 +1416,7 @@ var Shard = class {
 		this.config = options.config;
 		this.random = options.random;
 		this.logEvent = options.logEvent;
-		this.timers = new Timers(options.clock);
+		this.timers = new TimerQueue(options.clock);
 		this.#clock = options.clock;
 		this.#log = options.log;
 		this.#onLost = options.onLost;
@@ -1661,7 +1558,7 @@ var Shard = class {
 	#timer(groupId, expired) {
 		const timer = new Timer(() => {
 			const run = () => {
-				if (!timer.armed) expired();
+				if (!timer.isArmed) expired();
 			};
 			this.enqueue(groupId, {
 				run,
@@ -1723,7 +1620,7 @@ var Shard = class {
 		});
 	}
 	#append(records, handlers) {
-		const nowMs = this.timers.nowMs();
+		const nowMs = this.#clock.monotonicMs();
 		const timeoutMs = this.config.offsetsCommitTimeoutMs;
 		const pending = {
 			records,
@@ -1733,7 +1630,7 @@ var Shard = class {
 			...handlers
 		};
 		this.#pending.push(pending);
-		if (!this.#stallTimer.armed) this.timers.arm(this.#stallTimer, timeoutMs);
+		if (!this.#stallTimer.isArmed) this.timers.arm(this.#stallTimer, timeoutMs);
 		const batch = encodeGroupRecords(records, this.#clock.wallMs());
 		this.#log.append(this.partition, this.leaderEpoch, batch).then((outcome) => {
 			pending.outcome = outcome;
@@ -1758,7 +1655,7 @@ var Shard = class {
 		}
 	}
 	#onStallDeadline() {
-		const nowMs = this.timers.nowMs();
+		const nowMs = this.#clock.monotonicMs();
 		for (const pending of this.#pending) {
 			if (pending.isStalled) continue;
 			if (pending.stallsAtMs > nowMs) {

@@ -1,6 +1,6 @@
-import { printLine } from "./output.js";
+import "./output.js";
 import { apis, errorCodes } from "./protocol.js";
-import { byLeader, partitionName } from "./cli-client.js";
+import { byLeader, partitionName, printLine } from "./client2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, exceptionText } from "./errors.js";
 import { one } from "./options.js";

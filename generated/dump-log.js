@@ -1,4 +1,5 @@
-import { CliError } from "./output.js";
+import { CliError } from "./client2.js";
+import "./output.js";
 import { dumpLogScript } from "./dump.js";
 import { flag, one } from "./options.js";
 // packages/cli/src/scripts/server/dump-log.ts

@@ -1,7 +1,8 @@
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { decodeProducerSnapshot, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter } from "./log.js";
-import { CliError, count, dim, exitCodes, red } from "./output.js";
+import "./output.js";
+import { CliError, count, dim, exitCodes, red } from "./client2.js";
 import { ProtocolError, Reader, array, compressions, crc32c, int16, int32, int32At, int64, int64At, readBatchHeader, recordCursor, sequenceAfter, since, string, struct, uint16, uuid, verifyBatchCrc } from "./protocol.js";
 import { messageText, valueMessage } from "./keyed-messages.js";
 import { classDecoder, part } from "./record-decoders.js";

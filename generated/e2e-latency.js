@@ -1,5 +1,5 @@
 import { apis, errorCodes } from "./protocol.js";
-import { ClusterClient, PartitionReader, Producer, listOffsets } from "./cli-client.js";
+import { ClusterClient, PartitionReader, Producer, listOffsets } from "./client2.js";
 import { clientSettings, clusterOptions, tidyHosts, untilReached } from "./cluster2.js";
 import { refusalOf } from "./errors.js";
 import { ScriptUsageError, one } from "./options.js";

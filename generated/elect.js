@@ -1,8 +1,8 @@
 import { apis, errorCodes } from "./protocol.js";
 import { leaderlessLines } from "./server.js";
-import { outcomeText, withClient } from "./cli-client.js";
+import { CliError, exitCodes, outcomeText, printJson, printLine, withClient } from "./client2.js";
 import { createInterface } from "node:readline/promises";
-import { CliError, exitCodes, printJson, printLine } from "./output.js";
+import "./output.js";
 import { leaderlessOf, reportOutcomes } from "./topics.js";
 // packages/cli/src/confirm.ts
 async function confirmed(question, { input, output } = {

@@ -1,7 +1,8 @@
+import { CliError } from "./client2.js";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { CliError } from "./output.js";
+import "./output.js";
 // packages/cli/src/image/environment.ts
 const commandTimeoutMs = 3e4;
 const readVariables = (args, pattern) => Object.fromEntries(args.map((arg) => {

@@ -1,6 +1,6 @@
 import { apis } from "./protocol.js";
-import { softwareOf } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, printLine, softwareOf } from "./client2.js";
+import "./output.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";
 import { flag, many, one } from "./options.js";
 import { subcommandOf } from "./subcommand.js";

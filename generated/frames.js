@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-// packages/cli/src/testkit/frames.ts
+// packages/cluster/src/testkit/frames.ts
 const HEAD_BYTES = 4;
 const MESSAGE_MAX_BYTES = 0x40000000;
 function framed(message) {

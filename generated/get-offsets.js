@@ -1,5 +1,5 @@
-import { partitionName } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, partitionName, printLine } from "./client2.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { flag, one } from "./options.js";
 import { logOffsets } from "./log-offsets.js";

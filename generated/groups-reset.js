@@ -1,6 +1,6 @@
 import { apis } from "./protocol.js";
-import { commitOffsets, fetchCommitted, listOffsets, partitionName, withClient } from "./cli-client.js";
-import { CliError, count, exitCodes, printJson, printLine, table } from "./output.js";
+import { CliError, commitOffsets, count, exitCodes, fetchCommitted, listOffsets, partitionName, printJson, printLine, table, withClient } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/groups-reset.ts
 async function reset(groupId, options) {
 	if (options.topic === void 0 === (options.allTopics !== true)) throw new CliError("Name a --topic, or say --all-topics.", exitCodes.usage);

@@ -1,4 +1,5 @@
-import { printLine } from "./output.js";
+import { printLine } from "./client2.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { ScriptUsageError, flag, one } from "./options.js";
 import { columns } from "./columns.js";

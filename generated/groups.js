@@ -1,6 +1,6 @@
 import { apis, consumerProtocolAssignment, decodeVersioned, errorCodes, errorInfo } from "./protocol.js";
-import { RetriableError, fetchCommitted, listOffsets, outcomeText, partitionName, withClient } from "./cli-client.js";
-import { CliError, count, dim, printJson, printLine, table } from "./output.js";
+import { CliError, RetriableError, count, dim, fetchCommitted, listOffsets, outcomeText, partitionName, printJson, printLine, table, withClient } from "./client2.js";
+import "./output.js";
 import { reportOutcomes } from "./topics.js";
 // packages/cli/src/commands/group-offsets.ts
 async function groupOffsets(client, groupId, assigned = []) {

@@ -1,5 +1,5 @@
 import { apis, consumerProtocolAssignment, decodeVersioned, errorCodes, errorInfo } from "./protocol.js";
-import { RetriableError } from "./cli-client.js";
+import { RetriableError } from "./client2.js";
 import { Refusal, refusalOf } from "./errors.js";
 import { ScriptUsageError } from "./options.js";
 // packages/cli/src/scripts/admin/groups.ts

@@ -8,7 +8,7 @@ import { FrameReader, framed } from "./frames.js";
 import { pack, packError, unpack } from "./messages.js";
 import { toRaw } from "./record.js";
 import { ClusterPool } from "./pool2.js";
-// packages/cli/src/testkit/verbs.ts
+// packages/cluster/src/testkit/verbs.ts
 const plainVerbs = [
 	"addNode",
 	"addVoter",
@@ -85,7 +85,7 @@ var Verbs = class {
 	}
 };
 const isOneOf = (verbs, verb) => verbs.includes(verb);
-// packages/cli/src/testkit/host.ts
+// packages/cluster/src/testkit/host.ts
 const SECRET_BYTES = 32;
 async function openHost(pool) {
 	const secret = randomBytes(SECRET_BYTES).toString("hex");
@@ -191,7 +191,7 @@ var Caller = class {
 		if (taken !== void 0) this.#pool.giveBack(taken.cluster);
 	}
 };
-// packages/cli/src/testkit/host-main.ts
+// packages/cluster/src/testkit/host-main.ts
 let host = null;
 function end() {
 	host?.close();

@@ -1,10 +1,9 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
-import { ClusterError } from "./common.js";
-import { beside } from "./beside.js";
+import { ClusterError, beside } from "./common.js";
 import { unpackError } from "./messages.js";
-// packages/cli/src/testkit/host-process.ts
+// packages/cluster/src/testkit/host-process.ts
 const HOST_VARIABLE = "TRIMARAN_TEST_HOST";
 async function startHost(options = {}) {
 	const host = fork(fileURLToPath(beside(import.meta, "host-main")), [JSON.stringify(options)], { execArgv: [] });

@@ -1,7 +1,7 @@
 import { createConnection } from "node:net";
 import { workerData } from "node:worker_threads";
 import { FrameReader, framed } from "./frames.js";
-// packages/cli/src/testkit/host-thread.ts
+// packages/cluster/src/testkit/host-thread.ts
 const { path, secret, port, signal } = workerData;
 const tell = (message) => {
 	port.postMessage(message);

@@ -1,5 +1,6 @@
 import "./supported.js";
-import { ClusterError } from "./common.js";
-import { Cluster, ClusterNode } from "./server.js";
 import { LocalCluster, startCluster } from "./local-cluster.js";
+import { ClusterError } from "./common.js";
+import { Cluster } from "./cluster-in-process.js";
+import { ClusterNode } from "./server.js";
 export { Cluster, ClusterError, ClusterNode, LocalCluster, startCluster };

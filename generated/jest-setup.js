@@ -1,6 +1,6 @@
 import "./supported.js";
 import { startHost } from "./host-process.js";
-// packages/cli/src/testkit/jest-setup.ts
+// packages/cluster/src/testkit/jest-setup.ts
 const setupWith = (options) => async () => {
 	if (process.env["TRIMARAN_TEST_HOST"] === void 0) await startHost(options);
 };

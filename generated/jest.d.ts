@@ -1,7 +1,3 @@
-/**
- * For Jest: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/jest/setup'` the clusters are in one
- * process for the whole run, without it each test file starts one.
- */
 import { expect } from "@jest/globals";
 import { d as StartClusterOptions } from "./types-index3.js";
 import { r as Fixtures, t as ClusterTest } from "./types-lending-tests.js";

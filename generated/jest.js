@@ -1,7 +1,7 @@
 import "./supported.js";
 import { afterAll, beforeAll, expect, test as test$1 } from "@jest/globals";
 import { HostLender, lendingTests } from "./lending-tests.js";
-// packages/cli/src/testkit/jest.ts
+// packages/cluster/src/testkit/jest.ts
 const tests = lendingTests({
 	test: test$1,
 	beforeAll,

@@ -1,6 +1,6 @@
 import { apis, errorCodes } from "./protocol.js";
-import { nameOf } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, nameOf, printLine } from "./client2.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, refusalOf } from "./errors.js";
 import { ScriptUsageError, flag, one } from "./options.js";

@@ -1,10 +1,9 @@
 import { MessageChannel, Worker, receiveMessageOnPort } from "node:worker_threads";
-import { ClusterError } from "./common.js";
-import { beside } from "./beside.js";
+import { ClusterError, beside } from "./common.js";
 import { pack, unpack, unpackError } from "./messages.js";
 import { startHost } from "./host-process.js";
 import { Clients, encodeSeed, toStored } from "./record.js";
-// packages/cli/src/testkit/host-link.ts
+// packages/cluster/src/testkit/host-link.ts
 const { performance: performance$1 } = globalThis;
 const AT_ONCE_MAX_MS = 3e4;
 var HostLink = class {
@@ -22,7 +21,7 @@ var HostLink = class {
 			port: port2,
 			signal: this.#signal
 		};
-		new Worker(beside(import.meta, "host-thread"), {
+		new Worker(new URL(beside(import.meta, "host-thread")), {
 			workerData: data,
 			transferList: [port2]
 		}).unref();
@@ -103,7 +102,7 @@ function valueOf(answer, calledAt) {
 	if ("error" in answer) throw unpackError(answer.error, calledAt);
 	return answer.value;
 }
-// packages/cli/src/testkit/remote-cluster.ts
+// packages/cluster/src/testkit/remote-cluster.ts
 var RemoteCluster = class RemoteCluster {
 	clusterId;
 	#link;
@@ -242,7 +241,7 @@ function encodedSeed(seed) {
 	};
 }
 const storedIn = (raw) => raw.map(toStored);
-// packages/cli/src/testkit/lender.ts
+// packages/cluster/src/testkit/lender.ts
 const openLender = (loadPool) => process.env["TRIMARAN_TEST_HOST"] === void 0 ? new PoolLender(loadPool) : new HostLender();
 var PoolLender = class {
 	#loadPool;
@@ -310,7 +309,7 @@ var HostLender = class {
 	}
 };
 const waitWithin = (testMs) => Math.max(testMs * .8, testMs - 2e3);
-// packages/cli/src/testkit/lending-tests.ts
+// packages/cluster/src/testkit/lending-tests.ts
 const TEST_MS = 5e3;
 const LOAD_MAX_MS = 6e4;
 function lendingTests({ test, beforeAll, afterAll }, lender) {

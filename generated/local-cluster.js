@@ -1,11 +1,10 @@
 import { ClusterError } from "./common.js";
-import { Cluster } from "./server.js";
+import { Cluster } from "./cluster-in-process.js";
 import { Clients, encodeSeed, inOrder, toStored } from "./record.js";
 import { Buffer } from "node:buffer";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
-import { ClusterClient, PartitionReader, Producer, listOffsets } from "./cli-client.js";
-import { CliError } from "./output.js";
-// packages/cli/src/testkit/topic-access.ts
+import { CliError, ClusterClient, PartitionReader, Producer, listOffsets } from "./client2.js";
+// packages/cluster/src/testkit/topic-access.ts
 const LOOK_AGAIN_MS$1 = 5;
 var TopicAccess = class {
 	#client;
@@ -149,7 +148,7 @@ const bytesOf = ({ key, value, headers }) => ({
 	}))
 });
 const copy = (bytes) => bytes === null ? null : Buffer.from(bytes);
-// packages/cli/src/testkit/until.ts
+// packages/cluster/src/testkit/until.ts
 const { setTimeout, performance: performance$1 } = globalThis;
 const LOOK_AGAIN_MS = 5;
 var ClusterWaits = class {
@@ -228,7 +227,7 @@ function checkCount(verb, count) {
 }
 const text = (count, noun) => `${count === 0 ? "no" : count} ${noun}${count === 1 ? "" : "s"}`;
 const listed = (noun, names) => names.length === 0 ? "there are none" : `the ${noun}s are ${names.join(", ")}`;
-// packages/cli/src/testkit/local-cluster.ts
+// packages/cluster/src/testkit/local-cluster.ts
 const WAIT_MS = 4e3;
 const WAIT_MIN_MS = 100;
 const testConfig = { "group.min.session.timeout.ms": 1e3 };

@@ -1,5 +1,5 @@
 import { apis, errorCodes, errorInfo } from "./protocol.js";
-import { nameOf, partitionName } from "./cli-client.js";
+import { nameOf, partitionName } from "./client2.js";
 import { checkOutcome } from "./groups2.js";
 // packages/cli/src/scripts/admin/log-offsets.ts
 const requestTimeoutMs = 1e4;

@@ -1,5 +1,5 @@
 import { ByPartition, ClusterError, Slots, assert, emptyBytes, must, partitionKey, passOn } from "./common.js";
-import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, encodeBatch, errorCodes, readBatchHeader, stampAppendTime, stampBatch, verifyBatchCrc } from "./protocol.js";
+import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, encodeBatch, errorCodes, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
 // packages/log/src/checkpoints.ts
 const decoder = new TextDecoder("utf-8", { fatal: false });
 const encoder = new TextEncoder();
@@ -342,9 +342,6 @@ var FilePool = class {
 		this.#disk = disk;
 		this.#openCountMax = openCountMax;
 	}
-	get openCount() {
-		return this.#open.size;
-	}
 	handle(file) {
 		let handle = this.#open.get(file);
 		if (handle !== void 0) {
@@ -382,6 +379,7 @@ var FilePool = class {
 		}
 	}
 };
+const nothingLoaded = [];
 var PooledFile = class PooledFile {
 	#pool;
 	#unborn = null;
@@ -392,7 +390,7 @@ var PooledFile = class PooledFile {
 	#closeWhenIdle = false;
 	callsUnderWay = 0;
 	#cuts = 0;
-	#loaded = null;
+	#loaded = nothingLoaded;
 	constructor(pool, path, sizeBytes) {
 		this.#pool = pool;
 		this.#path = path;
@@ -480,26 +478,36 @@ var PooledFile = class PooledFile {
 		this.#sizeBytes += sizeBytes;
 	}
 	read(position, lengthBytes) {
-		const loaded = this.#loaded;
-		if (loaded !== null) {
-			const from = position - loaded.position;
-			if (from >= 0 && from + lengthBytes <= loaded.bytes.length) {
-				this.#loaded = null;
-				return loaded.bytes.subarray(from, from + lengthBytes);
-			}
-		}
-		return this.#handle.read(position, lengthBytes);
+		const end = position + lengthBytes;
+		let best = null;
+		for (const loaded of this.#loaded) if (loaded.position <= position && loaded.position + loaded.bytes.length >= end && (best === null || loaded.bytes.length < best.bytes.length)) best = loaded;
+		if (best === null) return this.#handle.read(position, lengthBytes);
+		this.#unload(best);
+		return best.bytes.subarray(position - best.position, end - best.position);
 	}
-	async load(position, lengthBytes) {
-		const cuts = this.#cuts;
-		const bytes = await this.#underWay((handle) => handle.readLater(position, lengthBytes));
-		if (this.#cuts === cuts) this.#loaded = {
-			position,
-			bytes
+	coldRead(position, lengthBytes) {
+		let loaded = null;
+		let isReleased = false;
+		return {
+			sizeBytes: lengthBytes,
+			load: async () => {
+				const cuts = this.#cuts;
+				const bytes = await this.#underWay((handle) => handle.readLater(position, lengthBytes));
+				if (this.#cuts !== cuts || isReleased) return;
+				loaded = {
+					position,
+					bytes
+				};
+				this.#loaded = [...this.#loaded, loaded];
+			},
+			release: () => {
+				isReleased = true;
+				if (loaded !== null) this.#unload(loaded);
+			}
 		};
 	}
-	unload() {
-		this.#loaded = null;
+	#unload(loaded) {
+		this.#loaded = this.#loaded.filter((other) => other !== loaded);
 	}
 	truncate(sizeBytes) {
 		const handle = this.#handle;
@@ -507,7 +515,7 @@ var PooledFile = class PooledFile {
 		handle.syncNow();
 		this.#sizeBytes = sizeBytes;
 		this.#cuts++;
-		this.#loaded = null;
+		this.#loaded = nothingLoaded;
 	}
 	sync() {
 		return this.#underWay((handle) => handle.sync());
@@ -545,25 +553,12 @@ function newUnwritten() {
 		written
 	};
 }
-// packages/log/src/int64.ts
-const twoTo32 = 2 ** 32;
-function readInt64(view, at) {
-	return view.getInt32(at) * twoTo32 + view.getUint32(at + 4);
-}
-function writeInt64(view, at, value) {
-	view.setInt32(at, Math.floor(value / twoTo32));
-	view.setUint32(at + 4, value >>> 0);
-}
-function viewOf(bytes) {
-	return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-}
 // packages/log/src/index-entries.ts
 const firstCapacity = 8;
 var IndexEntries = class IndexEntries {
 	entryBytes;
 	path;
 	#bytes;
-	#view;
 	#count = 0;
 	#writtenCount = 0;
 	#fileHoldsMore = false;
@@ -572,7 +567,6 @@ var IndexEntries = class IndexEntries {
 		this.path = path;
 		this.entryBytes = entryBytes;
 		this.#bytes = bytes;
-		this.#view = viewOf(bytes);
 	}
 	static empty(path, entryBytes, options) {
 		const entries = new IndexEntries(path, entryBytes, new Uint8Array(0));
@@ -593,8 +587,8 @@ var IndexEntries = class IndexEntries {
 	get capacityBytes() {
 		return this.#bytes.length;
 	}
-	get view() {
-		return this.#view;
+	get bytes() {
+		return this.#bytes;
 	}
 	get content() {
 		return this.#bytes.subarray(0, this.#count * this.entryBytes);
@@ -608,7 +602,6 @@ var IndexEntries = class IndexEntries {
 			const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, at * 2));
 			grown.set(this.#bytes);
 			this.#bytes = grown;
-			this.#view = viewOf(grown);
 		}
 		this.#count++;
 		return at;
@@ -651,60 +644,60 @@ var IndexEntries = class IndexEntries {
 };
 function floorPosition(index, baseOffset, offset) {
 	const relative = offset - baseOffset;
-	const { view } = index;
-	const count = index.countWhile((at) => view.getInt32(at) <= relative);
-	return count === 0 ? 0 : view.getInt32((count - 1) * 8 + 4);
+	const { bytes } = index;
+	const count = index.countWhile((at) => int32At(bytes, at) <= relative);
+	return count === 0 ? 0 : int32At(bytes, (count - 1) * 8 + 4);
 }
 function appendOffsetEntry(index, relativeLastOffset, position) {
 	const at = index.push();
-	index.view.setInt32(at, relativeLastOffset);
-	index.view.setInt32(at + 4, position);
+	setInt32(index.bytes, at, relativeLastOffset);
+	setInt32(index.bytes, at + 4, position);
 }
 function truncateOffsetIndex(index, position) {
-	const { view } = index;
-	index.truncateTo(index.countWhile((at) => view.getInt32(at + 4) < position));
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 4) < position));
 }
 function lastOffsetOlderThan(index, baseOffset, timestampMs) {
-	const { view } = index;
-	const count = index.countWhile((at) => readInt64(view, at) < timestampMs);
-	return count === 0 ? baseOffset - 1 : baseOffset + view.getInt32((count - 1) * 12 + 8);
+	const { bytes } = index;
+	const count = index.countWhile((at) => int64At(bytes, at) < timestampMs);
+	return count === 0 ? baseOffset - 1 : baseOffset + int32At(bytes, (count - 1) * 12 + 8);
 }
 function appendTimeEntry(index, timestampMs, relativeOffset) {
 	if (timestampMs < 0) return;
 	if (index.count > 0) {
 		const last = (index.count - 1) * 12;
-		if (readInt64(index.view, last) >= timestampMs) return;
+		if (int64At(index.bytes, last) >= timestampMs) return;
 	}
 	const at = index.push();
-	writeInt64(index.view, at, timestampMs);
-	index.view.setInt32(at + 8, relativeOffset);
+	setInt64(index.bytes, at, timestampMs);
+	setInt32(index.bytes, at + 8, relativeOffset);
 }
 function truncateTimeIndex(index, relativeOffset) {
-	const { view } = index;
-	index.truncateTo(index.countWhile((at) => view.getInt32(at + 8) < relativeOffset));
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 8) < relativeOffset));
 }
 function appendAborted(index, aborted) {
 	const at = index.push();
-	const { view } = index;
-	view.setInt16(at, 0);
-	writeInt64(view, at + 2, aborted.producerId);
-	writeInt64(view, at + 10, aborted.firstOffset);
-	writeInt64(view, at + 18, aborted.lastOffset);
-	writeInt64(view, at + 26, aborted.lastStableOffset);
+	const { bytes } = index;
+	setInt16(bytes, at, 0);
+	setInt64(bytes, at + 2, aborted.producerId);
+	setInt64(bytes, at + 10, aborted.firstOffset);
+	setInt64(bytes, at + 18, aborted.lastOffset);
+	setInt64(bytes, at + 26, aborted.lastStableOffset);
 }
 function abortedAt(index, number) {
 	const at = number * 34;
-	const { view } = index;
+	const { bytes } = index;
 	return {
-		producerId: readInt64(view, at + 2),
-		firstOffset: readInt64(view, at + 10),
-		lastOffset: readInt64(view, at + 18),
-		lastStableOffset: readInt64(view, at + 26)
+		producerId: int64At(bytes, at + 2),
+		firstOffset: int64At(bytes, at + 10),
+		lastOffset: int64At(bytes, at + 18),
+		lastStableOffset: int64At(bytes, at + 26)
 	};
 }
 function truncateAborted(index, endOffset) {
-	const { view } = index;
-	index.truncateTo(index.countWhile((at) => readInt64(view, at + 18) < endOffset));
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int64At(bytes, at + 18) < endOffset));
 }
 // packages/log/src/segment-indexes.ts
 function pathOf$1(directory, baseOffset, kind) {
@@ -756,9 +749,6 @@ var LoadedIndexes = class {
 	constructor(bytesMax, unload) {
 		this.#bytesMax = bytesMax;
 		this.#unload = unload;
-	}
-	get totalBytes() {
-		return this.#totalBytes;
 	}
 	used(owner, sizeBytes) {
 		const before = this.#sizes.get(owner);
@@ -972,9 +962,6 @@ var TailBudget = class {
 	constructor(bytesMax, later) {
 		this.#bytesMax = bytesMax;
 		this.later = later;
-	}
-	get totalBytes() {
-		return this.#totalBytes;
 	}
 	grew(tail) {
 		this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0);
@@ -1418,12 +1405,12 @@ const maxDecompressedBytes = 1024;
 function readMarker(batch) {
 	const record = decodeBatch(batch, 0, { maxDecompressedBytes }).records[0];
 	if (record === void 0 || record.key === null || record.key.length < 4) return null;
-	const type = viewOf(record.key).getInt16(2);
+	const type = int16At(record.key, 2);
 	if (type !== abortType && type !== commitType) return null;
 	if (record.value === null || record.value.length < 6) return null;
 	return {
 		committed: type === commitType,
-		coordinatorEpoch: viewOf(record.value).getInt32(2)
+		coordinatorEpoch: int32At(record.value, 2)
 	};
 }
 // packages/log/src/producer-snapshot.ts
@@ -1442,152 +1429,150 @@ function encodeProducerSnapshot(states, { summary, epochsCrc }) {
 	let olderCount = 0;
 	for (const entry of entries) olderCount += Math.max(0, entry.batches.length - 1);
 	const bytes = new Uint8Array(headBytes + entries.length * entryBytes + 4 + entries.length + olderCount * olderBatchBytes + 4 + states.undetermined.length * decidedBytes + 1 + (summary === null ? 0 : summaryBytes) + (epochsCrc === null ? 0 : 4));
-	const view = viewOf(bytes);
-	view.setInt16(0, snapshotVersion);
-	view.setInt32(entriesAt, entries.length);
+	setInt16(bytes, 0, snapshotVersion);
+	setInt32(bytes, entriesAt, entries.length);
 	let at = headBytes;
-	for (const entry of entries) at = writeEntry(view, at, entry);
-	view.setInt32(at, extensionMark);
+	for (const entry of entries) at = writeEntry(bytes, at, entry);
+	setInt32(bytes, at, extensionMark);
 	at += 4;
-	for (const entry of entries) at = writeOlderBatches(view, at, entry);
-	view.setInt32(at, states.undetermined.length);
+	for (const entry of entries) at = writeOlderBatches(bytes, at, entry);
+	setInt32(bytes, at, states.undetermined.length);
 	at += 4;
 	for (const decided of states.undetermined) {
-		writeInt64(view, at, decided.firstOffset);
-		writeInt64(view, at + 8, decided.lastOffset);
+		setInt64(bytes, at, decided.firstOffset);
+		setInt64(bytes, at + 8, decided.lastOffset);
 		at += decidedBytes;
 	}
-	view.setInt8(at++, (summary === null ? 0 : summaryFlag) | (epochsCrc === null ? 0 : epochsFlag));
+	bytes[at++] = (summary === null ? 0 : summaryFlag) | (epochsCrc === null ? 0 : epochsFlag);
 	if (summary !== null) {
-		writeSummary(view, at, summary);
+		writeSummary(bytes, at, summary);
 		at += summaryBytes;
 	}
-	if (epochsCrc !== null) view.setUint32(at, epochsCrc);
-	view.setUint32(2, crc32c(bytes, entriesAt, bytes.length));
+	if (epochsCrc !== null) setInt32(bytes, at, epochsCrc);
+	setInt32(bytes, 2, crc32c(bytes, entriesAt, bytes.length));
 	return bytes;
 }
-function writeEntry(view, at, entry) {
+function writeEntry(bytes, at, entry) {
 	const last = entry.batches.at(-1);
-	writeInt64(view, at, entry.producerId);
-	view.setInt16(at + 8, entry.producerEpoch);
-	view.setInt32(at + 10, last?.lastSequence ?? -1);
-	writeInt64(view, at + 14, last?.lastOffset ?? -1);
-	view.setInt32(at + 22, last?.offsetDelta ?? 0);
-	writeInt64(view, at + 26, entry.lastTimestampMs);
-	view.setInt32(at + 34, entry.coordinatorEpoch);
-	writeInt64(view, at + 38, entry.currentTransactionFirstOffset);
+	setInt64(bytes, at, entry.producerId);
+	setInt16(bytes, at + 8, entry.producerEpoch);
+	setInt32(bytes, at + 10, last?.lastSequence ?? -1);
+	setInt64(bytes, at + 14, last?.lastOffset ?? -1);
+	setInt32(bytes, at + 22, last?.offsetDelta ?? 0);
+	setInt64(bytes, at + 26, entry.lastTimestampMs);
+	setInt32(bytes, at + 34, entry.coordinatorEpoch);
+	setInt64(bytes, at + 38, entry.currentTransactionFirstOffset);
 	return at + entryBytes;
 }
-function writeOlderBatches(view, at, entry) {
+function writeOlderBatches(bytes, at, entry) {
 	const olderCount = Math.max(0, entry.batches.length - 1);
-	view.setInt8(at++, olderCount);
+	bytes[at++] = olderCount;
 	for (const batch of entry.batches.slice(0, olderCount)) {
-		view.setInt32(at, batch.lastSequence);
-		writeInt64(view, at + 4, batch.lastOffset);
-		view.setInt32(at + 12, batch.offsetDelta);
-		writeInt64(view, at + 16, batch.timestampMs);
+		setInt32(bytes, at, batch.lastSequence);
+		setInt64(bytes, at + 4, batch.lastOffset);
+		setInt32(bytes, at + 12, batch.offsetDelta);
+		setInt64(bytes, at + 16, batch.timestampMs);
 		at += olderBatchBytes;
 	}
 	return at;
 }
-function writeSummary(view, at, summary) {
-	writeInt64(view, at, summary.baseOffset);
-	writeInt64(view, at + 8, summary.sizeBytes);
-	writeInt64(view, at + 16, summary.maxTimestampMs);
-	writeInt64(view, at + 24, summary.offsetOfMaxTimestamp);
-	writeInt64(view, at + 32, summary.bytesSinceIndexEntry);
-	view.setUint32(at + 40, summary.indexIntervalBytes);
-	view.setUint32(at + 44, summary.offsetsCrc);
-	view.setUint32(at + 48, summary.timesCrc);
-	view.setUint32(at + 52, summary.abortedCrc);
+function writeSummary(bytes, at, summary) {
+	setInt64(bytes, at, summary.baseOffset);
+	setInt64(bytes, at + 8, summary.sizeBytes);
+	setInt64(bytes, at + 16, summary.maxTimestampMs);
+	setInt64(bytes, at + 24, summary.offsetOfMaxTimestamp);
+	setInt64(bytes, at + 32, summary.bytesSinceIndexEntry);
+	setInt32(bytes, at + 40, summary.indexIntervalBytes);
+	setInt32(bytes, at + 44, summary.offsetsCrc);
+	setInt32(bytes, at + 48, summary.timesCrc);
+	setInt32(bytes, at + 52, summary.abortedCrc);
 }
 function decodeProducerSnapshot(bytes) {
 	if (bytes.length < headBytes) return null;
-	const view = viewOf(bytes);
-	if (view.getInt16(0) !== snapshotVersion) return null;
-	if (view.getUint32(2) !== crc32c(bytes, entriesAt, bytes.length)) return null;
-	const count = view.getInt32(entriesAt);
+	if (int16At(bytes, 0) !== snapshotVersion) return null;
+	if (uint32At(bytes, 2) !== crc32c(bytes, entriesAt, bytes.length)) return null;
+	const count = int32At(bytes, entriesAt);
 	if (count < 0 || count > 5e4) return null;
 	let at = headBytes;
 	if (at + count * entryBytes > bytes.length) return null;
 	const entries = [];
 	for (let number = 0; number < count; number++) {
-		entries.push(readEntry(view, at));
+		entries.push(readEntry(bytes, at));
 		at += entryBytes;
 	}
-	return at + 4 <= bytes.length && view.getInt32(at) === extensionMark ? readExtension(view, at + 4, entries) : {
+	return at + 4 <= bytes.length && int32At(bytes, at) === extensionMark ? readExtension(bytes, at + 4, entries) : {
 		entries,
 		undetermined: [],
 		summary: null,
 		epochsCrc: null
 	};
 }
-function readEntry(view, at) {
-	const lastSequence = view.getInt32(at + 10);
-	const timestampMs = readInt64(view, at + 26);
+function readEntry(bytes, at) {
+	const lastSequence = int32At(bytes, at + 10);
+	const timestampMs = int64At(bytes, at + 26);
 	const last = {
 		lastSequence,
-		lastOffset: readInt64(view, at + 14),
-		offsetDelta: view.getInt32(at + 22),
+		lastOffset: int64At(bytes, at + 14),
+		offsetDelta: int32At(bytes, at + 22),
 		timestampMs
 	};
 	return {
-		producerId: readInt64(view, at),
-		producerEpoch: view.getInt16(at + 8),
-		coordinatorEpoch: view.getInt32(at + 34),
-		currentTransactionFirstOffset: readInt64(view, at + 38),
+		producerId: int64At(bytes, at),
+		producerEpoch: int16At(bytes, at + 8),
+		coordinatorEpoch: int32At(bytes, at + 34),
+		currentTransactionFirstOffset: int64At(bytes, at + 38),
 		lastTimestampMs: timestampMs,
 		isSilent: false,
 		batches: lastSequence < 0 ? [] : [last]
 	};
 }
-function readExtension(view, start, entries) {
+function readExtension(bytes, start, entries) {
 	let at = start;
-	const room = (neededBytes) => at + neededBytes <= view.byteLength;
+	const room = (neededBytes) => at + neededBytes <= bytes.length;
 	for (const entry of entries) {
 		if (!room(1)) return null;
-		const olderCount = view.getInt8(at++);
-		if (olderCount < 0 || olderCount >= 5 || !room(olderCount * olderBatchBytes)) return null;
+		const olderCount = bytes[at++];
+		if (olderCount >= 5 || !room(olderCount * olderBatchBytes)) return null;
 		const older = [];
 		for (let number = 0; number < olderCount; number++, at += olderBatchBytes) older.push({
-			lastSequence: view.getInt32(at),
-			lastOffset: readInt64(view, at + 4),
-			offsetDelta: view.getInt32(at + 12),
-			timestampMs: readInt64(view, at + 16)
+			lastSequence: int32At(bytes, at),
+			lastOffset: int64At(bytes, at + 4),
+			offsetDelta: int32At(bytes, at + 12),
+			timestampMs: int64At(bytes, at + 16)
 		});
 		entry.batches.unshift(...older);
 	}
 	if (!room(4)) return null;
-	const decidedCount = view.getInt32(at);
+	const decidedCount = int32At(bytes, at);
 	at += 4;
 	if (decidedCount < 0 || !room(decidedCount * decidedBytes + 1)) return null;
 	const undetermined = [];
 	for (let number = 0; number < decidedCount; number++, at += decidedBytes) undetermined.push({
-		firstOffset: readInt64(view, at),
-		lastOffset: readInt64(view, at + 8)
+		firstOffset: int64At(bytes, at),
+		lastOffset: int64At(bytes, at + 8)
 	});
-	const flags = view.getInt8(at++);
+	const flags = bytes[at++];
 	const hasSummary = (flags & summaryFlag) !== 0;
 	const hasEpochs = (flags & epochsFlag) !== 0;
 	if (!room((hasSummary ? summaryBytes : 0) + (hasEpochs ? 4 : 0))) return null;
 	return {
 		entries,
 		undetermined,
-		summary: hasSummary ? readSummary(view, at) : null,
-		epochsCrc: hasEpochs ? view.getUint32(at + (hasSummary ? summaryBytes : 0)) : null
+		summary: hasSummary ? readSummary(bytes, at) : null,
+		epochsCrc: hasEpochs ? uint32At(bytes, at + (hasSummary ? summaryBytes : 0)) : null
 	};
 }
-function readSummary(view, at) {
+function readSummary(bytes, at) {
 	return {
-		baseOffset: readInt64(view, at),
-		sizeBytes: readInt64(view, at + 8),
-		maxTimestampMs: readInt64(view, at + 16),
-		offsetOfMaxTimestamp: readInt64(view, at + 24),
-		bytesSinceIndexEntry: readInt64(view, at + 32),
-		indexIntervalBytes: view.getUint32(at + 40),
-		offsetsCrc: view.getUint32(at + 44),
-		timesCrc: view.getUint32(at + 48),
-		abortedCrc: view.getUint32(at + 52)
+		baseOffset: int64At(bytes, at),
+		sizeBytes: int64At(bytes, at + 8),
+		maxTimestampMs: int64At(bytes, at + 16),
+		offsetOfMaxTimestamp: int64At(bytes, at + 24),
+		bytesSinceIndexEntry: int64At(bytes, at + 32),
+		indexIntervalBytes: uint32At(bytes, at + 40),
+		offsetsCrc: uint32At(bytes, at + 44),
+		timesCrc: uint32At(bytes, at + 48),
+		abortedCrc: uint32At(bytes, at + 52)
 	};
 }
 // packages/log/src/snapshots.ts
@@ -1687,7 +1672,6 @@ function replay(segments, range, states) {
 // packages/log/src/batch-scan.ts
 const headerChunkBytes = 8192;
 const wholeChunkBytes = 1048576;
-const magicAt = 16;
 function scanBatches(file, range, visit) {
 	let position = range.from;
 	let nextOffset = range.minOffset;
@@ -1749,7 +1733,7 @@ function plausibleHeader(bytes, at, expected) {
 	if (bytes.length - at < 61) return "half a batch header";
 	const sizeBytes = batchSizeBytes(bytes, at);
 	if (sizeBytes < 61) return "impossible batch length";
-	if (bytes[at + magicAt] !== 2) return "no batch of format 2";
+	if (bytes[at + 16] !== 2) return "no batch of format 2";
 	if (sizeBytes > expected.roomBytes) return "half a batch";
 	const header = readBatchHeader(bytes, at);
 	if (header.baseOffset < expected.nextOffset) return "offset out of order";
@@ -1762,7 +1746,7 @@ function positionOfBatchAfter(file, range) {
 	while (range.to - position >= 61) {
 		const chunk = file.read(position, Math.min(wholeChunkBytes, range.to - position));
 		for (let at = 0; at + 61 <= chunk.length; at++) {
-			if (chunk[at + magicAt] !== 2) continue;
+			if (chunk[at + 16] !== 2) continue;
 			const roomBytes = range.to - position - at;
 			const header = plausibleHeader(chunk, at, {
 				nextOffset: range.minOffset,
@@ -1781,7 +1765,7 @@ function corrupt(path, problem, position) {
 	return new ClusterError("CORRUPT", `${path} at byte ${position}: ${problem}`);
 }
 // packages/log/src/segment.ts
-const relativeOffsetMax$1 = 2 ** 31 - 1;
+const relativeOffsetMax = 2 ** 31 - 1;
 const lastOffsetDeltaAt = 23;
 const noHints = [];
 var Segment = class {
@@ -1840,7 +1824,7 @@ var Segment = class {
 	fullFor(lastOffset, sizeBytes, limits) {
 		if (this.isEmpty) return null;
 		if (this.sizeBytes + sizeBytes > limits.segmentBytes) return "size";
-		if (lastOffset - this.baseOffset > relativeOffsetMax$1) return "relative offset";
+		if (lastOffset - this.baseOffset > relativeOffsetMax) return "relative offset";
 		const { offsets, times } = this.#owner.indexesOf(this);
 		if ((offsets.count + 1) * 8 > limits.segmentIndexBytes) return "index";
 		if ((times.count + 2) * 12 > limits.segmentIndexBytes) return "time index";
@@ -2031,7 +2015,7 @@ var Segment = class {
 		truncateTimeIndex(indexes.times, endOffset - this.baseOffset);
 		truncateAborted(indexes.aborted, endOffset);
 		const { offsets } = indexes;
-		if (offsets.count > 0) lastIndexed = offsets.view.getInt32((offsets.count - 1) * 8 + 4);
+		if (offsets.count > 0) lastIndexed = int32At(offsets.bytes, (offsets.count - 1) * 8 + 4);
 		this.#notedBytes = position;
 		this.#bytesSinceIndexEntry = position - lastIndexed;
 		this.#hints = noHints;
@@ -2045,8 +2029,8 @@ var Segment = class {
 		const { times } = indexes;
 		if (times.count > 0) {
 			const at = (times.count - 1) * 12;
-			this.maxTimestampMs = readInt64(times.view, at);
-			this.offsetOfMaxTimestamp = this.baseOffset + times.view.getInt32(at + 8);
+			this.maxTimestampMs = int64At(times.bytes, at);
+			this.offsetOfMaxTimestamp = this.baseOffset + int32At(times.bytes, at + 8);
 			from = this.positionOf(this.offsetOfMaxTimestamp);
 		}
 		this.scan({ from }, ({ header }) => {
@@ -2057,12 +2041,12 @@ var Segment = class {
 };
 const headerSlackBytes = 8192;
 function lastOffsetAt(bytes, at) {
-	return batchBaseOffset(bytes, at) + viewOf(bytes).getInt32(at + lastOffsetDeltaAt);
+	return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt);
 }
 function floorBefore(indexes, position) {
-	const { view } = indexes.offsets;
-	const count = indexes.offsets.countWhile((at) => view.getInt32(at + 4) < position);
-	return count === 0 ? 0 : view.getInt32((count - 1) * 8 + 4);
+	const { bytes } = indexes.offsets;
+	const count = indexes.offsets.countWhile((at) => int32At(bytes, at + 4) < position);
+	return count === 0 ? 0 : int32At(bytes, (count - 1) * 8 + 4);
 }
 // packages/log/src/segments.ts
 const damageReportIntervalMs = 6e4;
@@ -2359,12 +2343,7 @@ var Segments = class {
 		if (behindBytes < warmBytes && behindBytes + segment.sizeBytes < warmBytes) return null;
 		const { start, lengthBytes } = segment.firstRange(offset, maxBytes);
 		if (behindBytes + segment.sizeBytes - start < warmBytes || lengthBytes <= 0) return null;
-		const { file } = segment;
-		return {
-			sizeBytes: lengthBytes,
-			load: () => file.load(start, lengthBytes),
-			release: () => file.unload()
-		};
+		return segment.file.coldRead(start, lengthBytes);
 	}
 	#reportDamage(err) {
 		this.context.damaged(this.#log, err);
@@ -2498,7 +2477,6 @@ function rewritten(header, records, horizonMs) {
 }
 // packages/log/src/compaction.ts
 const stepBytesMax = 1048576;
-const relativeOffsetMax = 2 ** 31 - 1;
 function compactable(segments, config, limits) {
 	let count = 0;
 	let cleanBytes = 0;
@@ -4227,7 +4205,7 @@ var LogDirectory = class LogDirectory {
 		const path = this.#path(name);
 		if (isRetiredForDeletion(name)) return this.#context.removeDirectory(path);
 		const parsed = parsePartitionDirectoryName(name);
-		if (parsed === null || !isDirectory(this.#disk, path)) return;
+		if (parsed === null) return;
 		const topicId = this.#topicIdIn(path);
 		if (topicId === null) return this.#withoutIdentity(path, parsed);
 		const log = {
@@ -4262,6 +4240,7 @@ var LogDirectory = class LogDirectory {
 		return parsePartitionMetadata(textOf$1(this.#disk.readFile(metadata)));
 	}
 	#withoutIdentity(path, parsed) {
+		if (isFile(this.#disk, path)) return;
 		const hasRecords = this.#disk.list(path).some((name) => {
 			if (!name.endsWith(".log")) return false;
 			const file = this.#disk.open(`${path}/${name}`);
@@ -4342,8 +4321,14 @@ function takeMarker(disk, directory) {
 	disk.syncDirectory(directory);
 	return brokerEpoch;
 }
-function isDirectory(disk, path) {
-	return disk.list(path).length > 0;
+function isFile(disk, path) {
+	try {
+		disk.open(path).close();
+		return true;
+	} catch (error) {
+		if (error instanceof ClusterError) return false;
+		throw error;
+	}
 }
 export { LogDirectory, decodeProducerSnapshot, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter };
 

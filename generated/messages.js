@@ -1,7 +1,7 @@
 import { deserialize, serialize } from "node:v8";
 import { ClusterError } from "./common.js";
-import { CliError } from "./output.js";
-// packages/cli/src/testkit/messages.ts
+import { CliError } from "./client2.js";
+// packages/cluster/src/testkit/messages.ts
 const pack = (message) => serialize(message);
 const unpack = (bytes) => deserialize(bytes);
 function packError(error) {

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { ClusterError } from "./common.js";
 import { decodeRecords } from "./metadata.js";
 import { readQuorum } from "./server.js";
-import { CliError } from "./output.js";
+import { CliError } from "./client2.js";
+import "./output.js";
 // packages/cli/src/dump/metadata-dump.ts
 async function dumpMetadata(path, run) {
 	const directory = [join(path, "quorum"), path].find((each) => existsSync(join(each, "level")));

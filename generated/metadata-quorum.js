@@ -1,4 +1,5 @@
-import { printLine } from "./output.js";
+import "./output.js";
+import { printLine } from "./client2.js";
 import "./common.js";
 import { describedQuorum } from "./quorum2.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";

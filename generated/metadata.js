@@ -1,5 +1,288 @@
-import { ProtocolError, Reader, Writer, api, array, codecsOf, int32, int64, int8, nullable, string, struct, tagged, uint16, uuid } from "./protocol.js";
-import { AssertionError, ClusterError, WeakPairs, assert, must, unreachable } from "./common.js";
+import { ProtocolError, Reader, Writer, api, array, codecsOf, errorCodes, int32, int64, int8, nullable, string, struct, tagged, uint16, uuid } from "./protocol.js";
+import { AssertionError, ClusterError, WeakPairs, assert, bool, int, intLists, ints, list, must, nullable as nullable$1, text, texts, unreachable, word } from "./common.js";
+// packages/metadata/src/controller-requests.ts
+const outcome = {
+	errorCode: int(1),
+	errorMessage: nullable$1(text(2))
+};
+const partitionOutcome = {
+	...outcome,
+	topic: text(3),
+	partition: int(4)
+};
+const resourceTypes = ["topic", "broker"];
+const voter = {
+	clusterId: nullable$1(text(1)),
+	nodeId: int(2),
+	directoryId: text(3)
+};
+const replicaReport = {
+	topicId: text(1),
+	partition: int(2),
+	leaderEpoch: int(3),
+	latestEpoch: int(4),
+	logEndOffset: int(5),
+	isDamaged: bool(6),
+	logStartOffset: int(7)
+};
+const quorumReplica = {
+	nodeId: int(1),
+	directoryId: text(2),
+	host: text(3),
+	port: int(4),
+	logEndOffset: int(5),
+	lastFetchTimestampMs: int(6),
+	lastCaughtUpTimestampMs: int(7)
+};
+const controllerCalls = {
+	registerBroker: {
+		number: 2,
+		request: {
+			brokerId: int(1),
+			clusterId: text(2),
+			incarnationId: text(3),
+			endpoints: list(4, {
+				listener: text(1),
+				host: text(2),
+				port: int(3),
+				securityProtocol: word(4, [
+					"PLAINTEXT",
+					"SSL",
+					"SASL_PLAINTEXT",
+					"SASL_SSL"
+				])
+			}),
+			nodeHost: text(5),
+			nodePort: int(6),
+			rack: nullable$1(text(7)),
+			logDirs: texts(8),
+			previousBrokerEpoch: int(9)
+		},
+		response: {
+			...outcome,
+			brokerEpoch: int(3)
+		}
+	},
+	heartbeat: {
+		number: 3,
+		request: {
+			brokerId: int(1),
+			brokerEpoch: int(2),
+			metadataOffset: int(3),
+			wantFence: bool(4),
+			wantShutDown: bool(5)
+		},
+		response: {
+			...outcome,
+			isCaughtUp: bool(3),
+			isFenced: bool(4),
+			shouldShutDown: bool(5)
+		}
+	},
+	alterPartition: {
+		number: 4,
+		request: {
+			brokerId: int(1),
+			brokerEpoch: int(2),
+			partitions: list(3, {
+				topicId: text(1),
+				partition: int(2),
+				leaderEpoch: int(3),
+				partitionEpoch: int(4),
+				newIsr: list(5, {
+					brokerId: int(1),
+					brokerEpoch: int(2)
+				}),
+				recovering: bool(6)
+			})
+		},
+		response: {
+			...outcome,
+			partitions: list(3, {
+				topicId: text(1),
+				partition: int(2),
+				errorCode: int(3),
+				leader: int(4),
+				leaderEpoch: int(5),
+				isr: ints(6),
+				partitionEpoch: int(7)
+			})
+		}
+	},
+	replicasDeleted: {
+		number: 5,
+		request: {
+			brokerId: int(1),
+			brokerEpoch: int(2),
+			topicIds: texts(3)
+		},
+		response: outcome
+	},
+	allocateProducerIds: {
+		number: 6,
+		request: {
+			brokerId: int(1),
+			brokerEpoch: int(2)
+		},
+		response: {
+			...outcome,
+			firstProducerId: int(3),
+			count: int(4)
+		}
+	},
+	createTopics: {
+		number: 7,
+		request: {
+			validateOnly: bool(1),
+			topics: list(2, {
+				name: text(1),
+				partitionCount: int(2),
+				replicationFactor: int(3),
+				assignments: list(4, {
+					partition: int(1),
+					brokerIds: ints(2)
+				}),
+				configs: list(5, {
+					name: text(1),
+					value: nullable$1(text(2))
+				})
+			})
+		},
+		response: { topics: list(1, {
+			...outcome,
+			name: text(3),
+			topicId: text(4),
+			partitionCount: int(5),
+			replicationFactor: int(6)
+		}) }
+	},
+	deleteTopics: {
+		number: 8,
+		request: { topics: list(1, {
+			name: nullable$1(text(1)),
+			topicId: nullable$1(text(2))
+		}) },
+		response: { topics: list(1, {
+			...outcome,
+			name: nullable$1(text(3)),
+			topicId: text(4)
+		}) },
+		doneIf: [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.UNKNOWN_TOPIC_ID]
+	},
+	createPartitions: {
+		number: 9,
+		request: {
+			validateOnly: bool(1),
+			topics: list(2, {
+				name: text(1),
+				count: int(2),
+				assignments: nullable$1(intLists(3))
+			})
+		},
+		response: { topics: list(1, {
+			...outcome,
+			name: text(3)
+		}) }
+	},
+	alterConfigs: {
+		number: 10,
+		request: {
+			validateOnly: bool(1),
+			resources: list(2, {
+				resourceType: word(1, resourceTypes),
+				resourceName: text(2),
+				changes: list(3, {
+					name: text(1),
+					operation: word(2, [
+						"set",
+						"delete",
+						"append",
+						"subtract"
+					]),
+					value: nullable$1(text(3))
+				})
+			})
+		},
+		response: { resources: list(1, {
+			...outcome,
+			resourceType: word(3, resourceTypes),
+			resourceName: text(4)
+		}) }
+	},
+	electLeaders: {
+		number: 11,
+		request: {
+			kind: word(1, ["preferred", "unclean"]),
+			partitions: nullable$1(list(2, {
+				topic: text(1),
+				partition: int(2)
+			}))
+		},
+		response: {
+			...outcome,
+			partitions: list(3, partitionOutcome)
+		}
+	},
+	unregisterBroker: {
+		number: 12,
+		request: { brokerId: int(1) },
+		response: outcome,
+		doneIf: [errorCodes.BROKER_ID_NOT_REGISTERED]
+	},
+	describeQuorum: {
+		number: 13,
+		request: {},
+		response: {
+			...outcome,
+			leaderId: int(3),
+			leaderEpoch: int(4),
+			highWatermark: int(5),
+			voters: list(6, quorumReplica),
+			observers: list(7, quorumReplica)
+		}
+	},
+	alterPartitionReassignments: {
+		number: 15,
+		request: {
+			allowReplicationFactorChange: bool(1),
+			partitions: list(2, {
+				topic: text(1),
+				partition: int(2),
+				replicas: nullable$1(ints(3))
+			})
+		},
+		response: {
+			...outcome,
+			partitions: list(3, partitionOutcome)
+		}
+	},
+	addRaftVoter: {
+		number: 16,
+		request: {
+			...voter,
+			host: text(4),
+			port: int(5),
+			waitsForCommit: bool(6)
+		},
+		response: outcome,
+		doneIf: [errorCodes.DUPLICATE_VOTER]
+	},
+	removeRaftVoter: {
+		number: 17,
+		request: voter,
+		response: outcome,
+		doneIf: [errorCodes.VOTER_NOT_FOUND]
+	},
+	reportReplicas: {
+		number: 18,
+		request: {
+			brokerId: int(1),
+			brokerEpoch: int(2),
+			partitions: list(3, replicaReport)
+		},
+		response: outcome
+	}
+};
 // packages/metadata/src/local-changes.ts
 function localChangesOf(brokerId, base, view, changes) {
 	const leaders = [];
@@ -1978,6 +2261,6 @@ function effectiveBrokerConfig(image, staticConfig, brokerId, name) {
 	const [set] = synonymsOf([name], brokerConfigLayers(image, staticConfig, brokerId));
 	return set?.value ?? brokerConfigDef(name)?.defaultValue ?? null;
 }
-export { Delta, MapEditor, MetadataLoader, PersistentMap, brokerConfigDef, brokerConfigLayers, brokerConfigs, configKey, configSources, configText, configTypeIds, decodeRecords, decodeSnapshot, deletionKey, deletionPath, deltaBetween, derivedReplicaState, describeBrokerConfigs, describeTopicConfigs, dynamicOnlyBrokerConfigs, effectiveBrokerConfig, effectiveTopicConfig, emptyImage, encodeRecords, encodeSnapshot, isBrokerActive, isLegalPartitionTransition, noConfigs, parseConfigValue, parseTable, partitionOf, partitionPath, partitionStateOf, partitionTransitions, rackAwareSelector, replicaPath, replicaStateOfDeletion, replicaTransitions, snapshotRecords, synonymsOf, topicConfigs, topicDefaultText };
+export { Delta, MapEditor, MetadataLoader, PersistentMap, brokerConfigDef, brokerConfigLayers, brokerConfigs, configKey, configSources, configText, configTypeIds, controllerCalls, decodeRecords, decodeSnapshot, deletionKey, deletionPath, deltaBetween, derivedReplicaState, describeBrokerConfigs, describeTopicConfigs, dynamicOnlyBrokerConfigs, effectiveBrokerConfig, effectiveTopicConfig, emptyImage, encodeRecords, encodeSnapshot, isBrokerActive, isLegalPartitionTransition, noConfigs, parseConfigValue, parseTable, partitionOf, partitionPath, partitionStateOf, partitionTransitions, rackAwareSelector, replicaPath, replicaStateOfDeletion, replicaTransitions, snapshotRecords, synonymsOf, topicConfigs, topicDefaultText };
 
 //# sourceMappingURL=metadata.js.map

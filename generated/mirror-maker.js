@@ -1,4 +1,4 @@
-import { ClusterClient, Subscription } from "./cli-client.js";
+import { ClusterClient, Subscription } from "./client2.js";
 import { tidyHosts, untilReached } from "./cluster2.js";
 import { ScriptUsageError, flag, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";

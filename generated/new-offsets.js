@@ -1,5 +1,5 @@
-import { printLine } from "./output.js";
-import { fetchCommitted, partitionName } from "./cli-client.js";
+import "./output.js";
+import { fetchCommitted, partitionName, printLine } from "./client2.js";
 import { readText } from "./cluster2.js";
 import { ScriptUsageError } from "./options.js";
 import { everyLogOffset } from "./log-offsets.js";

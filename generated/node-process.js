@@ -1,5 +1,5 @@
 import { enableCompileCache, registerHooks } from "node:module";
-// packages/cli/src/local-cluster/node-process.ts
+// packages/cluster/src/processes/node-process.ts
 enableCompileCache();
 const ownPackages = new Map();
 if (import.meta.filename.endsWith(".ts")) registerHooks({ resolve(specifier, context, next) {

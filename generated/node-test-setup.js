@@ -1,6 +1,6 @@
 import "./supported.js";
 import { startHost } from "./host-process.js";
-// packages/cli/src/testkit/node-test-setup.ts
+// packages/cluster/src/testkit/node-test-setup.ts
 let end = async () => {};
 async function globalSetup() {
 	end = await startHost();

@@ -1,7 +1,7 @@
 import "./supported.js";
 import { after, before, test as test$1 } from "node:test";
 import { openLender, runWith } from "./lending-tests.js";
-// packages/cli/src/testkit/node-test.ts
+// packages/cluster/src/testkit/node-test.ts
 const TEST_MS = 3e4;
 const lender = openLender(() => import("./pool.js"));
 before(() => lender.load());

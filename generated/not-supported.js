@@ -1,6 +1,6 @@
 import { apis } from "./protocol.js";
-import { softwareOf } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, printLine, softwareOf } from "./client2.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { parseOptions } from "./options.js";
 import { columns } from "./columns.js";

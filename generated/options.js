@@ -1,4 +1,5 @@
-import { CliError } from "./output.js";
+import { CliError } from "./client2.js";
+import "./output.js";
 // packages/cli/src/scripts/options.ts
 const flag = (help) => ({
 	arity: "flag",

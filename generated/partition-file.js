@@ -1,5 +1,5 @@
-import { partitionName } from "./cli-client.js";
-import { CliError } from "./output.js";
+import { CliError, partitionName } from "./client2.js";
+import "./output.js";
 import { readText } from "./cluster2.js";
 // packages/cli/src/scripts/admin/partition-file.ts
 function partitionsIn(file, fields = []) {

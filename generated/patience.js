@@ -1,5 +1,5 @@
-import { ConnectionError, RetriableError } from "./cli-client.js";
-import { CliError, exitCodes } from "./output.js";
+import { CliError, ConnectionError, RetriableError, exitCodes } from "./client2.js";
+import "./output.js";
 import { logLine, messageOf } from "./log2.js";
 // packages/cli/src/scripts/data/patience.ts
 const isOutage = (error) => error instanceof ConnectionError || error instanceof RetriableError && error.retriable || error instanceof CliError && error.exitCode === exitCodes.unreachable;

@@ -1,5 +1,6 @@
 import { compressions } from "./protocol.js";
-import { CliError, exitCodes } from "./output.js";
+import { CliError, exitCodes } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/perf-properties.ts
 const wrong = (key, value, allowed) => new CliError(`${key} must be ${allowed}, not "${value}".`, exitCodes.usage);
 function whole(key, value) {

@@ -1,4 +1,3 @@
-/** The load generator: any Kafka cluster, raw connections, batches made beforehand, threads. */
 import { i as Compression } from "./types-index2.js";
 /** A histogram as threads send it to each other. */
 interface HistogramData {

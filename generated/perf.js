@@ -1,3 +1,2 @@
 import "./supported.js";
-export { LatencyHistogram, MEGABYTE, runConsume, runEndToEnd, runProduce } from "./cli-perf.js";
-import "./perf2.js";
+export { LatencyHistogram, MEGABYTE, runConsume, runEndToEnd, runProduce } from "./perf2.js";

@@ -1,12 +1,11 @@
-import { CliError, exitCodes, printJson, printLine } from "./output.js";
-import "./perf2.js";
-import { runConsume, runEndToEnd, runProduce } from "./cli-perf.js";
+import "./output.js";
+import { runConsume, runEndToEnd, runProduce } from "./perf2.js";
 import { producerProperties } from "./perf-properties.js";
 import { createWriteStream, mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { parseBootstrap } from "./cli-client.js";
-import { readState } from "./cli-local-cluster.js";
+import { CliError, exitCodes, parseBootstrap, printJson, printLine } from "./client2.js";
+import { readState } from "./cluster-processes.js";
 // packages/cli/src/commands/perf-profile.ts
 const { get } = process.getBuiltinModule("node:http");
 const profileSecondsMax = 120;

@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "./common.js";
 import { startCluster } from "./local-cluster.js";
-// packages/cli/src/testkit/pool.ts
+// packages/cluster/src/testkit/pool.ts
 const FAREWELL_MAX_MS = 50;
 var ClusterPool = class {
 	#clustersMax;

@@ -1,5 +1,6 @@
-import { Producer, linesOf, withClient } from "./cli-client.js";
-import { CliError, count, dim, exitCodes, printJson } from "./output.js";
+import { CliError, Producer, count, dim, exitCodes, printJson, withClient } from "./client2.js";
+import { linesOf } from "./lines.js";
+import "./output.js";
 // packages/cli/src/commands/produce.ts
 const lingerMs = 5;
 async function produce(topic, options) {

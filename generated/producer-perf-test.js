@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { ClusterClient } from "./cli-client.js";
-import { runProduce } from "./cli-perf.js";
+import { ClusterClient } from "./client2.js";
 import { isProducerProperty, producerProperties } from "./perf-properties.js";
-import "./perf2.js";
+import { runProduce } from "./perf2.js";
 import { bootstrapServersFor, clusterOptions, readText, tidyHosts, untilReached } from "./cluster2.js";
 import { ScriptUsageError, flag, many, one } from "./options.js";
 import { everyInterval, printMetrics, untilSignal } from "./load.js";

@@ -1,5 +1,6 @@
+import { CliError, exitCodes, red } from "./client2.js";
 import { Command, CommanderError } from "./commander.js";
-import { CliError, exitCodes, red } from "./output.js";
+import "./output.js";
 import { addAdmin, addChaos, addCluster, addConsume, addDumpLog, addGroups, addPerf, addProduce, addReassign, addScripts, addStart, addTopics } from "./cli-program.js";
 // packages/cli/src/program.ts
 function buildProgram() {

@@ -1,6 +1,7 @@
+import { CliError, printLine } from "./client2.js";
 import { describedQuorum } from "./quorum2.js";
 import { addVoter, removeVoter } from "./quorum-voters2.js";
-import { CliError, printLine } from "./output.js";
+import "./output.js";
 import { clientSettings } from "./cluster2.js";
 import { ScriptUsageError } from "./options.js";
 // packages/cli/src/scripts/admin/quorum-changes.ts

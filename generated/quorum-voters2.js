@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { apis, errorCodes } from "./protocol.js";
-import { outcomeText, parseBootstrap, withClient } from "./cli-client.js";
-import { CliError, bold, count, dim, printJson, printLine } from "./output.js";
+import { CliError, bold, count, dim, outcomeText, parseBootstrap, printJson, printLine, withClient } from "./client2.js";
+import "./output.js";
 import { describedQuorum } from "./quorum2.js";
 // packages/cli/src/commands/quorum-voters.ts
 const controllerListener = "CONTROLLER";

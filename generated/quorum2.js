@@ -1,6 +1,6 @@
 import { apis, errorCodes } from "./protocol.js";
-import { outcomeText, withClient } from "./cli-client.js";
-import { CliError, bold, dim, printJson, printLine, table } from "./output.js";
+import { CliError, bold, dim, outcomeText, printJson, printLine, table, withClient } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/quorum.ts
 async function describedQuorum(client) {
 	const answer = await client.request(apis.describeQuorum, { topics: [{

@@ -1,7 +1,7 @@
 import { apis, errorCodes } from "./protocol.js";
-import { nameOf } from "./cli-client.js";
+import { CliError, nameOf, printLine } from "./client2.js";
 import { alter, currentMoves, listed, parseBrokers, propose, readPlan } from "./reassign.js";
-import { CliError, printLine } from "./output.js";
+import "./output.js";
 import { clusterOptions, controllerOption, readText, withCluster } from "./cluster2.js";
 import { Refusal } from "./errors.js";
 import { ScriptUsageError, flag, one } from "./options.js";

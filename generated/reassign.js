@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { apis, errorCodes, errorInfo } from "./protocol.js";
-import { RetriableError, nameOf, outcomeText, withClient } from "./cli-client.js";
-import { CliError, count, exitCodes, printJson, printLine, red, table } from "./output.js";
+import { CliError, RetriableError, count, exitCodes, nameOf, outcomeText, printJson, printLine, red, table, withClient } from "./client2.js";
+import "./output.js";
 import { readFileSync } from "node:fs";
 import { textOfFile } from "./server.js";
 // packages/cli/src/commands/reassign-plan.ts

@@ -1,4 +1,5 @@
-import { CliError, exitCodes } from "./output.js";
+import { CliError, exitCodes } from "./client2.js";
+import "./output.js";
 // packages/cli/src/dump/record-decoders.ts
 const asText = (bytes) => bytes.toString("utf8");
 const decodersByClass = new Map([

@@ -1,4 +1,4 @@
-import { Producer } from "./cli-client.js";
+import { Producer } from "./client2.js";
 import { untilReached } from "./cluster2.js";
 import { messageOf } from "./log2.js";
 import { producerOptionsOf } from "./producer-settings.js";

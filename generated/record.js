@@ -1,6 +1,6 @@
 import { ClusterError } from "./common.js";
 import { Buffer, isUtf8 } from "node:buffer";
-// packages/cli/src/testkit/kafkajs-log.ts
+// packages/cluster/src/testkit/kafkajs-log.ts
 const { setImmediate } = globalThis;
 const CALLS_MAX = 1e3;
 function silentLog() {
@@ -18,7 +18,7 @@ function silentLog() {
 		if (++calls > CALLS_MAX) throw new Error("a consumer that is stopped still fetches");
 	};
 }
-// packages/cli/src/testkit/clients.ts
+// packages/cluster/src/testkit/clients.ts
 const { setTimeout, clearTimeout } = globalThis;
 const NO_LOG = 0;
 const EVERYTHING = 5;
@@ -140,7 +140,7 @@ function merged(defaults, more) {
 	}
 	return all;
 }
-// packages/cli/src/testkit/record.ts
+// packages/cluster/src/testkit/record.ts
 const seedKeys = [
 	"key",
 	"value",

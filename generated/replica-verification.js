@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { apis, errorCodes, forEachBatch } from "./protocol.js";
-import { listOffsets, partitionName } from "./cli-client.js";
+import { listOffsets, partitionName } from "./client2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { one } from "./options.js";
 import { logLine, messageOf, timeText } from "./log2.js";

@@ -1,8 +1,8 @@
-import { CliError, bold, count, dim, exitCodes, green, red, yellow } from "./output.js";
-import { History, HistoryFormatError, HistoryReader, losses, median, reorderings } from "./history2.js";
+import { CliError, bold, count, dim, exitCodes, green, red, yellow } from "./client2.js";
+import { History, HistoryFormatError, HistoryReader, losses, median, reorderings } from "./verdict.js";
 import { closeSync, createReadStream, openSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
-// packages/cli/src/chaos/history-file.ts
+// packages/chaos/src/history-file.ts
 const bufferBytesMax = 65536;
 var HistoryFile = class {
 	path;
@@ -143,7 +143,7 @@ async function readHistory(path) {
 	}
 	return history;
 }
-// packages/cli/src/chaos/report.ts
+// packages/chaos/src/report.ts
 const secondsText = (ms) => `${(ms / 1e3).toFixed(ms < 1e4 ? 2 : 1)} s`;
 const clock = (ms) => `${(ms / 1e3).toFixed(3)} s`.padStart(11);
 function verdictLines(verdict, file, { countLeaderAcks }) {

@@ -1,4 +1,5 @@
-import { CliError } from "./output.js";
+import { CliError } from "./client2.js";
+import "./output.js";
 import { ScriptUsageError, flag, optionsHelp, parseOptions } from "./options.js";
 import { scripts } from "./table.js";
 // packages/cli/src/scripts/run.ts

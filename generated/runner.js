@@ -1,6 +1,6 @@
 import "./supported.js";
 import { lendingTests, openLender } from "./lending-tests.js";
-// packages/cli/src/testkit/runner.ts
+// packages/cluster/src/testkit/runner.ts
 const testsFor = (runner) => lendingTests(runner, openLender(() => import("./pool.js")));
 export { testsFor };
 

@@ -1,4 +1,4 @@
-// packages/cli/src/chaos/scenarios/draw.ts
+// packages/chaos/src/scenarios/draw.ts
 function shuffled(random, items) {
 	const order = [...items];
 	for (let at = order.length - 1; at > 0; at--) {
@@ -9,7 +9,7 @@ function shuffled(random, items) {
 	}
 	return order;
 }
-// packages/cli/src/chaos/scenarios/all-kill.ts
+// packages/chaos/src/scenarios/all-kill.ts
 const allKill = {
 	name: "all-kill",
 	words: "all nodes die within moments, and start again on what they have",
@@ -23,7 +23,7 @@ const allKill = {
 		await Promise.all(torture.nodes.map((node) => torture.start(node)));
 	}
 };
-// packages/cli/src/chaos/scenarios/controller-kill.ts
+// packages/chaos/src/scenarios/controller-kill.ts
 const controllerKill = {
 	name: "controller-kill",
 	words: "the active controller dies without a word, and comes back a little later",
@@ -35,7 +35,7 @@ const controllerKill = {
 		await torture.start(controller);
 	}
 };
-// packages/cli/src/chaos/scenarios/disk.ts
+// packages/chaos/src/scenarios/disk.ts
 const slowDisk = {
 	name: "slow-disk",
 	words: "a leader's disk takes up to 300 ms longer for whatever waits for it",
@@ -73,7 +73,7 @@ const blackout = {
 		await Promise.all(torture.nodes.map((node) => torture.start(node)));
 	}
 };
-// packages/cli/src/chaos/scenarios/leader-kill.ts
+// packages/chaos/src/scenarios/leader-kill.ts
 const leaderKill = {
 	name: "leader-kill",
 	words: "the leader of some partition dies without a word, and comes back a little later",
@@ -86,7 +86,7 @@ const leaderKill = {
 		await torture.start(leader);
 	}
 };
-// packages/cli/src/chaos/scenarios/mix.ts
+// packages/chaos/src/scenarios/mix.ts
 const mixOf = (scenarios) => ({
 	name: "mix",
 	words: "each time one of those that need no settings of their own",
@@ -95,7 +95,7 @@ const mixOf = (scenarios) => ({
 	wants: [...new Set(scenarios.flatMap(({ needs, wants }) => [...needs, ...wants ?? []]))],
 	round: (scene) => scene.random.pick(scenarios.filter(({ needs }) => needs.every((need) => scene.torture.can.has(need)))).round(scene)
 });
-// packages/cli/src/chaos/scenarios/partition.ts
+// packages/chaos/src/scenarios/partition.ts
 async function isolate(scene, node, ways) {
 	const { torture, random, wait } = scene;
 	await torture.strike(random.pick(ways.filter((way) => torture.can.has(way))), node);
@@ -136,7 +136,7 @@ const slowLinks = {
 		await scene.torture.reconnect(leader);
 	}
 };
-// packages/cli/src/chaos/scenarios/pause.ts
+// packages/chaos/src/scenarios/pause.ts
 const pause = {
 	name: "pause",
 	words: "a leader hangs with its connections open (SIGSTOP), and wakes up believing that it leads",
@@ -150,7 +150,7 @@ const pause = {
 		await torture.resume(leader);
 	}
 };
-// packages/cli/src/chaos/scenarios/rolling-restart.ts
+// packages/chaos/src/scenarios/rolling-restart.ts
 const rollingRestart = {
 	name: "rolling-restart",
 	words: "every node is stopped in order and started again, one after the other",
@@ -165,7 +165,7 @@ const rollingRestart = {
 		}
 	}
 };
-// packages/cli/src/chaos/scenarios/stranded-leader.ts
+// packages/chaos/src/scenarios/stranded-leader.ts
 const strandedLeader = {
 	name: "stranded-leader",
 	words: "all but one leader hang; it goes on alone, and dies as the others wake up",
@@ -181,7 +181,7 @@ const strandedLeader = {
 		await torture.start(leader);
 	}
 };
-// packages/cli/src/chaos/scenarios/unclean-election.ts
+// packages/chaos/src/scenarios/unclean-election.ts
 const uncleanElection = {
 	name: "unclean-election",
 	words: "a leader that is the last in the ISR dies, and one that lags leads (the topic allows it)",
@@ -201,7 +201,7 @@ const uncleanElection = {
 		await torture.start(leader);
 	}
 };
-// packages/cli/src/chaos/scenarios/index.ts
+// packages/chaos/src/scenarios/index.ts
 const single = [
 	leaderKill,
 	controllerKill,

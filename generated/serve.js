@@ -1,1 +1,1 @@
-export { serve } from "./cli-perf.js";
+export { serve } from "./perf2.js";

@@ -1,4 +1,4 @@
-import { PartitionReader, listOffsets } from "./cli-client.js";
+import { PartitionReader, listOffsets } from "./client2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { ScriptUsageError, flag, many, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";

@@ -1,4 +1,5 @@
-import { CliError, exitCodes } from "./output.js";
+import { CliError, exitCodes } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/start.ts
 function overridesOf(settings) {
 	const overrides = {};

@@ -4,9 +4,9 @@ import { dirname, join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { isEveryInterface } from "./common.js";
 import { parseProperties } from "./server.js";
-import { RetriableError, withClient } from "./cli-client.js";
-import { mallocSettings, shellEnvironment } from "./cli-local-cluster.js";
-import { CliError } from "./output.js";
+import { CliError, RetriableError, withClient } from "./client2.js";
+import { mallocSettings, shellEnvironment } from "./cluster-processes.js";
+import "./output.js";
 import { readText } from "./cluster2.js";
 import { ScriptUsageError, flag, many, one } from "./options.js";
 import { announceNode, isFirst, runningNodes } from "./running-nodes.js";
@@ -78,7 +78,10 @@ const votersWanted = 3;
 const triesMax = 100;
 const tryEveryMs = 100;
 const requestTimeoutMs = 1e4;
-async function growQuorum(ownId) {
+async function growQuorum({ config, logEvent }) {
+	await addMissingVoters(config.nodeId).catch((err) => logEvent("warn", "quorum not grown", { err }));
+}
+async function addMissingVoters(ownId) {
 	const bootstrapServer = runningNodes().map((node) => node.bootstrapServer).join(",");
 	await withClient({ bootstrapServer }, async (client) => {
 		for (let tries = 0; tries < triesMax; tries++) {
@@ -213,7 +216,7 @@ async function runInForeground({ file, overrides, given, logs }) {
 		logFile: join(logs, "server.log"),
 		onStarted: (node) => {
 			tellIfWaiting(announce(node, given.get("zookeeper.connect") ?? null));
-			if (beside["controller.quorum.bootstrap.servers"] !== void 0) growQuorum(node.config.nodeId);
+			if (beside["controller.quorum.bootstrap.servers"] !== void 0) growQuorum(node);
 		}
 	});
 }

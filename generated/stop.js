@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { signal } from "./cli-local-cluster.js";
+import { signal } from "./cluster-processes.js";
 import { one } from "./options.js";
 import { runningNodes } from "./running-nodes.js";
 // packages/cli/src/scripts/server/stop.ts

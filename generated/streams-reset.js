@@ -1,6 +1,6 @@
 import { apis, errorCodes } from "./protocol.js";
-import { commitOffsets, deleteTopics } from "./cli-client.js";
-import { CliError, printLine } from "./output.js";
+import { CliError, commitOffsets, deleteTopics, printLine } from "./client2.js";
+import "./output.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, refusalOf } from "./errors.js";
 import { flag, hosts, one, optional } from "./options.js";

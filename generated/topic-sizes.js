@@ -1,6 +1,6 @@
 import { apis, errorCodes } from "./protocol.js";
-import { outcomeText } from "./cli-client.js";
-import { dim, printJson, printLine, table } from "./output.js";
+import { dim, outcomeText, printJson, printLine, table } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/topic-sizes.ts
 const units = [
 	"B",

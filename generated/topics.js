@@ -1,7 +1,7 @@
 import { apis, errorCodes } from "./protocol.js";
 import { explainLeaderless, leaderlessLines } from "./server.js";
-import { ConnectionError, deleteTopics, outcomeText, withClient } from "./cli-client.js";
-import { CliError, count, exitCodes, printJson, printLine, red, table, yellow } from "./output.js";
+import { CliError, ConnectionError, count, deleteTopics, exitCodes, outcomeText, printJson, printLine, red, table, withClient, yellow } from "./client2.js";
+import "./output.js";
 // packages/cli/src/commands/leaderless.ts
 const timeoutMs = 3e3;
 const partitionsPerPage = 2e3;

@@ -1,5 +1,5 @@
 import { apis, errorCodes } from "./protocol.js";
-import { deleteTopics, partitionName } from "./cli-client.js";
+import { deleteTopics, partitionName } from "./client2.js";
 import { ScriptUsageError, flag, many, one } from "./options.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { exceptionText, refusalOf } from "./errors.js";

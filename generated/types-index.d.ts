@@ -24,7 +24,7 @@ interface Random {
 interface Disk {
   open(path: string, options?: OpenOptions): DiskFile;
   exists(path: string): boolean;
-  /** Names in a directory, sorted; empty if there is none. */
+  /** Names in a directory, sorted; empty if there is none, or a file. */
   list(directory: string): readonly string[];
   /** Creates the directory and its parents, unless it exists. */
   makeDirectory(directory: string): void;

@@ -1,6 +1,383 @@
 import { C as LogLevel, S as LogEvent, T as VolumeSize, _ as TopicId, a as Slots, b as Disk, d as LeaderEpoch, f as NodeId, g as QuorumEpoch, h as ProducerId, i as VoterRefusal, l as BrokerEpoch, m as PartitionEpoch, n as Voter, p as Offset, r as VoterChange, s as ClusterError, t as HostPort, u as BrokerId, v as Uuid, w as Random, x as DiskFile, y as Clock } from "./types-index.js";
 import { c as ApiName, h as ResponseOf$1, l as apis, m as RequestOf$1, o as ErrorCode, r as BatchHeader, s as ErrorName, u as Api } from "./types-index2.js";
 /**
+ * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
+ * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
+ * type of a message from its table, and `server/src/rpc/wire.ts` compiles its codec.
+ */
+interface Field<T = unknown> {
+  readonly number: number;
+  readonly type: FieldType;
+  readonly form: 'single' | 'nullable' | 'list';
+  /** For the compiler alone: the type of the value. */
+  readonly __value?: T;
+}
+type FieldType = 'int' | 'bool' | 'text' | 'bytes' | {
+  readonly words: readonly string[];
+} | {
+  readonly fields: Fields;
+} |
+/** Protobuf has neither lists of lists nor absent lists, so a message with this one field stands for such a list. */
+{
+  readonly items: Field;
+};
+interface Fields {
+  readonly [name: string]: Field;
+}
+type MessageOf<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never; };
+/**
+ * What a broker asks of the active controller, in terms of the domain: no request versions, no sockets. The controller
+ * answers after the records are committed. Errors of a single item are in the item.
+ */
+declare const controllerCalls: {
+  registerBroker: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      clusterId: Field<string>;
+      incarnationId: Field<Uuid>;
+      endpoints: Field<readonly MessageOf<{
+        listener: Field<string>;
+        host: Field<string>;
+        port: Field<number>;
+        securityProtocol: Field<"PLAINTEXT" | "SASL_PLAINTEXT" | "SASL_SSL" | "SSL">;
+      }>[]>;
+      nodeHost: Field<string>;
+      nodePort: Field<number>;
+      rack: Field<string | null>;
+      logDirs: Field<readonly Uuid[]>;
+      /** The epoch of the broker's former incarnation if nothing that it wrote can be lost, else −1. */
+      previousBrokerEpoch: Field<BrokerEpoch>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      brokerEpoch: Field<BrokerEpoch>;
+    };
+  };
+  heartbeat: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      brokerEpoch: Field<BrokerEpoch>;
+      /** End of the metadata that the broker has applied. */
+      metadataOffset: Field<Offset>;
+      wantFence: Field<boolean>;
+      wantShutDown: Field<boolean>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      isCaughtUp: Field<boolean>;
+      isFenced: Field<boolean>;
+      shouldShutDown: Field<boolean>;
+    };
+  };
+  alterPartition: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      brokerEpoch: Field<BrokerEpoch>;
+      partitions: Field<readonly MessageOf<{
+        topicId: Field<TopicId>;
+        partition: Field<number>;
+        leaderEpoch: Field<LeaderEpoch>;
+        partitionEpoch: Field<PartitionEpoch>;
+        /** The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown (KIP-903). */
+        newIsr: Field<readonly MessageOf<{
+          brokerId: Field<NodeId>;
+          brokerEpoch: Field<BrokerEpoch>;
+        }>[]>;
+        recovering: Field<boolean>;
+      }>[]>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      partitions: Field<readonly MessageOf<{
+        topicId: Field<TopicId>;
+        partition: Field<number>;
+        errorCode: Field<number>;
+        leader: Field<NodeId>;
+        leaderEpoch: Field<LeaderEpoch>;
+        isr: Field<readonly NodeId[]>;
+        partitionEpoch: Field<PartitionEpoch>;
+      }>[]>;
+    };
+  };
+  /** The broker has removed its replicas of a removed topic from its disk. */
+  replicasDeleted: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      brokerEpoch: Field<BrokerEpoch>;
+      topicIds: Field<readonly TopicId[]>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+    };
+  };
+  allocateProducerIds: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      brokerEpoch: Field<BrokerEpoch>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      firstProducerId: Field<number>;
+      count: Field<number>;
+    };
+  };
+  createTopics: {
+    number: number;
+    request: {
+      validateOnly: Field<boolean>;
+      topics: Field<readonly MessageOf<{
+        name: Field<string>;
+        /** −1: the cluster's default. */
+        partitionCount: Field<number>;
+        replicationFactor: Field<number>;
+        assignments: Field<readonly MessageOf<{
+          partition: Field<number>;
+          brokerIds: Field<readonly NodeId[]>;
+        }>[]>;
+        configs: Field<readonly MessageOf<{
+          name: Field<string>;
+          value: Field<string | null>;
+        }>[]>;
+      }>[]>;
+    };
+    response: {
+      topics: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        name: Field<string>;
+        topicId: Field<TopicId>;
+        partitionCount: Field<number>;
+        replicationFactor: Field<number>;
+      }>[]>;
+    };
+  };
+  deleteTopics: {
+    number: number;
+    /** Each topic has its name or its id, never both. */
+    request: {
+      topics: Field<readonly MessageOf<{
+        name: Field<string | null>;
+        topicId: Field<TopicId | null>;
+      }>[]>;
+    };
+    response: {
+      topics: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        name: Field<string | null>;
+        topicId: Field<TopicId>;
+      }>[]>;
+    };
+    doneIf: (3 | 100)[];
+  };
+  createPartitions: {
+    number: number;
+    request: {
+      validateOnly: Field<boolean>;
+      topics: Field<readonly MessageOf<{
+        name: Field<string>;
+        /** The new total of partitions. */
+        count: Field<number>;
+        /** Replicas of the new partitions; null if the controller is to place them. */
+        assignments: Field<readonly (readonly NodeId[])[] | null>;
+      }>[]>;
+    };
+    response: {
+      topics: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        name: Field<string>;
+      }>[]>;
+    };
+  };
+  alterConfigs: {
+    number: number;
+    request: {
+      validateOnly: Field<boolean>;
+      resources: Field<readonly MessageOf<{
+        resourceType: Field<"broker" | "topic">;
+        resourceName: Field<string>;
+        changes: Field<readonly MessageOf<{
+          name: Field<string>;
+          operation: Field<"append" | "delete" | "set" | "subtract">;
+          value: Field<string | null>;
+        }>[]>;
+      }>[]>;
+    };
+    response: {
+      resources: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        resourceType: Field<"broker" | "topic">;
+        resourceName: Field<string>;
+      }>[]>;
+    };
+  };
+  electLeaders: {
+    number: number;
+    request: {
+      kind: Field<"preferred" | "unclean">;
+      /** Null for every partition that needs an election. */
+      partitions: Field<readonly MessageOf<{
+        topic: Field<string>;
+        partition: Field<number>;
+      }>[] | null>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      partitions: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        topic: Field<string>;
+        partition: Field<number>;
+      }>[]>;
+    };
+  };
+  unregisterBroker: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+    };
+    doneIf: 102[];
+  };
+  describeQuorum: {
+    number: number;
+    request: {};
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      leaderId: Field<NodeId>;
+      leaderEpoch: Field<number>;
+      highWatermark: Field<Offset>;
+      voters: Field<readonly MessageOf<{
+        nodeId: Field<NodeId>;
+        directoryId: Field<Uuid>;
+        host: Field<string>;
+        port: Field<number>;
+        logEndOffset: Field<Offset>;
+        /** Unix milliseconds; −1: never. */
+        lastFetchTimestampMs: Field<number>;
+        lastCaughtUpTimestampMs: Field<number>;
+      }>[]>;
+      observers: Field<readonly MessageOf<{
+        nodeId: Field<NodeId>;
+        directoryId: Field<Uuid>;
+        host: Field<string>;
+        port: Field<number>;
+        logEndOffset: Field<Offset>;
+        /** Unix milliseconds; −1: never. */
+        lastFetchTimestampMs: Field<number>;
+        lastCaughtUpTimestampMs: Field<number>;
+      }>[]>;
+    };
+  };
+  alterPartitionReassignments: {
+    number: number;
+    request: {
+      /** If false, a target with another number of replicas is refused. */
+      allowReplicationFactorChange: Field<boolean>;
+      partitions: Field<readonly MessageOf<{
+        topic: Field<string>;
+        partition: Field<number>;
+        /** The target, in order of preference. Null cancels the reassignment under way. */
+        replicas: Field<readonly NodeId[] | null>;
+      }>[]>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+      partitions: Field<readonly MessageOf<{
+        errorCode: Field<number>;
+        errorMessage: Field<string | null>;
+        topic: Field<string>;
+        partition: Field<number>;
+      }>[]>;
+    };
+  };
+  /** The response comes when the new set is committed or, without `waitsForCommit`, as soon as it is written. */
+  addRaftVoter: {
+    number: number;
+    request: {
+      /** Null if the cluster id does not matter. */
+      clusterId: Field<string | null>;
+      nodeId: Field<NodeId>;
+      directoryId: Field<Uuid>;
+      /** Where the other voters reach the node. */
+      host: Field<string>;
+      port: Field<number>;
+      waitsForCommit: Field<boolean>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+    };
+    doneIf: 126[];
+  };
+  /** A leader that removes itself from the quorum may be gone before it has answered. */
+  removeRaftVoter: {
+    number: number;
+    request: {
+      /** Null if the cluster id does not matter. */
+      clusterId: Field<string | null>;
+      nodeId: Field<NodeId>;
+      directoryId: Field<Uuid>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+    };
+    doneIf: 127[];
+  };
+  /**
+   * A broker tells what it has of partitions without a leader. Where no replica is known to have every committed
+   * record, the controller finds the best copy this way.
+   */
+  reportReplicas: {
+    number: number;
+    request: {
+      brokerId: Field<NodeId>;
+      brokerEpoch: Field<BrokerEpoch>;
+      partitions: Field<readonly MessageOf<{
+        topicId: Field<TopicId>;
+        partition: Field<number>;
+        /** The partition's leader epoch in the metadata that the broker has. */
+        leaderEpoch: Field<LeaderEpoch>;
+        /** The leader epoch of the last record; −1: there is none. */
+        latestEpoch: Field<LeaderEpoch>;
+        logEndOffset: Field<Offset>;
+        /** The copy is damaged, so nobody knows how many records it had. */
+        isDamaged: Field<boolean>;
+        /** All records below this offset are deleted. */
+        logStartOffset: Field<Offset>;
+      }>[]>;
+    };
+    response: {
+      errorCode: Field<number>;
+      errorMessage: Field<string | null>;
+    };
+  };
+};
+type Calls = typeof controllerCalls;
+type ControllerRequests = { [K in keyof Calls]: {
+  request: MessageOf<Calls[K]['request']>;
+  response: MessageOf<Calls[K]['response']>;
+}; };
+/**
  * The facts that the cluster agrees on; everything else follows from them. One committed entry of the quorum's log is a
  * batch of records, which is applied as a whole.
  */
@@ -107,283 +484,6 @@ interface ReplicaDeletionRecord {
   readonly brokerId: BrokerId;
   readonly partitions: readonly number[];
   readonly state: 'started' | 'ineligible' | 'successful' | 'nonExistent';
-}
-/** Kafka error code and text of one outcome. 0 is success. */
-interface Outcome {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-}
-/**
- * What a broker asks of the active controller, in terms of the domain: no request versions, no sockets. The controller
- * answers after the records are committed. Errors of a single item are in the item.
- */
-interface ControllerRequests {
-  registerBroker: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly clusterId: string;
-      readonly incarnationId: Uuid;
-      readonly endpoints: readonly Endpoint[];
-      readonly nodeHost: string;
-      readonly nodePort: number;
-      readonly rack: string | null;
-      readonly logDirs: readonly Uuid[];
-      /** The epoch of the broker's former incarnation if nothing that it wrote can be lost, else −1. */
-      readonly previousBrokerEpoch: BrokerEpoch;
-    };
-    response: Outcome & {
-      readonly brokerEpoch: BrokerEpoch;
-    };
-  };
-  heartbeat: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly brokerEpoch: BrokerEpoch;
-      /** End of the metadata that the broker has applied. */
-      readonly metadataOffset: Offset;
-      readonly wantFence: boolean;
-      readonly wantShutDown: boolean;
-    };
-    response: Outcome & {
-      readonly isCaughtUp: boolean;
-      readonly isFenced: boolean;
-      readonly shouldShutDown: boolean;
-    };
-  };
-  alterPartition: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly brokerEpoch: BrokerEpoch;
-      readonly partitions: readonly {
-        readonly topicId: TopicId;
-        readonly partition: number;
-        readonly leaderEpoch: LeaderEpoch;
-        readonly partitionEpoch: PartitionEpoch;
-        /** The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown (KIP-903). */
-        readonly newIsr: readonly {
-          readonly brokerId: BrokerId;
-          readonly brokerEpoch: BrokerEpoch;
-        }[];
-        readonly recovering: boolean;
-      }[];
-    };
-    response: Outcome & {
-      readonly partitions: readonly {
-        readonly topicId: TopicId;
-        readonly partition: number;
-        readonly errorCode: number;
-        readonly leader: BrokerId;
-        readonly leaderEpoch: LeaderEpoch;
-        readonly isr: readonly BrokerId[];
-        readonly partitionEpoch: PartitionEpoch;
-      }[];
-    };
-  };
-  /** The broker has removed its replicas of a removed topic from its disk. */
-  replicasDeleted: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly brokerEpoch: BrokerEpoch;
-      readonly topicIds: readonly TopicId[];
-    };
-    response: Outcome;
-  };
-  /**
-   * A broker tells what it has of partitions without a leader. Where no replica is known to have every committed
-   * record, the controller finds the best copy this way.
-   */
-  reportReplicas: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly brokerEpoch: BrokerEpoch;
-      readonly partitions: readonly ReplicaReport[];
-    };
-    response: Outcome;
-  };
-  allocateProducerIds: {
-    request: {
-      readonly brokerId: BrokerId;
-      readonly brokerEpoch: BrokerEpoch;
-    };
-    response: Outcome & {
-      readonly firstProducerId: number;
-      readonly count: number;
-    };
-  };
-  createTopics: {
-    request: {
-      readonly validateOnly: boolean;
-      readonly topics: readonly {
-        readonly name: string;
-        /** −1: the cluster's default. */
-        readonly partitionCount: number;
-        readonly replicationFactor: number;
-        readonly assignments: readonly {
-          readonly partition: number;
-          readonly brokerIds: readonly BrokerId[];
-        }[];
-        readonly configs: readonly {
-          readonly name: string;
-          readonly value: string | null;
-        }[];
-      }[];
-    };
-    response: {
-      readonly topics: readonly (Outcome & {
-        readonly name: string;
-        readonly topicId: TopicId;
-        readonly partitionCount: number;
-        readonly replicationFactor: number;
-      })[];
-    };
-  };
-  deleteTopics: {
-    /** Each topic has its name or its id, never both. */
-    request: {
-      readonly topics: readonly {
-        readonly name: string | null;
-        readonly topicId: TopicId | null;
-      }[];
-    };
-    response: {
-      readonly topics: readonly (Outcome & {
-        readonly name: string | null;
-        readonly topicId: TopicId;
-      })[];
-    };
-  };
-  createPartitions: {
-    request: {
-      readonly validateOnly: boolean;
-      readonly topics: readonly {
-        readonly name: string;
-        /** The new total of partitions. */
-        readonly count: number;
-        /** Replicas of the new partitions; null if the controller is to place them. */
-        readonly assignments: readonly (readonly BrokerId[])[] | null;
-      }[];
-    };
-    response: {
-      readonly topics: readonly (Outcome & {
-        readonly name: string;
-      })[];
-    };
-  };
-  alterConfigs: {
-    request: {
-      readonly validateOnly: boolean;
-      readonly resources: readonly {
-        readonly resourceType: 'topic' | 'broker';
-        readonly resourceName: string;
-        readonly changes: readonly {
-          readonly name: string;
-          readonly operation: 'set' | 'delete' | 'append' | 'subtract';
-          readonly value: string | null;
-        }[];
-      }[];
-    };
-    response: {
-      readonly resources: readonly (Outcome & {
-        readonly resourceType: 'topic' | 'broker';
-        readonly resourceName: string;
-      })[];
-    };
-  };
-  electLeaders: {
-    request: {
-      readonly kind: 'preferred' | 'unclean';
-      /** Null for every partition that needs an election. */
-      readonly partitions: readonly {
-        readonly topic: string;
-        readonly partition: number;
-      }[] | null;
-    };
-    response: Outcome & {
-      readonly partitions: readonly (Outcome & {
-        readonly topic: string;
-        readonly partition: number;
-      })[];
-    };
-  };
-  alterPartitionReassignments: {
-    request: {
-      /** If false, a target with another number of replicas is refused. */
-      readonly allowReplicationFactorChange: boolean;
-      readonly partitions: readonly {
-        readonly topic: string;
-        readonly partition: number;
-        /** The target, in order of preference. Null cancels the reassignment under way. */
-        readonly replicas: readonly BrokerId[] | null;
-      }[];
-    };
-    response: Outcome & {
-      readonly partitions: readonly (Outcome & {
-        readonly topic: string;
-        readonly partition: number;
-      })[];
-    };
-  };
-  unregisterBroker: {
-    request: {
-      readonly brokerId: BrokerId;
-    };
-    response: Outcome;
-  };
-  /** The response comes when the new set is committed or, without `waitsForCommit`, as soon as it is written. */
-  addRaftVoter: {
-    request: {
-      /** Null if the cluster id does not matter. */
-      readonly clusterId: string | null;
-      readonly nodeId: NodeId;
-      readonly directoryId: Uuid;
-      /** Where the other voters reach the node. */
-      readonly host: string;
-      readonly port: number;
-      readonly waitsForCommit: boolean;
-    };
-    response: Outcome;
-  };
-  removeRaftVoter: {
-    request: {
-      readonly clusterId: string | null;
-      readonly nodeId: NodeId;
-      readonly directoryId: Uuid;
-    };
-    response: Outcome;
-  };
-  describeQuorum: {
-    request: Record<string, never>;
-    response: Outcome & {
-      readonly leaderId: number;
-      readonly leaderEpoch: number;
-      readonly highWatermark: Offset;
-      readonly voters: readonly QuorumReplica[];
-      readonly observers: readonly QuorumReplica[];
-    };
-  };
-}
-interface ReplicaReport {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** The partition's leader epoch in the metadata that the broker has. */
-  readonly leaderEpoch: LeaderEpoch;
-  /** The leader epoch of the last record; −1: there is none. */
-  readonly latestEpoch: LeaderEpoch;
-  /** All records below this offset are deleted. */
-  readonly logStartOffset: Offset;
-  readonly logEndOffset: Offset;
-  /** The copy is damaged, so nobody knows how many records it had. */
-  readonly isDamaged: boolean;
-}
-interface QuorumReplica {
-  readonly nodeId: number;
-  readonly directoryId: Uuid;
-  readonly host: string;
-  readonly port: number;
-  readonly logEndOffset: Offset;
-  /** Unix milliseconds; −1: never. */
-  readonly lastFetchTimestampMs: number;
-  readonly lastCaughtUpTimestampMs: number;
 }
 /** Read side of a map that shares structure between versions. Iterates in an order that depends on its content alone. */
 interface ImageMap<K, V> {
@@ -922,6 +1022,69 @@ declare class GroupCoordinator {
     readonly partitions: number;
   };
 }
+/** The way to the active controller, wherever it is; finds it again after it moved. */
+interface ControllerChannel {
+  /**
+   * Resolves with the controller's answer. Rejects with ClusterError NOT_CONTROLLER, RPC_UNAVAILABLE or RPC_TIMEOUT when
+   * there was none within `timeoutMs`; the outcome is then unknown.
+   */
+  request<K extends keyof ControllerRequests>(kind: K, request: ControllerRequests[K]['request'], timeoutMs?: number): Promise<ControllerRequests[K]['response']>;
+}
+/** Followers fetch from a leader broker: many partitions in one request, long-polled. */
+interface ReplicaFetchChannel {
+  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT after maxWaitMs and a margin. */
+  fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
+}
+/** Incremental (after KIP-227): a request names only the partitions that changed since the last one of the session. */
+interface ReplicaFetchRequest {
+  readonly replicaId: BrokerId;
+  readonly brokerEpoch: BrokerEpoch;
+  /** Chosen by the follower; a new one starts an empty session. */
+  readonly sessionId: number;
+  /** 0 starts the session, then 1, 2, …; any other number: the leader answers `sessionUnknown`. */
+  readonly sessionEpoch: number;
+  readonly maxWaitMs: number;
+  readonly minBytes: number;
+  readonly maxBytes: number;
+  readonly partitions: readonly ReplicaFetchPartition[];
+  readonly forgotten: readonly {
+    readonly topicId: TopicId;
+    readonly partition: number;
+  }[];
+}
+interface ReplicaFetchPartition {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  readonly currentLeaderEpoch: LeaderEpoch;
+  /** The partition epoch that the follower knows. A claim from before it left the ISR does not bring it back. */
+  readonly partitionEpoch: PartitionEpoch;
+  /** The follower's log end offset: everything below is replicated to it. */
+  readonly fetchOffset: Offset;
+  readonly lastFetchedEpoch: LeaderEpoch;
+  readonly logStartOffset: Offset;
+  readonly maxBytes: number;
+}
+interface ReplicaFetchResponse {
+  readonly sessionUnknown: boolean;
+  /** Only those with records, an error, a divergence, or another high watermark or log start than told before. */
+  readonly partitions: readonly ReplicaFetchResult[];
+}
+interface ReplicaFetchResult {
+  readonly topicId: TopicId;
+  readonly partition: number;
+  /** A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, … */
+  readonly errorCode: number;
+  readonly leaderEpoch: LeaderEpoch;
+  readonly highWatermark: Offset;
+  readonly logStartOffset: Offset;
+  /** Largest epoch of the leader not above the follower's last one, and where it ends: truncate there. */
+  readonly diverging: {
+    readonly epoch: LeaderEpoch;
+    readonly endOffset: Offset;
+  } | null;
+  /** Whole batches, as on disk. */
+  readonly records: Uint8Array;
+}
 interface EpochStart {
   readonly epoch: LeaderEpoch;
   readonly startOffset: Offset;
@@ -1018,54 +1181,6 @@ declare class Births {
   now(make: () => void): void;
   stop(): void;
 }
-/**
- * The open files of one data directory. When there are too many, the least recently used one is closed, so that
- * thousands of idle partitions hold no descriptors.
- */
-declare class FilePool {
-  #private;
-  constructor(disk: Disk, openCountMax: number);
-  get openCount(): number;
-  handle(file: PooledFile): DiskFile;
-  adopt(file: PooledFile, handle: DiskFile): void;
-  close(file: PooledFile): void;
-}
-/** A file that is yet to be created, under a name that is free. */
-interface UnbornFile {
-  readonly path: string;
-  readonly births: Births;
-  make(): DiskFile;
-  /** See LogContext. */
-  fail(error: unknown): ClusterError;
-}
-/** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
-declare class PooledFile {
-  #private;
-  /** Syncs and reads off the event loop that have not ended. */
-  callsUnderWay: number;
-  private constructor();
-  static openExisting(pool: FilePool, disk: Disk, path: string): PooledFile;
-  static create(pool: FilePool, disk: Disk, path: string): PooledFile;
-  static unborn(pool: FilePool, unborn: UnbornFile): PooledFile;
-  /** Resolves when everything appended is in the file, or the file is closed. Null if it is in the file already. */
-  get unwritten(): Promise<void> | null;
-  /** Creates an unborn file, with everything that was appended to it. */
-  ensureMade(): void;
-  get isUnborn(): boolean;
-  get path(): string;
-  get sizeBytes(): number;
-  append(parts: readonly Uint8Array[], sizeBytes: number): void;
-  read(position: number, lengthBytes: number): Uint8Array;
-  /** Loads what `read` will be asked for, so that it need not wait for the device, and holds it until `unload`. */
-  load(position: number, lengthBytes: number): Promise<void>;
-  unload(): void;
-  /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
-  truncate(sizeBytes: number): void;
-  sync(): Promise<void>;
-  syncNow(): void;
-  renamed(path: string): void;
-  close(): void;
-}
 interface ScannedBatch {
   readonly header: BatchHeader;
   readonly position: number;
@@ -1089,11 +1204,11 @@ declare class IndexEntries {
   static fromFile(path: string, entryBytes: number, bytes: Uint8Array): IndexEntries | null;
   get count(): number;
   get capacityBytes(): number;
-  get view(): DataView;
+  get bytes(): Uint8Array;
   /** All entries in disk format, as a view that the next `push` may leave behind. */
   get content(): Uint8Array;
   get isDirty(): boolean;
-  /** Makes room for one entry and returns where in `view` it is to be written. */
+  /** Makes room for one entry and returns where in `bytes` it is to be written. */
   push(): number;
   truncateTo(count: number): void;
   /** The number of leading entries for which `holds` is true. It is false for all entries after them. */
@@ -1130,7 +1245,6 @@ interface SegmentSummary {
 declare class LoadedIndexes<Owner extends object> {
   #private;
   constructor(bytesMax: number, unload: (owner: Owner) => void);
-  get totalBytes(): number;
   used(owner: Owner, sizeBytes: number): void;
   forget(owner: Owner): void;
 }
@@ -1146,10 +1260,6 @@ interface ColdRead {
   readonly sizeBytes: number;
   readonly load: () => Promise<void>;
   readonly release: () => void;
-}
-interface IndexLimits {
-  readonly indexIntervalBytes: number;
-  readonly segmentIndexBytes: number;
 }
 /** The log's list of segments, which knows how to load, rebuild and write indexes. */
 interface SegmentOwner {
@@ -1189,9 +1299,7 @@ declare class Segment {
   /** −1 if the first batch has no timestamp or is damaged; damage there must not keep the log from taking appends. */
   firstTimestampMs(): number | null;
   /** Why a batch cannot go into this segment any more, apart from time; null if it can. */
-  fullFor(lastOffset: Offset, sizeBytes: number, limits: IndexLimits & {
-    readonly segmentBytes: number;
-  }): string | null;
+  fullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): string | null;
   /** Indexes a batch that has been written. This changes memory only, so it cannot fail once the data is in place. */
   note(header: BatchHeader, indexIntervalBytes: number): void;
   /** Enters the largest timestamp so far into the time index. A sealed or closed segment ends with such an entry. */
@@ -1229,6 +1337,52 @@ declare class Segment {
   truncateTo(position: number): void;
 }
 /**
+ * The open files of one data directory. When there are too many, the least recently used one is closed, so that
+ * thousands of idle partitions hold no descriptors.
+ */
+declare class FilePool {
+  #private;
+  constructor(disk: Disk, openCountMax: number);
+  handle(file: PooledFile): DiskFile;
+  adopt(file: PooledFile, handle: DiskFile): void;
+  close(file: PooledFile): void;
+}
+/** A file that is yet to be created, under a name that is free. */
+interface UnbornFile {
+  readonly path: string;
+  readonly births: Births;
+  make(): DiskFile;
+  /** See LogContext. */
+  fail(error: unknown): ClusterError;
+}
+/** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
+declare class PooledFile {
+  #private;
+  /** Syncs and reads off the event loop that have not ended. */
+  callsUnderWay: number;
+  private constructor();
+  static openExisting(pool: FilePool, disk: Disk, path: string): PooledFile;
+  static create(pool: FilePool, disk: Disk, path: string): PooledFile;
+  static unborn(pool: FilePool, unborn: UnbornFile): PooledFile;
+  /** Resolves when everything appended is in the file, or the file is closed. Null if it is in the file already. */
+  get unwritten(): Promise<void> | null;
+  /** Creates an unborn file, with everything that was appended to it. */
+  ensureMade(): void;
+  get isUnborn(): boolean;
+  get path(): string;
+  get sizeBytes(): number;
+  append(parts: readonly Uint8Array[], sizeBytes: number): void;
+  read(position: number, lengthBytes: number): Uint8Array;
+  /** A read whose bytes are loaded before, so that it need not wait for the device. Each reader has its own. */
+  coldRead(position: number, lengthBytes: number): ColdRead;
+  /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
+  truncate(sizeBytes: number): void;
+  sync(): Promise<void>;
+  syncNow(): void;
+  renamed(path: string): void;
+  close(): void;
+}
+/**
  * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
  * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
  * whole requests, are given back at once.
@@ -1254,7 +1408,6 @@ declare class TailBudget {
   #private;
   readonly later: (delayMs: number, work: () => void) => void;
   constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void);
-  get totalBytes(): number;
   grew(tail: TailCache): void;
   /** The tail holds less. It keeps its place in the order of use. */
   changed(tail: TailCache): void;
@@ -1773,69 +1926,6 @@ declare class LogDirectory {
   close({ brokerEpoch }: {
     readonly brokerEpoch: BrokerEpoch;
   }): Promise<void>;
-}
-/** The way to the active controller, wherever it is; finds it again after it moved. */
-interface ControllerChannel {
-  /**
-   * Resolves with the controller's answer. Rejects with ClusterError NOT_CONTROLLER, RPC_UNAVAILABLE or RPC_TIMEOUT when
-   * there was none within `timeoutMs`; the outcome is then unknown.
-   */
-  request<K extends keyof ControllerRequests>(kind: K, request: ControllerRequests[K]['request'], timeoutMs?: number): Promise<ControllerRequests[K]['response']>;
-}
-/** Followers fetch from a leader broker: many partitions in one request, long-polled. */
-interface ReplicaFetchChannel {
-  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT after maxWaitMs and a margin. */
-  fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
-}
-/** Incremental (after KIP-227): a request names only the partitions that changed since the last one of the session. */
-interface ReplicaFetchRequest {
-  readonly replicaId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  /** Chosen by the follower; a new one starts an empty session. */
-  readonly sessionId: number;
-  /** 0 starts the session, then 1, 2, …; any other number: the leader answers `sessionUnknown`. */
-  readonly sessionEpoch: number;
-  readonly maxWaitMs: number;
-  readonly minBytes: number;
-  readonly maxBytes: number;
-  readonly partitions: readonly ReplicaFetchPartition[];
-  readonly forgotten: readonly {
-    readonly topicId: TopicId;
-    readonly partition: number;
-  }[];
-}
-interface ReplicaFetchPartition {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly currentLeaderEpoch: LeaderEpoch;
-  /** The partition epoch that the follower knows. A claim from before it left the ISR does not bring it back. */
-  readonly partitionEpoch: PartitionEpoch;
-  /** The follower's log end offset: everything below is replicated to it. */
-  readonly fetchOffset: Offset;
-  readonly lastFetchedEpoch: LeaderEpoch;
-  readonly logStartOffset: Offset;
-  readonly maxBytes: number;
-}
-interface ReplicaFetchResponse {
-  readonly sessionUnknown: boolean;
-  /** Only those with records, an error, a divergence, or another high watermark or log start than told before. */
-  readonly partitions: readonly ReplicaFetchResult[];
-}
-interface ReplicaFetchResult {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, … */
-  readonly errorCode: number;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly highWatermark: Offset;
-  readonly logStartOffset: Offset;
-  /** Largest epoch of the leader not above the follower's last one, and where it ends: truncate there. */
-  readonly diverging: {
-    readonly epoch: LeaderEpoch;
-    readonly endOffset: Offset;
-  } | null;
-  /** Whole batches, as on disk. */
-  readonly records: Uint8Array;
 }
 /** Upper ends of the buckets: `smallest`, then each twice the one before, `count` of them. */
 interface Bounds {
@@ -2444,6 +2534,7 @@ interface Handler<C = HandlerContext> {
   readonly versions: VersionRange;
   /** Returns null for no answer (acks 0). May throw CloseConnection. */
   readonly handle: (request: unknown, context: C) => unknown;
+  readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown;
 }
 interface AdvertisedApi {
   readonly apiKey: number;

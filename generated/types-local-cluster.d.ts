@@ -1,6 +1,6 @@
 import { d as StartClusterOptions, l as NewTopicOptions, t as Cluster } from "./types-index3.js";
 import { Buffer } from "node:buffer";
-import "./types-producer.js";
+import "./types-index4.js";
 import { f as NodeId } from "./types-index.js";
 /** What every client is given, under the names that its class uses. */
 interface Given {

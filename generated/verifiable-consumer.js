@@ -1,4 +1,4 @@
-import { ClusterClient, Subscription, partitionName } from "./cli-client.js";
+import { ClusterClient, Subscription, partitionName } from "./client2.js";
 import { bootstrapServersFor, clusterOptions, untilReached } from "./cluster2.js";
 import { flag, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";

@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { ClusterClient } from "./cli-client.js";
+import { ClusterClient } from "./client2.js";
 import { bootstrapServersFor, clusterOptions } from "./cluster2.js";
 import { one } from "./options.js";
 import { tellEvent } from "./events.js";

@@ -1,6 +1,6 @@
 import "./supported.js";
 import { startHost } from "./host-process.js";
-// packages/cli/src/testkit/vitest-setup.ts
+// packages/cluster/src/testkit/vitest-setup.ts
 const setupWith = (options) => () => startHost(options);
 var vitest_setup_default = setupWith({});
 export { vitest_setup_default as default, setupWith };

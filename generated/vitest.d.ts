@@ -1,7 +1,3 @@
-/**
- * For vitest: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/vitest/setup'` the clusters are in
- * one process for the whole run, without it each worker has its own.
- */
 import { d as StartClusterOptions } from "./types-index3.js";
 import { TestAPI, expect } from "vitest";
 import { r as Fixtures } from "./types-lending-tests.js";

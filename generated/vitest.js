@@ -1,7 +1,7 @@
 import "./supported.js";
 import { beforeAll, expect, test as test$1 } from "vitest";
 import { LOAD_MAX_MS, openLender, waitWithin } from "./lending-tests.js";
-// packages/cli/src/testkit/vitest.ts
+// packages/cluster/src/testkit/vitest.ts
 const lender = openLender(() => import("./pool.js"));
 beforeAll(() => lender.load(), LOAD_MAX_MS);
 const lending = test$1.extend({ lender: [async ({}, use) => {

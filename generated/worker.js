@@ -1,6 +1,6 @@
 import { enableCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
-// packages/cli/src/perf/worker.ts
+// packages/perf/src/worker.ts
 enableCompileCache();
 const { serve } = await import("./serve.js");
 if (parentPort !== null) await serve(parentPort, workerData);

@@ -1,7 +1,6 @@
-import { randomUuid } from "./common.js";
+import { beside, randomUuid } from "./common.js";
 import { explainStatus, textOfFile } from "./server.js";
-import { CliError, count, exitCodes } from "./output.js";
-import { beside } from "./beside.js";
+import { CliError, count, exitCodes } from "./client2.js";
 import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { tmpdir } from "node:os";
@@ -9,7 +8,7 @@ import { createServer } from "node:net";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-// packages/cli/src/local-cluster/shell-environment.ts
+// packages/cluster/src/processes/shell-environment.ts
 const isOfKafka = (name) => name.startsWith("KAFKA_");
 const shellEnvironment = () => Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)));
 async function ignoredNames() {
@@ -24,7 +23,7 @@ async function tellIgnored() {
 	if (names.length === 0) return;
 	process.stderr.write(`notice: the nodes do not get ${names.join(", ")} of this shell; give them settings with --override key=value.\n`);
 }
-// packages/cli/src/local-cluster/state.ts
+// packages/cluster/src/processes/state.ts
 const nodePortOffset = 1e3;
 const httpPortOffset = 2e3;
 const defaultDirectory = ".trimaran/cluster";
@@ -93,7 +92,7 @@ function processFields(pid) {
 		return [];
 	}
 }
-// packages/cli/src/local-cluster/node-log.ts
+// packages/cluster/src/processes/node-log.ts
 const logBytesMax = 67108864;
 const tailBytes = 32768;
 function rotateLog(directory, id) {
@@ -128,7 +127,7 @@ function lastWords(directory, id) {
 		return null;
 	}
 }
-// packages/cli/src/local-cluster/processes.ts
+// packages/cluster/src/processes/processes.ts
 const nodeProcess = fileURLToPath(beside(import.meta, "node-process"));
 const mallocSettings = {
 	MALLOC_ARENA_MAX: "1",
@@ -209,7 +208,7 @@ function portTaken(port) {
 		}, () => probe.close(() => settle(null)));
 	});
 }
-// packages/cli/src/local-cluster/overrides.ts
+// packages/cluster/src/processes/overrides.ts
 function parseOverrides(settings) {
 	return new Map(settings.map((setting) => {
 		const at = setting.indexOf("=");
@@ -217,7 +216,7 @@ function parseOverrides(settings) {
 		return [setting.slice(0, at), setting.slice(at + 1)];
 	}));
 }
-// packages/cli/src/local-cluster/node-status.ts
+// packages/cluster/src/processes/node-status.ts
 const { get } = process.getBuiltinModule("node:http");
 const statusTimeoutMs = 500;
 const isInternal = (topic) => topic.startsWith("__");
@@ -249,7 +248,7 @@ function fetchText(node, path, timeoutMs) {
 		request.on("close", () => settle(null));
 	});
 }
-// packages/cli/src/local-cluster/settings.ts
+// packages/cluster/src/processes/settings.ts
 const settingsOf = (state, node) => new Map(Object.entries({
 	...state.settings,
 	...node.settings
@@ -284,7 +283,7 @@ async function shownSettings(settings = {}) {
 	const { isPublic } = await import("./known-keys.js");
 	return Object.fromEntries(entries.map(([key, value]) => [key, isPublic(key) ? value : "[hidden]"]));
 }
-// packages/cli/src/local-cluster/node-config.ts
+// packages/cluster/src/processes/node-config.ts
 const configFile = (directory, id) => join(nodeDirectory(directory, id), "server.properties");
 const writtenFile = (directory, id) => join(nodeDirectory(directory, id), ".server.properties.written");
 function serverProperties(state, node, overrides) {
@@ -388,7 +387,7 @@ const ownKeys = new Set([
 	"http.listener",
 	"log.dirs"
 ]);
-// packages/cli/src/local-cluster/startup.ts
+// packages/cluster/src/processes/startup.ts
 const readyTimeoutMs = 3e4;
 const readyPauseMs = 25;
 function newCluster(nodes, port) {
@@ -461,7 +460,7 @@ async function failIfDead(directory, state) {
 	await stopNodes(directory, state.nodes.map((node) => node.id));
 	throw new CliError(`Node ${dead.id} did not start. The end of ${logFile(directory, dead.id)}:\n${said}`);
 }
-// packages/cli/src/local-cluster/node-control.ts
+// packages/cluster/src/processes/node-control.ts
 const { request } = process.getBuiltinModule("node:http");
 const answerTimeoutMs = 5e3;
 function postToNode(node, path) {
@@ -483,7 +482,7 @@ function postToNode(node, path) {
 		posting.end();
 	});
 }
-// packages/cli/src/local-cluster/quorum-view.ts
+// packages/cluster/src/processes/quorum-view.ts
 function quorumView(nodes, statuses) {
 	const newest = statuses.toSorted((a, b) => b.quorum.epoch - a.quorum.epoch)[0];
 	const voters = newest?.quorum.voters ?? nodes.map(({ id }) => id);
@@ -505,7 +504,7 @@ function quorumFault({ voters, answering, canDecide }, stateOf) {
 	const verb = answering.length === 1 ? "answers" : "answer";
 	return `NO QUORUM: ${answering.length} of ${count(voters.length, "voter")} ${verb} (${why}). ${effect}`;
 }
-// packages/cli/src/local-cluster/cluster-view.ts
+// packages/cluster/src/processes/cluster-view.ts
 const slowAnswerMs = 3e3;
 async function look(directory, state, isAsked = () => true) {
 	const asked = await Promise.all(state.nodes.map(async (node) => {
@@ -602,7 +601,7 @@ function topicViews(newest, statuses, bootstrapServers) {
 		partitions: partitions.map(({ topicId: _, ...partition }) => partition)
 	}));
 }
-// packages/cli/src/local-cluster/terminal.ts
+// packages/cluster/src/processes/terminal.ts
 const terminalFile = (directory) => join(directory, "terminal.pid");
 const takeOver = (directory) => writeFileSync(terminalFile(directory), `${process.pid}\n`);
 const leaveAlone = (directory) => rmSync(terminalFile(directory), { force: true });
@@ -615,4 +614,4 @@ function isInCharge(directory) {
 }
 export { bootstrapServersOf, defaultDirectory, endOfLog, fetchStatus, fetchText, isInCharge, isInternal, isLed, joinNode, leaveAlone, look, mallocSettings, newCluster, nodeDirectory, parseOverrides, postToNode, processFields, processState, quorumFault, readPid, readState, requireNode, requireState, requireUsableConfig, settingsInFile, settingsOf, shellEnvironment, shownSettings, signal, spawnNode, startNodes, stopNodes, takeOver, tellIgnored, waitUntilGone, waitUntilReady, withEdits, withOverrides, writeState };
 
-//# sourceMappingURL=cli-local-cluster.js.map
+//# sourceMappingURL=cluster-processes.js.map

@@ -1,4 +1,4 @@
-// packages/cli/src/chaos/history/keyed-log.ts
+// packages/chaos/src/history/keyed-log.ts
 var KeyedLog = class {
 	#writesByKey = new Map();
 	#goneAt = new Map();
@@ -32,7 +32,7 @@ var KeyedLog = class {
 		return (this.#goneAt.get(value) ?? 1e400) <= at;
 	}
 };
-// packages/cli/src/chaos/history/history.ts
+// packages/chaos/src/history/history.ts
 var History = class {
 	sends = [];
 	polls = [];
@@ -161,7 +161,7 @@ function endOf$1({ offset, status, lowWatermark }) {
 	if (offset >= 0) return offset;
 	return status === "acked" ? lowWatermark : 1e400;
 }
-// packages/cli/src/chaos/history/aborted-read.ts
+// packages/chaos/src/history/aborted-read.ts
 function* abortedReads(history) {
 	const statusByValue = new Map();
 	const transactions = transactionsById(history);
@@ -182,7 +182,7 @@ function* abortedReads(history) {
 		};
 	}
 }
-// packages/cli/src/chaos/history/committed-offsets.ts
+// packages/chaos/src/history/committed-offsets.ts
 function* lostCommits(history) {
 	const byPlace = Map.groupBy(history.commits, placeOf);
 	for (const read of history.offsetFetches) {
@@ -205,7 +205,7 @@ function* lostCommits(history) {
 }
 const placeOf = ({ group, partition }) => `${group} ${partition}`;
 const mayReplace = (other, commit, read) => other.offset === read.offset && other.status !== "failed" && other.generation >= commit.generation && other.invokedAt <= read.endedAt && (other.status !== "acked" || other.endedAt >= commit.invokedAt);
-// packages/cli/src/chaos/history/cycles.ts
+// packages/chaos/src/history/cycles.ts
 function* readCycles(history) {
 	if (history.transactions.length === 0) {
 		yield* readsOfTheFuture(history);
@@ -378,7 +378,7 @@ function* cyclesIn(ops, edges) {
 		}
 	}
 }
-// packages/cli/src/chaos/history/duplicate.ts
+// packages/chaos/src/history/duplicate.ts
 function* duplicates(history, logs = seenLogs(history)) {
 	const suspects = new Set();
 	for (const { repeated } of logs.values()) for (const value of repeated.keys()) suspects.add(value);
@@ -401,7 +401,7 @@ function* duplicates(history, logs = seenLogs(history)) {
 		};
 	}
 }
-// packages/cli/src/chaos/history/end-offsets.ts
+// packages/chaos/src/history/end-offsets.ts
 function* endsThatGoBack(history) {
 	const byPartition = Map.groupBy(history.endOffsets, ({ partition }) => partition);
 	for (const [partition, told] of byPartition) yield* inPartition(partition, told);
@@ -425,7 +425,7 @@ function* inPartition(partition, told) {
 		}
 	}
 }
-// packages/cli/src/chaos/history/group-ownership.ts
+// packages/chaos/src/history/group-ownership.ts
 function* groupAnomalies(history) {
 	const owners = new Map();
 	const generations = new Map();
@@ -455,7 +455,7 @@ function* groupAnomalies(history) {
 		}
 	}
 }
-// packages/cli/src/chaos/history/log-starts.ts
+// packages/chaos/src/history/log-starts.ts
 function* logStartsThatGoBack({ logStarts }) {
 	const byLeader = Map.groupBy(logStarts, ({ partition, leaderEpoch }) => `${partition} ${leaderEpoch}`);
 	for (const told of byLeader.values()) yield* ofLeader(told);
@@ -478,7 +478,7 @@ function* ofLeader(told) {
 		};
 	}
 }
-// packages/cli/src/chaos/history/inconsistent-offsets.ts
+// packages/chaos/src/history/inconsistent-offsets.ts
 function* inconsistentOffsets(history, logs = seenLogs(history)) {
 	for (const [partition, { contested }] of logs) for (const [offset, found] of contested) {
 		const values = [...found];
@@ -492,7 +492,7 @@ function* inconsistentOffsets(history, logs = seenLogs(history)) {
 		};
 	}
 }
-// packages/cli/src/chaos/history/lost-key.ts
+// packages/chaos/src/history/lost-key.ts
 function* keyOutcomes(history, logs, { countLeaderAcks }) {
 	const isPromised = ({ status, acks }) => status === "acked" && (acks === -1 || acks === 1 && countLeaderAcks);
 	const readAt = endOf(history);
@@ -540,7 +540,7 @@ function* lostKeys(history, logs = seenLogs(history), options = { countLeaderAck
 	}
 }
 const mayStandFor = (write, last) => last.offset === 1e400 || write.offset >= last.offset;
-// packages/cli/src/chaos/history/lost-write.ts
+// packages/chaos/src/history/lost-write.ts
 function* lostWrites(history, logs = seenLogs(history), options = { countLeaderAcks: false }) {
 	const transactions = transactionsById(history);
 	for (const send of history.sends) {
@@ -571,7 +571,7 @@ function mayBeDeleted(log, offset, value) {
 	const known = offset < 0 ? log.offsetOf(value) : offset;
 	return known === void 0 || known < log.deletedBelow;
 }
-// packages/cli/src/chaos/history/nonmonotonic-poll.ts
+// packages/chaos/src/history/nonmonotonic-poll.ts
 function* pollsOutOfOrder(history, logs = seenLogs(history)) {
 	const transactions = transactionsById(history);
 	const positions = new Map();
@@ -622,7 +622,7 @@ function nameOf(goesBack, isInternal) {
 	if (goesBack) return isInternal ? "int-nonmonotonic-poll" : "nonmonotonic-poll";
 	return isInternal ? "int-poll-skip" : "poll-skip";
 }
-// packages/cli/src/chaos/history/realtime-inversion.ts
+// packages/chaos/src/history/realtime-inversion.ts
 function* realtimeInversions(history) {
 	const byPartition = new Map();
 	for (const send of history.sends) {
@@ -650,7 +650,7 @@ function* realtimeInversions(history) {
 		}
 	}
 }
-// packages/cli/src/chaos/history/send-order.ts
+// packages/chaos/src/history/send-order.ts
 function* sendsOutOfOrder(history, logs = seenLogs(history)) {
 	const lastByLine = new Map();
 	for (const send of history.sends) {
@@ -688,7 +688,7 @@ function* withinBatch({ partition, values, process, atMostOnce }, offsetOf) {
 		};
 	}
 }
-// packages/cli/src/chaos/history/transactions.ts
+// packages/chaos/src/history/transactions.ts
 function* brokenTransactions(history) {
 	if (history.transactions.length === 0) return;
 	const sendsOf = Map.groupBy(history.sends.filter(({ transaction }) => transaction !== void 0), ({ transaction }) => transaction);
@@ -729,7 +729,7 @@ function* torn({ finallyRead, deleted, compacted }, sends, isRead) {
 		offsets: []
 	};
 }
-// packages/cli/src/chaos/history/checks.ts
+// packages/chaos/src/history/checks.ts
 function* findAnomalies(history, options, logs = seenLogs(history)) {
 	yield* lostWrites(history, logs, options);
 	yield* lostKeys(history, logs, options);
@@ -746,7 +746,7 @@ function* findAnomalies(history, options, logs = seenLogs(history)) {
 	yield* groupAnomalies(history);
 	yield* lostCommits(history);
 }
-// packages/cli/src/chaos/history/evidence.ts
+// packages/chaos/src/history/evidence.ts
 const operationsMax = 14;
 const neighbours = 1;
 function evidenceOf(history, anomaly) {
@@ -810,7 +810,7 @@ function withFaults({ faults }, operations) {
 	const kept = between.length <= operationsMax ? between : [...between.slice(0, half), ...between.slice(-7)];
 	return [...shown, ...kept].toSorted((a, b) => a.at - b.at);
 }
-// packages/cli/src/chaos/history/json-lines.ts
+// packages/chaos/src/history/json-lines.ts
 var HistoryFormatError = class extends Error {
 	name = "HistoryFormatError";
 };
@@ -1021,7 +1021,7 @@ const faultOf = (line) => ({
 	at: time(line),
 	harms: line["harms"] === true
 });
-// packages/cli/src/chaos/history/progress.ts
+// packages/chaos/src/history/progress.ts
 const sameBlowMs = 100;
 function faultCosts({ sends, faults }) {
 	const harms = faults.filter((fault) => fault.harms).toSorted((a, b) => a.at - b.at);
@@ -1078,7 +1078,7 @@ function median(numbers) {
 	const upper = sorted[sorted.length >> 1] ?? 0;
 	return ((sorted[sorted.length - 1 >> 1] ?? upper) + upper) / 2;
 }
-// packages/cli/src/chaos/history/staleness.ts
+// packages/chaos/src/history/staleness.ts
 function worstRealtimeLag(history) {
 	const known = new Map();
 	const note = (partition, offset, at) => {
@@ -1121,7 +1121,7 @@ function suffixMinimum(offsets) {
 		return firstAt[low];
 	};
 }
-// packages/cli/src/chaos/history/verdict.ts
+// packages/chaos/src/history/verdict.ts
 const losses = [
 	"lost-write",
 	"unseen",
@@ -1211,4 +1211,4 @@ function doubtsOf({ sends, finallyRead, deleted }) {
 }
 export { History, HistoryFormatError, HistoryReader, SeenLog, evidenceOf, faultCosts, findAnomalies, judge, losses, median, readsByValue, reorderings, seenLogs, statusIn, transactionsById };
 
-//# sourceMappingURL=history2.js.map
+//# sourceMappingURL=verdict.js.map

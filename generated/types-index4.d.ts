@@ -1,5 +1,5 @@
-import { d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, u as Api } from "./types-index2.js";
 import { t as HostPort } from "./types-index.js";
+import { a as TimestampType, d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, t as DecodedRecord, u as Api } from "./types-index2.js";
 /** The broker could not be reached, or the connection broke before the answer. */
 declare class ConnectionError extends Error {
   readonly name = "ConnectionError";
@@ -100,6 +100,50 @@ declare class RetriableError extends Error {
 declare function withClient<T>(options: {
   readonly bootstrapServer: string;
 } & Pick<ClientOptions, 'retryTimeoutMs'>, work: (client: ClusterClient) => Promise<T>): Promise<T>;
+/** A partition that a member of a group has, or may have. */
+interface AssignedPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+/** A member of a classic consumer group with the range assignor: join, sync, heartbeat, commit, leave. */
+declare class GroupMember {
+  #private;
+  constructor(client: ClusterClient, groupId: string, topics: readonly string[]);
+  get needsRejoin(): boolean;
+  /** −1 before the first join. */
+  get generationId(): number;
+  /** Joins, or joins again, and returns what this member now owns. */
+  join(): Promise<AssignedPartition[]>;
+  /** Committed offsets of partitions; those without one are missing. */
+  committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>>;
+  commit(offsets: readonly (AssignedPartition & {
+    readonly offset: number;
+  })[]): Promise<void>;
+  leave(): Promise<void>;
+}
+/** `topic-partition`, as Kafka writes it. */
+declare const partitionName: (topic: string, partition: number) => string;
+/** How far a group is in a partition. */
+interface CommittedOffset extends AssignedPartition {
+  readonly offset: number;
+  /** The epoch in which the last record before it was written; −1: the consumer did not say. */
+  readonly leaderEpoch: number;
+}
+/** Committed offsets by `topic-partition`. Null partitions: everything the group has committed. */
+declare function fetchCommitted(client: ClusterClient, groupId: string, partitions: readonly AssignedPartition[] | null): Promise<Map<string, number>>;
+/** Like `fetchCommitted`, with the leader epochs. */
+declare function fetchCommittedOffsets(client: ClusterClient, groupId: string, partitions: readonly AssignedPartition[] | null): Promise<CommittedOffset[]>;
+/** Commits offsets of a group as one of its members, or with generation −1 for a group without members. */
+declare function commitOffsets(client: ClusterClient, groupId: string, offsets: readonly (AssignedPartition & {
+  readonly offset: number;
+})[], member: {
+  readonly memberId: string;
+  readonly generationId: number;
+}): Promise<void>;
+/** Kafka's murmur2, so that a key goes to the partition where every other client puts it. */
+declare function murmur2(key: Uint8Array): number;
+/** The partition of a key, as Kafka's own default partitioner has it. */
+declare const partitionForKey: (key: Uint8Array, partitionCount: number) => number;
 /** What a producer writes to, and what counts as written. */
 interface ProducerOptions {
   readonly topic: string;
@@ -148,4 +192,50 @@ declare class Producer {
   /** Resolves when everything given so far is delivered or has failed. */
   flush(): Promise<void>;
 }
-export { softwareOf as _, ProducerOptions as a, Metadata as c, outcomeText as d, parseBootstrap as f, KafkaConnection as g, ConnectionError as h, Producer as i, RetriableError as l, ConnectOptions as m, Delivery as n, ClientOptions as o, withClient as p, OutgoingRecord as r, ClusterClient as s, Delay as t, TopicMetadata as u };
+/** A record, and whose clock its timestamp is from. */
+interface FetchedRecord extends DecodedRecord {
+  readonly timestampType: TimestampType;
+}
+/** A record with the topic and partition that it was read from. */
+interface ConsumedRecord extends FetchedRecord {
+  readonly topic: string;
+  readonly partition: number;
+}
+/** One partition that is read: where the next record is, and where the log ended when last seen. */
+interface Position {
+  readonly topic: string;
+  readonly partition: number;
+  nextOffset: number;
+  /** −1: not seen yet. */
+  highWatermark: number;
+}
+/** Asks `listOffsets` for the first offset that a partition still has. */
+declare const earliest = -2;
+/** Asks `listOffsets` for the end of a partition, where the next record goes. */
+declare const latest = -1;
+/** Offsets of a timestamp (`earliest` and `latest` included), asked of the partitions' leaders. */
+declare function listOffsets(client: ClusterClient, topic: string, partitions: readonly number[], timestamp: number, readCommitted?: boolean): Promise<Map<number, number>>;
+/** Partitions by their leader; those without one are left out. */
+declare function byLeader(metadata: TopicMetadata, partitions: readonly number[]): Map<number, number[]>;
+/** How a reader reads its partitions. */
+interface ReaderOptions {
+  readonly readCommitted: boolean;
+  readonly maxWaitMs?: number;
+  /** Where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
+  readonly whenGone?: {
+    readonly to: typeof earliest | typeof latest;
+    readonly tell: (position: Readonly<Position>, nextOffset: number) => void;
+  };
+}
+/** Reads assigned partitions from their leaders, in offset order, and goes on after leaders moved. */
+declare class PartitionReader {
+  #private;
+  constructor(client: ClusterClient, options: ReaderOptions);
+  assign(positions: readonly Position[]): void;
+  get positions(): readonly Position[];
+  /** True if every assigned partition was read up to where its log ended when last seen. */
+  get isAtEnd(): boolean;
+  /** One round of fetches to every leader; waits for data half a second at most, unless told otherwise. */
+  poll(waitMs?: number): Promise<ConsumedRecord[]>;
+}
+export { withClient as A, ClientOptions as C, TopicMetadata as D, RetriableError as E, ConnectionError as M, KafkaConnection as N, outcomeText as O, softwareOf as P, partitionName as S, Metadata as T, CommittedOffset as _, byLeader as a, fetchCommitted as b, listOffsets as c, OutgoingRecord as d, Producer as f, AssignedPartition as g, partitionForKey as h, ReaderOptions as i, ConnectOptions as j, parseBootstrap as k, Delay as l, murmur2 as m, PartitionReader as n, earliest as o, ProducerOptions as p, Position as r, latest as s, ConsumedRecord as t, Delivery as u, GroupMember as v, ClusterClient as w, fetchCommittedOffsets as x, commitOffsets as y };
