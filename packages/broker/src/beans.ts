@@ -1,11 +1,14 @@
+import {
+  type Family,
+  Histogram,
+  type MetricsRegistry,
+  quantiles,
+  type Series,
+  valueOf,
+} from '@trimaran/common/metrics'
 import type { Broker } from './broker.ts'
-import { valueOf } from './families.ts'
-import type { Family, Series } from './families.ts'
-import { Histogram } from './histogram.ts'
 import type { ItemFamily } from './item-series.ts'
-import type { MetricsRegistry } from './metrics.ts'
 import { leaderFamilies, ledPartitions, logFamilies } from './partition-series.ts'
-import { quantiles } from './prometheus-text.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 export type BeanValue = number | string | { readonly [item: string]: number }

@@ -1,8 +1,8 @@
 import type { Clock } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { ConsumerSessions } from './consumer-sessions.ts'
 import type { LifecycleState } from './lifecycle.ts'
-import { bean, type MetricsRegistry } from './metrics.ts'
 import type { ReplicationStatus } from './replication/types.ts'
 
 /** The numbers of Kafka's BrokerState. */

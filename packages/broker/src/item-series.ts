@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { braced, pushHead } from './prometheus-text.ts'
+import { braced, pushHead } from '@trimaran/common/metrics'
 
 /** A value per partition, or per partition of a group: computed at each scrape, as there may be tens of thousands. */
 export interface ItemFamily<T> {

@@ -1,9 +1,10 @@
 import {
-  ClusterError,
-  noEpoch,
+  backoffMs,
   type BrokerEpoch,
   type Clock,
+  ClusterError,
   type LogEvent,
+  noEpoch,
   type Random,
   type Uuid,
 } from '@trimaran/common'
@@ -217,9 +218,8 @@ export class BrokerLifecycle {
   }
 
   #retryLater(): void {
-    const backoffMs = Math.min(retryMs * 2 ** Math.min(this.#failures, 5), retryMaxMs)
-    this.#failures++
-    this.#wakeIn(backoffMs + this.#options.random.between(0, backoffMs))
+    const delayMs = backoffMs(retryMs, this.#failures++, retryMaxMs)
+    this.#wakeIn(delayMs + this.#options.random.between(0, delayMs))
   }
 
   #wakeIn(delayMs: number): void {

@@ -1,127 +1,16 @@
-/**
- * Numbers for operators, named like Kafka's beans (`kafka.server:type=BrokerTopicMetrics,name=BytesInPerSec`), printed by
- * the usual rules of the JMX exporter, so that dashboards made for Kafka find them:
- * `kafka_server_brokertopicmetrics_bytesin_total{topic="orders"}`.
- *
- * Counting is one addition on an object that the caller keeps: nothing is looked up on the hot path.
- */
 import {
+  bean,
   countBounds,
-  Histogram,
+  MetricsRegistry,
   shortTimeBounds,
   sizeBounds,
   timeBounds,
   type Bounds,
-} from './histogram.ts'
-import { Counter, valueOf } from './families.ts'
-import type { Family, MetricKind, MetricLabels, MetricName, Series } from './families.ts'
-import { familiesText, labelText } from './prometheus-text.ts'
-import { Meter, RecentValues } from './rates.ts'
-
-export { Histogram, shortTimeBounds, sizeBounds, timeBounds, type Bounds } from './histogram.ts'
-export * from './families.ts'
-export { Meter } from './rates.ts'
-export { histogramText, labelText } from './prometheus-text.ts'
-
-/** Series of one family. Label values may come from clients, so their number has a limit. */
-const maxSeriesPerFamily = 10_000
-
-export class MetricsRegistry {
-  readonly #families = new Map<string, Family>()
-  #lookedAtMs: number | null = null
-
-  counter(name: MetricName, labels: MetricLabels = {}): Counter {
-    const family = this.#family(name, 'counter')
-    const key = labelText(labels)
-    const known = family.series.get(key)
-    if (known !== undefined) return known.metric as Counter
-    const counter = new Counter()
-    this.#keep(family, key, labels, counter)
-    return counter
-  }
-
-  /** All series of a family must be given the same `bounds`. */
-  histogram(name: MetricName, bounds: Bounds, labels: MetricLabels = {}): Histogram {
-    const family = this.#family(name, 'histogram')
-    const key = labelText(labels)
-    const known = family.series.get(key)
-    if (known !== undefined) return known.metric as Histogram
-    const histogram = new Histogram(bounds)
-    this.#keep(family, key, labels, histogram)
-    return histogram
-  }
-
-  /** `read` is called when somebody looks. */
-  gauge(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
-    this.#keep(this.#family(name, 'gauge'), labelText(labels), labels, read)
-  }
-
-  /** Registers a counter whose value is kept elsewhere. */
-  counted(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
-    this.#keep(this.#family(name, 'counter'), labelText(labels), labels, read)
-  }
-
-  /** Removes every series whose label has this value, because the topic is gone. */
-  forget(label: string, value: string): void {
-    for (const family of this.#families.values()) {
-      for (const [key, series] of family.series) {
-        if (series.labels[label] === value) family.series.delete(key)
-      }
-    }
-  }
-
-  /** The rates of a counter without labels; null: nothing was counted yet. */
-  meterOf({ domain, type, name }: MetricName): Meter | null {
-    return this.#families.get(`${domain}:${type}:${name}`)?.series.get('')?.meter ?? null
-  }
-
-  get families(): Iterable<Family> {
-    return this.#families.values()
-  }
-
-  /**
-   * Updates the rates and recent values. The node calls this every few seconds, so that counting itself stays cheap.
-   */
-  look(nowMs: number): void {
-    const sinceMs = this.#lookedAtMs ?? nowMs
-    for (const { kind, series } of this.#families.values()) {
-      if (kind === 'gauge') continue
-      for (const each of series.values()) {
-        if (each.metric instanceof Histogram) {
-          if (each.metric.count === 0) continue
-          each.recent ??= new RecentValues(each.metric, sinceMs)
-          each.recent.look(nowMs)
-          continue
-        }
-        const count = valueOf(each.metric)
-        if (count === 0) continue
-        each.meter ??= new Meter(sinceMs)
-        each.meter.look(nowMs, count)
-      }
-    }
-    this.#lookedAtMs = nowMs
-  }
-
-  /** Prometheus text exposition format, families and series in the order of their creation. */
-  prometheusText(): string {
-    return familiesText(this.#families.values())
-  }
-
-  #family(name: MetricName, kind: MetricKind): Family {
-    const key = `${name.domain}:${name.type}:${name.name}`
-    let family = this.#families.get(key)
-    if (family === undefined) {
-      family = { name, kind, series: new Map() }
-      this.#families.set(key, family)
-    }
-    return family
-  }
-
-  #keep(family: Family, key: string, labels: MetricLabels, metric: Series['metric']): void {
-    if (family.series.size >= maxSeriesPerFamily && !family.series.has(key)) return
-    family.series.set(key, { labels, metric, meter: null, recent: null })
-  }
-}
+  type Counter,
+  type Histogram,
+  type MetricLabels,
+  type MetricName,
+} from '@trimaran/common/metrics'
 
 /** What is counted per api key. */
 export interface RequestMetrics {
@@ -221,13 +110,6 @@ export class BrokerMetrics {
     if (this.#byTopic.delete(topic)) this.registry.forget('topic', topic)
   }
 }
-
-export const bean = (domain: string, type: string, name: string, help = ''): MetricName => ({
-  domain,
-  type,
-  name,
-  help,
-})
 
 const requestBean = (name: string, help: string): MetricName =>
   bean('kafka.network', 'RequestMetrics', name, help)

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
+import { bean, Histogram, MetricsRegistry, timeBounds } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { Prng } from '@trimaran/common'
-import { BrokerMetrics, Histogram, MetricsRegistry, bean, timeBounds } from '../src/metrics.ts'
+import { BrokerMetrics } from '../src/metrics.ts'
 
 test('metrics carry the names that the JMX exporter gives to Kafka beans', () => {
   const metrics = new BrokerMetrics()

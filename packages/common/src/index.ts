@@ -1,4 +1,5 @@
 export * from './assert.ts'
+export * from './backoff.ts'
 export * from './beside.ts'
 export * from './by-partition.ts'
 export * from './bytes.ts'

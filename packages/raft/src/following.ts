@@ -1,4 +1,4 @@
-import type { NodeId, Offset } from '@trimaran/common'
+import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
 import { askLeaderMs, lostRoundBackoffMs } from './limits.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
@@ -133,8 +133,8 @@ function askWhoLeads(q: Quorum): void {
   if (known.size === 0) for (const nodeId of q.linked) known.add(nodeId)
   const to = [...known][role.asked % Math.max(1, known.size)]
   const once = q.random.between(askLeaderMs.min, askLeaderMs.max)
-  const waitMs = once * 2 ** Math.min(Math.floor(role.asked / Math.max(1, known.size)), 10)
-  role.asksAtMs = q.nowMs + Math.min(waitMs, q.config.electionBackoffMaxMs)
+  const rounds = Math.floor(role.asked / Math.max(1, known.size))
+  role.asksAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs)
   role.asked++
   // A leader answers a fetch at once if its high watermark is −1.
   if (to !== undefined) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1))

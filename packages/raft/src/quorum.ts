@@ -1,4 +1,4 @@
-import { assert } from '@trimaran/common'
+import { assert, backoffMs } from '@trimaran/common'
 import type { HostPort, NodeId, Offset, QuorumEpoch, Random } from '@trimaran/common'
 import type { Bugs } from './bugs.ts'
 import { Outbox } from './effects.ts'
@@ -262,7 +262,7 @@ export class Quorum {
   /** Pause after a lost round: random, and longer with each loss. */
   backoffMs(): number {
     const once = this.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
-    return Math.min(this.config.electionBackoffMaxMs, once * 2 ** Math.min(this.losses, 10))
+    return backoffMs(once, this.losses, this.config.electionBackoffMaxMs)
   }
 
   /** How long a round lasts, and how long an unattached voter waits. Random, so that voters do not stand together. */

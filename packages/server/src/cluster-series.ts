@@ -1,5 +1,6 @@
-import { itemsText, labelText } from '@trimaran/broker'
+import { itemsText } from '@trimaran/broker'
 import type { ItemFamily } from '@trimaran/broker'
+import { labelText } from '@trimaran/common/metrics'
 import type { BrokerImage, Image, TopicImage } from '@trimaran/metadata'
 
 const topicFamilies: readonly ItemFamily<TopicImage>[] = [

@@ -1,5 +1,5 @@
-import { bean, type MetricsRegistry } from '@trimaran/broker'
 import type { LogEvent, VolumeSize } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /** With less, the next segment of a partition does not fit. */
 const lowBytes = 1024 ** 3

@@ -1,8 +1,14 @@
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
-import { bean, Histogram, histogramText, Meter, sizeBounds } from '@trimaran/broker'
-import type { MetricsRegistry } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
+import {
+  bean,
+  Histogram,
+  histogramText,
+  Meter,
+  type MetricsRegistry,
+  sizeBounds,
+} from '@trimaran/common/metrics'
 import type { KafkaListener } from './kafka-listener.ts'
 import { openFileLimit } from './ports/open-file-limit.ts'
 import { diskBytes, openFileCount } from './ports/process-files.ts'

@@ -1,5 +1,4 @@
-import { bean } from '@trimaran/broker'
-import type { MetricsRegistry } from '@trimaran/broker'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { Controller } from '@trimaran/controller'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 

@@ -1,7 +1,7 @@
-import { MetricsRegistry } from '@trimaran/broker'
 import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, VolumeSize } from '@trimaran/common'
+import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { DirectoryIdentity } from './config/data-directory.ts'

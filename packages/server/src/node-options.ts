@@ -1,5 +1,6 @@
-import type { MetricsRegistry, ReplicationBug } from '@trimaran/broker'
+import type { ReplicationBug } from '@trimaran/broker'
 import type { Clock, Disk, LogEvent, Random } from '@trimaran/common'
+import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ControllerBug } from '@trimaran/controller'
 import type { DurableState, QuorumStore, RaftDriverOptions } from '@trimaran/raft'
 import type { NodeConfig } from './node-config.ts'

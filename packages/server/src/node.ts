@@ -7,10 +7,10 @@ import {
   BrokerMetrics,
   CloseConnection,
   ControllerEndpoint,
-  MetricsRegistry,
   topicReplicaConfig,
 } from '@trimaran/broker'
 import type { BrokerConfig, ConnectionContext, ControllerChannel } from '@trimaran/broker'
+import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import type { MetadataLog } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'

@@ -1,5 +1,5 @@
-import { MetricsRegistry } from '@trimaran/broker'
 import { expect, test } from 'vitest'
+import { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskSpace } from '../src/disk-space.ts'
 
 const GB = 1024 ** 3

@@ -1,7 +1,8 @@
 import { expect, test, vi } from 'vitest'
 import { AssertionError, passOn, Prng } from '@trimaran/common'
+import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { CloseConnection, MetricsRegistry } from '@trimaran/broker'
+import { CloseConnection } from '@trimaran/broker'
 import { processMetricsText, watchNode } from '../src/metrics.ts'
 import { echo, framed, listening, text } from './support/listening.ts'
 

@@ -1,4 +1,5 @@
 import {
+  backoffMs,
   type BrokerEpoch,
   type BrokerId,
   type Clock,
@@ -173,10 +174,9 @@ export class AlterPartitionQueue {
 
   #retryLater(): void {
     const { clock } = this.#options
-    const backoffMs = Math.min(retryMs * 2 ** Math.min(this.#failures, 5), retryMaxMs)
-    this.#failures++
+    const delayMs = backoffMs(retryMs, this.#failures++, retryMaxMs)
     this.#cancelRetry?.()
-    this.#cancelRetry = clock.wakeAt(clock.monotonicMs() + backoffMs, () => {
+    this.#cancelRetry = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
       this.#cancelRetry = null
       this.#send()
     })

@@ -1,4 +1,5 @@
 import {
+  backoffMs,
   type BrokerEpoch,
   type BrokerId,
   ByPartition,
@@ -326,7 +327,7 @@ export class ReplicaFetcher {
 
   #delayMs(failures: number): number {
     const maxMs = this.#options.config.replicaFetchBackoffMs
-    const delayMs = Math.min(firstBackOffMs * 2 ** Math.min(failures, 10), maxMs)
+    const delayMs = backoffMs(firstBackOffMs, failures, maxMs)
     return delayMs + this.#options.random.between(0, Math.ceil(delayMs / 4))
   }
 

@@ -1,4 +1,4 @@
-import { type Clock, ClusterError, EndOfTurn } from '@trimaran/common'
+import { backoffMs, type Clock, ClusterError, EndOfTurn } from '@trimaran/common'
 
 const retryMs = 100
 const retryMaxMs = 5_000
@@ -66,7 +66,7 @@ export class UntilHeard {
 
   #retryLater(): void {
     if (this.#isStopped) return
-    const delayMs = Math.min(retryMs * 2 ** Math.min(this.#failures++, 6), retryMaxMs)
+    const delayMs = backoffMs(retryMs, this.#failures++, retryMaxMs)
     this.#cancelRetry = this.#clock.wakeAt(this.#clock.monotonicMs() + delayMs, () => {
       this.#cancelRetry = null
       this.#send()

@@ -1,5 +1,5 @@
-import { bean, type Histogram, type MetricsRegistry } from '@trimaran/broker'
 import type { Clock, LogEvent } from '@trimaran/common'
+import { bean, type Histogram, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /** A healthy device takes some milliseconds for a change, or a tenth of a second when it has much to write back. */
 const slowMs = 1_000

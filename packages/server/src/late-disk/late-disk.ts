@@ -1,6 +1,6 @@
-import type { MetricsRegistry } from '@trimaran/broker'
 import { assert, ClusterError, type Disk, type DiskFile, type LaterDisk } from '@trimaran/common'
 import type { Clock, LaterFile, LogEvent, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskWatch } from './disk-watch.ts'
 import { Lanes } from './lanes.ts'
 import { LateFile, type NextWrite } from './late-file.ts'

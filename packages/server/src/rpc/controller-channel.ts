@@ -1,4 +1,4 @@
-import { ClusterError } from '@trimaran/common'
+import { backoffMs, ClusterError } from '@trimaran/common'
 import type { Clock, NodeId } from '@trimaran/common'
 import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
@@ -142,8 +142,8 @@ export class PeerControllerChannel implements ControllerChannel {
     if (error.code === 'NOT_CONTROLLER') call.asked--
     call.lastError = error
     const { clock } = this.#options
-    const backoffMs = Math.min(RETRY_BACKOFF_MS * 2 ** call.failures++, RETRY_BACKOFF_MAX_MS)
-    call.cancelRetry = clock.wakeAt(clock.monotonicMs() + backoffMs, () => this.#send(call))
+    const delayMs = backoffMs(RETRY_BACKOFF_MS, call.failures++, RETRY_BACKOFF_MAX_MS)
+    call.cancelRetry = clock.wakeAt(clock.monotonicMs() + delayMs, () => this.#send(call))
   }
 
   #expire(call: Call): void {

@@ -14,6 +14,13 @@ export interface MetricName {
   readonly help: string
 }
 
+export const bean = (domain: string, type: string, name: string, help = ''): MetricName => ({
+  domain,
+  type,
+  name,
+  help,
+})
+
 export class Counter {
   value = 0
 

@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest'
-import { bean, Histogram, MetricsRegistry, timeBounds } from '../src/metrics.ts'
-import { Meter, RecentValues } from '../src/rates.ts'
+import {
+  bean,
+  Histogram,
+  Meter,
+  MetricsRegistry,
+  RecentValues,
+  timeBounds,
+} from '@trimaran/common/metrics'
 
 const minutes = (count: number): number => count * 60_000
 
