@@ -1,7 +1,7 @@
 import type { BrokerId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
-  errorCodes,
   isBrokerActive,
   type MetadataRecord,
   partitionOf,

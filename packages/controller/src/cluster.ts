@@ -1,8 +1,8 @@
 import type { BrokerId, Offset, Random, TopicId, VoterChange } from '@trimaran/common'
+import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
   effectiveTopicConfig,
-  errorCodes,
   type Image,
   isBrokerActive,
   type MetadataRecord,

@@ -1,6 +1,7 @@
 import { zeroUuid } from '@trimaran/common'
 import type { NodeId, Offset, VoterChange, VoterRefusal } from '@trimaran/common'
-import { type ControllerRequests, errorCodes, type Outcome } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/common/error-codes'
+import { type ControllerRequests, type Outcome } from '@trimaran/metadata'
 import type { Cluster, Decision } from './cluster.ts'
 
 /**

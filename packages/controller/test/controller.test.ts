@@ -1,6 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { VoterRefusal } from '@trimaran/common'
-import { type ControllerRequests, encodeSnapshot, errorCodes } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/common/error-codes'
+import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { partitionsPerTurnMax, recordsPerEntryMax } from '../src/cluster.ts'
 import { TestCluster } from './harness.ts'

@@ -1,4 +1,5 @@
 import { assert, must, Prng } from '@trimaran/common'
+import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   Controller,
@@ -10,7 +11,6 @@ import {
   type ControllerRequests,
   emptyImage,
   encodeRecords,
-  errorCodes,
   type Image,
   type MetadataEntry,
   MetadataLoader,

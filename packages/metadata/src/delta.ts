@@ -4,6 +4,7 @@ import { addTo, localChangesOf } from './local-changes.ts'
 import { configKey, editorOf, noConfigs } from './image.ts'
 import type {
   BrokerImage,
+  Changes,
   Image,
   LocalChanges,
   PartitionImage,
@@ -52,16 +53,6 @@ class LiveView implements Image {
 
 interface TopicBuilder extends TopicImage {
   readonly partitions: PartitionImage[]
-}
-
-/** What has changed, found by replaying records or by comparing two images. */
-export interface Changes {
-  readonly topics: ReadonlySet<TopicId>
-  readonly partitions: ReadonlyMap<TopicId, ReadonlySet<number>>
-  readonly removedTopics: ReadonlyMap<TopicId, TopicImage>
-  readonly brokers: ReadonlySet<BrokerId>
-  readonly configs: ReadonlySet<string>
-  readonly deletions: ReadonlySet<string>
 }
 
 /**

@@ -90,6 +90,16 @@ export interface Image {
   readonly deletions: ImageMap<string, ReplicaDeletionImage>
 }
 
+/** What has changed, found by replaying records or by comparing two images. */
+export interface Changes {
+  readonly topics: ReadonlySet<TopicId>
+  readonly partitions: ReadonlyMap<TopicId, ReadonlySet<number>>
+  readonly removedTopics: ReadonlyMap<TopicId, TopicImage>
+  readonly brokers: ReadonlySet<BrokerId>
+  readonly configs: ReadonlySet<string>
+  readonly deletions: ReadonlySet<string>
+}
+
 /** What one broker has to do because of a delta. */
 export interface LocalChanges {
   /** Partitions that the broker leads, for the first time or in a new leader or partition epoch. */

@@ -1,7 +1,6 @@
-export { errorCodes } from '@trimaran/protocol'
 export * from './controller-requests.ts'
 export { deltaBetween } from './delta-between.ts'
-export { type Changes, Delta } from './delta.ts'
+export { Delta } from './delta.ts'
 export * from './image-types.ts'
 export { configKey, emptyImage, noConfigs, partitionOf } from './image.ts'
 export * from './loader.ts'

@@ -1,6 +1,5 @@
 import type { BrokerId } from '@trimaran/common'
-import type { Changes } from './delta.ts'
-import type { Image, LocalChanges, LocalPartition } from './image-types.ts'
+import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
 /** O(changes): what did not change is not looked at. */
 export function localChangesOf(

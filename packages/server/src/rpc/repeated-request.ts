@@ -1,4 +1,5 @@
-import { controllerCalls, errorCodes } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/common/error-codes'
+import { controllerCalls } from '@trimaran/metadata'
 import type { ControllerCall, ControllerRequests, Outcome } from '@trimaran/metadata'
 
 type Kind = keyof ControllerRequests
