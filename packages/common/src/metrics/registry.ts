@@ -11,12 +11,6 @@ import type { Family, MetricKind, MetricLabels, MetricName, Series } from './fam
 import { familiesText, labelText } from './prometheus-text.ts'
 import { Meter, RecentValues } from './rates.ts'
 
-export * from './families.ts'
-export * from './histogram.ts'
-export * from './prometheus-text.ts'
-export * from './published-names.ts'
-export * from './rates.ts'
-
 /** Series of one family. Label values may come from clients, so their number has a limit. */
 const seriesPerFamilyMax = 10_000
 

@@ -1,0 +1,6 @@
+export * from './families.ts'
+export * from './histogram.ts'
+export * from './prometheus-text.ts'
+export * from './published-names.ts'
+export * from './rates.ts'
+export * from './registry.ts'
