@@ -1,3 +1,4 @@
+import { textTable } from '@trimaran/common/text-table'
 import type { Outcome } from './contest.ts'
 
 const BYTES_PER_MB = 1e6
@@ -20,21 +21,7 @@ export function textReport(outcomes: readonly Outcome[]): string {
     holds ? '✓' : '✗',
     naive,
   ])
-  const table = [header, ...rows]
-  const widths = header.map((_, column) =>
-    Math.max(...table.map(row => (row[column] as string).length)),
-  )
-  const isText = (column: number): boolean => column === 0 || column === header.length - 1
-  const lines = table.map(row =>
-    row
-      .map((cell, column) =>
-        isText(column)
-          ? cell.padEnd(widths[column] as number)
-          : cell.padStart(widths[column] as number),
-      )
-      .join('  ')
-      .trimEnd(),
-  )
+  const lines = textTable(header, rows, { rightAligned: /^[\d≥]/ })
   return `${lines.join('\n')}\n`
 }
 

@@ -4,6 +4,8 @@ import {
   decodeResponse,
   encodeRequest,
   errorCodes,
+  FrameReader,
+  FramingError,
   responseReader,
   versionRange,
   type Api,
@@ -36,8 +38,6 @@ interface Waiting {
 
 const connectTimeoutMs = 3000
 const requestTimeoutMs = 30_000
-/** A larger frame is no answer: fetches ask for 50 MiB at most, and may get one batch more. */
-const frameBytesMax = 256 * 1024 * 1024
 
 /** How a client introduces itself (KIP-511). */
 export const softwareOf = (name: string) => ({
@@ -54,9 +54,8 @@ export class KafkaConnection {
   readonly #requestTimeoutMs: number
   readonly #waiting = new Map<number, Waiting>()
   readonly #versions = new Map<number, { readonly min: number; readonly max: number }>()
+  readonly #frames = new FrameReader()
   #nextCorrelationId = 1
-  #chunks: Buffer[] = []
-  #buffered = 0
   #closed: Error | null = null
 
   private constructor(socket: Socket, options: ConnectOptions) {
@@ -204,8 +203,7 @@ export class KafkaConnection {
   }
 
   #receive(chunk: Buffer): void {
-    this.#chunks.push(chunk)
-    this.#buffered += chunk.length
+    this.#frames.add(chunk)
     for (;;) {
       const frame = this.#takeFrame()
       if (frame === null) return
@@ -219,22 +217,17 @@ export class KafkaConnection {
   }
 
   #takeFrame(): Buffer | null {
-    if (this.#buffered < 4) return null
-    if ((this.#chunks[0] as Buffer).length < 4) this.#chunks = [Buffer.concat(this.#chunks)]
-    const size = (this.#chunks[0] as Buffer).readInt32BE(0)
-    if (size < 4 || size > frameBytesMax) {
+    try {
+      const frame = this.#frames.next()
+      if (frame === null || frame.length >= 4) return frame
+      throw new FramingError('a response without a correlation id', frame.length)
+    } catch (error) {
+      if (!(error instanceof FramingError)) throw error
       this.#fail(
-        `${this.host}:${this.port} sent a frame of ${size} bytes: this is not a Kafka listener`,
+        `${this.host}:${this.port} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
       )
       return null
     }
-    if (this.#buffered < size + 4) return null
-    const all =
-      this.#chunks.length === 1 ? (this.#chunks[0] as Buffer) : Buffer.concat(this.#chunks)
-    const rest = all.subarray(size + 4)
-    this.#chunks = rest.length > 0 ? [rest] : []
-    this.#buffered = rest.length
-    return all.subarray(4, size + 4)
   }
 
   #fail(why: string): void {

@@ -1,6 +1,7 @@
 import { connect, type Socket } from 'node:net'
 import type { HostPort } from '@trimaran/common'
 import { ConnectionError } from '@trimaran/client'
+import { responseBytesMax } from '@trimaran/protocol'
 
 const connectTimeoutMs = 3000
 /** Size of a read from the kernel. Larger reads gain nothing, smaller ones cost more system calls. */
@@ -86,10 +87,10 @@ export class RawSocket {
   }
 }
 
-/** No answer is longer: a fetch asks for 50 MiB and may get one batch more. */
-const FRAME_BYTES_MAX = 256 * 1024 * 1024
-
-/** Cuts a stream into frames. Those that arrive whole are passed on without a copy. */
+/**
+ * Cuts a stream into frames, and passes those that arrive whole on without a copy. The protocol's `FrameReader` cannot
+ * serve here: it keeps the chunks that it is given, and every read of a `RawSocket` overwrites the same buffer.
+ */
 export class FrameAssembler {
   readonly #onFrame: (bytes: Buffer, at: number, end: number) => void
   /** The beginning of a frame whose end is still to come. */
@@ -144,7 +145,7 @@ export class FrameAssembler {
 
 function sizeAt(bytes: Buffer, at: number): number {
   const size = bytes.readInt32BE(at)
-  if (size < 4 || size > FRAME_BYTES_MAX)
+  if (size < 4 || size > responseBytesMax)
     throw new ConnectionError(`a frame of ${size} bytes: this is not a Kafka listener`)
   return size
 }

@@ -2,8 +2,8 @@ import type { Socket } from 'node:net'
 import { CloseConnection } from '@trimaran/broker'
 import type { ConnectionContext } from '@trimaran/broker'
 import { giveBack, isPassing, type LogEvent } from '@trimaran/common'
+import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
-import { FrameReader, FramingError } from './frame-reader.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
 const FRAMES_PER_TURN = 64

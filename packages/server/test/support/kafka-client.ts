@@ -10,7 +10,7 @@ import {
   responseReader,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
-import { FrameReader } from '../../src/frame-reader.ts'
+import { FrameReader } from '@trimaran/protocol'
 
 /** One connection for raw requests, which are answered in order. Tests see the server through it as a client does. */
 export class KafkaClient {

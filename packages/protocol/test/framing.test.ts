@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { FrameReader } from '../src/frame-reader.ts'
+import { FrameReader } from '../src/framing.ts'
 
 const frameOf = (content: string): Buffer => {
   const size = Buffer.alloc(4)

@@ -1,10 +1,19 @@
 import { passOn } from '@trimaran/common'
 
-const SIZE_BYTES = 4
+const sizeBytes = 4
+/** No response is larger: a fetch asks for 50 MiB at most, and may get one batch more. */
+export const responseBytesMax = 256 * 1024 * 1024
 
-/** The bytes are no Kafka frame, so the connection must be closed. `message` tells an operator why. */
+/** The bytes are no Kafka frame, so the connection must be closed. `message` tells the operator of a server why. */
 export class FramingError extends Error {
   override readonly name = 'FramingError'
+  /** The size that the first four bytes announced. */
+  readonly frameBytes: number
+
+  constructor(message: string, frameBytes: number) {
+    super(message)
+    this.frameBytes = frameBytes
+  }
 }
 
 /**
@@ -12,14 +21,14 @@ export class FramingError extends Error {
  * allocates nothing by an announced size. A frame within one chunk is a view on that chunk.
  */
 export class FrameReader {
-  readonly #maxFrameBytes: number
+  readonly #frameBytesMax: number
   #chunks: Buffer[] = []
   #bufferedBytes = 0
   /** Size of the frame that is being received; −1 while the size itself is not complete. */
   #frameBytes = -1
 
-  constructor(maxFrameBytes: number) {
-    this.#maxFrameBytes = maxFrameBytes
+  constructor(frameBytesMax = responseBytesMax) {
+    this.#frameBytesMax = frameBytesMax
   }
 
   /** Bytes received and not given out. */
@@ -27,19 +36,20 @@ export class FrameReader {
     return this.#bufferedBytes
   }
 
+  /** Takes the chunk over: its memory is freed once it has been copied into a frame. */
   add(chunk: Buffer): void {
     this.#chunks.push(chunk)
     this.#bufferedBytes += chunk.length
   }
 
   /** The next whole frame without its size, or null. Throws FramingError. */
-  next(): Uint8Array | null {
+  next(): Buffer | null {
     if (this.#frameBytes < 0) {
-      if (this.#bufferedBytes < SIZE_BYTES) return null
-      const head = this.#take(SIZE_BYTES)
+      if (this.#bufferedBytes < sizeBytes) return null
+      const head = this.#take(sizeBytes)
       const size = head.readInt32BE(0)
-      if (size <= 0 || size > this.#maxFrameBytes) {
-        throw new FramingError(this.#whatCame(head, size))
+      if (size <= 0 || size > this.#frameBytesMax) {
+        throw new FramingError(this.#describe(head, size), size)
       }
       this.#frameBytes = size
     }
@@ -81,11 +91,11 @@ export class FrameReader {
     return passOn(frame)
   }
 
-  #whatCame(head: Buffer, size: number): string {
+  #describe(head: Buffer, size: number): string {
     if (head[0] === 0x16 && head[1] === 3) return 'a TLS handshake on a plaintext listener'
     if (httpMethods.has(head.toString('latin1'))) return 'an HTTP request on a Kafka listener'
     if (size <= 0) return `a request of ${size} bytes`
-    return `a request of ${size} bytes; socket.request.max.bytes is ${this.#maxFrameBytes}`
+    return `a request of ${size} bytes; socket.request.max.bytes is ${this.#frameBytesMax}`
   }
 }
 
