@@ -61,31 +61,6 @@ const switches = {
     'a voter that lost its disk counts as if it had its old one',
   ),
   removedReturns: quorum('removedReturns', null, 'a voter that was removed comes back by itself'),
-  B01: {
-    row: 'B01',
-    rule: 'followers truncate to their high watermark (KIP-101)',
-    mistakes: { replication: new Set(['B01']) },
-  },
-  B04: {
-    row: 'B04',
-    rule: 'a replica joins the ISR below the epoch’s start (KAFKA-7128)',
-    mistakes: { replication: new Set(['B04']) },
-  },
-  B05: {
-    row: 'B05',
-    rule: 'the high watermark that comes with a divergence is taken (KAFKA-14704)',
-    mistakes: { replication: new Set(['B05']) },
-  },
-  B06: {
-    row: 'B06',
-    rule: 'the high watermark moves below min.insync.replicas (KAFKA-15583)',
-    mistakes: { replication: new Set(['B06']) },
-  },
-  committedIsr: {
-    row: null,
-    rule: 'the committed ISR bounds the high watermark, not the maximal one',
-    mistakes: { replication: new Set(['committedIsr']) },
-  },
   B08: {
     row: 'B08',
     rule: 'fenced brokers get into an ISR (KIP-841)',

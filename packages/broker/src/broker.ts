@@ -32,7 +32,7 @@ import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './l
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
-import type { HostedPartition, ReplicationBug, ReplicationStatus } from './replication/types.ts'
+import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { topicReplicaConfig } from './topic-configs.ts'
 
 export interface BrokerOptions {
@@ -46,8 +46,6 @@ export interface BrokerOptions {
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
-  /** Mistakes to make on purpose, for tests of the simulator only. */
-  readonly bugs?: ReadonlySet<ReplicationBug>
   /** See ReplicaManagerOptions. */
   readonly replicasPerTurn?: number
 }
@@ -100,7 +98,6 @@ export class Broker implements MetadataPublisher {
       logEvent,
       metrics: this.metrics.replication,
       epochs: { brokerEpoch },
-      ...(options.bugs && { bugs: options.bugs }),
       ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
     })
     const topicCreator = new TopicAutoCreator({ clock, controller, config, logEvent })

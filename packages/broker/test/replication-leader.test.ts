@@ -4,7 +4,6 @@ import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { PartitionLeader } from '../src/replication/leader.ts'
 import type { LeaderContext, PartitionLeaderOptions } from '../src/replication/leader.ts'
-import type { ReplicationBug } from '../src/replication/types.ts'
 
 const image = (overrides: Partial<PartitionImage> = {}): PartitionImage => ({
   partition: 0,
@@ -23,13 +22,12 @@ const lagTimeMaxMs = 30_000
 
 interface Setup extends Partial<Omit<PartitionLeaderOptions, 'image' | 'context'>> {
   readonly broker?: LeaderContext['broker']
-  readonly bugs?: ReadonlySet<ReplicationBug>
   readonly image?: Partial<PartitionImage>
   readonly fenced?: ReadonlySet<BrokerId>
 }
 
 function leaderOf(setup: Setup = {}): PartitionLeader {
-  const { image: overrides, fenced, broker, bugs = new Set(), ...options } = setup
+  const { image: overrides, fenced, broker, ...options } = setup
   return new PartitionLeader({
     context: {
       me: 1,
@@ -41,7 +39,6 @@ function leaderOf(setup: Setup = {}): PartitionLeader {
           fenced: fenced?.has(brokerId) ?? false,
           inControlledShutdown: false,
         })),
-      bugs,
     },
     image: image(overrides),
     logStartOffset: 0,

@@ -151,11 +151,6 @@ test('an answer to another position or epoch says nothing (B17)', () => {
   expect(core.decide(asked, result, log).kind).not.toBe('discard')
 })
 
-test('the high watermark of an answer that carries a divergence is not taken (B05)', () => {
-  const result = { diverging: { epoch: 0, endOffset: 0 } } as ReplicaFetchResult
-  expect(new PartitionFollower(1, 9).raisesHighWatermark(result)).toBe(false)
-})
-
 test('a follower knows the high watermark as far as its log reaches, and never forgets it', () => {
   const core = new PartitionFollower(1, 9)
   expect(core.highWatermark(3, 10, 7)).toBe(7)

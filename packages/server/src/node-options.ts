@@ -1,4 +1,3 @@
-import type { ReplicationBug } from '@trimaran/broker'
 import type { Clock, Disk, LogEvent, Random } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ControllerBug } from '@trimaran/controller'
@@ -35,6 +34,5 @@ export interface ClusterNodeOptions {
 /** Rules to break on purpose, so that the simulator can prove that it notices. Never set in production. */
 export interface SimulatedMistakes {
   readonly quorum?: NonNullable<RaftDriverOptions['bugs']>
-  readonly replication?: ReadonlySet<ReplicationBug>
   readonly controller?: ReadonlySet<ControllerBug>
 }

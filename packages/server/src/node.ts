@@ -90,7 +90,7 @@ export class ClusterNode {
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
-    const { config, random, simulated = {} } = options
+    const { config, random } = options
     this.#options = options
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.#clock = this.#guardedClock(options.clock)
@@ -133,7 +133,6 @@ export class ClusterNode {
             peers: new PeerReplicaChannel(this.#rpc),
             onFatal: error => this.#fatal(error),
             metrics,
-            ...(simulated.replication && { bugs: simulated.replication }),
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#makeEndpoint(properties, metrics)

@@ -23,6 +23,46 @@ const partition = at('partition.ts')
 
 /** Followers, leaders, high watermarks, what consumers see. */
 export const replicationMutations = {
+  B01: {
+    row: 'B01',
+    rule: 'followers truncate to their high watermark (KIP-101)',
+    edits: [
+      followerSide(
+        'partition.following = follower',
+        `if (partition.logEndOffset > partition.highWatermark) partition.log.truncateTo(partition.highWatermark)
+        partition.following = follower`,
+      ),
+    ],
+  },
+  B04: {
+    row: 'B04',
+    rule: 'a replica joins the ISR below the epoch’s start (KAFKA-7128)',
+    edits: [leader('if (replica.logEndOffset < this.epochStartOffset) return', '')],
+  },
+  B05: {
+    row: 'B05',
+    rule: 'the high watermark that comes with a divergence is taken (KAFKA-14704)',
+    edits: [
+      followerSide(
+        'return this.#perform(',
+        `if (action.kind === 'truncate') this.#raise(partition, follower, result.highWatermark)
+        return this.#perform(`,
+      ),
+    ],
+  },
+  B06: {
+    row: 'B06',
+    rule: 'the high watermark moves below min.insync.replicas (KAFKA-15583)',
+    edits: [leader('if (!this.hasEnoughReplicas) return', '')],
+  },
+  committedIsr: {
+    row: null,
+    rule: 'the committed ISR bounds the high watermark, not the maximal one',
+    edits: [
+      leader('const brokerId of this.#maximal', 'const brokerId of this.#state.isr'),
+      leader('!this.#isAboutToJoin(replica, nowMs)', 'true'),
+    ],
+  },
   ackBeforeWritten: {
     row: null,
     rule: 'a leader acknowledges, and counts for itself, what its disk does not have yet',

@@ -2,7 +2,7 @@ import type { BrokerEpoch, BrokerId, Clock, LogEvent, Random, TimerQueue } from 
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
-import type { ReplicaConfig, ReplicationBug } from './types.ts'
+import type { ReplicaConfig } from './types.ts'
 
 /** What the parts of replication share. */
 export interface ReplicationContext {
@@ -16,5 +16,4 @@ export interface ReplicationContext {
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
   readonly brokerEpoch: () => BrokerEpoch
-  readonly bugs: ReadonlySet<ReplicationBug>
 }

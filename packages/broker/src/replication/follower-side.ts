@@ -34,11 +34,7 @@ export class FollowerSide {
   follow(partition: Partition): void {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.image
-    const { bugs } = this.#context
-    if (bugs.has('B01') && partition.log.logEndOffset > partition.highWatermark) {
-      partition.log.truncateTo(partition.highWatermark)
-    }
-    const follower = new PartitionFollower(leader, leaderEpoch, bugs)
+    const follower = new PartitionFollower(leader, leaderEpoch)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
   }
@@ -108,7 +104,7 @@ export class FollowerSide {
   ): Applied {
     const action = follower.decide(asked, result, partition.log)
     try {
-      return this.#perform(partition, follower, action, result)
+      return this.#perform(partition, follower, action)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (error.code !== 'CORRUPT') {
@@ -121,20 +117,13 @@ export class FollowerSide {
     }
   }
 
-  #perform(
-    partition: Partition,
-    follower: PartitionFollower,
-    action: FollowerAction,
-    result: ReplicaFetchResult,
-  ): Applied {
+  #perform(partition: Partition, follower: PartitionFollower, action: FollowerAction): Applied {
     switch (action.kind) {
       case 'discard':
         return 'again'
       case 'error':
         return 'backOff'
       case 'truncate': {
-        if (follower.raisesHighWatermark(result))
-          this.#raise(partition, follower, result.highWatermark)
         this.#noteLoss(partition, action.toOffset)
         const endBefore = partition.logEndOffset
         partition.log.truncateTo(action.toOffset)

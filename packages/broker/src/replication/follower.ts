@@ -3,7 +3,6 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchResult } from '../channels.ts'
 import { truncationOffset } from './epoch-ends.ts'
 import type { EpochView } from './epoch-ends.ts'
-import type { ReplicationBug } from './types.ts'
 
 /** The position that a fetch names, and with it what the follower claims to have. */
 export interface FetchPosition {
@@ -37,12 +36,10 @@ export class PartitionFollower {
   readonly leaderEpoch: LeaderEpoch
   /** Records behind the leader's high watermark when it answered last. */
   lag = 0
-  readonly #bugs: ReadonlySet<ReplicationBug> | undefined
 
-  constructor(leader: BrokerId, leaderEpoch: LeaderEpoch, bugs?: ReadonlySet<ReplicationBug>) {
+  constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
     this.leader = leader
     this.leaderEpoch = leaderEpoch
-    this.#bugs = bugs
   }
 
   nextFetch(log: EpochView): FetchPosition {
@@ -81,10 +78,5 @@ export class PartitionFollower {
   /** A follower's high watermark is the leader's, limited by its own log end. It falls only with a truncation. */
   highWatermark(own: Offset, leaders: Offset, logEndOffset: Offset): Offset {
     return Math.max(own, Math.min(leaders, logEndOffset))
-  }
-
-  /** An answer that carries a divergence must not raise the high watermark. Bug B05 breaks this rule. */
-  raisesHighWatermark(result: ReplicaFetchResult): boolean {
-    return !result.diverging || (this.#bugs?.has('B05') ?? false)
   }
 }

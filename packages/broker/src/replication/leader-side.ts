@@ -57,7 +57,6 @@ export class LeaderSide {
       me: context.brokerId,
       lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
       broker: brokerId => context.table.image.brokers.get(brokerId),
-      bugs: context.bugs,
     }
     this.#queue = new AlterPartitionQueue({
       clock: context.clock,

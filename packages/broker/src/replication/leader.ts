@@ -4,7 +4,6 @@ import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isCounted, maximalIsr, proposedIsr } from './isr.ts'
 import type { IsrState } from './isr.ts'
-import type { ReplicationBug } from './types.ts'
 
 /** What a leader knows of another replica. Lives as long as the leader epoch. */
 export interface ReplicaProgress {
@@ -52,7 +51,6 @@ export interface LeaderContext {
   readonly lagTimeMaxMs: number
   /** Finds a broker in the newest metadata. */
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
-  readonly bugs?: ReadonlySet<ReplicationBug>
 }
 
 export interface PartitionLeaderOptions {
@@ -338,7 +336,7 @@ export class PartitionLeader {
     if (replica.partitionEpoch < replica.leftInPartitionEpoch) return
     if (this.#state.kind !== 'committed' || this.#state.isr.has(brokerId)) return
     if (replica.logEndOffset < 0 || replica.logEndOffset < this.#highWatermark) return
-    if (replica.logEndOffset < this.epochStartOffset && !this.#context.bugs?.has('B04')) return
+    if (replica.logEndOffset < this.epochStartOffset) return
     if (!this.#isEligible(brokerId, replica.brokerEpoch)) return
     this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
   }
@@ -357,17 +355,16 @@ export class PartitionLeader {
   }
 
   #advance(nowMs: number): void {
-    if (!this.hasEnoughReplicas && !this.#context.bugs?.has('B06')) return
-    const bounding = this.#context.bugs?.has('committedIsr') ? this.#state.isr : this.#maximal
+    if (!this.hasEnoughReplicas) return
     let committed = this.#durableEndOffset
-    for (const brokerId of bounding) {
+    for (const brokerId of this.#maximal) {
       if (brokerId === this.#context.me) continue
       const replica = must(this.#progressOf(brokerId), 'the ISR is among the replicas')
       committed = Math.min(committed, replica.logEndOffset)
     }
     if (committed <= this.#highWatermark) return
     for (const replica of this.#others) {
-      if (bounding.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue
+      if (this.#maximal.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue
       committed = Math.min(committed, replica.logEndOffset)
     }
     if (committed > this.#highWatermark) this.#highWatermark = committed
@@ -396,7 +393,6 @@ export class PartitionLeader {
   /** The high watermark waits for a caught-up replica, which could otherwise chase it for ever under load. */
   #isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
     return (
-      !this.#context.bugs?.has('committedIsr') &&
       replica.logEndOffset >= this.epochStartOffset &&
       this.#isCaughtUp(replica, nowMs) &&
       this.#isEligible(replica.brokerId, replica.brokerEpoch)

@@ -114,7 +114,6 @@ export class ReplicaManager implements Replicas {
       metrics: options.metrics ?? new BrokerMetrics().replication,
       events: new PartitionEvents(clock, logEvent),
       brokerEpoch: () => options.epochs.brokerEpoch(),
-      bugs: options.bugs ?? new Set(),
     }
     this.#context = context
     const storageFailed = (partition: Partition, error: ClusterError): void =>

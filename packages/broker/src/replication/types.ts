@@ -32,14 +32,9 @@ export interface ReplicaManagerOptions {
   readonly metrics?: ReplicationMetrics
   /** The incarnation this broker is registered as; −1 before the first registration. */
   readonly epochs: { brokerEpoch(): BrokerEpoch }
-  /** Known mistakes to make on purpose, so that the simulator can prove that it finds them. Never set in production. */
-  readonly bugs?: ReadonlySet<ReplicationBug>
   /** Replicas that metadata may change in one turn of the event loop. Simulations set few, to reach the limit. */
   readonly replicasPerTurn?: number
 }
-
-/** Rules that the bug bank breaks (docs/invariants.md, B). `committedIsr` ignores pending ISR changes for the HW. */
-export type ReplicationBug = 'B01' | 'B04' | 'B05' | 'B06' | 'committedIsr'
 
 /** The broker configuration that replication reads. Each comment names Kafka's key and its default. */
 export interface ReplicaConfig {
