@@ -14,7 +14,13 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import type { MetadataLog } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
-import { emptyImage, encodeRecords, encodeSnapshot, MetadataLoader } from '@trimaran/metadata'
+import {
+  emptyImage,
+  encodeRecords,
+  encodeSnapshot,
+  MetadataLoader,
+  Settings,
+} from '@trimaran/metadata'
 import type { ControllerRequests, Delta, Image } from '@trimaran/metadata'
 import { RaftDriver } from '@trimaran/raft'
 import type { Message, RaftListener } from '@trimaran/raft'
@@ -22,7 +28,6 @@ import { GuardedDisk } from './guarded-disk.ts'
 import { type LateDisk, lateDiskFor } from './late-disk/late-disk.ts'
 import { registerNodeGauges } from './node-gauges.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { NodeProperties } from './node-properties.ts'
 import { describeQuorum, nodeStatus } from './node-status.ts'
 import type { NodeStatus } from './node-status.ts'
 import { checkSender } from './rpc/check-sender.ts'
@@ -96,10 +101,10 @@ export class ClusterNode {
     this.#clock = this.#guardedClock(options.clock)
     this.#lateDisk = this.#makeLateDisk()
     this.#disk = new GuardedDisk(this.#lateDisk ?? options.disk, this.#diskFailed)
-    const properties = new NodeProperties(config.properties)
-    this.#snapshotBytes = properties.number('metadata.log.max.record.bytes.between.snapshots')
-    this.raft = this.#makeRaft(properties)
-    this.controller = config.roles.controller ? this.#makeController(properties) : null
+    const settings = new Settings(config.properties)
+    this.#snapshotBytes = settings.number('metadata.log.max.record.bytes.between.snapshots')
+    this.raft = this.#makeRaft(settings)
+    this.controller = config.roles.controller ? this.#makeController(settings) : null
     registerNodeGauges(this.metrics, this.raft, this.controller)
     this.#rpc = new PeerRpc({
       clock: this.#clock,
@@ -135,7 +140,7 @@ export class ClusterNode {
             metrics,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
-    this.#endpoint = this.#makeEndpoint(properties, metrics)
+    this.#endpoint = this.#makeEndpoint(settings, metrics)
     const addresses = {
       onMetadata: (delta: Delta, image: Image) => this.#learnBrokers(delta, image),
     }
@@ -283,16 +288,16 @@ export class ClusterNode {
     return lateDiskFor(disk, { ...ports, root: config.logDirectory, failed: this.#diskFailed })
   }
 
-  #makeRaft(properties: NodeProperties): RaftDriver {
+  #makeRaft(settings: Settings): RaftDriver {
     const { config, durable, random, store, links, simulated = {} } = this.#options
     const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
     return new RaftDriver({
       config: {
         nodeId: config.nodeId,
         directoryId: config.directoryId,
-        electionTimeoutMs: properties.number('controller.quorum.election.timeout.ms'),
-        fetchTimeoutMs: properties.number('controller.quorum.fetch.timeout.ms'),
-        electionBackoffMaxMs: properties.number('controller.quorum.election.backoff.max.ms'),
+        electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),
+        fetchTimeoutMs: settings.number('controller.quorum.fetch.timeout.ms'),
+        electionBackoffMaxMs: settings.number('controller.quorum.election.backoff.max.ms'),
         bootstrapVoters: config.roles.controller && isVoter ? config.voters : [],
         bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId),
       },
@@ -311,7 +316,7 @@ export class ClusterNode {
     })
   }
 
-  #makeController(properties: NodeProperties): Controller {
+  #makeController(settings: Settings): Controller {
     const { config, random, simulated = {} } = this.#options
     return new Controller({
       clock: this.#clock,
@@ -319,15 +324,15 @@ export class ClusterNode {
       log: this.#metadataLog(),
       config: {
         clusterId: config.clusterId,
-        sessionTimeoutMs: properties.number('broker.session.timeout.ms'),
-        defaultPartitionCount: properties.number('num.partitions'),
-        defaultReplicationFactor: properties.number('default.replication.factor'),
-        uncleanLeaderElectionEnable: properties.boolean('unclean.leader.election.enable'),
+        sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
+        defaultPartitionCount: settings.number('num.partitions'),
+        defaultReplicationFactor: settings.number('default.replication.factor'),
+        uncleanLeaderElectionEnable: settings.boolean('unclean.leader.election.enable'),
         staticBrokerConfig: config.properties,
-        autoLeaderRebalanceEnable: properties.boolean('auto.leader.rebalance.enable'),
+        autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),
         leaderImbalanceCheckIntervalMs:
-          properties.number('leader.imbalance.check.interval.seconds') * 1000,
-        deleteTopicEnable: properties.boolean('delete.topic.enable'),
+          settings.number('leader.imbalance.check.interval.seconds') * 1000,
+        deleteTopicEnable: settings.boolean('delete.topic.enable'),
         describeQuorum: () =>
           describeQuorum(this.raft.status, this.#clock, nodeId => this.#addressOf(nodeId)),
         changeVoters: change => this.raft.changeVoters(change),
@@ -337,12 +342,12 @@ export class ClusterNode {
     })
   }
 
-  #makeEndpoint(properties: NodeProperties, metrics: BrokerMetrics): ControllerEndpoint {
+  #makeEndpoint(settings: Settings, metrics: BrokerMetrics): ControllerEndpoint {
     const { nodeId, clusterId, properties: given } = this.#options.config
     return new ControllerEndpoint({
       nodeId,
       clusterId,
-      config: { properties: given, requestTimeoutMs: properties.number('request.timeout.ms') },
+      config: { properties: given, requestTimeoutMs: settings.number('request.timeout.ms') },
       clock: this.#clock,
       logEvent: this.#logEvent,
       controller: this.#channel,

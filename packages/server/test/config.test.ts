@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, describe, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { brokerConfigs, topicConfigs } from '@trimaran/metadata'
+import { brokerConfigs, ownConfigs, topicConfigs } from '@trimaran/metadata'
 import { loadConfig } from '../src/config/config.ts'
 import type { ConfigSources } from '../src/config/config.ts'
 import { inertKind } from '../src/config/inert-keys.ts'
@@ -191,15 +191,19 @@ describe('a node', () => {
     expect(config.nodeAdvertised).toEqual({ host: 'node4', port: 9093 })
   })
 
-  test('hands on what the broker reads, and only that', () => {
+  test('hands on the keys that a table has, and no others', () => {
     const { properties } = load({
       'compressed.batches.inspect': 'false',
       'num.partitions': '3',
-      'log.level': 'warn',
+      'my.plugin.setting': 'on',
     })
     expect(properties.get('compressed.batches.inspect')).toBe('false')
     expect(properties.get('num.partitions')).toBe('3')
-    expect(properties.has('log.level')).toBe(false)
+    expect(properties.has('my.plugin.setting')).toBe(false)
+  })
+
+  test('takes the default of a limit whose value is empty', () => {
+    expect(load({ 'max.connections': '' }).limits).toEqual(load({}).limits)
   })
 
   test('takes voters numbered as high as nodes are', () => {
@@ -442,7 +446,7 @@ test('keys that are taken and change nothing are named at the start, once and no
   ])
 })
 
-test('every key of Kafka is read by somebody, or is on the list of those without effect', () => {
+test('every key is read by some module, or is on the list of those without effect', () => {
   const packages = fileURLToPath(new URL('../../', import.meta.url))
   const sources = globSync('*/src/**/*.ts', { cwd: packages })
     .filter(path => !/(?:-table|inert-keys|topic-config)\.ts$/.test(path))
@@ -454,7 +458,7 @@ test('every key of Kafka is read by somebody, or is on the list of those without
   })
   const readByTopics = new Set(topicKeysRead.flatMap(({ brokerSynonyms }) => brokerSynonyms))
   const isRead = (key: string): boolean => sources.includes(`'${key}'`) || readByTopics.has(key)
-  const keys = [...brokerConfigs.keys()]
+  const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
   expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
   // These are set for a lone node, so that clients see them. They have no effect without transactions.
   const shown = ['transaction.state.log.min.isr', 'transaction.state.log.replication.factor']

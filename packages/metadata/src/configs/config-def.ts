@@ -1,13 +1,18 @@
-export type ConfigType =
-  | 'boolean'
-  | 'int'
-  | 'long'
-  | 'double'
-  | 'string'
-  | 'list'
-  | 'password'
-  | 'short'
-  | 'class'
+import { ClusterError } from '@trimaran/common'
+
+/** The types of values, with their numbers in the DescribeConfigs response (KIP-569). */
+export const configTypeIds = {
+  boolean: 1,
+  string: 2,
+  int: 3,
+  short: 4,
+  long: 5,
+  double: 6,
+  list: 7,
+  class: 8,
+  password: 9,
+} as const
+export type ConfigType = keyof typeof configTypeIds
 
 export type ConfigValue = boolean | number | string | readonly string[] | null
 
@@ -30,17 +35,6 @@ export interface ConfigDef {
   readonly sensitive: boolean
 }
 
-const types: ReadonlySet<string> = new Set<ConfigType>([
-  'boolean',
-  'int',
-  'long',
-  'double',
-  'string',
-  'list',
-  'password',
-  'short',
-  'class',
-])
 const dynamicOf: Readonly<Record<string, Dynamic>> = {
   R: 'readOnly',
   B: 'perBroker',
@@ -52,9 +46,8 @@ const dynamicOf: Readonly<Record<string, Dynamic>> = {
  *
  *     name | type | default | R(ead only), per B(roker) or C(luster wide) | valid values | doc
  *
- * `null` is no default. Valid values are `>=1`, `0..100`, `{a,b}` (one of), `[a,b]` (a list of some), `x>=1` (either the
- * word or the range), `replicas` (`*` or partition:broker,…), or nothing. For a topic key the fourth column holds the
- * broker's synonyms instead.
+ * `null` is no default. Valid values are `>=1`, `0..100`, `{a,b}` (one of), `[a,b]` (a list of some), `replicas` (`*`
+ * or partition:broker,…), or nothing. For a topic key the fourth column holds the broker's synonyms instead.
  */
 export function parseTable(text: string, kind: 'broker' | 'topic'): ReadonlyMap<string, ConfigDef> {
   const table = new Map<string, ConfigDef>()
@@ -71,7 +64,7 @@ function parseRow(line: string, kind: 'broker' | 'topic'): ConfigDef {
   const columns = line.split('|').map(column => column.trim())
   const [name = '', type = '', defaultText = '', fourth = '', validText = '', doc = ''] = columns
   const dynamic = kind === 'topic' ? 'clusterWide' : dynamicOf[fourth]
-  if (columns.length !== 6 || !types.has(type) || dynamic === undefined) {
+  if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === undefined) {
     throw new Error(`not a row of the config table: ${line}`)
   }
   return {
@@ -148,6 +141,13 @@ export function parseConfigValue(def: ConfigDef, text: string): Parsed {
   if (!parsed.ok) return parsed
   const why = def.validator?.(parsed.value) ?? null
   return why === null ? parsed : invalid(def, trimmed, why)
+}
+
+/** Like `parseConfigValue`, but throws ClusterError BAD_CONFIG. */
+export function checkedConfigValue(def: ConfigDef, text: string): ConfigValue {
+  const result = parseConfigValue(def, text)
+  if (!result.ok) throw new ClusterError('BAD_CONFIG', result.error)
+  return result.value
 }
 
 /** The value as Kafka writes it, however it was typed: ` 800 ` is `800`, and `TRUE` is `true`. */

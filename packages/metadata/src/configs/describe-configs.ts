@@ -1,7 +1,7 @@
 import type { BrokerId } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
-import { type ConfigDef, configText, type ConfigType } from './config-def.ts'
+import { type ConfigDef, configText, configTypeIds } from './config-def.ts'
 import {
   type BrokerConfigLayer,
   brokerConfigLayers,
@@ -13,19 +13,6 @@ import {
 import { brokerConfigDef, brokerConfigs } from './config-tables.ts'
 import { topicDefaultText } from './topic-config.ts'
 import { topicConfigs } from './topic-config-table.ts'
-
-/** Numbers of the DescribeConfigs response (KIP-569). */
-export const configTypeIds: Readonly<Record<ConfigType, number>> = {
-  boolean: 1,
-  string: 2,
-  int: 3,
-  short: 4,
-  long: 5,
-  double: 6,
-  list: 7,
-  class: 8,
-  password: 9,
-}
 
 export interface DescribedConfig {
   readonly name: string

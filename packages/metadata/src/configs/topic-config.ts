@@ -1,8 +1,8 @@
-import { ClusterError, WeakPairs, must } from '@trimaran/common'
+import { WeakPairs, must } from '@trimaran/common'
 import type { BrokerId } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
-import { type ConfigDef, type ConfigValue, parseConfigValue } from './config-def.ts'
+import { type ConfigDef, type ConfigValue, checkedConfigValue } from './config-def.ts'
 import { type BrokerConfigLayer, brokerConfigLayers, synonymsOf } from './config-sources.ts'
 import { topicConfigs } from './topic-config-table.ts'
 
@@ -53,12 +53,6 @@ const notInTopicConfig: ReadonlySet<string> = new Set(
 const scaleOf = (synonym: string): number =>
   synonym.endsWith('.hours') ? 3_600_000 : synonym.endsWith('.minutes') ? 60_000 : 1
 
-function parsed(def: ConfigDef, text: string): ConfigValue {
-  const result = parseConfigValue(def, text)
-  if (!result.ok) throw new ClusterError('BAD_CONFIG', result.error)
-  return result.value
-}
-
 /** A broker key takes any negative time as no limit, a topic key only this one. */
 const noLimit = '-1'
 
@@ -81,8 +75,9 @@ function resolve(
   for (const [name, def] of topicConfigs) {
     if (notInTopicConfig.has(name)) continue
     const override = overrides.get(name)
-    if (override !== undefined) config[propertyOf(name)] = parsed(def, override)
-    else if (base === null) config[propertyOf(name)] = parsed(def, topicDefaultText(def, layers))
+    if (override !== undefined) config[propertyOf(name)] = checkedConfigValue(def, override)
+    else if (base === null)
+      config[propertyOf(name)] = checkedConfigValue(def, topicDefaultText(def, layers))
   }
   return Object.freeze(config) as unknown as TopicConfig
 }

@@ -1,30 +1,24 @@
-import { hostname } from 'node:os'
 import { createHash } from 'node:crypto'
-import { isEveryInterface, uuidFromBytes, uuidPattern } from '@trimaran/common'
+import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
-import { brokerConfigDef, parseConfigValue } from '@trimaran/metadata'
+import { settingDef, Settings } from '@trimaran/metadata'
 import type { ListenerLimits } from '../kafka-listener.ts'
 import { readEnvironment } from './environment.ts'
 import type { Environment } from './environment.ts'
 import { parseInitialTopics } from './initial-topics.ts'
 import type { InitialTopic } from './initial-topics.ts'
-import { inertKind } from './inert-keys.ts'
 import { jmxNotices } from './jmx-notice.ts'
-import { kindOfKey, nearestKey, refusedKeys } from './known-keys.ts'
-import {
-  badConfig,
-  parseHostPort,
-  parseListeners,
-  parseVoters,
-  requirePlaintext,
-} from './listeners.ts'
-import type { NamedAddress, VoterAddress } from './listeners.ts'
+import { checkKeys } from './known-keys.ts'
+import { itemsOf, nodeIdMax, optionalAddress, parseVoters } from './listeners.ts'
+import type { VoterAddress } from './listeners.ts'
+import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 import { parseProperties } from './properties-file.ts'
 import { zookeeperNotices } from './zookeeper.ts'
-import { controllerListener, controllerNames, DEFAULT_NODE_PORT, quorumOf } from './quorum.ts'
+import { quorumOf } from './quorum.ts'
 import type { QuorumConfig } from './quorum.ts'
 
-export interface ServerConfig {
+export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   /** Null if it is neither given nor follows from the voters. A lone node then makes up an id at its first start. */
@@ -33,19 +27,12 @@ export interface ServerConfig {
   readonly voters: readonly VoterAddress[]
   /** Where a node that joins finds the quorum; empty for all others. */
   readonly bootstrapServers: readonly HostPort[]
-  /** Where clients connect; empty without the broker role. */
-  readonly listeners: readonly NamedAddress[]
-  /** The addresses that clients are told. Port 0 stands for the one that was bound. */
-  readonly advertised: readonly NamedAddress[]
-  /** Where nodes connect (gRPC), and the address that they are told. */
-  readonly nodeListener: HostPort
-  readonly nodeAdvertised: HostPort
   readonly httpListener: HttpAddress | null
   readonly dataDirectory: string
   readonly metadataDirectory: string
   readonly limits: ListenerLimits
   readonly logLevel: LogLevel | 'silent'
-  /** Kafka's keys, with the given values or with this product's own defaults. */
+  /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
   readonly properties: ReadonlyMap<string, string>
   /** The node can be failed on command (faults/). */
   readonly testFaults: boolean
@@ -61,12 +48,6 @@ export interface HttpAddress extends HostPort {
   readonly isSpare?: boolean
 }
 
-export interface ConfigNotice {
-  readonly level: 'info' | 'warn'
-  readonly phrase: string
-  readonly fields: Readonly<Record<string, unknown>>
-}
-
 export interface ConfigSources {
   /** Values for keys that no other source has, such as those of a container image. */
   readonly defaults?: Readonly<Record<string, string>>
@@ -76,7 +57,6 @@ export interface ConfigSources {
   readonly overrides?: Readonly<Record<string, string>>
 }
 
-const DEFAULT_BROKER_PORT = 9092
 /** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
 const DEFAULT_DATA_DIRECTORY = 'data'
 /**
@@ -88,7 +68,6 @@ const DEFAULT_QUEUED_MAX_BYTES = 256 * 1024 * 1024
  * controller notices a stall sooner.
  */
 const DEFAULT_HEARTBEAT_INTERVAL_MS = 500
-const MAX_INT = 2 ** 31 - 1
 
 /**
  * Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and what would be valid.
@@ -115,6 +94,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
   const properties = withOwnDefaults(given, isOnly)
   properties.set('node.id', String(nodeId))
+  const settings = new Settings(properties)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const zookeeper = zookeeperNotices(given, { nodeId, isAlone, isContainer, ...addresses })
   const dataDirectory = dataDirectoryOf(given)
@@ -130,9 +110,9 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     httpListener,
     dataDirectory,
     metadataDirectory: given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`,
-    limits: limitsOf(given),
-    ...testSettingsOf(given),
-    logLevel: logLevelOf(given),
+    limits: limitsOf(settings),
+    ...testSettingsOf(settings),
+    logLevel: logLevelOf(settings),
     properties,
     initialTopics: parseInitialTopics(
       fromEnvironment.createTopics,
@@ -153,76 +133,13 @@ function setDefaults(given: Map<string, string>, defaults: Readonly<Record<strin
   }
 }
 
-/**
- * Version 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that map a port
- * to it. So 9092 is served as well if it is free.
- */
-function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
-  const hasPort = listeners.some(({ port }) => port === DEFAULT_BROKER_PORT)
-  const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
-  if (hasPort || plain === undefined) return listeners
-  return [...listeners, { ...plain, port: DEFAULT_BROKER_PORT, isSpare: true }]
-}
-
-/** Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these quotes. */
-const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.length > 1
-
-function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
-  const notices: ConfigNotice[] = []
-  const inert = { promised: [] as string[], tuning: [] as string[], usual: [] as string[] }
-  for (const [key, text] of given) {
-    if (refusedKeys.includes(key) && text !== '') {
-      throw badConfig(
-        `${key}: ${text} is a Java class and cannot run here; remove the key to start without it`,
-      )
-    }
-    const def = brokerConfigDef(key)
-    if (def !== undefined && text !== '') {
-      const parsed = parseConfigValue(def, text)
-      if (!parsed.ok) {
-        const valid = def.validText === '' ? '' : ` (valid: ${def.validText})`
-        const quotes = isQuoted(text) ? '; write it without the quotes' : ''
-        throw badConfig(`${parsed.error}${valid}${quotes}`)
-      }
-    }
-    if (isQuoted(text)) {
-      notices.push({
-        level: 'warn',
-        phrase: 'configuration value in quotes, which are taken as a part of it',
-        fields: { key },
-      })
-    }
-    const isDefault = def === undefined || text.trim() === def.defaultValue
-    const inertAs = isDefault ? null : inertKind(key, text.trim())
-    if (inertAs !== null && text !== '') inert[inertAs].push(key)
-    const kind = kindOfKey(key)
-    if (kind === 'unknown' && key !== 'cluster.id') {
-      const nearest = nearestKey(key)
-      notices.push({
-        level: 'warn',
-        phrase: 'unknown configuration key ignored',
-        fields: nearest === null ? { key } : { key, didYouMean: nearest },
-      })
-    }
-  }
-  if (inert.promised.length > 0) {
-    const phrase = 'configuration keys without effect: what they ask for is not supported'
-    notices.push({ level: 'warn', phrase, fields: { keys: inert.promised } })
-  }
-  if (inert.tuning.length > 0) {
-    const phrase = 'configuration keys without effect: there is nothing to tune by them'
-    notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
-  }
-  return notices
-}
-
 function nodeIdOf(given: ReadonlyMap<string, string>): NodeId {
   const idOf = (key: string): number | null => {
     const text = given.get(key)
     if (text === undefined || text === '' || text === '-1') return null
     const id = Number(text)
-    if (!Number.isInteger(id) || id < 0 || id > MAX_INT)
-      throw badConfig(`${key}: '${text}' is not an id; use 0 to ${MAX_INT}`)
+    if (!Number.isInteger(id) || id < 0 || id > nodeIdMax)
+      throw badConfig(`${key}: '${text}' is not an id; use 0 to ${nodeIdMax}`)
     return id
   }
   const [nodeId, brokerId] = [idOf('node.id'), idOf('broker.id')]
@@ -243,7 +160,7 @@ function rolesOf(
     voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
   const text = given.get('process.roles') ?? ''
   if (text === '') return { broker: true, controller: isVoter }
-  const words = text.split(',').map(word => word.trim())
+  const words = itemsOf(text)
   const roles = { broker: words.includes('broker'), controller: words.includes('controller') }
   // A node that joins is an observer. With the role controller it can be made a voter.
   if (joins.length > 0) return roles
@@ -265,125 +182,10 @@ function rolesOf(
   return roles
 }
 
-interface Place {
-  readonly nodeId: NodeId
-  readonly roles: ServerConfig['roles']
-  readonly voters: readonly VoterAddress[] | null
-  /** It is configured as a cluster of its own. */
-  readonly isAlone: boolean
-}
-
-function addressesOf(
-  given: ReadonlyMap<string, string>,
-  place: Place,
-): Pick<ServerConfig, 'listeners' | 'advertised' | 'nodeListener' | 'nodeAdvertised'> {
-  const isBare = !given.has('listeners') && !given.has('advertised.listeners')
-  const all = parseListeners('listeners', given.get('listeners') ?? olderListener(given))
-  const names = controllerNames(given)
-  const protocolMap = given.get('listener.security.protocol.map')
-  for (const { name } of all) requirePlaintext(name, protocolMap)
-  const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
-  const listeners = place.roles.broker ? all.filter(isClients) : []
-  if (place.roles.broker && listeners.length === 0) {
-    throw badConfig(
-      'listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092',
-    )
-  }
-  const ownHost = isBare ? 'localhost' : hostname()
-  const advertised = advertisedOf(given, listeners, { ownHost, isClients })
-  const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
-  const nodeListener = optionalAddress(given, 'node.listener') ??
-    all.find(listener => !isClients(listener)) ?? {
-      // Nodes do not authenticate each other. If clients can connect from this machine only, the same holds for nodes.
-      host: place.isAlone ? commonHost(listeners) : '',
-      port: voter?.port ?? freeNodePort(all),
-    }
-  const nodeAdvertised = optionalAddress(given, 'node.advertised.listener') ??
-    voter ??
-    withHost(controllerListener(given, 'advertised.listeners'), ownHost) ?? {
-      host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
-      port: nodeListener.port,
-    }
-  return {
-    listeners,
-    advertised,
-    nodeListener: { host: nodeListener.host, port: nodeListener.port },
-    nodeAdvertised: { host: nodeAdvertised.host, port: nodeAdvertised.port },
-  }
-}
-
-/** The default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
-function freeNodePort(listeners: readonly NamedAddress[]): number {
-  let port = DEFAULT_NODE_PORT
-  while (listeners.some(listener => listener.port === port)) port += 1000
-  return port
-}
-
-/** The host that all listeners are bound to, or the empty one, which means every interface. */
-function commonHost(listeners: readonly NamedAddress[]): string {
-  const [first] = listeners
-  const isCommon = listeners.every(({ host }) => host === first?.host)
-  return isCommon ? (first?.host ?? '') : ''
-}
-
-/** `host.name` and `port` are from before 0.9 and still in files. */
-const olderListener = (given: ReadonlyMap<string, string>): string =>
-  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? DEFAULT_BROKER_PORT}`
-
-function advertisedOf(
-  given: ReadonlyMap<string, string>,
-  listeners: readonly NamedAddress[],
-  {
-    ownHost,
-    isClients,
-  }: { readonly ownHost: string; readonly isClients: (address: NamedAddress) => boolean },
-): readonly NamedAddress[] {
-  const text = given.get('advertised.listeners') ?? ''
-  if (text === '') {
-    const host = given.get('advertised.host.name')
-    const port = given.get('advertised.port')
-    return listeners.map(listener => ({
-      name: listener.name,
-      host: host ?? reachable(listener.host) ?? ownHost,
-      port: port === undefined ? listener.port : Number(port),
-    }))
-  }
-  const advertised = parseListeners('advertised.listeners', text).filter(isClients)
-  for (const { name, host } of advertised) {
-    if (host !== '' && reachable(host) === null) {
-      throw badConfig(
-        `advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`,
-      )
-    }
-  }
-  // A listener that is not advertised can still serve a probe, or a tool on this machine.
-  if (!listeners.some(({ name }) => advertised.some(other => other.name === name))) {
-    const [first] = listeners
-    throw badConfig(
-      `advertised.listeners names none of the listeners for clients; add ${first?.name}://host:port`,
-    )
-  }
-  return advertised.map(address => withHost(address, ownHost))
-}
-
-/** As in Kafka, an empty host stands for the machine's own name. */
-function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
-  return address === null || address.host !== '' ? address : { ...address, host: ownHost }
-}
-
-const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
-
-function optionalAddress(given: ReadonlyMap<string, string>, key: string): HostPort | null {
-  const text = given.get(key) ?? ''
-  return text === '' ? null : parseHostPort(key, text)
-}
-
-/** True for Kafka's keys, and for the one key of this product that the broker itself reads. */
-const isOfBroker = (key: string): boolean =>
-  brokerConfigDef(key) !== undefined || key === 'compressed.batches.inspect'
-
 function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
-  const properties = new Map([...given].filter(([key, text]) => isOfBroker(key) && text !== ''))
+  const properties = new Map(
+    [...given].filter(([key, text]) => settingDef(key) !== undefined && text !== ''),
+  )
   const setUnlessGiven = (key: string, value: number): void => {
     if (!properties.has(key)) properties.set(key, String(value))
   }
@@ -399,10 +201,7 @@ function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): M
 
 function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
   const text = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIRECTORY
-  const directories = text
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
+  const directories = itemsOf(text)
   const [first] = directories
   if (first === undefined)
     throw badConfig('log.dirs is empty; name the directory that holds the data')
@@ -417,7 +216,6 @@ function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
 /** Without a given id it follows from the voters, so that all nodes with the same voters have the same one. */
 function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
   if (given !== null) {
-    if (uuidPattern.test(given)) return given
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
     if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given
     throw badConfig(`cluster id '${given}' is not one; 'kafka-storage random-uuid' makes one`)
@@ -427,42 +225,37 @@ function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | nul
   return uuidFromBytes(createHash('sha256').update(text).digest().subarray(0, 16))
 }
 
-function limitsOf(given: ReadonlyMap<string, string>): ListenerLimits {
-  const number = (key: string): number =>
-    Number(given.get(key) ?? brokerConfigDef(key)?.defaultValue)
-  const queued = number('queued.max.request.bytes')
-  if ((given.get('max.connections.per.ip.overrides') ?? '') !== '') {
+function limitsOf(settings: Settings): ListenerLimits {
+  const queued = settings.number('queued.max.request.bytes')
+  if (settings.text('max.connections.per.ip.overrides') !== '') {
     throw badConfig('max.connections.per.ip.overrides is not supported; use max.connections.per.ip')
   }
   return {
-    requestMaxBytes: number('socket.request.max.bytes'),
+    requestMaxBytes: settings.number('socket.request.max.bytes'),
     queuedMaxBytes: queued < 0 ? DEFAULT_QUEUED_MAX_BYTES : queued,
-    connectionsMaxIdleMs: number('connections.max.idle.ms'),
-    maxConnections: number('max.connections'),
-    maxConnectionsPerIp: number('max.connections.per.ip'),
+    connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
+    maxConnections: settings.number('max.connections'),
+    maxConnectionsPerIp: settings.number('max.connections.per.ip'),
   }
 }
 
 function testSettingsOf(
-  given: ReadonlyMap<string, string>,
+  settings: Settings,
 ): Pick<ServerConfig, 'testFaults' | 'testPeerAddresses'> {
-  const text = given.get('test.faults') ?? 'false'
-  if (text !== 'true' && text !== 'false') {
-    throw badConfig(`test.faults: '${text}' is neither true nor false`)
-  }
+  const testFaults = settings.boolean('test.faults')
   const key = 'test.peer.addresses'
-  const peers = given.get(key) ?? ''
-  if (text === 'false' && peers !== '') {
+  const peers = settings.text(key) ?? ''
+  if (!testFaults && peers !== '') {
     throw badConfig(`${key} is for tests; it needs test.faults=true beside it`)
   }
-  return { testFaults: text === 'true', testPeerAddresses: parseVoters(peers, key) }
+  return { testFaults, testPeerAddresses: parseVoters(peers, key) }
 }
 
 const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
 
-function logLevelOf(given: ReadonlyMap<string, string>): LogLevel | 'silent' {
-  const text = given.get('log.level') ?? 'info'
-  const level = levels.find(known => known === text.toLowerCase())
+function logLevelOf(settings: Settings): LogLevel | 'silent' {
+  const text = settings.text('log.level')
+  const level = levels.find(known => known === text?.toLowerCase())
   if (level === undefined) throw badConfig(`log.level: '${text}' is none of ${levels.join(', ')}`)
   return level
 }

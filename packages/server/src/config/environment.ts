@@ -1,4 +1,4 @@
-import type { ConfigNotice } from './config.ts'
+import type { ConfigNotice } from './notices.ts'
 
 /**
  * Variables that begin with KAFKA_ and are for the JVM, the image's scripts or the orchestrator, not for the broker.

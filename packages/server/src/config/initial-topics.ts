@@ -1,4 +1,5 @@
-import { badConfig } from './listeners.ts'
+import { itemsOf } from './listeners.ts'
+import { badConfig } from './notices.ts'
 
 export interface InitialTopic {
   readonly name: string
@@ -13,13 +14,8 @@ export interface InitialTopic {
  * options of that tool after it. Topics that exist already stay as they are.
  */
 export function parseInitialTopics(text: string, separator = ''): readonly InitialTopic[] {
-  return text
-    .split(
-      separator === '' ? /[,\n]/ : new RegExp(`[${separator.replaceAll(/[\]\\^-]/g, '\\$&')}]`),
-    )
-    .map(item => item.trim())
-    .filter(item => item !== '')
-    .map(parseTopic)
+  const characters = separator === '' ? ',\n' : separator.replaceAll(/[\]\\^-]/g, '\\$&')
+  return itemsOf(text, new RegExp(`[${characters}]`)).map(parseTopic)
 }
 
 function parseTopic(item: string): InitialTopic {

@@ -1,7 +1,7 @@
 import { isEveryInterface } from '@trimaran/common'
 import type { HostPort } from '@trimaran/common'
-import type { ConfigNotice } from './config.ts'
 import type { Environment } from './environment.ts'
+import type { ConfigNotice } from './notices.ts'
 
 const variables = ['JMX_PORT', 'KAFKA_JMX_PORT', 'KAFKA_JMX_OPTS', 'KAFKA_JMX_HOSTNAME'] as const
 

@@ -1,33 +1,15 @@
-import { brokerConfigDef, brokerConfigs, topicConfigs } from '@trimaran/metadata'
-
-/** Keys that Kafka does not have. */
-export const ownKeys: ReadonlyMap<string, string> = new Map([
-  ['http.listener', 'host:port of /healthz, /metrics and /status; not served unless set'],
-  [
-    'node.listener',
-    'host:port where nodes reach this one (gRPC); by default the controller listener, or port 9093',
-  ],
-  [
-    'node.advertised.listener',
-    'host:port that other nodes are told; by default from the voters or node.listener',
-  ],
-  [
-    'compressed.batches.inspect',
-    'false: store the compressed batches of clients unseen, unless their topic needs what is in them; by default each is unpacked and checked, as by Kafka',
-  ],
-  [
-    'test.faults',
-    'true: whoever is on this machine can fail this node by POST /faults/… at its http.listener, for chaos tests; never set it elsewhere',
-  ],
-  [
-    'test.peer.addresses',
-    'id@host:port,…: where other nodes are dialled, whatever they say, so that a proxy can cut links; needs test.faults',
-  ],
-  ['log.level', 'trace, debug, info, warn, error, fatal or silent'],
-])
+import {
+  brokerConfigs,
+  ownConfigs,
+  parseConfigValue,
+  settingDef,
+  topicConfigs,
+} from '@trimaran/metadata'
+import { inertKind } from './inert-keys.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Names that older releases or images used, and that are still read. */
-export const olderKeys: ReadonlySet<string> = new Set([
+const olderKeys: ReadonlySet<string> = new Set([
   'advertised.host.name',
   'advertised.port',
   'host.name',
@@ -35,7 +17,7 @@ export const olderKeys: ReadonlySet<string> = new Set([
 ])
 
 /** Keys that name Java classes, which cannot run here. Ignoring one would promise a check that never happens. */
-export const refusedKeys: readonly string[] = [
+const refusedKeys: readonly string[] = [
   'authorizer.class.name',
   'create.topic.policy.class.name',
   'alter.config.policy.class.name',
@@ -45,7 +27,7 @@ export const refusedKeys: readonly string[] = [
 export type KeyKind = 'known' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {
-  if (ownKeys.has(key) || olderKeys.has(key) || brokerConfigDef(key) !== undefined) return 'known'
+  if (olderKeys.has(key) || settingDef(key) !== undefined) return 'known'
   if (key.startsWith('zookeeper.')) return 'zookeeper'
   // Kafka passes unknown keys on to its plugins, so a file may have settings of clients with such a prefix.
   if (/^(?:producer|consumer|admin|confluent|log4j)\./.test(key)) return 'client'
@@ -54,13 +36,66 @@ export function kindOfKey(key: string): KeyKind {
 
 /** Whether the value may appear in logs and on screens. Passwords may not, and an unknown key may be one. */
 export const isPublic = (key: string): boolean =>
-  ownKeys.has(key) || olderKeys.has(key) || brokerConfigDef(key)?.sensitive === false
+  olderKeys.has(key) || settingDef(key)?.sensitive === false
+
+/** Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these quotes. */
+const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.length > 1
+
+/** Throws BAD_CONFIG for an invalid value, and returns notices about keys that are unknown or have no effect. */
+export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
+  const notices: ConfigNotice[] = []
+  const inert = { promised: [] as string[], tuning: [] as string[], usual: [] as string[] }
+  for (const [key, text] of given) {
+    if (refusedKeys.includes(key) && text !== '') {
+      throw badConfig(
+        `${key}: ${text} is a Java class and cannot run here; remove the key to start without it`,
+      )
+    }
+    const def = settingDef(key)
+    if (def !== undefined && text !== '') {
+      const parsed = parseConfigValue(def, text)
+      if (!parsed.ok) {
+        const valid = def.validText === '' ? '' : ` (valid: ${def.validText})`
+        const quotes = isQuoted(text) ? '; write it without the quotes' : ''
+        throw badConfig(`${parsed.error}${valid}${quotes}`)
+      }
+    }
+    if (isQuoted(text)) {
+      notices.push({
+        level: 'warn',
+        phrase: 'configuration value in quotes, which are taken as a part of it',
+        fields: { key },
+      })
+    }
+    const isDefault = def === undefined || text.trim() === def.defaultValue
+    const inertAs = isDefault ? null : inertKind(key, text.trim())
+    if (inertAs !== null && text !== '') inert[inertAs].push(key)
+    const kind = kindOfKey(key)
+    if (kind === 'unknown' && key !== 'cluster.id') {
+      const nearest = nearestKey(key)
+      notices.push({
+        level: 'warn',
+        phrase: 'unknown configuration key ignored',
+        fields: nearest === null ? { key } : { key, didYouMean: nearest },
+      })
+    }
+  }
+  if (inert.promised.length > 0) {
+    const phrase = 'configuration keys without effect: what they ask for is not supported'
+    notices.push({ level: 'warn', phrase, fields: { keys: inert.promised } })
+  }
+  if (inert.tuning.length > 0) {
+    const phrase = 'configuration keys without effect: there is nothing to tune by them'
+    notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
+  }
+  return notices
+}
 
 /** The known key that was probably meant. */
 export function nearestKey(key: string): string | null {
   const synonym = topicConfigs.get(key)?.brokerSynonyms.find(name => brokerConfigs.has(name))
   if (synonym !== undefined) return synonym
-  return nearestOf(key, [...brokerConfigs.keys(), ...ownKeys.keys()])
+  return nearestOf(key, [...brokerConfigs.keys(), ...ownConfigs.keys()])
 }
 
 /** The known word that was probably meant; null if none is similar. */

@@ -1,5 +1,5 @@
-import { ClusterError } from '@trimaran/common'
 import type { HostPort } from '@trimaran/common'
+import { badConfig } from './notices.ts'
 
 export interface NamedAddress {
   readonly name: string
@@ -10,32 +10,33 @@ export interface NamedAddress {
   readonly isSpare?: boolean
 }
 
-export const badConfig = (text: string): ClusterError => new ClusterError('BAD_CONFIG', text)
+/** Splits a list, trims its items and leaves out the empty ones. */
+export const itemsOf = (text: string, separator: string | RegExp = ','): readonly string[] =>
+  text
+    .split(separator)
+    .map(item => item.trim())
+    .filter(item => item !== '')
 
 /** `NAME://host:port,…` as Kafka writes it; hosts may be empty or `[v6]`. */
 export function parseListeners(key: string, text: string): readonly NamedAddress[] {
   const names = new Set<string>()
-  return text
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
-    .map(item => {
-      const parts =
-        /^(?<name>[A-Za-z0-9_.-]+):\/\/(?:\[(?<v6>[^\]]*)\]|(?<host>[^:/]*)):(?<port>\d{1,5})$/.exec(
-          item,
-        )?.groups
-      const port = Number(parts?.['port'])
-      if (parts === undefined || port > 65_535) {
-        throw badConfig(
-          `${key}: '${item}' is not a listener; write NAME://host:port, as in PLAINTEXT://:9092`,
-        )
-      }
-      const name = (parts['name'] ?? '').toUpperCase()
-      if (names.has(name))
-        throw badConfig(`${key}: listener ${name} is given twice; each needs a name of its own`)
-      names.add(name)
-      return { name, host: parts['v6'] ?? parts['host'] ?? '', port }
-    })
+  return itemsOf(text).map(item => {
+    const parts =
+      /^(?<name>[A-Za-z0-9_.-]+):\/\/(?:\[(?<v6>[^\]]*)\]|(?<host>[^:/]*)):(?<port>\d{1,5})$/.exec(
+        item,
+      )?.groups
+    const port = Number(parts?.['port'])
+    if (parts === undefined || port > 65_535) {
+      throw badConfig(
+        `${key}: '${item}' is not a listener; write NAME://host:port, as in PLAINTEXT://:9092`,
+      )
+    }
+    const name = (parts['name'] ?? '').toUpperCase()
+    if (names.has(name))
+      throw badConfig(`${key}: listener ${name} is given twice; each needs a name of its own`)
+    names.add(name)
+    return { name, host: parts['v6'] ?? parts['host'] ?? '', port }
+  })
 }
 
 /** `host:port`, host may be empty or `[v6]`. */
@@ -47,34 +48,35 @@ export function parseHostPort(key: string, text: string): HostPort {
   return { host: parts['v6'] ?? parts['host'] ?? '', port }
 }
 
+export function optionalAddress(given: ReadonlyMap<string, string>, key: string): HostPort | null {
+  const text = given.get(key) ?? ''
+  return text === '' ? null : parseHostPort(key, text)
+}
+
 export interface VoterAddress {
   readonly nodeId: number
   readonly host: string
   readonly port: number
 }
 
-/** The same limit as for node.id. Some tools derive the ids of nodes from a hash. */
-const nodeIdMax = 2 ** 31 - 1
+/** Ids may be as large as in Kafka, because some tools derive them from a hash. */
+export const nodeIdMax = 2 ** 31 - 1
 
 /** `id@host:port,…` */
 export function parseVoters(
   text: string,
   key = 'controller.quorum.voters',
 ): readonly VoterAddress[] {
-  const voters = text
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
-    .map(item => {
-      const at = item.indexOf('@')
-      const id = item.slice(0, at)
-      if (!/^\d{1,10}$/.test(id) || Number(id) > nodeIdMax) {
-        throw badConfig(
-          `${key}: '${item}' is not a voter; write id@host:port, as in 1@node1:9093,2@node2:9093`,
-        )
-      }
-      return { nodeId: Number(id), ...parseHostPort(key, item.slice(at + 1)) }
-    })
+  const voters = itemsOf(text).map(item => {
+    const at = item.indexOf('@')
+    const id = item.slice(0, at)
+    if (!/^\d{1,10}$/.test(id) || Number(id) > nodeIdMax) {
+      throw badConfig(
+        `${key}: '${item}' is not a voter; write id@host:port, as in 1@node1:9093,2@node2:9093`,
+      )
+    }
+    return { nodeId: Number(id), ...parseHostPort(key, item.slice(at + 1)) }
+  })
   if (new Set(voters.map(({ nodeId }) => nodeId)).size < voters.length) {
     throw badConfig(`${key}: '${text}' names a node twice`)
   }
@@ -89,15 +91,9 @@ const protocols: readonly string[] = [plaintext, 'SSL', 'SASL_PLAINTEXT', 'SASL_
  */
 export function requirePlaintext(name: string, mapText: string | undefined): void {
   const map = new Map(
-    (mapText ?? '').split(',').map(item => {
+    itemsOf(mapText?.toUpperCase() ?? '').map(item => {
       const at = item.indexOf(':')
-      return [
-        item.slice(0, at).trim().toUpperCase(),
-        item
-          .slice(at + 1)
-          .trim()
-          .toUpperCase(),
-      ]
+      return [item.slice(0, at).trim(), item.slice(at + 1).trim()]
     }),
   )
   const protocol = map.get(name) ?? (protocols.includes(name) ? name : plaintext)

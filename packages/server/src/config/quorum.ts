@@ -1,7 +1,13 @@
 import { hostname } from 'node:os'
 import { isEveryInterface } from '@trimaran/common'
 import type { HostPort, NodeId } from '@trimaran/common'
-import { parseHostPort, parseListeners, parseVoters } from './listeners.ts'
+import {
+  itemsOf,
+  optionalAddress,
+  parseHostPort,
+  parseListeners,
+  parseVoters,
+} from './listeners.ts'
 import type { VoterAddress } from './listeners.ts'
 
 /** What the configuration says about the metadata quorum. */
@@ -30,10 +36,7 @@ export function quorumOf(
   if (initial !== null) return { voters: initial, joins: [] }
   const text = given.get(votersKey)
   if (text !== undefined && text !== '') return { voters: parseVoters(text), joins: [] }
-  const servers = (given.get(serversKey) ?? '')
-    .split(',')
-    .filter(item => item.trim() !== '')
-    .map(item => parseHostPort(serversKey, item))
+  const servers = itemsOf(given.get(serversKey) ?? '').map(item => parseHostPort(serversKey, item))
   const [first] = servers
   if (first === undefined) return { voters: null, joins: [] }
   const roles = given.get('process.roles') ?? ''
@@ -71,12 +74,10 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   readonly host: string | null
   readonly port: number
 } {
-  const told = given.get('node.advertised.listener') ?? ''
-  if (told !== '') return parseHostPort('node.advertised.listener', told)
+  const told = optionalAddress(given, 'node.advertised.listener')
+  if (told !== null) return told
   const advertised = controllerListener(given, 'advertised.listeners')
-  const own = given.get('node.listener') ?? ''
-  const listener =
-    own === '' ? controllerListener(given, 'listeners') : parseHostPort('node.listener', own)
+  const listener = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
   const host = advertised?.host ?? listener?.host ?? ''
   return {
     host: isEveryInterface(host) ? null : host,

@@ -1,9 +1,8 @@
 import { hostname } from 'node:os'
 import { isIP } from 'node:net'
 import type { NodeId } from '@trimaran/common'
-import type { ConfigNotice } from './config.ts'
-import { badConfig } from './listeners.ts'
 import type { NamedAddress } from './listeners.ts'
+import { badConfig, type ConfigNotice } from './notices.ts'
 
 interface Place {
   readonly nodeId: NodeId

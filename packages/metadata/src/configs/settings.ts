@@ -1,0 +1,55 @@
+import { must } from '@trimaran/common'
+import { checkedConfigValue, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
+import { brokerConfigDef } from './config-tables.ts'
+
+/** Keys that Kafka does not have. Clients can neither describe nor alter them. */
+export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
+  `
+compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
+http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+log.level | string | info | R |  | The least severe level that is logged, or silent.
+node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
+node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
+test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
+test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
+`,
+  'broker',
+)
+
+/** The definition of a key that a node's configuration may have, be it Kafka's or not. */
+export const settingDef = (key: string): ConfigDef | undefined =>
+  ownConfigs.get(key) ?? brokerConfigDef(key)
+
+/**
+ * Reads the settings with which a node has started. The tables give each key its type and its default. Reading an
+ * invalid value throws ClusterError BAD_CONFIG.
+ */
+export class Settings {
+  readonly #given: ReadonlyMap<string, string>
+
+  constructor(given: ReadonlyMap<string, string>) {
+    this.#given = given
+  }
+
+  /** Null if the key is not given and has no default. */
+  text(key: string): string | null {
+    return this.#given.get(key)?.trim() ?? defOf(key).defaultValue
+  }
+
+  /** A value beyond 2^53 means "never" or "no limit", and is reduced to the largest safe integer. */
+  number(key: string): number {
+    const value = Number(this.#value(key))
+    return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value))
+  }
+
+  boolean(key: string): boolean {
+    return this.#value(key) === true
+  }
+
+  #value(key: string): ConfigValue {
+    return checkedConfigValue(defOf(key), this.text(key) ?? '')
+  }
+}
+
+const defOf = (key: string): ConfigDef =>
+  must(settingDef(key), `${key} has a row in a table of configs`)

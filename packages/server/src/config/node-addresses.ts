@@ -1,0 +1,139 @@
+import { hostname } from 'node:os'
+import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
+import {
+  type NamedAddress,
+  optionalAddress,
+  parseListeners,
+  requirePlaintext,
+  type VoterAddress,
+} from './listeners.ts'
+import { badConfig } from './notices.ts'
+import { controllerListener, controllerNames, DEFAULT_NODE_PORT } from './quorum.ts'
+
+const DEFAULT_BROKER_PORT = 9092
+
+export interface NodeAddresses {
+  /** Where clients connect; empty without the broker role. */
+  readonly listeners: readonly NamedAddress[]
+  /** The addresses that clients are told. Port 0 stands for the one that was bound. */
+  readonly advertised: readonly NamedAddress[]
+  /** Where nodes connect (gRPC), and the address that they are told. */
+  readonly nodeListener: HostPort
+  readonly nodeAdvertised: HostPort
+}
+
+interface Place {
+  readonly nodeId: NodeId
+  readonly roles: { readonly broker: boolean }
+  readonly voters: readonly VoterAddress[] | null
+  /** The node is configured as a cluster of its own. */
+  readonly isAlone: boolean
+}
+
+export function addressesOf(given: ReadonlyMap<string, string>, place: Place): NodeAddresses {
+  const isBare = !given.has('listeners') && !given.has('advertised.listeners')
+  const all = parseListeners('listeners', given.get('listeners') ?? olderListener(given))
+  const names = controllerNames(given)
+  const protocolMap = given.get('listener.security.protocol.map')
+  for (const { name } of all) requirePlaintext(name, protocolMap)
+  const isClients = ({ name }: NamedAddress): boolean => !names.includes(name)
+  const listeners = place.roles.broker ? all.filter(isClients) : []
+  if (place.roles.broker && listeners.length === 0) {
+    throw badConfig(
+      'listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092',
+    )
+  }
+  const ownHost = isBare ? 'localhost' : hostname()
+  const advertised = advertisedOf(given, listeners, { ownHost, isClients })
+  const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId)
+  const nodeListener = optionalAddress(given, 'node.listener') ??
+    all.find(listener => !isClients(listener)) ?? {
+      // Nodes do not authenticate each other. If clients can connect from this machine only, the same holds for nodes.
+      host: place.isAlone ? commonHost(listeners) : '',
+      port: voter?.port ?? freeNodePort(all),
+    }
+  const nodeAdvertised = optionalAddress(given, 'node.advertised.listener') ??
+    voter ??
+    withHost(controllerListener(given, 'advertised.listeners'), ownHost) ?? {
+      host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
+      port: nodeListener.port,
+    }
+  return {
+    listeners,
+    advertised,
+    nodeListener: { host: nodeListener.host, port: nodeListener.port },
+    nodeAdvertised: { host: nodeAdvertised.host, port: nodeAdvertised.port },
+  }
+}
+
+/** The default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
+function freeNodePort(listeners: readonly NamedAddress[]): number {
+  let port = DEFAULT_NODE_PORT
+  while (listeners.some(listener => listener.port === port)) port += 1000
+  return port
+}
+
+/** The host that all listeners are bound to, or the empty one, which means every interface. */
+function commonHost(listeners: readonly NamedAddress[]): string {
+  const [first] = listeners
+  const isCommon = listeners.every(({ host }) => host === first?.host)
+  return isCommon ? (first?.host ?? '') : ''
+}
+
+/** `host.name` and `port` are from before 0.9 and still in files. */
+const olderListener = (given: ReadonlyMap<string, string>): string =>
+  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? DEFAULT_BROKER_PORT}`
+
+function advertisedOf(
+  given: ReadonlyMap<string, string>,
+  listeners: readonly NamedAddress[],
+  {
+    ownHost,
+    isClients,
+  }: { readonly ownHost: string; readonly isClients: (address: NamedAddress) => boolean },
+): readonly NamedAddress[] {
+  const text = given.get('advertised.listeners') ?? ''
+  if (text === '') {
+    const host = given.get('advertised.host.name')
+    const port = given.get('advertised.port')
+    return listeners.map(listener => ({
+      name: listener.name,
+      host: host ?? reachable(listener.host) ?? ownHost,
+      port: port === undefined ? listener.port : Number(port),
+    }))
+  }
+  const advertised = parseListeners('advertised.listeners', text).filter(isClients)
+  for (const { name, host } of advertised) {
+    if (host !== '' && reachable(host) === null) {
+      throw badConfig(
+        `advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`,
+      )
+    }
+  }
+  // A listener that is not advertised can still serve a probe, or a tool on this machine.
+  if (!listeners.some(({ name }) => advertised.some(other => other.name === name))) {
+    const [first] = listeners
+    throw badConfig(
+      `advertised.listeners names none of the listeners for clients; add ${first?.name}://host:port`,
+    )
+  }
+  return advertised.map(address => withHost(address, ownHost))
+}
+
+/** As in Kafka, an empty host stands for the machine's own name. */
+function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
+  return address === null || address.host !== '' ? address : { ...address, host: ownHost }
+}
+
+const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
+
+/**
+ * Version 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that map a port
+ * to it. So 9092 is served as well if it is free.
+ */
+export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
+  const hasPort = listeners.some(({ port }) => port === DEFAULT_BROKER_PORT)
+  const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
+  if (hasPort || plain === undefined) return listeners
+  return [...listeners, { ...plain, port: DEFAULT_BROKER_PORT, isSpare: true }]
+}
