@@ -40,7 +40,7 @@ export const clientPlace = 'clients'
 
 /**
  * One TCP connection of a client to a node's Kafka listener. Frames arrive in order in both directions, and responses
- * have the order of the requests (server/src/kafka-connection.ts). The connection closes when the node dies or its
+ * have the order of the requests (server/src/listener/kafka-connection.ts). The connection closes when the node dies or its
  * broker asks for it.
  */
 export class ClientPort {

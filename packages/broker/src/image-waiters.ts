@@ -36,8 +36,18 @@ export class ImageWaiters {
     return promise
   }
 
+  /** Waits however long it takes. This is for the node's own waits, which no client can multiply. */
+  withoutDeadline(isMet: (image: Image) => boolean): Promise<void> {
+    if (isMet(this.#image())) return Promise.resolve()
+    return new Promise(settle => this.#waiting.add({ isMet, settle }))
+  }
+
   onImage(image: Image): void {
-    for (const waiter of this.#waiting) if (waiter.isMet(image)) waiter.settle()
+    for (const waiter of this.#waiting) {
+      if (!waiter.isMet(image)) continue
+      this.#waiting.delete(waiter)
+      waiter.settle()
+    }
   }
 
   stop(): void {

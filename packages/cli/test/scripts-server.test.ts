@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { LogEvent } from '@trimaran/common'
-import { loadConfig } from '@trimaran/server/config/config'
+import { loadConfig } from '@trimaran/server/config/server-config'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import {
   growQuorum,

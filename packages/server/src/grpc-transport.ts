@@ -4,7 +4,7 @@ import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { emptyBytes, giveBack, passOn } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
-import { NodePort } from './node-port.ts'
+import { NodePort } from './listener/node-port.ts'
 import { sizeOf } from './rpc/wire.ts'
 
 /**

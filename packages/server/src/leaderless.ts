@@ -1,6 +1,6 @@
 import { shellWord } from '@trimaran/common'
 import type { BrokerId, Offset } from '@trimaran/common'
-import type { NodeStatus, PartitionStatus } from './node-status.ts'
+import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
 
 /**
  * Explains why a partition has no leader, and what an operator may do about it. This is pure and loads nothing of a

@@ -9,7 +9,7 @@ import {
   type MetricsRegistry,
   sizeBounds,
 } from '@trimaran/common/metrics'
-import type { KafkaListener } from './kafka-listener.ts'
+import type { KafkaListener } from './listener/kafka-listener.ts'
 import { openFileLimit } from './ports/open-file-limit.ts'
 import { diskBytes, openFileCount } from './ports/process-files.ts'
 

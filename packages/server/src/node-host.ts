@@ -5,11 +5,11 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { DirectoryIdentity } from './config/data-directory.ts'
-import type { ServerConfig } from './config/config.ts'
+import type { ServerConfig } from './config/server-config.ts'
 import type { NamedAddress, VoterAddress } from './config/listeners.ts'
-import { controllerNames } from './config/quorum.ts'
+import { controllerNames } from './config/quorum-config.ts'
 import { GrpcLinks } from './grpc-links.ts'
-import { KafkaListener } from './kafka-listener.ts'
+import { KafkaListener } from './listener/kafka-listener.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { ClusterNode } from './node.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
@@ -27,7 +27,7 @@ export interface NodeStorage {
   abandon(): Promise<void>
 }
 
-/** Wrappers around the ports of a node that make it fail on command (cluster/). There are none in production. */
+/** Wrappers around the ports of a node that make it fail on command. There are none in production. */
 export interface PortFaults {
   readonly clock: Clock
   links(links: PeerLinks): PeerLinks
@@ -74,32 +74,23 @@ export class NodeHost {
     void started.promise.then(built => {
       node = built
     })
-    // Requests that come before the node is built wait for it, and keep their order.
     const [controllerName = ''] = controllerNames(config.properties)
-    const handleBy = (built: ClusterNode, connection: ConnectionContext, frame: Uint8Array) =>
-      connection.listenerName === controllerName
-        ? built.handleAtController(connection, frame)
-        : built.handle(connection, frame)
-    const requests: HandlesRequests = {
-      handle: (connection, frame) =>
-        node === null
-          ? started.promise.then(built => handleBy(built, connection, frame))
-          : handleBy(node, connection, frame),
-    }
+    // Requests that come before the node is built wait for it, and keep their order.
+    const handle: HandlesRequests['handle'] = (connection, frame) =>
+      node?.handle(connection, frame) ??
+      started.promise.then(built => built.handle(connection, frame))
+    const requests = { handle }
     const { faults } = options
     const listener = new KafkaListener({
       listeners: config.listeners,
       limits: config.limits,
       logEvent,
       clock: faults?.clock ?? clock,
-      handle: (connection, frame) =>
-        faults === undefined
-          ? requests.handle(connection, frame)
-          : faults.handle(connection, frame, requests),
+      handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
       failed: error => options.onFatal(error),
     })
-    const opening = {
-      links: GrpcLinks.open({
+    const opening = [
+      GrpcLinks.open({
         clock,
         clusterId,
         nodeId: config.nodeId,
@@ -110,23 +101,15 @@ export class NodeHost {
         detours: config.testPeerAddresses,
         logEvent,
       }),
-      bound: listener.listen(),
-      storage: options.openStorage(),
-    }
+      listener.listen(),
+      options.openStorage(),
+    ] as const
     try {
-      const [links, bound, storage] = await Promise.all([
-        opening.links,
-        opening.bound,
-        opening.storage,
-      ])
+      const [links, bound, storage] = await Promise.all(opening)
       return new NodeHost(options, { links, listener, storage, bound, started })
     } catch (error) {
       // Close whatever has opened: if a port is taken, the lock of the data directory must not remain.
-      const [links, , storage] = await Promise.allSettled([
-        opening.links,
-        opening.bound,
-        opening.storage,
-      ])
+      const [links, , storage] = await Promise.allSettled(opening)
       // Wait for every listener first: one that is closed while it opens never reports what became of it.
       listener.destroy()
       if (links.status === 'fulfilled') links.value.close()
@@ -180,14 +163,7 @@ export class NodeHost {
     return this.#options.config.advertised.flatMap(({ name, host, port }) => {
       const bound = this.#bound.find(listener => listener.name === name)
       if (bound === undefined) return []
-      return [
-        {
-          listener: name,
-          host,
-          port: port === 0 ? bound.port : port,
-          securityProtocol: 'PLAINTEXT' as const,
-        },
-      ]
+      return [{ listener: name, host, port: port || bound.port, securityProtocol: 'PLAINTEXT' }]
     })
   }
 
@@ -219,6 +195,7 @@ export class NodeHost {
         voters,
         bootstrapServers: config.bootstrapServers,
         endpoints: this.endpoints,
+        controllerListenerName: controllerNames(config.properties)[0] ?? '',
         nodeHost: host,
         nodePort: port,
         logDirectory,

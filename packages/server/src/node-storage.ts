@@ -4,9 +4,9 @@ import type { ClusterError, LaterDisk, NodeId, Random } from '@trimaran/common'
 import { claimDirectory } from './config/data-directory.ts'
 import type { DirectoryIdentity } from './config/data-directory.ts'
 import type { NodeStorage } from './node-host.ts'
-import { LevelQuorumStore } from './ports/level-quorum-store.ts'
+import { LevelQuorumStore } from './quorum-store/level-quorum-store.ts'
 import { MemoryDisk } from './ports/memory-disk.ts'
-import { MemoryQuorumStore } from './ports/memory-quorum-store.ts'
+import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
 import { NodeDisk } from './ports/node-disk.ts'
 
 /** Storage on a real disk, whose calls may take long. */

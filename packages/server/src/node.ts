@@ -1,53 +1,43 @@
-import { AssertionError, ClusterError } from '@trimaran/common'
-import type { Clock, HostPort, LogEvent } from '@trimaran/common'
-import type { NodeId, Offset, Voter } from '@trimaran/common'
+import { ClusterError } from '@trimaran/common'
+import type { NodeId } from '@trimaran/common'
 import {
   Broker,
   brokerConfig,
   BrokerMetrics,
   CloseConnection,
   ControllerEndpoint,
+  ImageWaiters,
   topicReplicaConfig,
 } from '@trimaran/broker'
 import type { BrokerConfig, ConnectionContext, ControllerChannel } from '@trimaran/broker'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
-import type { MetadataLog } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
-import {
-  emptyImage,
-  encodeRecords,
-  encodeSnapshot,
-  MetadataLoader,
-  Settings,
-} from '@trimaran/metadata'
-import type { ControllerRequests, Delta, Image } from '@trimaran/metadata'
+import { emptyImage, MetadataLoader, Settings } from '@trimaran/metadata'
+import type { Delta, Image } from '@trimaran/metadata'
 import { RaftDriver } from '@trimaran/raft'
-import type { Message, RaftListener } from '@trimaran/raft'
-import { GuardedDisk } from './guarded-disk.ts'
+import type { RaftListener } from '@trimaran/raft'
+import { GuardedDisk } from './node/guarded-disk.ts'
 import { type LateDisk, lateDiskFor } from './late-disk/late-disk.ts'
-import { registerNodeGauges } from './node-gauges.ts'
-import type { ClusterNodeOptions } from './node-options.ts'
-import { describeQuorum, nodeStatus } from './node-status.ts'
-import type { NodeStatus } from './node-status.ts'
+import { registerNodeGauges } from './node/node-gauges.ts'
+import type { ClusterNodeOptions } from './node/node-options.ts'
+import { describeQuorum, nodeStatus } from './node/node-status.ts'
+import type { NodeStatus } from './node/node-status.ts'
+import { Activation } from './node/activation.ts'
+import { AddressBook } from './node/address-book.ts'
+import { FailStop } from './node/fail-stop.ts'
+import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
 import { decodeEnvelope, encodeEnvelope } from './rpc/envelope.ts'
 import type { PeerRequestKind, PeerRequests } from './rpc/envelope.ts'
-import type { PeerAddress } from './rpc/peer-links.ts'
 import { PeerRpc } from './rpc/peer-rpc.ts'
 import { PeerReplicaChannel } from './rpc/replica-channel.ts'
 
-export type { ClusterNodeOptions, SimulatedMistakes } from './node-options.ts'
+export type { ClusterNodeOptions, SimulatedMistakes } from './node/node-options.ts'
 
-/** Entries after which a snapshot is taken even if they are small: a start replays no more than this. */
-const SNAPSHOT_ENTRY_COUNT = 50_000
 /** Container runtimes kill ten seconds after they asked for a stop; half of that is left for closing the logs. */
 const HAND_OVER_MAX_MS = 5_000
-/** Requests that may wait until a new controller has applied its own log: those of every broker, a few times over. */
-const MAX_WAITING_FOR_ACTIVATION = 10_000
-
-type ControllerKind = keyof ControllerRequests
 
 /**
  * One node: quorum, controller and broker, wired over the ports. It has no sockets and no rules. Production and the
@@ -64,57 +54,55 @@ export class ClusterNode {
   /** Metrics of the quorum, the controller and the node's sockets; the broker has its own. */
   readonly metrics: MetricsRegistry
   readonly #options: ClusterNodeOptions
-  readonly #clock: Clock
+  readonly #failStop: FailStop
+  /** The ports that the parts get. They fall silent when the node halts. */
+  readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'>
   readonly #disk: GuardedDisk
   readonly #lateDisk: LateDisk | null
-  /** A halted node logs nothing. */
-  readonly #logEvent: LogEvent = (level, phrase, fields) => {
-    if (!this.#halted) this.#options.logEvent(level, phrase, fields)
-  }
   readonly #loader: MetadataLoader
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
   readonly #endpoint: ControllerEndpoint
   readonly #logs: LogDirectory | null
-  readonly #snapshotBytes: number
-  #waitingForActivation: {
-    readonly go: () => void
-    readonly fail: (error: ClusterError) => void
-  }[] = []
+  readonly #metadataLog: QuorumMetadataLog
+  readonly #imageWaiters: ImageWaiters
+  readonly #activation: Activation
+  readonly #addresses: AddressBook
   readonly #gone = new Set<NodeId>()
-  /** The voters as the quorum's log named them last. */
-  #voters: readonly Voter[] = []
   #abandonHandOver: () => void = () => {}
-  #imageWaiters: { readonly fulfils: (image: Image) => boolean; readonly resolve: () => void }[] =
-    []
-  #bytesSinceSnapshot = 0
-  #entriesSinceSnapshot = 0
-  #halted = false
-  /** Functions that cancel the waits under way on the clock. */
-  readonly #wakes = new Set<() => void>()
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
     const { config, random } = options
     this.#options = options
     this.metrics = options.metrics ?? new MetricsRegistry()
-    this.#clock = this.#guardedClock(options.clock)
-    this.#lateDisk = this.#makeLateDisk()
+    this.#failStop = new FailStop(options, () => this.#haltParts())
+    const { clock, logEvent } = this.#failStop
+    this.#ports = { clock, random, logEvent }
+    this.#lateDisk = lateDiskFor(options.disk, {
+      clock,
+      logEvent,
+      metrics: this.metrics,
+      root: config.logDirectory,
+      failed: this.#diskFailed,
+    })
     this.#disk = new GuardedDisk(this.#lateDisk ?? options.disk, this.#diskFailed)
     const settings = new Settings(config.properties)
-    this.#snapshotBytes = settings.number('metadata.log.max.record.bytes.between.snapshots')
+    this.#addresses = new AddressBook(config, options.links)
     this.raft = this.#makeRaft(settings)
+    this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }] })
+    this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, settings)
+    this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#makeController(settings) : null
+    this.#activation = new Activation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller)
     this.#rpc = new PeerRpc({
-      clock: this.#clock,
-      random,
-      send: (to, frame) => !this.#halted && options.links.send(to, frame),
+      ...this.#ports,
+      send: (to, frame) => !this.#failStop.isHalted && options.links.send(to, frame),
       serve: (from, call, request) => this.#serve(from, call, request),
-      logEvent: this.#logEvent,
     })
     this.#channel = new PeerControllerChannel({
-      clock: this.#clock,
+      clock,
       nodeId: config.nodeId,
       rpc: this.#rpc,
       local: config.roles.controller
@@ -132,79 +120,52 @@ export class ClusterNode {
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: own,
-            ports: { clock: this.#clock, random, logEvent: this.#logEvent },
+            ports: this.#ports,
             logs: this.#logs,
             controller: this.#channel,
             peers: new PeerReplicaChannel(this.#rpc),
-            onFatal: error => this.#fatal(error),
+            onFatal: error => this.#failStop.fail(error),
             metrics,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#makeEndpoint(settings, metrics)
-    const addresses = {
-      onMetadata: (delta: Delta, image: Image) => this.#learnBrokers(delta, image),
-    }
-    this.#loader = new MetadataLoader({
-      publishers: this.broker === null ? [addresses] : [addresses, this.broker],
-      onImage: image => {
-        this.controller?.committed(image)
-        this.#endpoint.onImage(image)
-        this.#settleImageWaiters(image)
-      },
-    })
   }
 
   get image(): Image {
     return this.#loader.image
   }
 
-  /** The way to the active controller, for what is not a client's request. */
+  /** The way to the active controller, for requests that do not come from a client. */
   get controllerChannel(): ControllerChannel {
     return this.#channel
   }
 
   /** Resolves as soon as the metadata that this node has applied fulfil the condition; never after a halt. */
   whenImage(fulfils: (image: Image) => boolean): Promise<void> {
-    if (fulfils(this.image)) return Promise.resolve()
-    return new Promise(resolve => this.#imageWaiters.push({ fulfils, resolve }))
+    return this.#imageWaiters.withoutDeadline(fulfils)
   }
 
   start(): void {
-    const { config, links } = this.#options
-    for (const voter of config.voters) if (voter.nodeId !== config.nodeId) links.learn(voter)
-    links.seek?.(config.bootstrapServers ?? [])
-    links.start({
-      frame: (from, frame) => this.#guard(() => this.#frame(from, frame)),
-      gone: nodeId => this.#guard(() => this.#peerGone(nodeId)),
-      reachable: nodeId => this.#guard(() => this.#peerReachable(nodeId)),
+    const failStop = this.#failStop
+    this.#addresses.learnConfigured()
+    this.#options.links.start({
+      frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
+      gone: nodeId => failStop.guard(() => this.#peerGone(nodeId)),
+      reachable: nodeId => failStop.guard(() => this.#peerReachable(nodeId)),
     })
-    this.#guard(() => this.raft.start())
-    this.#guard(() => this.broker?.start())
+    failStop.guard(() => this.raft.start())
+    failStop.guard(() => this.broker?.start())
   }
 
   /** Handles a client's request, without its size field. An async function would keep the frame until the response. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
-    return this.#handleBy(this.broker, connection, frame)
-  }
-
-  /** Handles the request of a client that has connected to the port of the nodes. */
-  handleAtController(
-    connection: ConnectionContext,
-    frame: Uint8Array,
-  ): ReturnType<Broker['handle']> {
-    return this.#handleBy(this.#endpoint, connection, frame)
-  }
-
-  #handleBy(
-    part: Pick<Broker, 'handle'> | null,
-    connection: ConnectionContext,
-    frame: Uint8Array,
-  ): ReturnType<Broker['handle']> {
-    if (this.#halted || part === null)
+    const isAtController = connection.listenerName === this.#options.config.controllerListenerName
+    const part = isAtController ? this.#endpoint : this.broker
+    if (this.#failStop.isHalted || part === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
     return part.handle(connection, frame).then(answer => {
       // The response may be wrong for the same reason for which the node has halted.
-      if (this.#halted) throw new CloseConnection('the node is stopping')
+      if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
       return answer
     })
   }
@@ -225,15 +186,7 @@ export class ClusterNode {
 
   /** Drops everything, as kill -9 does: nothing runs, is sent or is written afterwards. */
   halt(): void {
-    if (this.#halted) return
-    this.#halted = true
-    this.raft.stop()
-    this.#disk.halt()
-    this.#channel.halt()
-    this.#rpc.halt()
-    this.#waitingForActivation = []
-    for (const cancel of this.#wakes) cancel()
-    this.#abandonHandOver()
+    this.#failStop.halt()
   }
 
   status(): NodeStatus {
@@ -242,8 +195,19 @@ export class ClusterNode {
     return nodeStatus({ config, raft, image, broker, diskWaitMs: this.#lateDisk?.waitMs ?? 0 })
   }
 
+  // Stopping.
+
+  #haltParts(): void {
+    this.raft.stop()
+    this.#disk.halt()
+    this.#channel.halt()
+    this.#rpc.halt()
+    this.#activation.halt()
+    this.#abandonHandOver()
+  }
+
   async #shutdown(handOver: boolean): Promise<void> {
-    if (this.#halted) return
+    if (this.#failStop.isHalted) return
     if (handOver) await this.#handOver(this.broker?.controlledShutdown())
     await this.broker?.stop()
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
@@ -260,8 +224,8 @@ export class ClusterNode {
   #handOver(done: Promise<void> | undefined): Promise<void> {
     if (done === undefined || this.#isMajorityGone()) return Promise.resolve()
     return new Promise((resolve, reject) => {
-      const deadlineMs = this.#clock.monotonicMs() + HAND_OVER_MAX_MS
-      const cancel = this.#clock.wakeAt(deadlineMs, resolve)
+      const deadlineMs = this.#ports.clock.monotonicMs() + HAND_OVER_MAX_MS
+      const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve)
       this.#abandonHandOver = resolve
       done.finally(cancel).then(resolve, reject)
     })
@@ -277,19 +241,13 @@ export class ClusterNode {
 
   readonly #diskFailed = (error: unknown): void => {
     this.#logs?.distrustPageCache()
-    this.#fatal(error)
+    this.#failStop.fail(error)
   }
 
   // Construction.
 
-  #makeLateDisk(): LateDisk | null {
-    const ports = { clock: this.#clock, logEvent: this.#logEvent, metrics: this.metrics }
-    const { disk, config } = this.#options
-    return lateDiskFor(disk, { ...ports, root: config.logDirectory, failed: this.#diskFailed })
-  }
-
   #makeRaft(settings: Settings): RaftDriver {
-    const { config, durable, random, store, links, simulated = {} } = this.#options
+    const { config, durable, store, links, simulated = {} } = this.#options
     const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
     return new RaftDriver({
       config: {
@@ -302,26 +260,23 @@ export class ClusterNode {
         bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId),
       },
       durable,
-      clock: this.#clock,
-      random,
+      ...this.#ports,
       network: {
         send: (to, message) => {
-          if (!this.#halted) links.send(to, encodeEnvelope({ kind: 'quorum', message }))
+          if (!this.#failStop.isHalted) links.send(to, encodeEnvelope({ kind: 'quorum', message }))
         },
       },
-      store: { write: (write, done) => store.write(write, () => this.#guard(done)) },
+      store: { write: (write, done) => store.write(write, () => this.#failStop.guard(done)) },
       listener: this.#raftListener(),
-      logEvent: this.#logEvent,
       ...(simulated.quorum && { bugs: simulated.quorum }),
     })
   }
 
   #makeController(settings: Settings): Controller {
-    const { config, random, simulated = {} } = this.#options
+    const { config, simulated = {} } = this.#options
     return new Controller({
-      clock: this.#clock,
-      random,
-      log: this.#metadataLog(),
+      ...this.#ports,
+      log: this.#metadataLog,
       config: {
         clusterId: config.clusterId,
         sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
@@ -334,10 +289,11 @@ export class ClusterNode {
           settings.number('leader.imbalance.check.interval.seconds') * 1000,
         deleteTopicEnable: settings.boolean('delete.topic.enable'),
         describeQuorum: () =>
-          describeQuorum(this.raft.status, this.#clock, nodeId => this.#addressOf(nodeId)),
+          describeQuorum(this.raft.status, this.#ports.clock, nodeId =>
+            this.#addresses.addressOf(nodeId),
+          ),
         changeVoters: change => this.raft.changeVoters(change),
       },
-      logEvent: this.#logEvent,
       ...(simulated.controller && { bugs: simulated.controller }),
     })
   }
@@ -348,8 +304,8 @@ export class ClusterNode {
       nodeId,
       clusterId,
       config: { properties: given, requestTimeoutMs: settings.number('request.timeout.ms') },
-      clock: this.#clock,
-      logEvent: this.#logEvent,
+      clock: this.#ports.clock,
+      logEvent: this.#ports.logEvent,
       controller: this.#channel,
       metrics,
       image: () => this.image,
@@ -364,9 +320,9 @@ export class ClusterNode {
     return LogDirectory.open({
       disk: this.#disk,
       directory: config.logDirectory,
-      clock: this.#clock,
+      clock: this.#ports.clock,
+      logEvent: this.#ports.logEvent,
       configFor: () => log,
-      logEvent: this.#logEvent,
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
       ...(birthsPerTurn !== undefined && { birthsPerTurn }),
@@ -374,112 +330,35 @@ export class ClusterNode {
     })
   }
 
-  #metadataLog(): MetadataLog {
-    const endOffset = (): Offset => this.raft.status.logEndOffset
-    return {
-      append: records => {
-        const proposal = this.raft.propose([encodeRecords(records)])
-        return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
-      },
-      get nextOffset() {
-        return endOffset()
-      },
-    }
+  // Metadata.
+
+  readonly #publish = (delta: Delta, image: Image): void => {
+    this.#addresses.learnBrokers(delta, image)
+    this.broker?.onMetadata(delta, image)
+    this.controller?.committed(image)
+    this.#endpoint.onImage(image)
+    this.#imageWaiters.onImage(image)
   }
 
   #raftListener(): RaftListener {
     return {
-      committed: (entries, endOffset) => {
-        this.#loader.committed(entries, endOffset)
-        for (const { payload } of entries) this.#bytesSinceSnapshot += payload.length
-        this.#entriesSinceSnapshot += entries.length
-        this.#saveSnapshotIfDue()
-      },
-      snapshotLoaded: ({ state, id }) => {
-        this.#loader.snapshotLoaded(state, id.endOffset)
-        this.#bytesSinceSnapshot = 0
-        this.#entriesSinceSnapshot = 0
-      },
-      leading: epoch => {
-        this.controller?.activate(epoch, this.#loader.image)
-        for (const { go } of this.#waitingForActivation.splice(0)) go()
-      },
+      committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
+      snapshotLoaded: snapshot => this.#metadataLog.snapshotLoaded(snapshot),
+      leading: epoch => this.#activation.activate(epoch, this.image),
       resigned: () => {
         this.controller?.resign()
-        this.#failWaiting()
+        this.#activation.refuseWaiting()
       },
       leaderChanged: (_epoch, leaderId) => {
-        if (leaderId !== this.#options.config.nodeId) this.#failWaiting()
+        if (leaderId !== this.#options.config.nodeId) this.#activation.refuseWaiting()
         this.#channel.leaderChanged(leaderId)
         if (leaderId !== null) this.broker?.controllerMoved()
       },
-      votersChanged: voters => this.#learnVoters(voters),
+      votersChanged: voters => this.#addresses.learnVoters(voters),
     }
-  }
-
-  #saveSnapshotIfDue(): void {
-    if (
-      this.#bytesSinceSnapshot < this.#snapshotBytes &&
-      this.#entriesSinceSnapshot < SNAPSHOT_ENTRY_COUNT
-    ) {
-      return
-    }
-    this.#bytesSinceSnapshot = 0
-    this.#entriesSinceSnapshot = 0
-    const { image } = this.#loader
-    this.raft.saveSnapshot(encodeSnapshot(image), image.endOffset)
-  }
-
-  #settleImageWaiters(image: Image): void {
-    const fulfilled = this.#imageWaiters.filter(({ fulfils }) => fulfils(image))
-    if (fulfilled.length === 0) return
-    this.#imageWaiters = this.#imageWaiters.filter(waiter => !fulfilled.includes(waiter))
-    for (const { resolve } of fulfilled) resolve()
   }
 
   // Peers.
-
-  #learnBrokers(delta: Delta, image: Image): void {
-    for (const brokerId of delta.changedBrokers) {
-      const broker = image.brokers.get(brokerId)
-      // The configuration says where a voter is. An address that is read back from the log may be from before a move.
-      const isVoter = this.#options.config.voters.some(({ nodeId }) => nodeId === brokerId)
-      if (broker === undefined || isVoter) continue
-      this.#options.links.learn({ nodeId: brokerId, host: broker.nodeHost, port: broker.nodePort })
-    }
-  }
-
-  /** Learns the addresses of new voters from the log, unless the configuration or a broker's registration has them. */
-  #learnVoters(voters: readonly Voter[]): void {
-    const isSame = (a: Voter, b: Voter): boolean =>
-      a.nodeId === b.nodeId && a.host === b.host && a.port === b.port
-    for (const voter of voters) {
-      if (!this.#voters.some(known => isSame(known, voter))) this.#learnOther(voter)
-    }
-    this.#voters = voters
-  }
-
-  #learnOther(peer: PeerAddress): void {
-    const { config, links } = this.#options
-    const isConfigured = config.voters.some(({ nodeId }) => nodeId === peer.nodeId)
-    if (isConfigured || peer.nodeId === config.nodeId || this.image.brokers.has(peer.nodeId)) return
-    links.learn(peer)
-  }
-
-  #addressOf(nodeId: NodeId): HostPort | null {
-    const broker = this.image.brokers.get(nodeId)
-    if (broker !== undefined) return { host: broker.nodeHost, port: broker.nodePort }
-    return this.#options.links.addressOf?.(nodeId) ?? null
-  }
-
-  #quorumMessage(from: NodeId, message: Message): void {
-    // A node that knows the cluster by a few addresses only learns here where the leader is.
-    if (message.kind === 'fetchResponse' && message.leaderId !== null) {
-      const { leaderId, leaderAddress } = message
-      if (leaderAddress !== null) this.#learnOther({ nodeId: leaderId, ...leaderAddress })
-    }
-    this.raft.receive(from, message)
-  }
 
   #frame(from: NodeId, frame: Uint8Array): void {
     let envelope
@@ -487,11 +366,13 @@ export class ClusterNode {
       envelope = decodeEnvelope(frame)
     } catch (err) {
       if (!(err instanceof ClusterError)) throw err
-      this.#logEvent('warn', 'undecodable frame dropped', { peer: from, err })
+      this.#ports.logEvent('warn', 'undecodable frame dropped', { peer: from, err })
       return
     }
-    if (envelope.kind === 'quorum') this.#quorumMessage(from, envelope.message)
-    else this.#rpc.receive(from, envelope)
+    if (envelope.kind === 'quorum') {
+      this.#addresses.learnLeader(envelope.message)
+      this.raft.receive(from, envelope.message)
+    } else this.#rpc.receive(from, envelope)
   }
 
   /** Fails requests to the peer, then tells the quorum, and then the controller, which fences the broker. */
@@ -518,86 +399,16 @@ export class ClusterNode {
     try {
       checkSender(from, request)
       if (call !== 'replicaFetch') {
-        await this.#whenActive()
-        return await this.#controllerRequest(call, request as never)
+        const controller = await this.#activation.whenActive()
+        return await controller.request(call, request as never)
       }
       if (this.broker === null) {
-        throw new ClusterError('RPC_INVALID', `node ${this.#options.config.nodeId} is no broker`)
+        throw new ClusterError('RPC_INVALID', `node ${this.#options.config.nodeId} is not a broker`)
       }
       return await this.broker.replicaFetch(request as PeerRequests['replicaFetch']['request'])
     } catch (error) {
-      if (!(error instanceof ClusterError)) this.#fatal(error)
+      if (!(error instanceof ClusterError)) this.#failStop.fail(error)
       throw error
     }
   }
-
-  #controllerRequest<K extends ControllerKind>(
-    kind: K,
-    request: ControllerRequests[K]['request'],
-  ): Promise<ControllerRequests[K]['response']> {
-    return (
-      this.controller?.request(kind, request) ??
-      Promise.reject(notController(this.#options.config.nodeId))
-    )
-  }
-
-  /** The quorum's leader becomes the active controller when it has applied its own log; earlier requests wait for that. */
-  #whenActive(): Promise<void> | undefined {
-    if (this.controller?.isActive === true) return undefined
-    const { nodeId } = this.#options.config
-    const leads = this.controller !== null && this.raft.status.leaderId === nodeId
-    if (!leads || this.#waitingForActivation.length >= MAX_WAITING_FOR_ACTIVATION) {
-      return Promise.reject(notController(nodeId))
-    }
-    return new Promise((go, fail) => this.#waitingForActivation.push({ go, fail }))
-  }
-
-  #failWaiting(): void {
-    const error = notController(this.#options.config.nodeId)
-    for (const { fail } of this.#waitingForActivation.splice(0)) fail(error)
-  }
-
-  // Fail-stop (docs/decisions.md, 14).
-
-  /** Everything that enters the node passes here. Nothing runs after a halt, and a broken invariant halts the node. */
-  #guard(action: () => void): void {
-    if (this.#halted) return
-    try {
-      action()
-    } catch (error) {
-      this.#fatal(error)
-    }
-  }
-
-  /** A clock whose waits end with the node. A timer of a killed node would keep the process alive and memory in use. */
-  #guardedClock(clock: Clock): Clock {
-    return {
-      monotonicMs: () => clock.monotonicMs(),
-      wallMs: () => clock.wallMs(),
-      wakeAt: (deadlineMs, wake) => {
-        if (this.#halted) return () => {}
-        const cancelWake = clock.wakeAt(deadlineMs, () => {
-          this.#wakes.delete(cancel)
-          this.#guard(wake)
-        })
-        const cancel = (): void => {
-          this.#wakes.delete(cancel)
-          cancelWake()
-        }
-        this.#wakes.add(cancel)
-        return cancel
-      },
-    }
-  }
-
-  #fatal(error: unknown): void {
-    if (this.#halted) return
-    this.halt()
-    const phrase = error instanceof AssertionError ? 'invariant broken, node halts' : 'node halts'
-    this.#options.logEvent('fatal', phrase, { err: error })
-    this.#options.onFatal?.(error)
-  }
 }
-
-const notController = (nodeId: NodeId): ClusterError =>
-  new ClusterError('NOT_CONTROLLER', `node ${nodeId} is not the active controller`)

@@ -2,13 +2,13 @@ import { openSync, readFileSync } from 'node:fs'
 import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import type { ServerConfig } from './config/config.ts'
+import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
-import type { HttpServer } from './http.ts'
+import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
 import { endAtOnce } from './ports/end-at-once.ts'
 import type { Logger } from './ports/logger.ts'
@@ -53,7 +53,7 @@ const OPENING_GRACE_MS = 5_000
 export async function runNode(options: RunNodeOptions): Promise<void> {
   // This comes first, so that the sources are stripped and compiled once and not at every start.
   module.enableCompileCache()
-  const { loadConfig } = await import('./config/config.ts')
+  const { loadConfig } = await import('./config/server-config.ts')
   const config = loadConfig({
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
@@ -223,7 +223,7 @@ interface HttpOptions {
 async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions): Promise<void> {
   if (httpListener === null) return
   const { faults, node, logEvent, onHttp } = options
-  const { serveHttp } = await import('./http.ts')
+  const { serveHttp } = await import('./http/http-server.ts')
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.answer.bind(faults))
   const { port } = await serve(httpListener).catch((error: unknown) => {

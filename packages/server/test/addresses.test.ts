@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { afterEach, expect, test, vi } from 'vitest'
-import { KafkaListener } from '../src/kafka-listener.ts'
+import { KafkaListener } from '../src/listener/kafka-listener.ts'
 
 /** As macOS, Fedora and Debian have it in /etc/hosts. */
 const bothFamilies = [

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { BacklogPace } from '../src/backlog-pace.ts'
+import { BacklogPace } from '../src/listener/backlog-pace.ts'
 
 function pacing() {
   const state = { nowMs: 0, share: 0, asked: 0 }

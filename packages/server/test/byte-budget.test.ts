@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ByteBudget } from '../src/byte-budget.ts'
+import { ByteBudget } from '../src/listener/byte-budget.ts'
 
 test('over the budget nobody reads on until bytes are given back, and then the oldest first', () => {
   const budget = new ByteBudget(100)

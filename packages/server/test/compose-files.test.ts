@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { describe, expect, test } from 'vitest'
-import { loadConfig, type ServerConfig } from '../src/config/config.ts'
+import { loadConfig, type ServerConfig } from '../src/config/server-config.ts'
 import type { Environment } from '../src/config/environment.ts'
 
 /** What the environments of published compose files mean. With Kafka, the scripts of the images see to it. */

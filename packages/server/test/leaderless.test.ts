@@ -7,7 +7,7 @@ import {
   type KnownCopy,
   type LeaderlessPartition,
 } from '../src/leaderless.ts'
-import type { PartitionStatus } from '../src/node-status.ts'
+import type { PartitionStatus } from '../src/node/node-status.ts'
 
 const ends = (of: Readonly<Record<number, number>>): readonly KnownCopy[] =>
   Object.entries(of).map(([id, logEndOffset]) => ({

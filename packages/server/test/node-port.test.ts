@@ -1,8 +1,8 @@
 import { connect, createServer } from 'node:http2'
 import type { ClientHttp2Session } from 'node:http2'
 import { afterEach, expect, test } from 'vitest'
-import { NodePort } from '../src/node-port.ts'
-import type { ListenerLimits } from '../src/kafka-listener.ts'
+import { NodePort } from '../src/listener/node-port.ts'
+import type { ListenerLimits } from '../src/listener/kafka-listener.ts'
 import { Client, echo, listening, text } from './support/listening.ts'
 
 const open = new Set<() => void>()

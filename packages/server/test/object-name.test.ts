@@ -7,8 +7,8 @@ import {
   nameText,
   parseObjectName,
   quoted,
-} from '../src/jolokia/object-name.ts'
-import type { ObjectName, Property } from '../src/jolokia/object-name.ts'
+} from '../src/http/jolokia/object-name.ts'
+import type { ObjectName, Property } from '../src/http/jolokia/object-name.ts'
 
 const parsed = (text: string): ObjectName => {
   const result = parseObjectName(text)

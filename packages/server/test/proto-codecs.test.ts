@@ -13,7 +13,7 @@ import {
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
 import { cutFrame, FrameAssembler, MAX_PIECE_BYTES } from '../src/rpc/frame-assembler.ts'
-import { quorumMessages } from '../src/rpc/quorum-codec.ts'
+import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
 import { decodeFrame, encodeFrame, readInt } from '../src/rpc/wire.ts'
 
 /** Bytes stand as `{ $bytes: hex }` in JSON. */

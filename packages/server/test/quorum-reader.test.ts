@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { afterAll, expect, test } from 'vitest'
 import type { QuorumWrite } from '@trimaran/raft'
-import { LevelQuorumStore } from '../src/ports/level-quorum-store.ts'
-import { type QuorumItem, readQuorum } from '../src/quorum-reader.ts'
+import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
+import { type QuorumItem, readQuorum } from '../src/quorum-store/quorum-reader.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-reader-'))
 afterAll(() => rmSync(scratch, { recursive: true }))

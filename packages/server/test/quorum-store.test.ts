@@ -5,8 +5,8 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { ClusterError } from '@trimaran/common'
 import type { Entry, QuorumStore, QuorumWrite } from '@trimaran/raft'
 import { quorumStoreSuite } from '@trimaran/raft/testing'
-import { LevelQuorumStore } from '../src/ports/level-quorum-store.ts'
-import { MemoryQuorumStore } from '../src/ports/memory-quorum-store.ts'
+import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
+import { MemoryQuorumStore } from '../src/quorum-store/memory-quorum-store.ts'
 
 const scratch = fs.mkdtempSync(join(tmpdir(), 'trimaran-quorum-'))
 afterAll(() => fs.rmSync(scratch, { recursive: true, force: true }))

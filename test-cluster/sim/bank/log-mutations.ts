@@ -88,7 +88,7 @@ export const logMutations = {
     edits: [
       flusher('await segment.file.sync()', 'await segment.file.sync().catch(() => undefined)'),
       {
-        file: 'server/src/guarded-disk.ts',
+        file: 'server/src/node/guarded-disk.ts',
         find: 'if (isFailure && !this.#halted) this.#onFailure(error)',
         replace: 'void isFailure',
       },

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
-import { type QuorumItem, readQuorum } from '@trimaran/server/quorum-reader'
+import { type QuorumItem, readQuorum } from '@trimaran/server/quorum-store/quorum-reader'
 import { CliError } from '../output.ts'
 import type { DumpRun } from './dump-run.ts'
 

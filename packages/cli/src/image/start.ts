@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import type { ServerConfig } from '@trimaran/server/config/config'
+import type { ServerConfig } from '@trimaran/server/config/server-config'
 import { overridesOf } from '../commands/start.ts'
 import { announce } from '../scripts/server/start.ts'
 import { CliError, exitCodes } from '../output.ts'
@@ -82,7 +82,7 @@ async function configure(
   environment: Variables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const [{ loadConfig }, { parseProperties }, { readConfigFile }] = await Promise.all([
-    import('@trimaran/server/config/config'),
+    import('@trimaran/server/config/server-config'),
     import('@trimaran/server/config/properties-file'),
     import('@trimaran/server/run-node'),
   ])

@@ -1,6 +1,6 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { explainStatus, leaderlessLines, type LeaderlessAccount } from '@trimaran/server/leaderless'
-import type { NodeStatus, PartitionStatus } from '@trimaran/server/node-status'
+import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { Member, MemberState } from './member.ts'

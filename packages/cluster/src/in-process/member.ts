@@ -1,6 +1,6 @@
 import { ClusterError, randomUuid } from '@trimaran/common'
 import type { Clock, LogEvent, NodeId, Random } from '@trimaran/common'
-import type { ServerConfig } from '@trimaran/server/config/config'
+import type { ServerConfig } from '@trimaran/server/config/server-config'
 import type { VoterAddress } from '@trimaran/server/config/listeners'
 import type { ClusterNode } from '@trimaran/server/node'
 import { NodeHost } from '@trimaran/server/node-host'

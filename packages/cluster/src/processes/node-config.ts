@@ -122,7 +122,7 @@ export async function requireUsableConfig(
   state: LocalCluster,
   id: number,
 ): Promise<void> {
-  const { loadConfig } = await import('@trimaran/server/config/config')
+  const { loadConfig } = await import('@trimaran/server/config/server-config')
   const file = configFile(directory, id)
   try {
     loadConfig({ file: textOf(file) ?? '', environment: { CLUSTER_ID: state.clusterId } })

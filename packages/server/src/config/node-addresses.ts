@@ -8,7 +8,7 @@ import {
   type VoterAddress,
 } from './listeners.ts'
 import { badConfig } from './notices.ts'
-import { controllerListener, controllerNames, DEFAULT_NODE_PORT } from './quorum.ts'
+import { controllerListener, controllerNames, DEFAULT_NODE_PORT } from './quorum-config.ts'
 
 const DEFAULT_BROKER_PORT = 9092
 

@@ -3,7 +3,7 @@ import { ClusterError } from '@trimaran/common'
 import type { LogEvent, Random } from '@trimaran/common'
 import type { NodeStorage } from '../node-host.ts'
 import type { StorageOnDisk } from '../node-storage.ts'
-import { isLoopback } from '../profile.ts'
+import { isLoopback } from '../http/profile.ts'
 import { DiskTrouble, FaultyDisk } from './faulty-disk.ts'
 import { FaultyQuorumStore } from './faulty-quorum-store.ts'
 

@@ -3,7 +3,7 @@ import { bytes, int, text, type MessageOf } from '@trimaran/common/message-field
 import type { ReplicaFetchRequest, ReplicaFetchResponse } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { Message } from '@trimaran/raft'
-import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-codec.ts'
+import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
 import {
   codecOf,

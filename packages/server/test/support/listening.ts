@@ -2,8 +2,8 @@ import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { afterEach } from 'vitest'
 import type { ConnectionContext } from '@trimaran/broker'
-import { KafkaListener } from '../../src/kafka-listener.ts'
-import type { KafkaListenerOptions, ListenerLimits } from '../../src/kafka-listener.ts'
+import { KafkaListener } from '../../src/listener/kafka-listener.ts'
+import type { KafkaListenerOptions, ListenerLimits } from '../../src/listener/kafka-listener.ts'
 
 export type Handle = (
   connection: ConnectionContext,

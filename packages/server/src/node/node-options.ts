@@ -1,9 +1,33 @@
-import type { Clock, Disk, LogEvent, Random } from '@trimaran/common'
+import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ControllerBug } from '@trimaran/controller'
+import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore, RaftDriverOptions } from '@trimaran/raft'
-import type { NodeConfig } from './node-config.ts'
-import type { PeerLinks } from './rpc/peer-links.ts'
+import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+
+/** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */
+export interface NodeConfig {
+  readonly nodeId: NodeId
+  readonly clusterId: string
+  /** The id of the data directory. A wiped disk gets a new one, and so is another voter (KIP-853). */
+  readonly directoryId: Uuid
+  readonly roles: { readonly broker: boolean; readonly controller: boolean }
+  /** The voters that the quorum begins with, the same on every voter. A node with a log takes the voters from there. */
+  readonly voters: readonly PeerAddress[]
+  /** Where a node that joins finds the quorum. */
+  readonly bootstrapServers?: readonly HostPort[]
+  /** Where clients reach its broker. */
+  readonly endpoints: readonly Endpoint[]
+  /** Clients on the listener of this name are answered by the controller's endpoint instead of the broker. */
+  readonly controllerListenerName?: string
+  /** Where other nodes reach it. */
+  readonly nodeHost: string
+  readonly nodePort: number
+  /** The directory of the partition logs, on the Disk port. */
+  readonly logDirectory: string
+  /** The settings as given. A key that is missing here has its default. */
+  readonly properties: ReadonlyMap<string, string>
+}
 
 /** What a node is built of: its settings and the ports to the world outside. */
 export interface ClusterNodeOptions {

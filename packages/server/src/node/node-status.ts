@@ -3,7 +3,7 @@ import type { BrokerId, Clock, HostPort, NodeId, Offset, TopicId, Voter } from '
 import type { Broker, HostedPartition, LifecycleState, ReplicationStatus } from '@trimaran/broker'
 import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadata'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
-import type { NodeConfig } from './node-config.ts'
+import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */
 export interface NodeStatus {

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { partitionBeans, registryBeans } from '@trimaran/broker'
-import type { ClusterNode } from '../node.ts'
+import type { ClusterNode } from '../../node.ts'
 import { answerRequest, errorAnswer } from './agent.ts'
 import { BeanTable } from './bean-table.ts'
 import type { BeanSource } from './bean-table.ts'

@@ -5,7 +5,7 @@ import { assert, ClusterError } from '@trimaran/common'
 import type { Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@trimaran/raft'
-import { diskError } from './disk-errors.ts'
+import { diskError } from '../ports/disk-errors.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
   corrupt,
@@ -14,8 +14,8 @@ import {
   emptyStoredState,
   encodeEntry,
   encodeState,
-} from './quorum-codec.ts'
-import type { StoredSnapshotId, StoredState } from './quorum-codec.ts'
+} from './quorum-log-codec.ts'
+import type { StoredSnapshotId, StoredState } from './quorum-log-codec.ts'
 
 /** Keys: `e` + 16 digits (entries), `p` + generation and chunk (snapshot pieces), `state`. */
 export const stateKey = 'state'
@@ -39,7 +39,7 @@ export interface LevelQuorumStoreOptions {
 
 /**
  * The quorum's log, vote and snapshot in `level`. Each durable write is one atomic `batch(…, { sync: true })`, and
- * writes that queue up behind one share the next. Opening reads everything once and verifies it: see quorum-codec.ts.
+ * writes that queue up behind one share the next. Opening reads everything once and verifies it: see quorum-log-codec.ts.
  */
 export class LevelQuorumStore implements QuorumStore {
   readonly durable: DurableState

@@ -2,7 +2,7 @@ import { createServer } from 'node:net'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
-import { addressesOf } from './ports/addresses.ts'
+import { addressesOf } from '../ports/addresses.ts'
 
 /** Connections that the kernel keeps while the event loop is busy. */
 const BACKLOG = 1024

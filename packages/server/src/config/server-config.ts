@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { settingDef, Settings } from '@trimaran/metadata'
-import type { ListenerLimits } from '../kafka-listener.ts'
+import type { ListenerLimits } from '../listener/kafka-listener.ts'
 import { readEnvironment } from './environment.ts'
 import type { Environment } from './environment.ts'
 import { parseInitialTopics } from './initial-topics.ts'
@@ -15,8 +15,8 @@ import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addres
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { parseProperties } from './properties-file.ts'
 import { zookeeperNotices } from './zookeeper.ts'
-import { quorumOf } from './quorum.ts'
-import type { QuorumConfig } from './quorum.ts'
+import { quorumOf } from './quorum-config.ts'
+import type { QuorumConfig } from './quorum-config.ts'
 
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId

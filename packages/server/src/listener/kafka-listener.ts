@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net'
 import type { Clock, LogEvent } from '@trimaran/common'
 import type { ConnectionContext } from '@trimaran/broker'
-import type { NamedAddress } from './config/listeners.ts'
+import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget, UnreadBudget } from './byte-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
-import { systemClock } from './ports/clock.ts'
-import { eventLoopBusyShare } from './ports/event-loop.ts'
+import { systemClock } from '../ports/clock.ts'
+import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 export interface ListenerLimits extends ConnectionLimits {

@@ -5,9 +5,9 @@ import { ClusterError } from '@trimaran/common'
 import type { HostPort } from '@trimaran/common'
 import { clusterText } from './cluster-series.ts'
 import { answerJolokia } from './jolokia/answer.ts'
-import type { ClusterNode } from './node.ts'
-import { processMetricsText } from './metrics.ts'
-import { addressesOf } from './ports/addresses.ts'
+import type { ClusterNode } from '../node.ts'
+import { processMetricsText } from '../metrics.ts'
+import { addressesOf } from '../ports/addresses.ts'
 import { answerProfile } from './profile.ts'
 
 /** An `import` of this module reads every export, and so loads WebSockets: 45 ms and 14 MB for nothing. */

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
-import { checked, corrupt, withCrc } from './quorum-codec.ts'
-import { diskError } from './disk-errors.ts'
+import { checked, corrupt, withCrc } from './quorum-log-codec.ts'
+import { diskError } from '../ports/disk-errors.ts'
 
 /** The file has two slots, a sector apart, which are written in turn. So a power loss damages only one of them. */
 const SLOT_BYTES = 512

@@ -1,9 +1,9 @@
 import { availableParallelism, freemem, hostname, loadavg, release, totalmem, type } from 'node:os'
 import { getHeapStatistics } from 'node:v8'
 import type { Bean, BeanValue } from '@trimaran/broker'
-import { cpuLoad } from '../metrics.ts'
-import { openFileLimit } from '../ports/open-file-limit.ts'
-import { openFileCount } from '../ports/process-files.ts'
+import { cpuLoad } from '../../metrics.ts'
+import { openFileLimit } from '../../ports/open-file-limit.ts'
+import { openFileCount } from '../../ports/process-files.ts'
 
 const NANOSECONDS_PER_MICROSECOND = 1000
 const MS_PER_SECOND = 1000

@@ -12,10 +12,10 @@ import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import type { Offset } from '@trimaran/common'
 import type { Entry, SnapshotId } from '@trimaran/raft'
-import { openDatabase, snapshotContent, stateKey } from './ports/level-quorum-store.ts'
-import type { Database } from './ports/level-quorum-store.ts'
-import { decodeEntry, decodeState } from './ports/quorum-codec.ts'
-import type { StoredState } from './ports/quorum-codec.ts'
+import { openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
+import type { Database } from './level-quorum-store.ts'
+import { decodeEntry, decodeState } from './quorum-log-codec.ts'
+import type { StoredState } from './quorum-log-codec.ts'
 
 /** What the directory of a quorum's log holds: its state, its snapshot and its entries, and problems between them. */
 export type QuorumItem =

@@ -1,0 +1,52 @@
+import { ClusterError, type NodeId, type QuorumEpoch } from '@trimaran/common'
+import type { Controller } from '@trimaran/controller'
+import type { Image } from '@trimaran/metadata'
+import type { RaftDriver } from '@trimaran/raft'
+
+/** This is room for the requests of every broker, a few times over. */
+const waitingMax = 10_000
+
+/**
+ * The quorum's leader becomes the active controller only when it has applied its own log. Requests that reach it
+ * earlier wait here.
+ */
+export class Activation {
+  readonly #nodeId: NodeId
+  readonly #raft: RaftDriver
+  readonly #controller: Controller | null
+  readonly #waiting: Omit<PromiseWithResolvers<Controller>, 'promise'>[] = []
+
+  constructor(nodeId: NodeId, raft: RaftDriver, controller: Controller | null) {
+    this.#nodeId = nodeId
+    this.#raft = raft
+    this.#controller = controller
+  }
+
+  /** Rejects with NOT_CONTROLLER unless this node leads the quorum. */
+  whenActive(): Promise<Controller> {
+    if (this.#controller?.isActive === true) return Promise.resolve(this.#controller)
+    const leads = this.#controller !== null && this.#raft.status.leaderId === this.#nodeId
+    if (!leads || this.#waiting.length >= waitingMax) return Promise.reject(this.#notController())
+    return new Promise((resolve, reject) => this.#waiting.push({ resolve, reject }))
+  }
+
+  activate(epoch: QuorumEpoch, image: Image): void {
+    if (this.#controller === null) return
+    this.#controller.activate(epoch, image)
+    for (const { resolve } of this.#waiting.splice(0)) resolve(this.#controller)
+  }
+
+  refuseWaiting(): void {
+    const error = this.#notController()
+    for (const { reject } of this.#waiting.splice(0)) reject(error)
+  }
+
+  /** A halted node answers nothing, not even with an error. */
+  halt(): void {
+    this.#waiting.length = 0
+  }
+
+  #notController(): ClusterError {
+    return new ClusterError('NOT_CONTROLLER', `node ${this.#nodeId} is not the active controller`)
+  }
+}

@@ -1,0 +1,67 @@
+import type { HostPort, NodeId, Voter } from '@trimaran/common'
+import { type Delta, emptyImage, type Image } from '@trimaran/metadata'
+import type { Message } from '@trimaran/raft'
+import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+import type { NodeConfig } from './node-options.ts'
+
+/**
+ * Tells the links where to dial each peer. The configuration wins, because an address in the log may be from before a
+ * move. Next comes the peer's registration as a broker, and last what the quorum knows of it.
+ */
+export class AddressBook {
+  readonly #config: NodeConfig
+  readonly #links: PeerLinks
+  #brokers = emptyImage.brokers
+  #voters: readonly Voter[] = []
+
+  constructor(config: NodeConfig, links: PeerLinks) {
+    this.#config = config
+    this.#links = links
+  }
+
+  learnConfigured(): void {
+    const { nodeId, voters, bootstrapServers = [] } = this.#config
+    for (const voter of voters) if (voter.nodeId !== nodeId) this.#links.learn(voter)
+    this.#links.seek?.(bootstrapServers)
+  }
+
+  learnBrokers(delta: Delta, { brokers }: Image): void {
+    this.#brokers = brokers
+    for (const nodeId of delta.changedBrokers) {
+      const broker = brokers.get(nodeId)
+      if (broker === undefined || this.#isConfigured(nodeId)) continue
+      this.#links.learn({ nodeId, host: broker.nodeHost, port: broker.nodePort })
+    }
+  }
+
+  learnVoters(voters: readonly Voter[]): void {
+    const isSame = (a: Voter, b: Voter): boolean =>
+      a.nodeId === b.nodeId && a.host === b.host && a.port === b.port
+    for (const voter of voters) {
+      if (!this.#voters.some(known => isSame(known, voter))) this.#learnFromQuorum(voter)
+    }
+    this.#voters = voters
+  }
+
+  /** A node that knows only its bootstrap servers learns from a fetch response where the leader is. */
+  learnLeader(message: Message): void {
+    if (message.kind !== 'fetchResponse') return
+    const { leaderId: nodeId, leaderAddress: address } = message
+    if (nodeId !== null && address !== null) this.#learnFromQuorum({ nodeId, ...address })
+  }
+
+  addressOf(nodeId: NodeId): HostPort | null {
+    const broker = this.#brokers.get(nodeId)
+    if (broker !== undefined) return { host: broker.nodeHost, port: broker.nodePort }
+    return this.#links.addressOf?.(nodeId) ?? null
+  }
+
+  #learnFromQuorum(peer: PeerAddress): void {
+    const isKnown = this.#isConfigured(peer.nodeId) || this.#brokers.has(peer.nodeId)
+    if (!isKnown && peer.nodeId !== this.#config.nodeId) this.#links.learn(peer)
+  }
+
+  #isConfigured(nodeId: NodeId): boolean {
+    return this.#config.voters.some(voter => voter.nodeId === nodeId)
+  }
+}

@@ -1,0 +1,74 @@
+import { AssertionError, type Clock, type LogEvent } from '@trimaran/common'
+import type { ClusterNodeOptions } from './node-options.ts'
+
+type Ports = Pick<ClusterNodeOptions, 'clock' | 'logEvent' | 'onFatal'>
+
+/**
+ * Halts a node at its first unexpected error, and lets nothing of it run afterwards. Other replicas can replace a node
+ * that is down, but not one that goes on with wrong state (docs/decisions.md, 14).
+ */
+export class FailStop {
+  readonly #ports: Ports
+  readonly #haltParts: () => void
+  /** Functions that cancel the waits under way on the clock. */
+  readonly #wakes = new Set<() => void>()
+  #isHalted = false
+
+  /** The waits of this clock end with the node. A timer that outlived it would keep the process alive. */
+  readonly clock: Clock = {
+    monotonicMs: () => this.#ports.clock.monotonicMs(),
+    wallMs: () => this.#ports.clock.wallMs(),
+    wakeAt: (deadlineMs, wake) => {
+      if (this.#isHalted) return () => {}
+      const cancelWake = this.#ports.clock.wakeAt(deadlineMs, () => {
+        this.#wakes.delete(cancel)
+        this.guard(wake)
+      })
+      const cancel = (): void => {
+        this.#wakes.delete(cancel)
+        cancelWake()
+      }
+      this.#wakes.add(cancel)
+      return cancel
+    },
+  }
+
+  /** A halted node logs nothing. */
+  readonly logEvent: LogEvent = (level, phrase, fields) => {
+    if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields)
+  }
+
+  constructor(ports: Ports, haltParts: () => void) {
+    this.#ports = ports
+    this.#haltParts = haltParts
+  }
+
+  get isHalted(): boolean {
+    return this.#isHalted
+  }
+
+  /** Timers, frames of peers and completed quorum writes enter the node through this. */
+  guard(action: () => void): void {
+    if (this.#isHalted) return
+    try {
+      action()
+    } catch (error) {
+      this.fail(error)
+    }
+  }
+
+  fail(error: unknown): void {
+    if (this.#isHalted) return
+    this.halt()
+    const phrase = error instanceof AssertionError ? 'invariant broken, node halts' : 'node halts'
+    this.#ports.logEvent('fatal', phrase, { err: error })
+    this.#ports.onFatal?.(error)
+  }
+
+  halt(): void {
+    if (this.#isHalted) return
+    this.#isHalted = true
+    this.#haltParts()
+    for (const cancel of this.#wakes) cancel()
+  }
+}
