@@ -1,6 +1,6 @@
 import { assert, must, unreachable } from '@trimaran/common'
 import type { BrokerId, Offset, TopicId } from '@trimaran/common'
-import { addTo, localChangesOf } from './local-changes.ts'
+import { localChangesOf } from './local-changes.ts'
 import { configKey, editorOf, noConfigs } from './image.ts'
 import type {
   BrokerImage,
@@ -63,12 +63,14 @@ export class Delta {
   readonly base: Image
   readonly #live: LiveView
   readonly #log: StateChangeLog
-  readonly #topics = new Set<TopicId>()
-  readonly #partitions = new Map<TopicId, Set<number>>()
-  readonly #removedTopics = new Map<TopicId, TopicImage>()
-  readonly #brokers = new Set<BrokerId>()
-  readonly #configs = new Set<string>()
-  readonly #deletions = new Set<string>()
+  #changes: Changes = {
+    topics: new Set(),
+    partitions: new Map(),
+    removedTopics: new Map(),
+    brokers: new Set(),
+    configs: new Set(),
+    deletions: new Set(),
+  }
   /** Topics that this delta has created or copied, and may change in place. */
   readonly #builders = new Map<TopicId, TopicBuilder>()
   /** Replicas of removed topics whose deletion record must follow in the same entry. */
@@ -83,26 +85,26 @@ export class Delta {
 
   /** Topics created or changed, and still there. */
   get changedTopics(): ReadonlySet<TopicId> {
-    return this.#topics
+    return this.#changes.topics
   }
   /** The partitions of these topics that were created or changed. */
   get changedPartitions(): ReadonlyMap<TopicId, ReadonlySet<number>> {
-    return this.#partitions
+    return this.#changes.partitions
   }
   /** Removed topics as the base had them. */
   get removedTopics(): ReadonlyMap<TopicId, TopicImage> {
-    return this.#removedTopics
+    return this.#changes.removedTopics
   }
   get changedBrokers(): ReadonlySet<BrokerId> {
-    return this.#brokers
+    return this.#changes.brokers
   }
   /** Keys of `Image.configs`. */
   get changedConfigs(): ReadonlySet<string> {
-    return this.#configs
+    return this.#changes.configs
   }
   /** Keys of `Image.deletions`. */
   get changedDeletions(): ReadonlySet<string> {
-    return this.#deletions
+    return this.#changes.deletions
   }
   /** The base with everything replayed so far; changes as replay goes on. */
   get view(): Image {
@@ -154,26 +156,13 @@ export class Delta {
   }
 
   localChanges(brokerId: BrokerId): LocalChanges {
-    return localChangesOf(brokerId, this.base, this.view, {
-      topics: this.#topics,
-      partitions: this.#partitions,
-      removedTopics: this.#removedTopics,
-      brokers: this.#brokers,
-      configs: this.#configs,
-      deletions: this.#deletions,
-    })
+    return localChangesOf(brokerId, this.base, this.view, this.#changes)
   }
 
   /** Makes a delta that was found by comparing two images, and is complete from the start. */
   static of(base: Image, image: Image, changes: Changes): Delta {
     const delta = new Delta(base)
-    for (const id of changes.topics) delta.#topics.add(id)
-    for (const [id, partitions] of changes.partitions)
-      delta.#partitions.set(id, new Set(partitions))
-    for (const [id, topic] of changes.removedTopics) delta.#removedTopics.set(id, topic)
-    for (const id of changes.brokers) delta.#brokers.add(id)
-    for (const key of changes.configs) delta.#configs.add(key)
-    for (const key of changes.deletions) delta.#deletions.add(key)
+    delta.#changes = changes
     delta.#image = image
     return delta
   }
@@ -198,7 +187,7 @@ export class Delta {
     const before = must(this.#live.brokers.get(brokerId), `broker ${brokerId} is registered`)
     assert(before.epoch === brokerEpoch, 'a broker is unregistered in its own epoch')
     this.#live.brokers.delete(brokerId)
-    this.#brokers.add(brokerId)
+    this.#changes.brokers.add(brokerId)
     this.#log.broker(brokerId, before, undefined)
   }
 
@@ -218,7 +207,7 @@ export class Delta {
   #setBroker(broker: BrokerImage): void {
     const before = this.#live.brokers.get(broker.id)
     this.#live.brokers.set(broker.id, broker)
-    this.#brokers.add(broker.id)
+    this.#changes.brokers.add(broker.id)
     this.#log.broker(broker.id, before, broker)
   }
 
@@ -232,7 +221,7 @@ export class Delta {
     this.#builders.set(topic.id, topic)
     this.#live.topicsById.set(topic.id, topic)
     this.#live.topicsByName.set(topic.name, topic)
-    this.#topics.add(topic.id)
+    this.#changes.topics.add(topic.id)
   }
 
   /** Copies a topic's list of partitions once per delta, however many of them change. */
@@ -257,14 +246,14 @@ export class Delta {
       }
     }
     const known = this.base.topicsById.get(topicId)
-    if (known !== undefined) this.#removedTopics.set(topicId, known)
+    if (known !== undefined) this.#changes.removedTopics.set(topicId, known)
     this.#builders.delete(topicId)
-    this.#topics.delete(topicId)
-    this.#partitions.delete(topicId)
+    this.#changes.topics.delete(topicId)
+    this.#changes.partitions.delete(topicId)
     this.#live.topicsById.delete(topicId)
     this.#live.topicsByName.delete(topic.name)
     const overrides = configKey('topic', topic.name)
-    if (this.#live.configs.delete(overrides)) this.#configs.add(overrides)
+    if (this.#live.configs.delete(overrides)) this.#changes.configs.add(overrides)
   }
 
   #createPartition(topicId: TopicId, partition: PartitionImage): void {
@@ -272,7 +261,7 @@ export class Delta {
     assert(partition.partition === topic.partitions.length, 'partitions are numbered without gaps')
     checkPartition(topic.name, partition, this.#live)
     topic.partitions.push(partition)
-    addTo(this.#partitions, topicId, partition.partition)
+    addTo(this.#changes.partitions, topicId, partition.partition)
     this.#log.partition(topic, undefined, partition, this.#live)
   }
 
@@ -285,7 +274,7 @@ export class Delta {
     const after = changedPartition(before, record)
     checkPartition(topic.name, after, this.#live)
     topic.partitions[record.partition] = after
-    addTo(this.#partitions, topic.id, record.partition)
+    addTo(this.#changes.partitions, topic.id, record.partition)
     this.#log.partition(topic, before, after, this.#live)
   }
 
@@ -302,7 +291,7 @@ export class Delta {
     else overrides.set(record.key, record.value)
     if (overrides.size === 0) this.#live.configs.delete(key)
     else this.#live.configs.set(key, sharedOverrides(overrides))
-    this.#configs.add(key)
+    this.#changes.configs.add(key)
   }
 
   #changeDeletion(record: ReplicaDeletionRecord): void {
@@ -326,6 +315,12 @@ export class Delta {
       this.#live.deletions.set(key, deletion)
     }
     this.#undecided.delete(key)
-    this.#deletions.add(key)
+    this.#changes.deletions.add(key)
   }
+}
+
+function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
+  const set = sets.get(key)
+  if (set === undefined) sets.set(key, new Set([value]))
+  else set.add(value)
 }

@@ -92,12 +92,12 @@ export interface Image {
 
 /** What has changed, found by replaying records or by comparing two images. */
 export interface Changes {
-  readonly topics: ReadonlySet<TopicId>
-  readonly partitions: ReadonlyMap<TopicId, ReadonlySet<number>>
-  readonly removedTopics: ReadonlyMap<TopicId, TopicImage>
-  readonly brokers: ReadonlySet<BrokerId>
-  readonly configs: ReadonlySet<string>
-  readonly deletions: ReadonlySet<string>
+  readonly topics: Set<TopicId>
+  readonly partitions: Map<TopicId, Set<number>>
+  readonly removedTopics: Map<TopicId, TopicImage>
+  readonly brokers: Set<BrokerId>
+  readonly configs: Set<string>
+  readonly deletions: Set<string>
 }
 
 /** What one broker has to do because of a delta. */
@@ -126,6 +126,4 @@ export interface LocalPartition {
   readonly topicId: TopicId
   readonly topicName: string
   readonly image: PartitionImage
-  /** False if the broker knew this leader epoch already, and only the ISR or the replicas have changed. */
-  readonly newLeaderEpoch: boolean
 }

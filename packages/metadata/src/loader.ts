@@ -22,19 +22,15 @@ export interface MetadataEntry {
 /** Turns committed entries into images: the only way in which a node learns the metadata. */
 export class MetadataLoader {
   readonly #publishers: readonly MetadataPublisher[]
-  readonly #onImage: ((image: Image) => void) | undefined
   readonly #onTransition: TransitionListener | undefined
   #image: Image = emptyImage
 
   constructor(options: {
     readonly publishers: readonly MetadataPublisher[]
-    /** Called after all publishers. */
-    readonly onImage?: (image: Image) => void
     /** The state-change log. Not called for what a snapshot brings, since a snapshot has no history. */
     readonly onTransition?: TransitionListener
   }) {
     this.#publishers = options.publishers
-    this.#onImage = options.onImage
     this.#onTransition = options.onTransition
   }
 
@@ -68,6 +64,5 @@ export class MetadataLoader {
   #publish(delta: Delta, image: Image): void {
     this.#image = image
     for (const publisher of this.#publishers) publisher.onMetadata(delta, image)
-    this.#onImage?.(image)
   }
 }

@@ -1,7 +1,7 @@
 import type { BrokerId } from '@trimaran/common'
 import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
-/** O(changes): what did not change is not looked at. */
+/** Looks only at the changes, so its cost does not grow with the image. */
 export function localChangesOf(
   brokerId: BrokerId,
   base: Image,
@@ -20,8 +20,7 @@ export function localChangesOf(
       const image = after.partitions[partition]
       if (image === undefined) continue
       if (image.replicas.includes(brokerId)) {
-        const newLeaderEpoch = old === undefined || old.leaderEpoch !== image.leaderEpoch
-        const local = { topicId, topicName: after.name, image, newLeaderEpoch }
+        const local = { topicId, topicName: after.name, image }
         if (image.leader === brokerId) leaders.push(local)
         else followers.push(local)
       } else if (old?.replicas.includes(brokerId) === true) {
@@ -40,10 +39,4 @@ export function localChangesOf(
     if (deletion?.brokerId === brokerId && deletion.state === 'started') deletions.push(deletion)
   }
   return { leaders, followers, deletes, deletions }
-}
-
-export function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
-  const set = sets.get(key)
-  if (set === undefined) sets.set(key, new Set([value]))
-  else set.add(value)
 }

@@ -2,7 +2,6 @@ import type {
   BrokerEpoch,
   BrokerId,
   LeaderEpoch,
-  Offset,
   PartitionEpoch,
   TopicId,
   Uuid,
@@ -121,5 +120,3 @@ export interface ReplicaDeletionRecord {
   readonly partitions: readonly number[]
   readonly state: 'started' | 'ineligible' | 'successful' | 'nonExistent'
 }
-
-export type MetadataOffset = Offset

@@ -37,7 +37,7 @@ function* configRecords(
 }
 
 /** The records that build the image from an empty one, in an order that depends on the image alone. */
-export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
+function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
   const topics = [...image.topicsById.values()].toSorted((a, b) => byText(a.id, b.id))

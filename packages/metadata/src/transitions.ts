@@ -16,7 +16,7 @@ export function isLegal<State extends string>(
  * none. Facts in the log may jump (a created partition is online at once); the state machine takes every hop. A path
  * never passes through `end`, the state that ends a life.
  */
-export function legalPath<State extends string>(
+function legalPath<State extends string>(
   table: TransitionTable<State>,
   from: State,
   to: State,

@@ -1,4 +1,9 @@
-import type { MetadataRecord, PartitionRecord, RegisterBrokerRecord } from '@trimaran/metadata'
+import type {
+  Image,
+  MetadataRecord,
+  PartitionRecord,
+  RegisterBrokerRecord,
+} from '@trimaran/metadata'
 
 /** A topic id that shows its number. */
 export const topicId = (number: number): string => `${number}`.padStart(21, 'T') + 'A'
@@ -70,3 +75,14 @@ export const ordersOnThreeBrokers: readonly MetadataRecord[] = [
   partition(orders, 0),
   partition(orders, 1, { replicas: [2, 3, 1], isr: [2, 3, 1], leader: 2 }),
 ]
+
+/** A copy of the image as plain objects, which `toEqual` can compare. */
+export const plainImage = (image: Image): object =>
+  structuredClone({
+    ...image,
+    brokers: Object.fromEntries(image.brokers),
+    topicsById: Object.fromEntries(image.topicsById),
+    topicsByName: Object.fromEntries(image.topicsByName),
+    configs: Object.fromEntries(image.configs),
+    deletions: Object.fromEntries(image.deletions),
+  })

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs'
 import {
   brokerConfigs,
-  clientMetricsConfigs,
   type ConfigDef,
   configSources,
   Delta,
@@ -10,9 +9,9 @@ import {
   effectiveBrokerConfig,
   effectiveTopicConfig,
   emptyImage,
-  groupConfigs,
   type Image,
   type MetadataRecord,
+  ownConfigs,
   parseConfigValue,
   topicConfigs,
 } from '@trimaran/metadata'
@@ -58,18 +57,8 @@ test('a topic without overrides is described like a real Kafka 4.3.1 does it', (
   expect(lines).toEqual(reference('topic-configs'))
 })
 
-test.each([
-  ['group', groupConfigs],
-  ['client-metrics', clientMetricsConfigs],
-])('the %s table has the keys and defaults of a real Kafka 4.3.1', (kind, table) => {
-  const ours = [...table.values()].map(def => `${def.name}=${def.defaultValue}`)
-  expect(ours).toEqual(
-    reference(`${kind}-configs`).map(line => line.slice(0, line.lastIndexOf(' {'))),
-  )
-})
-
 test('every default is a valid value, and every key has a doc', () => {
-  const tables = [brokerConfigs, topicConfigs, groupConfigs, clientMetricsConfigs]
+  const tables = [brokerConfigs, topicConfigs, ownConfigs]
   const defs = tables.flatMap(table => [...table.values()])
   const wrong = defs.filter(
     def => def.defaultValue !== null && !parseConfigValue(def, def.defaultValue).ok,

@@ -1,10 +1,17 @@
 import { AssertionError } from '@trimaran/common'
-import { Delta, emptyImage, imageTree, type Image, type MetadataRecord } from '@trimaran/metadata'
+import {
+  Delta,
+  emptyImage,
+  type Image,
+  type LocalPartition,
+  type MetadataRecord,
+} from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import {
   orders,
   ordersOnThreeBrokers,
   partition,
+  plainImage,
   registration,
   threeBrokers,
   topicId,
@@ -23,10 +30,10 @@ const imageOf = (records: readonly MetadataRecord[]): Image =>
 const cluster = imageOf(ordersOnThreeBrokers)
 
 test('records make an image', () => {
-  expect(imageTree(cluster)).toMatchObject({
+  expect(plainImage(cluster)).toMatchObject({
     endOffset: 10,
     brokers: { 1: { epoch: 1, fenced: false }, 3: { epoch: 3 } },
-    topics: { orders: { id: orders, partitions: { 0: { leader: 1, state: 'online' } } } },
+    topicsByName: { orders: { id: orders, partitions: [{ leader: 1 }, { leader: 2 }] } },
   })
 })
 
@@ -45,7 +52,7 @@ test('a change of leader raises the leader epoch, every change raises the partit
 })
 
 test('a delta leaves its base as it was, shares what did not change, and can be read while it grows', () => {
-  const before = JSON.stringify(imageTree(cluster))
+  const before = plainImage(cluster)
   const delta = replayed(cluster, [
     { kind: 'partitionChange', topicId: orders, partition: 1, leader: 3 },
   ])
@@ -53,7 +60,7 @@ test('a delta leaves its base as it was, shares what did not change, and can be 
   delta.replay({ kind: 'topic', topicId: topicId(2), name: 'payments' })
   expect(delta.view.topicsByName.has('payments')).toBe(true)
   const after = delta.apply(12)
-  expect(JSON.stringify(imageTree(cluster))).toBe(before)
+  expect(plainImage(cluster)).toEqual(before)
   expect(after.brokers).toBe(cluster.brokers)
   expect(after.topicsById.get(orders)?.partitions[0]).toBe(
     cluster.topicsById.get(orders)?.partitions[0],
@@ -102,18 +109,14 @@ test('local changes are the to-do list of one broker', () => {
     { kind: 'topic', topicId: payments, name: 'payments' },
     partition(payments, 0, { replicas: [3], isr: [3], leader: 3 }),
   ])
-  const names = (
-    list: readonly { topicName: string; image: { partition: number }; newLeaderEpoch: boolean }[],
-  ) =>
-    list.map(
-      each => `${each.topicName}-${each.image.partition} ${each.newLeaderEpoch ? 'new' : 'same'}`,
-    )
+  const names = (list: readonly LocalPartition[]) =>
+    list.map(each => `${each.topicName}-${each.image.partition} epoch ${each.image.leaderEpoch}`)
   const one = delta.localChanges(1)
-  expect(names(one.leaders)).toEqual(['orders-0 same'])
-  expect(names(one.followers)).toEqual(['orders-1 new'])
+  expect(names(one.leaders)).toEqual(['orders-0 epoch 0'])
+  expect(names(one.followers)).toEqual(['orders-1 epoch 1'])
   const three = delta.localChanges(3)
-  expect(names(three.leaders)).toEqual(['orders-1 new', 'payments-0 new'])
-  expect(names(three.followers)).toEqual(['orders-0 same'])
+  expect(names(three.leaders)).toEqual(['orders-1 epoch 1', 'payments-0 epoch 0'])
+  expect(names(three.followers)).toEqual(['orders-0 epoch 0'])
   expect(delta.localChanges(9)).toEqual({ leaders: [], followers: [], deletes: [], deletions: [] })
 })
 
@@ -161,7 +164,9 @@ test('the name of a removed topic can be taken again in the same delta', () => {
     partition(again, 0),
   ])
   expect(delta.localChanges(1).deletes).toHaveLength(2)
-  expect(delta.localChanges(1).leaders).toMatchObject([{ topicId: again, newLeaderEpoch: true }])
+  expect(delta.localChanges(1).leaders).toMatchObject([
+    { topicId: again, image: { leaderEpoch: 0 } },
+  ])
   expect(delta.apply(12).topicsByName.get('orders')?.id).toBe(again)
 })
 
@@ -179,7 +184,7 @@ test('a replica that is taken out of the assignment is deleted where it was', ()
   expect(delta.localChanges(3).deletes).toEqual([
     { topicId: orders, topicName: 'orders', partition: 0 },
   ])
-  expect(delta.localChanges(1).leaders).toMatchObject([{ newLeaderEpoch: true }])
+  expect(delta.localChanges(1).leaders).toMatchObject([{ image: { leaderEpoch: 1 } }])
 })
 
 const deletion = (

@@ -6,7 +6,6 @@ import {
   emptyImage,
   encodeRecords,
   encodeSnapshot,
-  imageTree,
   type Image,
   type LocalChanges,
   type LocalPartition,
@@ -19,6 +18,7 @@ import {
   orders,
   ordersOnThreeBrokers,
   partition,
+  plainImage,
   threeBrokers,
   topicId,
 } from './cluster-records.ts'
@@ -53,7 +53,7 @@ const richCluster: readonly MetadataRecord[] = [
 test('a snapshot brings back the image it was made of, byte for byte', () => {
   const image = imageOf(richCluster)
   const loaded = decodeSnapshot(encodeSnapshot(image), 10)
-  expect(imageTree(loaded)).toEqual(imageTree(image))
+  expect(plainImage(loaded)).toEqual(plainImage(image))
   expect(encodeSnapshot(loaded)).toEqual(encodeSnapshot(image))
   expect(encodeSnapshot(decodeSnapshot(encodeSnapshot(emptyImage), 0))).toEqual(
     encodeSnapshot(emptyImage),

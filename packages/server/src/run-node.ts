@@ -1,11 +1,12 @@
 import { openSync, readFileSync } from 'node:fs'
 import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { MetricsRegistry } from '@trimaran/common/metrics'
+import { errorCodes } from '@trimaran/common/error-codes'
 import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { DiskSpaceOptions } from './disk-space.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
@@ -75,11 +76,11 @@ export async function runConfiguredNode(
   const logger = joinLoggers(
     descriptors.map(descriptor => openLogger({ level: config.logLevel, base, descriptor })),
   )
-  const die = failStop(logger)
+  const die = dieOnUnhandledErrors(logger)
   const asked = stopSignal(logger)
   const opening = open(config, logger, { die, ...options }).catch((error: unknown): never => {
     // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
-    tellLastWords(logger, error)
+    logFatal(logger, error)
     process.exit(1)
   })
   const host = await Promise.race([opening, asked.then(() => sleep(OPENING_GRACE_MS, null))])
@@ -118,15 +119,15 @@ export function readConfigFile(path: string): string {
   }
 }
 
-function tellLastWords(logger: Logger, error: unknown): void {
+function logFatal(logger: Logger, error: unknown): void {
   logger.logEvent('fatal', 'node stops at once', { err: error })
   logger.flush()
 }
 
 /** Logs the error and ends the process. An error that nothing handles may have done any harm. */
-function failStop(logger: Logger): (error: unknown) => never {
+function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
   const die = (error: unknown): never => {
-    tellLastWords(logger, error)
+    logFatal(logger, error)
     return endAtOnce(1)
   }
   process.on('uncaughtException', die)
@@ -189,7 +190,7 @@ async function open(
     onFatal: die,
   })
   const node = host.start(config.voters)
-  await settle(host, { metrics: node.metrics, random, logEvent })
+  await watchMemoryAndDisk(random, { metrics: node.metrics, logEvent, volume: () => host.volume() })
   logEvent('info', 'node started', {
     clusterId,
     endpoints: host.endpoints.map(
@@ -235,21 +236,14 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
 }
 
 /** Sets up the memory of the process, and the watch on its disk, once the node is open. */
-async function settle(
-  host: NodeHost,
-  options: {
-    readonly metrics: MetricsRegistry
-    readonly random: Random
-    readonly logEvent: LogEvent
-  },
-): Promise<void> {
+async function watchMemoryAndDisk(random: Random, disk: DiskSpaceOptions): Promise<void> {
   const [{ letHeapGrow, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([
     import('./heap-memory.ts'),
     import('./disk-space.ts'),
   ])
   letHeapGrow()
-  releaseMemoryWhenQuiet(options.random)
-  new DiskSpace({ ...options, volume: () => host.volume() }).watch()
+  releaseMemoryWhenQuiet(random)
+  new DiskSpace(disk).watch()
 }
 
 /** A node that joins a cluster cannot make up an id: the cluster would refuse it. */
@@ -302,13 +296,11 @@ async function createInitialTopics(
     })
     .catch((err: unknown) => logEvent('error', 'initial topics not created', { err }))
   for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
-    if (errorCode === TOPIC_ALREADY_EXISTS) continue
-    if (errorCode === 0) logEvent('info', 'initial topic created', { topic: name })
+    if (errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue
+    if (errorCode === errorCodes.NONE) logEvent('info', 'initial topic created', { topic: name })
     else logEvent('error', 'initial topic not created', { topic: name, errorCode, errorMessage })
   }
 }
-
-const TOPIC_ALREADY_EXISTS = 36
 
 /**
  * Resolves at the first SIGTERM or SIGINT; a second one ends the process at once. It listens from the beginning: the

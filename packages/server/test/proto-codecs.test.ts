@@ -14,7 +14,7 @@ import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
 import { cutFrame, FrameAssembler, MAX_PIECE_BYTES } from '../src/rpc/frame-assembler.ts'
 import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
-import { decodeFrame, encodeFrame, readInt } from '../src/rpc/wire.ts'
+import { decodeFrame, encodePieces, readInt } from '../src/rpc/wire.ts'
 
 /** Bytes stand as `{ $bytes: hex }` in JSON. */
 const withBytes = (_key: string, value: unknown): unknown =>
@@ -254,7 +254,7 @@ test('integers up to the safe ones are the zigzag varints of protobuf', () => {
   const values = [0, 1, -1, 63, 64, -64, -65, 2 ** 27 - 1, 2 ** 27, -(2 ** 27), -(2 ** 27) - 1]
   for (let power = 28; power < 53; power++) values.push(2 ** power, -(2 ** power), 2 ** power - 1)
   for (const value of [...values, Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER]) {
-    const ours = encodeFrame(writer => writer.sint64(value))
+    const ours = concatBytes(encodePieces(writer => writer.sint64(value)))
     expect([value, ...ours]).toEqual([value, ...zigzagVarint(BigInt(value))])
     expect(decodeFrame(ours, readInt)).toBe(value)
   }

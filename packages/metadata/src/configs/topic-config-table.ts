@@ -42,37 +42,3 @@ unclean.leader.election.enable | boolean | false | unclean.leader.election.enabl
 `,
   'topic',
 )
-
-/** Keys of a consumer, share or streams group (resource type GROUP). The fourth column is as for topics. */
-export const groupConfigs = parseTable(
-  `
-consumer.assignment.interval.ms | int | 1000 | group.consumer.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a consumer group.
-consumer.heartbeat.interval.ms | int | 5000 | group.consumer.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-consumer.session.timeout.ms | int | 45000 | group.consumer.session.timeout.ms | >=1 | Silence after which a member is out.
-share.assignment.interval.ms | int | 1000 | group.share.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a share group.
-share.auto.offset.reset | string | latest | share.auto.offset.reset |  | Where a share group begins: latest, earliest, or by_duration:<ISO 8601 duration>.
-share.delivery.count.limit | int | 5 | group.share.delivery.count.limit | >=1 | Delivery attempts of a record.
-share.heartbeat.interval.ms | int | 5000 | group.share.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-share.isolation.level | string | read_uncommitted | share.isolation.level | {read_committed,read_uncommitted} | Whether records of open and aborted transactions are delivered.
-share.partition.max.record.locks | int | 2000 | group.share.partition.max.record.locks | >=100 | Records of a partition that are locked at a time.
-share.record.lock.duration.ms | int | 30000 | group.share.record.lock.duration.ms | >=1000 | How long a record is locked for one consumer.
-share.renew.acknowledge.enable | boolean | true | share.renew.acknowledge.enable |  | Whether consumers may renew a lock.
-share.session.timeout.ms | int | 45000 | group.share.session.timeout.ms | >=1 | Silence after which a member is out.
-streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a streams group.
-streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | How long the first assignment of an empty group waits for more members.
-streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | Standby copies of each stateful task.
-streams.session.timeout.ms | int | 45000 | group.streams.session.timeout.ms | >=1 | Silence after which a member is out.
-`,
-  'topic',
-)
-
-/** Keys of a client metrics subscription (resource type CLIENT_METRICS, KIP-714). */
-export const clientMetricsConfigs = parseTable(
-  `
-interval.ms | int | 300000 |  | 100..3600000 | Time between two pushes of a client.
-match | list |  |  |  | Which clients, as label=pattern.
-metrics | list |  |  |  | Prefixes of the metrics that are pushed; * is all.
-`,
-  'topic',
-)

@@ -3,7 +3,7 @@ import type { Disk, DiskFile, OpenOptions, VolumeSize } from '@trimaran/common'
 
 /**
  * A node's disk, whose use ends in two cases. When the node is halted, its open files are closed and later calls fail.
- * When a write fails, nobody knows what is stored, and a broker has only this one log directory; so the node must stop
+ * When a write fails, it is unknown what is stored, and a broker has only this one log directory; so the node must stop
  * and let others lead (docs/decisions.md, 14). A failed read does not stop the node, because the file may just not
  * exist.
  */

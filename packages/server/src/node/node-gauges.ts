@@ -40,23 +40,13 @@ export function registerNodeGauges(
   controller: Controller | null,
 ): void {
   const quorum = (name: string, help: string) => bean('kafka.server', 'raft-metrics', name, help)
-  registry.gauge(
-    quorum('current-leader', 'Node that leads the quorum; -1: none known'),
-    () => raft.status.leaderId ?? -1,
-  )
-  registry.gauge(quorum('current-epoch', 'Epoch of the quorum'), () => raft.status.epoch)
-  registry.gauge(
-    quorum('high-watermark', 'End of what the quorum has committed'),
-    () => raft.status.highWatermark,
-  )
-  registry.gauge(
-    quorum('log-end-offset', 'End of the quorum log here'),
-    () => raft.status.logEndOffset,
-  )
-  registry.gauge(
-    quorum('number-of-voters', 'Voters of the quorum'),
-    () => raft.status.voters.length,
-  )
+  const gauge = (name: string, help: string, read: (status: RaftStatus) => number): void =>
+    registry.gauge(quorum(name, help), () => read(raft.status))
+  gauge('current-leader', 'Node that leads the quorum; -1: none known', now => now.leaderId ?? -1)
+  gauge('current-epoch', 'Epoch of the quorum', now => now.epoch)
+  gauge('high-watermark', 'End of what the quorum has committed', now => now.highWatermark)
+  gauge('log-end-offset', 'End of the quorum log here', now => now.logEndOffset)
+  gauge('number-of-voters', 'Voters of the quorum', now => now.voters.length)
   // Strimzi's dashboard expects the state as a label, and a series only for the present state.
   for (const role of quorumRoles) {
     registry.gauge(

@@ -1,7 +1,8 @@
-import { zeroUuid } from '@trimaran/common'
+import { partitionKey, zeroUuid } from '@trimaran/common'
 import type { BrokerId, Clock, HostPort, NodeId, Offset, TopicId, Voter } from '@trimaran/common'
 import type { Broker, HostedPartition, LifecycleState, ReplicationStatus } from '@trimaran/broker'
 import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
 
@@ -106,10 +107,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   return {
     nodeId: config.nodeId,
     clusterId: config.clusterId,
-    roles: [
-      ...(config.roles.broker ? (['broker'] as const) : []),
-      ...(config.roles.controller ? (['controller'] as const) : []),
-    ],
+    roles: (['broker', 'controller'] as const).filter(name => config.roles[name]),
     controllerId: leaderId ?? -1,
     metadataOffset: image.endOffset,
     diskWaitMs: Math.round(sources.diskWaitMs),
@@ -144,33 +142,24 @@ function brokerPart(broker: Broker): NodeStatus['broker'] {
 
 function partitionParts(image: Image, broker: Broker | null): readonly PartitionStatus[] {
   const hosted = new Map<string, HostedPartition>()
-  for (const one of broker?.partitions() ?? []) hosted.set(`${one.topicId}/${one.partition}`, one)
+  for (const one of broker?.partitions() ?? [])
+    hosted.set(partitionKey(one.topicId, one.partition), one)
   const parts: PartitionStatus[] = []
   for (const topic of image.topicsById.values()) {
-    for (const {
-      partition,
-      leader,
-      leaderEpoch,
-      partitionEpoch,
-      replicas,
-      isr,
-      elr = [],
-      lastKnownElr = [],
-      recovering,
-    } of topic.partitions) {
+    for (const state of topic.partitions) {
       parts.push({
         topic: topic.name,
         topicId: topic.id,
-        partition,
-        leader,
-        leaderEpoch,
-        partitionEpoch,
-        replicas,
-        isr,
-        elr,
-        lastKnownElr,
-        recovering,
-        local: localPart(hosted.get(`${topic.id}/${partition}`)),
+        partition: state.partition,
+        leader: state.leader,
+        leaderEpoch: state.leaderEpoch,
+        partitionEpoch: state.partitionEpoch,
+        replicas: state.replicas,
+        isr: state.isr,
+        elr: state.elr ?? [],
+        lastKnownElr: state.lastKnownElr ?? [],
+        recovering: state.recovering,
+        local: localPart(hosted.get(partitionKey(topic.id, state.partition))),
       })
     }
   }
@@ -181,25 +170,15 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
 function localPart(hosted: HostedPartition | undefined): PartitionStatus['local'] {
   if (hosted === undefined) return null
-  const {
-    role,
-    isrState,
-    effectiveMinIsr: minInSyncReplicas,
-    highWatermark,
-    lastStableOffset,
-    logStartOffset,
-    logEndOffset,
-    sizeBytes,
-  } = hosted
   return {
-    role,
-    isrState,
-    minInSyncReplicas,
-    highWatermark,
-    lastStableOffset,
-    logStartOffset,
-    logEndOffset,
-    sizeBytes,
+    role: hosted.role,
+    isrState: hosted.isrState,
+    minInSyncReplicas: hosted.effectiveMinIsr,
+    highWatermark: hosted.highWatermark,
+    lastStableOffset: hosted.lastStableOffset,
+    logStartOffset: hosted.logStartOffset,
+    logEndOffset: hosted.logEndOffset,
+    sizeBytes: hosted.sizeBytes,
   }
 }
 
@@ -213,7 +192,7 @@ export function describeQuorum(
     Number.isFinite(monotonicMs)
       ? Math.round(clock.wallMs() - (clock.monotonicMs() - monotonicMs))
       : -1
-  const told = status.replicas.map(replica => {
+  const replicas = status.replicas.map(replica => {
     const timeOf = (monotonicMs: number): number =>
       replica.hasFetched ? toWallMs(monotonicMs) : -1
     const place = replica.isVoter
@@ -230,17 +209,17 @@ export function describeQuorum(
       lastCaughtUpTimestampMs: timeOf(replica.lastCaughtUpMs),
     }
   })
-  const voters = told.filter(({ isVoter }) => isVoter)
+  const voters = replicas.filter(({ isVoter }) => isVoter)
   // A voter whose disk is lost stays a voter until it is removed. The node that has come in its place is an observer.
   const unheard = status.voters.filter(({ nodeId }) => !voters.some(each => each.nodeId === nodeId))
   return {
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     errorMessage: null,
     leaderId: status.leaderId ?? -1,
     leaderEpoch: status.epoch,
     highWatermark: status.highWatermark,
     voters: [...voters, ...unheard.map(toUnheard)],
-    observers: told.filter(({ isVoter }) => !isVoter),
+    observers: replicas.filter(({ isVoter }) => !isVoter),
   }
 }
 

@@ -7,7 +7,7 @@ export interface Logger {
   flush(): void
 }
 
-export const silentLogger: Logger = { logEvent: () => {}, flush: () => {} }
+const silentLogger: Logger = { logEvent: () => {}, flush: () => {} }
 
 export interface LoggerOptions {
   readonly level: LogLevel | 'silent'

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 
 /** Segment files that a node keeps open if the limit of the process is unknown, or as small as it gets (1,024). */
-export const openSegmentFilesMin = 512
+const openSegmentFilesMin = 512
 /** Each open file takes about 1 KiB of the kernel's memory. */
 const openSegmentFilesMax = 4096
 

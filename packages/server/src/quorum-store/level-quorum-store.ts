@@ -179,7 +179,8 @@ export class LevelQuorumStore implements QuorumStore {
         const batch = this.#queue
         this.#queue = []
         const { sequence } = this.#state
-        await this.#db.batch(operationsOf(batch), { sync: true })
+        const operations = batch.flatMap(write => write.operations)
+        await this.#db.batch(operations, { sync: true })
         // A killed node must not learn of its writes, because it would answer other nodes.
         if (this.#dead) return
         for (const { done } of batch) done()
@@ -200,15 +201,6 @@ export class LevelQuorumStore implements QuorumStore {
       error instanceof ClusterError ? error : diskError('write the quorum log to', 'level', error),
     )
   }
-}
-
-function operationsOf(
-  batch: readonly { readonly operations: readonly Operation[] }[],
-): Operation[] {
-  const first = batch[0]
-  return batch.length === 1 && first !== undefined
-    ? [...first.operations]
-    : batch.flatMap(({ operations }) => operations)
 }
 
 function planSnapshot(

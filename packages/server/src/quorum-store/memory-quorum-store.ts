@@ -8,17 +8,9 @@ import type {
   Snapshot,
 } from '@trimaran/raft'
 
-/** The state of a voter that has never written: epoch 0, no vote, an empty log. */
-export const emptyDurableState: DurableState = {
-  vote: { epoch: 0, votedFor: null, led: false },
-  snapshot: null,
-  logStartOffset: 0,
-  entries: [],
-}
-
 /** A store in memory. It outlives a killed node, as a disk would, but not the process. */
 export class MemoryQuorumStore {
-  #vote: DurableVote = emptyDurableState.vote
+  #vote: DurableVote = { epoch: 0, votedFor: null, led: false }
   #snapshot: Snapshot | null = null
   #logStartOffset = 0
   readonly #entries: Entry[] = []

@@ -55,13 +55,7 @@ export type Envelope =
   | { readonly kind: 'hello'; readonly hello: Hello }
   | { readonly kind: 'quorum'; readonly message: Message }
   | {
-      readonly kind: 'request'
-      readonly id: number
-      readonly call: PeerRequestKind
-      readonly body: unknown
-    }
-  | {
-      readonly kind: 'response'
+      readonly kind: 'request' | 'response'
       readonly id: number
       readonly call: PeerRequestKind
       readonly body: unknown

@@ -4,7 +4,7 @@ import { encodeEnvelope } from './envelope.ts'
 import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelope.ts'
 
 /** Requests to one peer that have no answer yet: heartbeats, fetches and admin requests are few per peer. */
-export const MAX_PENDING_PER_PEER = 4096
+const MAX_PENDING_PER_PEER = 4096
 
 /**
  * At each start a node numbers its requests from a random number on. A peer may answer a request of the former process

@@ -120,12 +120,6 @@ export class ProtoWriter {
     return pieces
   }
 
-  /** All that was written, joined into one piece. */
-  finish(): Uint8Array {
-    const pieces = this.pieces()
-    return pieces.length === 1 ? (pieces[0] as Uint8Array) : Buffer.concat(pieces)
-  }
-
   #varint(value: number): void {
     let rest = value
     while (rest >= MORE) {

@@ -291,12 +291,6 @@ export function encodePieces(encode: (writer: Writer) => void): readonly Uint8Ar
   return writer.pieces()
 }
 
-export const encodeFrame = (encode: (writer: Writer) => void): Uint8Array => {
-  const writer = new ProtoWriter()
-  encode(writer)
-  return writer.finish()
-}
-
 export function sizeOf(pieces: readonly Uint8Array[]): number {
   let sizeBytes = 0
   for (const piece of pieces) sizeBytes += piece.length
