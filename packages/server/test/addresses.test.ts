@@ -1,8 +1,8 @@
 import { lookup } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { afterEach, expect, test, vi } from 'vitest'
-import { KafkaListener } from '../src/listener/kafka-listener.ts'
+import { expect, test, vi } from 'vitest'
+import { echo, listening } from './support/listening.ts'
 
 /** As macOS, Fedora and Debian have it in /etc/hosts. */
 const bothFamilies = [
@@ -12,29 +12,9 @@ const bothFamilies = [
 vi.mock('node:dns/promises', () => ({ lookup: vi.fn<() => Promise<unknown>>() }))
 const found = vi.mocked(lookup) as unknown as ReturnType<typeof vi.fn>
 
-const open = new Set<KafkaListener>()
-afterEach(() => {
-  for (const listener of open) listener.destroy()
-  open.clear()
-})
-
 async function listenOn(host: string): Promise<number> {
-  const listener = new KafkaListener({
-    listeners: [{ name: 'PLAINTEXT', host, port: 0 }],
-    limits: {
-      requestMaxBytes: 1000,
-      queuedMaxBytes: 1000,
-      connectionsMaxIdleMs: -1,
-      maxConnections: 10,
-      maxConnectionsPerIp: 10,
-    },
-    logEvent: () => {},
-    handle: () => Promise.resolve(null),
-    failed: () => {},
-  })
-  open.add(listener)
-  const [bound] = await listener.listen()
-  return bound?.port ?? 0
+  const { port } = await listening(echo, {}, { listeners: [{ name: 'PLAINTEXT', host, port: 0 }] })
+  return port
 }
 
 async function canConnect(host: string, port: number): Promise<boolean> {

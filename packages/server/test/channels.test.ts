@@ -1,6 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { ClusterError, concatBytes, Prng, zeroUuid } from '@trimaran/common'
-import type { Clock, NodeId } from '@trimaran/common'
+import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { type ControllerRequests } from '@trimaran/metadata'
@@ -11,7 +12,8 @@ import { PeerRpc } from '../src/rpc/peer-rpc.ts'
 import { PeerReplicaChannel } from '../src/rpc/replica-channel.ts'
 
 type Unregistered = ControllerRequests['unregisterBroker']['response']
-const ok: Unregistered = { errorCode: 0, errorMessage: null }
+type SentCall = { to: NodeId; envelope: Extract<Envelope, { id: number }> }
+const ok: Unregistered = { errorCode: errorCodes.NONE, errorMessage: null }
 
 /** One node's side of its links: what it sends is kept, what it receives is given by the test. */
 class Side {
@@ -22,12 +24,8 @@ class Side {
   readonly rpc: PeerRpc
 
   constructor(seed = 1) {
-    this.rpc = this.#makeRpc(seed)
-  }
-
-  #makeRpc(seed: number): PeerRpc {
-    return new PeerRpc({
-      clock: this.clock as Clock,
+    this.rpc = new PeerRpc({
+      clock: this.clock,
       random: new Prng(seed),
       send: (to, frame) => {
         if (!this.up.has(to)) return false
@@ -45,18 +43,12 @@ class Side {
   }
 
   answer(at: number, response: unknown = ok): void {
-    const { to, envelope } = this.sent[at] as {
-      to: NodeId
-      envelope: Envelope & { kind: 'request' }
-    }
+    const { to, envelope } = this.sent[at] as SentCall
     this.#receive(to, { kind: 'response', id: envelope.id, call: envelope.call, body: response })
   }
 
   fail(at: number, code: string): void {
-    const { to, envelope } = this.sent[at] as {
-      to: NodeId
-      envelope: Envelope & { kind: 'request' }
-    }
+    const { to, envelope } = this.sent[at] as SentCall
     this.#receive(to, { kind: 'failure', failure: { id: envelope.id, code, message: 'no' } })
   }
 
@@ -64,7 +56,7 @@ class Side {
     const controller =
       local === null ? null : { request: (kind: string) => local(kind) as Promise<never> }
     return new PeerControllerChannel({
-      clock: this.clock as Clock,
+      clock: this.clock,
       nodeId: 1,
       rpc: this.rpc,
       local: controller,
@@ -81,8 +73,6 @@ const codeOf = (promise: Promise<unknown>): Promise<string> =>
     () => 'answered',
     (error: unknown) => (error as ClusterError).code,
   )
-/** Lets every promise that is due settle. */
-const settle = (): Promise<void> => new Promise(resolve => setImmediate(resolve))
 
 const unregister = (side: Side, to: NodeId = 2, timeoutMs = 1000): Promise<Unregistered> =>
   side.rpc.request(to, 'unregisterBroker', { brokerId: 9 }, timeoutMs)
@@ -98,7 +88,8 @@ test('an answer goes to the request that it belongs to, whatever the order', asy
 test('an answer from another peer than the one that was asked is ignored', async () => {
   const side = new Side()
   const asked = codeOf(unregister(side))
-  side.rpc.receive(3, { kind: 'response', id: 1, call: 'unregisterBroker', body: ok })
+  const { id } = (side.sent[0] as SentCall).envelope
+  side.rpc.receive(3, { kind: 'response', id, call: 'unregisterBroker', body: ok })
   side.clock.advance(1000)
   expect(await asked).toBe('RPC_TIMEOUT')
 })
@@ -129,7 +120,7 @@ test('what is served is answered on the link, errors by their code', async () =>
   const side = new Side()
   side.rpc.receive(2, { kind: 'request', id: 7, call: 'unregisterBroker', body: { brokerId: 1 } })
   side.rpc.receive(3, { kind: 'request', id: 8, call: 'describeQuorum', body: {} })
-  await settle()
+  await nextTurn()
   expect(side.served).toEqual(['unregisterBroker of 2', 'describeQuorum of 3'])
   expect(side.sent).toEqual([
     { to: 2, envelope: { kind: 'response', id: 7, call: 'unregisterBroker', body: ok } },
@@ -156,7 +147,7 @@ test('a follower fetch waits for its long poll and a margin, no longer', async (
     }),
   )
   side.clock.advance(2499)
-  await settle()
+  await nextTurn()
   expect(side.sent).toHaveLength(1)
   side.clock.advance(1)
   expect(await fetch).toBe('RPC_TIMEOUT')
@@ -179,7 +170,7 @@ test('a request waits for a leader to be known, and follows it to the next one a
   channel.leaderChanged(3)
   expect(side.sent.map(({ to }) => to)).toEqual([2, 3])
   side.answer(0, { errorCode: 99, errorMessage: null })
-  await settle()
+  await nextTurn()
   side.answer(1)
   expect(await asked).toEqual(ok)
 })
@@ -190,7 +181,7 @@ test('a node that is not the controller yet is asked again after a moment', asyn
   channel.leaderChanged(2)
   const asked = channel.request('unregisterBroker', { brokerId: 9 })
   side.fail(0, 'NOT_CONTROLLER')
-  await settle()
+  await nextTurn()
   side.clock.advance(20)
   expect(side.sent).toHaveLength(2)
   side.answer(1)
@@ -218,7 +209,7 @@ test('what a repeated request finds done is done, and what a first one finds don
   const deleted = channel.request('deleteTopics', { topics: [{ name: 'a', topicId: null }] }, 1000)
   channel.leaderChanged(2)
   side.answer(4, { topics: [missing, refused] })
-  expect(await deleted).toEqual({ topics: [{ ...topic, errorCode: 0 }, refused] })
+  expect(await deleted).toEqual({ topics: [{ ...topic, errorCode: errorCodes.NONE }, refused] })
 })
 
 test('who was told that it asked the wrong node has asked nobody yet', async () => {
@@ -231,7 +222,7 @@ test('who was told that it asked the wrong node has asked nobody yet', async () 
     1000,
   )
   side.fail(0, 'NOT_CONTROLLER')
-  await settle()
+  await nextTurn()
   side.clock.advance(100)
   const gone = { errorCode: errorCodes.VOTER_NOT_FOUND, errorMessage: 'no voter' }
   side.answer(1, gone)
@@ -247,7 +238,7 @@ test('without an answer in time the last reason is given, and nothing is sent af
   channel.leaderChanged(2)
   const refused = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 100))
   side.fail(0, 'NOT_CONTROLLER')
-  await settle()
+  await nextTurn()
   side.clock.advance(100)
   expect(await refused).toBe('NOT_CONTROLLER')
   const sent = side.sent.length
@@ -265,14 +256,14 @@ test('stopping fails what waits, halting says nothing to anybody', async () => {
   void codeOf(unregister(halted)).then(() => (told = true))
   halted.rpc.halt()
   halted.clock.advance(10_000)
-  await settle()
+  await nextTurn()
   expect(told).toBe(false)
 })
 
 test('an answer to an earlier life of this node is not taken for one to this life', async () => {
   const before = new Side(1)
   void unregister(before)
-  const { envelope } = before.sent[0] as { envelope: Envelope & { kind: 'request' } }
+  const { envelope } = before.sent[0] as SentCall
   const now = new Side(2)
   const asked = unregister(now)
   // The peer answers late, over the link that it has now.

@@ -1,9 +1,8 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { systemClock } from '../src/ports/clock.ts'
 
-const nextTurn = (): Promise<void> => new Promise(settle => setImmediate(settle))
-
-test('what is due already wakes in the next turn of the event loop, not in the call and not a timer later', async () => {
+test('a wake that is due already runs in the next turn of the event loop, not in the call and not a timer later', async () => {
   let isAwake = false
   systemClock.wakeAt(systemClock.monotonicMs() - 1, () => (isAwake = true))
   expect(isAwake).toBe(false)

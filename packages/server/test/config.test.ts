@@ -1,16 +1,7 @@
-import {
-  globSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { tmpdir } from 'node:os'
+import { globSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { brokerConfigs, ownConfigs, topicConfigs } from '@trimaran/metadata'
 import { loadConfig } from '../src/config/server-config.ts'
@@ -19,6 +10,7 @@ import { inertKind } from '../src/config/inert-keys.ts'
 import { claimDirectory } from '../src/config/data-directory.ts'
 import { readEnvironment } from '../src/config/environment.ts'
 import { parseProperties } from '../src/config/properties-file.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
 const load = (settings: Record<string, string>): ReturnType<typeof loadConfig> =>
   loadConfig({ overrides: settings })
@@ -379,8 +371,7 @@ test.each<[Record<string, string>, RegExp]>([
 })
 
 describe('a data directory', () => {
-  const scratch = mkdtempSync(join(tmpdir(), 'trimaran-directory-'))
-  afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+  const scratch = scratchDirectory()
   const prng = new Prng(1)
 
   test('is claimed once, in the form that Kafka writes, and recognised ever after', () => {

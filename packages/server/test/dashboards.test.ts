@@ -1,35 +1,27 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { served, withoutCounterpart } from './published-dashboards.ts'
-import { sleep } from '../../cluster/test/support/clusters.ts'
-import { KafkaClient } from './support/kafka-client.ts'
-import { anyPorts, killNodes, NodeProcess, portOf } from './support/node-process.ts'
+import type { KafkaClient } from './support/kafka-client.ts'
+import { killNodes, nodeWithOrders } from './support/node-process.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-dashboards-'))
+const directory = scratchDirectory()
 const read = (path: string): string =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8')
 const names = new Set<string>()
 let text = ''
 
 beforeAll(async () => {
-  const node = new NodeProcess(
-    { ...anyPorts, 'http.listener': '127.0.0.1:0', 'log.dirs': directory },
-    { KAFKA_CREATE_TOPICS: 'orders:2:1' },
-  )
-  await node.logged('initial topic created')
-  const port = Number((await node.logged('http served'))['port'])
-  const client = new KafkaClient(portOf(await node.logged('node started')))
-  while ((await client.produce('orders', 0, 'hello')).errorCode !== 0);
+  const { http, client } = await nodeWithOrders(directory)
   await client.consume('orders', 0)
   await commit(client, 'orders')
   // Percentiles appear with the first regular update of the metrics.
   while (!/totaltimems\{request="Fetch",quantile="0.99"\} [\d.]+\n/.test(text)) {
     await sleep(200)
-    text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()
+    text = await (await fetch(`${http}/metrics`)).text()
   }
   for (const { samples } of readPrometheusText(text).values())
     for (const { name } of samples) names.add(name)
@@ -46,15 +38,12 @@ async function commit(client: KafkaClient, name: string): Promise<void> {
       memberId: '',
       topics: [{ name, partitions }],
     })
-    if (topics[0]?.partitions[0]?.errorCode === 0) return
+    if (topics[0]?.partitions[0]?.errorCode === errorCodes.NONE) return
     await sleep(50)
   }
 }
 
-afterAll(() => {
-  killNodes()
-  rmSync(directory, { recursive: true, force: true })
-})
+afterAll(killNodes)
 
 test.each(served)('a node serves what dashboards query: $source', ({ names: queried }) => {
   // A lone node has no errors yet and waits for no replicas, so these two are missing.

@@ -1,7 +1,6 @@
 import * as fs from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { ClusterError } from '@trimaran/common'
 import type { Disk } from '@trimaran/common'
 import { diskSuite } from '@trimaran/log/testing'
@@ -9,6 +8,7 @@ import { GuardedDisk } from '../src/node/guarded-disk.ts'
 import { LateDisk } from '../src/late-disk/late-disk.ts'
 import { MemoryDisk } from '../src/ports/memory-disk.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
 const lateDisks: LateDisk[] = []
 
@@ -25,14 +25,8 @@ function lateDisk(disk: NodeDisk): LateDisk {
   return late
 }
 
-const scratch = fs.mkdtempSync(join(tmpdir(), 'trimaran-disk-'))
-afterAll(() => fs.rmSync(scratch, { recursive: true, force: true }))
-let roots = 0
-function newRoot(): string {
-  const root = join(scratch, `disk-${roots++}`)
-  fs.mkdirSync(root)
-  return root
-}
+const scratch = scratchDirectory()
+const newRoot = (): string => fs.mkdtempSync(join(scratch, 'disk-'))
 
 const kinds: readonly (readonly [name: string, make: () => Disk])[] = [
   ['the file system', () => new NodeDisk(newRoot())],

@@ -1,10 +1,9 @@
 import * as fs from 'node:fs'
 import { request } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, describe, expect, test } from 'vitest'
+import { afterEach, describe, expect, test } from 'vitest'
 import { ClusterError, Prng } from '@trimaran/common'
-import type { Disk, Random } from '@trimaran/common'
+import type { Disk } from '@trimaran/common'
 import { diskSuite } from '@trimaran/log/testing'
 import { loadConfig } from '../src/config/server-config.ts'
 import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
@@ -14,27 +13,14 @@ import { serveHttp, type HttpServer } from '../src/http/http-server.ts'
 import type { NodeStorage } from '../src/node-host.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
 import { MemoryStorage } from '../src/node-storage.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const scratch = fs.mkdtempSync(join(tmpdir(), 'trimaran-faults-'))
-afterAll(() => fs.rmSync(scratch, { recursive: true, force: true }))
-let roots = 0
-function newRoot(): string {
-  const root = join(scratch, `disk-${roots++}`)
-  fs.mkdirSync(root)
-  return root
-}
-
-function randomOf(seed: number): Random {
-  const numbers = new Prng(seed)
-  return {
-    between: (min, max) => numbers.between(min, max),
-    bytes: count => new Uint8Array(count),
-  }
-}
+const scratch = scratchDirectory()
+const newRoot = (): string => fs.mkdtempSync(join(scratch, 'disk-'))
 
 function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskTrouble; root: string } {
   const root = newRoot()
-  const trouble = new DiskTrouble(randomOf(seed))
+  const trouble = new DiskTrouble(new Prng(seed))
   return { disk: new FaultyDisk(new NodeDisk(root), root, trouble), trouble, root }
 }
 const codeOf = (action: () => unknown): string => {
@@ -66,7 +52,7 @@ test('a power cut takes only what no fsync has covered, and does take it', async
     file.append([Buffer.alloc(50, 2)])
     // An fsync that is under way when power fails covers nothing.
     const never = file.sync()
-    disk.unsynced.cutPower(randomOf(seed))
+    disk.unsynced.cutPower(new Prng(seed))
     const left = fs.readFileSync(join(root, 'log'))
     expect(left.subarray(0, 100)).toEqual(Buffer.alloc(100, 1))
     expect(left.length).toBeLessThanOrEqual(150)
@@ -92,7 +78,7 @@ test('names go that their directory was not synced for, the newest first; synced
     disk.open('a/one', { create: true }).close()
     disk.rename('a/old', 'a/new')
     disk.makeDirectory('b/c')
-    disk.unsynced.cutPower(randomOf(seed))
+    disk.unsynced.cutPower(new Prng(seed))
     const names = fs.readdirSync(join(root, 'a')).sort()
     outcomes.add([...names, ...(fs.existsSync(join(root, 'b/c')) ? ['b/c'] : [])].join())
   }
@@ -112,7 +98,7 @@ test('what was synced under another name is durable under the new one; truncated
     file.truncate(5)
     file.append([Buffer.alloc(10, 3)])
     await under
-    disk.unsynced.cutPower(randomOf(seed))
+    disk.unsynced.cutPower(new Prng(seed))
     const left = fs.readFileSync(join(root, 'b/log'))
     expect(left.subarray(0, 5)).toEqual(Buffer.alloc(5, 1))
     expect(left.length).toBeLessThanOrEqual(15)
@@ -172,7 +158,8 @@ async function switches(): Promise<{
 }> {
   const state = { failures: [] as string[], deaths: 0 }
   const faults = new FaultSwitches({
-    ...{ random: randomOf(1), logEvent: () => {} },
+    random: new Prng(1),
+    logEvent: () => {},
     onFailure: error => state.failures.push(error.code),
     die: () => state.deaths++,
   })

@@ -1,33 +1,21 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { registryBeans } from '@trimaran/broker'
 import { bean, MetricsRegistry } from '@trimaran/common/metrics'
 import { answerRequest } from '../src/http/jolokia/agent.ts'
 import { BeanTable } from '../src/http/jolokia/bean-table.ts'
 import { pathParts, requestOfPath } from '../src/http/jolokia/requests.ts'
-import { KafkaClient } from './support/kafka-client.ts'
-import { anyPorts, killNodes, NodeProcess, portOf } from './support/node-process.ts'
+import { killNodes, nodeWithOrders } from './support/node-process.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-jolokia-'))
+const directory = scratchDirectory()
 let url = ''
 
 beforeAll(async () => {
-  const node = new NodeProcess(
-    { ...anyPorts, 'http.listener': '127.0.0.1:0', 'log.dirs': directory },
-    { KAFKA_CREATE_TOPICS: 'orders:2:1' },
-  )
-  await node.logged('initial topic created')
-  url = `http://127.0.0.1:${String((await node.logged('http served'))['port'])}/jolokia`
-  const client = new KafkaClient(portOf(await node.logged('node started')))
-  while ((await client.produce('orders', 0, 'hello')).errorCode !== 0);
+  const { http, client } = await nodeWithOrders(directory)
+  url = `${http}/jolokia`
   client.close()
 }, 60_000)
-afterAll(() => {
-  killNodes()
-  rmSync(directory, { recursive: true, force: true })
-})
+afterAll(killNodes)
 
 const get = async (path: string): Promise<unknown> => (await fetch(`${url}${path}`)).json()
 const post = async (body: unknown): Promise<unknown> =>

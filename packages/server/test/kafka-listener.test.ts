@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
 import { AssertionError, passOn, Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
@@ -62,7 +63,7 @@ test('frames cut at every byte, or a thousand in one chunk, are the same frames 
   drip.socket.setNoDelay(true)
   for (const byte of expected) {
     drip.send(Buffer.from([byte]))
-    await new Promise(resolve => setImmediate(resolve))
+    await nextTurn()
   }
   expect(await drip.receive(expected.length)).toEqual(expected)
   const flood = dial()
@@ -93,10 +94,10 @@ test('answers are written in the order of the requests, whatever the order in wh
   )
   const client = dial()
   client.send(Buffer.concat([text('one'), text('two'), text('six')]))
-  while (answers.length < 3) await new Promise(resolve => setImmediate(resolve))
+  while (answers.length < 3) await nextTurn()
   answers[2]?.()
   answers[1]?.()
-  await new Promise(resolve => setImmediate(resolve))
+  await nextTurn()
   expect(client.received).toHaveLength(0)
   answers[0]?.()
   expect((await client.receive(21)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
@@ -119,7 +120,7 @@ test('what clients make a node hold, and how long requests wait, can be read', a
   // These are two requests of one api, so the second waits for the first.
   const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
   client.send(Buffer.concat([request, request]))
-  while (answers.length < 1) await new Promise(resolve => setImmediate(resolve))
+  while (answers.length < 1) await nextTurn()
   expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
   expect(read('kafka_network_socketserver_connections_total')).toBe(1)
   expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
@@ -127,7 +128,7 @@ test('what clients make a node hold, and how long requests wait, can be read', a
   expect(read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
   expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
   answers[0]?.()
-  while (answers.length < 2) await new Promise(resolve => setImmediate(resolve))
+  while (answers.length < 2) await nextTurn()
   answers[1]?.()
   await client.receive(2008)
   expect(waitedMs[0]).toBeLessThan(100)
@@ -166,10 +167,10 @@ test('a request waits for the answer to an earlier one of its kind, and others g
   })
   const client = dial()
   client.send(Buffer.concat(['fetch 1', 'metadata', 'fetch 2'].map(text)))
-  while (handled.length < 2) await new Promise(resolve => setImmediate(resolve))
+  while (handled.length < 2) await nextTurn()
   expect(handled).toEqual(['fetch 1', 'metadata'])
   answers[0]?.()
-  while (handled.length < 3) await new Promise(resolve => setImmediate(resolve))
+  while (handled.length < 3) await nextTurn()
   answers[1]?.()
   answers[2]?.()
   await client.receive(11 + 12 + 11)
@@ -244,7 +245,7 @@ test('a client that half-closes still gets the answers to what it asked, then th
   client.socket.end(Buffer.concat([text('one'), text('two')]))
   await client.ended
   expect(client.received.toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwo')
-  while (listener.connectionCount > 0) await new Promise(resolve => setImmediate(resolve))
+  while (listener.connectionCount > 0) await nextTurn()
 })
 
 test('a client that half-closes and is gone does not keep its connection for as long as it asked to wait', async () => {
@@ -253,7 +254,7 @@ test('a client that half-closes and is gone does not keep its connection for as 
   gone.socket.end(text('long poll'))
   waiting.send(text('long poll'))
   await gone.ended
-  while (listener.connectionCount > 1) await new Promise(resolve => setImmediate(resolve))
+  while (listener.connectionCount > 1) await nextTurn()
   expect(waiting.socket.destroyed).toBe(false)
 })
 
@@ -320,7 +321,7 @@ test('a reset is heard while a request waits for a parked one of its kind (K20)'
   })
   const client = dial()
   client.send(Buffer.concat([text('long poll'), text('long poll again')]))
-  while (listener.connectionCount === 0) await new Promise(resolve => setImmediate(resolve))
+  while (listener.connectionCount === 0) await nextTurn()
   await new Promise(resolve => setTimeout(resolve, 20))
   client.socket.resetAndDestroy()
   await closed.promise

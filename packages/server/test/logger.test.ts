@@ -1,11 +1,9 @@
 import { execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { scratchDirectory } from './support/scratch.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'trimaran-logger-'))
-afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+const scratch = scratchDirectory()
 
 const sourceOf = (file: string): string =>
   JSON.stringify(new URL(`../src/ports/${file}`, import.meta.url).href)

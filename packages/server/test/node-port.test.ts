@@ -1,5 +1,6 @@
 import { connect, createServer } from 'node:http2'
 import type { ClientHttp2Session } from 'node:http2'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { NodePort } from '../src/listener/node-port.ts'
 import type { ListenerLimits } from '../src/listener/kafka-listener.ts'
@@ -38,7 +39,7 @@ const answersPing = (session: ClientHttp2Session): Promise<boolean> =>
 async function drip(client: Client, bytes: Uint8Array): Promise<void> {
   for (const byte of bytes) {
     client.send(Buffer.of(byte))
-    await new Promise(resolve => setImmediate(resolve))
+    await nextTurn()
   }
 }
 

@@ -1,6 +1,7 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { AssertionError, concatBytes, Prng } from '@trimaran/common'
-import type { Clock, NodeId } from '@trimaran/common'
+import type { NodeId } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import type { QuorumStore } from '@trimaran/raft'
@@ -13,8 +14,6 @@ import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
 import type { Envelope } from '../src/rpc/envelope.ts'
 import type { PeerReceiver } from '../src/rpc/peer-links.ts'
 
-const settle = (): Promise<void> => new Promise(resolve => setImmediate(resolve))
-
 /** One node in virtual time, without sockets: what the simulator does, as small as it can be. */
 class World {
   readonly clock = new SimClock()
@@ -22,8 +21,6 @@ class World {
   readonly sent: { to: NodeId; envelope: Envelope }[] = []
   readonly fatal: unknown[] = []
   readonly node: ClusterNode
-  /** Waits under way on the node's clock. */
-  readonly wakes = new Set<object>()
   receiver: PeerReceiver | null = null
 
   constructor(
@@ -49,7 +46,7 @@ class World {
         logDirectory: 'logs',
         properties,
       },
-      clock: this.#countedClock(),
+      clock: this.clock,
       random: new Prng(1),
       disk: new MemoryDisk(),
       durable,
@@ -67,37 +64,22 @@ class World {
     })
   }
 
-  #countedClock(): Clock {
-    return {
-      monotonicMs: () => this.clock.monotonicMs(),
-      wallMs: () => this.clock.wallMs(),
-      wakeAt: (deadlineMs, wake) => {
-        const wait = {}
-        this.wakes.add(wait)
-        const cancel = this.clock.wakeAt(deadlineMs, () => {
-          this.wakes.delete(wait)
-          wake()
-        })
-        return () => {
-          this.wakes.delete(wait)
-          cancel()
-        }
-      },
-    }
+  async started(): Promise<this> {
+    this.node.start()
+    await this.run(500)
+    return this
   }
 
   async run(forMs: number): Promise<void> {
     for (let passedMs = 0; passedMs < forMs; passedMs += 5) {
       this.clock.advance(5)
-      await settle()
+      await nextTurn()
     }
   }
 }
 
 test('a node that is its own quorum leads, registers its broker and serves', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
+  const world = await new World().started()
   expect(world.node.status()).toMatchObject({
     controllerId: 1,
     broker: { state: 'RUNNING', fenced: false },
@@ -109,13 +91,11 @@ test('a node that is its own quorum leads, registers its broker and serves', asy
 })
 
 test('a broken invariant halts the node: it is told once, and nothing runs or is sent afterwards', async () => {
-  const world = new World({}, () => ({
+  const world = await new World({}, () => ({
     write: () => {
       throw new AssertionError('a vote went back')
     },
-  }))
-  world.node.start()
-  await world.run(500)
+  })).started()
   expect(world.fatal).toEqual([new AssertionError('a vote went back')])
   const sent = world.sent.length
   world.receiver?.reachable(2)
@@ -128,9 +108,7 @@ test('a broken invariant halts the node: it is told once, and nothing runs or is
 })
 
 test('a peer that speaks for another broker is refused (R1g)', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
+  const world = await new World().started()
   const body = {
     brokerId: 3,
     brokerEpoch: 1,
@@ -142,7 +120,7 @@ test('a peer that speaks for another broker is refused (R1g)', async () => {
     2,
     concatBytes(encodeEnvelope({ kind: 'request', id: 4, call: 'heartbeat', body })),
   )
-  await settle()
+  await nextTurn()
   expect(world.sent.at(-1)).toMatchObject({
     to: 2,
     envelope: {
@@ -154,9 +132,7 @@ test('a peer that speaks for another broker is refused (R1g)', async () => {
 })
 
 test('bytes that are no envelope are dropped, and nothing else happens', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
+  const world = await new World().started()
   const prng = new Prng(9)
   for (let round = 0; round < 500; round++)
     world.receiver?.frame(2, prng.bytes(prng.between(0, 60)))
@@ -166,9 +142,9 @@ test('bytes that are no envelope are dropped, and nothing else happens', async (
 })
 
 test('the metadata log is cut by a snapshot once it has grown by as much as is configured, and read back from it', async () => {
-  const world = new World({ 'metadata.log.max.record.bytes.between.snapshots': '2000' })
-  world.node.start()
-  await world.run(500)
+  const world = await new World({
+    'metadata.log.max.record.bytes.between.snapshots': '2000',
+  }).started()
   for (let index = 0; index < 60; index++) {
     const topic = {
       name: `topic-${index}`,
@@ -188,16 +164,12 @@ test('the metadata log is cut by a snapshot once it has grown by as much as is c
   expect(durable.logStartOffset).toBe(durable.snapshot?.id.endOffset)
   expect(durable.entries.length).toBeLessThan(60)
   world.node.halt()
-  const again = new World({}, undefined, world.medium)
-  again.node.start()
-  await again.run(500)
+  const again = await new World({}, undefined, world.medium).started()
   expect(again.node.image.topicsByName.size).toBe(60)
 })
 
 test('a node that halts while it answers tells its clients nothing any more', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
+  const world = await new World().started()
   const context = new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
   const header = { correlationId: 7, clientId: 'test' }
   const request = encodeRequest(apis.describeCluster, 1, header, {
@@ -212,20 +184,16 @@ test('a node that halts while it answers tells its clients nothing any more', as
 })
 
 test('a halted node leaves no timer behind, so that a process that ends its cluster ends itself', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
-  expect(world.wakes.size).toBeGreaterThan(0)
+  const world = await new World().started()
+  expect(world.clock.step()).toBe(true)
   world.node.halt()
-  expect(world.wakes.size).toBe(0)
+  expect(world.clock.step()).toBe(false)
   await world.run(1000)
-  expect(world.wakes.size).toBe(0)
+  expect(world.clock.step()).toBe(false)
 })
 
 test('a stop that is under way when the node halts comes to its end', async () => {
-  const world = new World()
-  world.node.start()
-  await world.run(500)
+  const world = await new World().started()
   // The hand-over waits for an answer that will not come any more.
   const stopped = world.node.shutdown()
   world.node.halt()

@@ -1,8 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { openFileLimit, openSegmentFiles } from '../src/ports/open-file-limit.ts'
+import { scratchDirectory } from './support/scratch.ts'
+
+const directory = scratchDirectory()
 
 test.each([
   [null, 512],
@@ -15,19 +17,14 @@ test.each([
 })
 
 test('the limit is what the kernel says, or not known', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'trimaran-limits-'))
-  try {
-    const file = join(directory, 'limits')
-    const limits = (soft: string): string =>
-      `Limit   Soft Limit  Hard Limit  Units\nMax processes  96365  96365  processes\nMax open files   ${soft}   99999   files\n`
-    writeFileSync(file, limits('4096'))
-    expect(openFileLimit(file)).toBe(4096)
-    writeFileSync(file, limits('unlimited'))
-    expect(openFileLimit(file)).toBe(Infinity)
-    writeFileSync(file, 'something else\n')
-    expect(openFileLimit(file)).toBe(null)
-    expect(openFileLimit(join(directory, 'missing'))).toBe(null)
-  } finally {
-    rmSync(directory, { recursive: true })
-  }
+  const file = join(directory, 'limits')
+  const limits = (soft: string): string =>
+    `Limit   Soft Limit  Hard Limit  Units\nMax processes  96365  96365  processes\nMax open files   ${soft}   99999   files\n`
+  writeFileSync(file, limits('4096'))
+  expect(openFileLimit(file)).toBe(4096)
+  writeFileSync(file, limits('unlimited'))
+  expect(openFileLimit(file)).toBe(Infinity)
+  writeFileSync(file, 'something else\n')
+  expect(openFileLimit(file)).toBe(null)
+  expect(openFileLimit(join(directory, 'missing'))).toBe(null)
 })

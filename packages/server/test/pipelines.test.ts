@@ -1,5 +1,9 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { framed, listening, type Handle } from './support/listening.ts'
+
+/** A frame with the api key of Produce and nothing else. */
+const produce = framed(Buffer.from([0, 0]))
 
 test('produce requests are handled without waiting for earlier answers, at most 21 at a time (K18)', async () => {
   let inFlight = 0
@@ -17,7 +21,6 @@ test('produce requests are handled without waiting for earlier answers, at most 
   const { dial } = await listening(handle, {}, { busyShare: () => 0 })
   const client = dial()
   const count = 10_000
-  const produce = framed(Buffer.from([0, 0]))
   client.send(Buffer.concat(Array.from({ length: count }, () => produce)))
   let answered = 0
   while (answered < count) {
@@ -25,7 +28,7 @@ test('produce requests are handled without waiting for earlier answers, at most 
       answers.shift()?.()
       answered++
     }
-    await new Promise(resolve => setImmediate(resolve))
+    await nextTurn()
   }
   await client.receive(count * 6)
   expect(most).toBe(21)
@@ -38,7 +41,6 @@ test('many pipelines together have few requests under way beyond five each, and 
     handled.set(connection.id, (handled.get(connection.id) ?? 0) + 1)
     return new Promise(resolve => answers.push(() => resolve([framed(frame)])))
   })
-  const produce = framed(Buffer.from([0, 0]))
   const clients = Array.from({ length: 10 }, () => dial())
   const count = 100
   for (const client of clients)
@@ -64,7 +66,6 @@ test('a pipeline that is broken off gives back what it had beyond five', async (
   const { dial } = await listening(
     (_connection, frame) => new Promise(resolve => answers.push(() => resolve([framed(frame)]))),
   )
-  const produce = framed(Buffer.from([0, 0]))
   const run = Buffer.concat(Array.from({ length: 100 }, () => produce))
   const first = dial()
   first.send(run)
@@ -79,7 +80,6 @@ test('a pipeline that is broken off gives back what it had beyond five', async (
 describe('a client that always has more requests waiting', () => {
   /** Requests that the client may have in flight when it is alone. */
   const atOnce = 5 + 16
-  const produce = framed(Buffer.from([0, 0]))
 
   /** Connects a client that has its first requests in flight, and a hundred times as many behind them. */
   async function flooded(busyShare: number) {
@@ -97,7 +97,7 @@ describe('a client that always has more requests waiting', () => {
       { clock: { monotonicMs: () => nowMs }, busyShare: () => busyShare },
     )
     const settle = async (): Promise<number> => {
-      for (let turn = 0; turn < 50; turn++) await new Promise(resolve => setImmediate(resolve))
+      for (let turn = 0; turn < 50; turn++) await nextTurn()
       return handled
     }
     const client = dial()

@@ -10,6 +10,7 @@ import {
   type Fields,
   type MessageOf,
 } from '@trimaran/common/message-fields'
+import { errorCodes } from '@trimaran/protocol'
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
 import { cutFrame, FrameAssembler, MAX_PIECE_BYTES } from '../src/rpc/frame-assembler.ts'
@@ -221,7 +222,7 @@ test('records travel as the pieces they were, and lengths around them are those 
     const partitions = sizes.map((sizeBytes, partition) => ({
       topicId: 'x'.repeat(partition * 60),
       partition,
-      errorCode: 0,
+      errorCode: errorCodes.NONE,
       leaderEpoch: 7,
       highWatermark: 2 ** 40 + partition,
       logStartOffset: Number.MAX_SAFE_INTEGER,

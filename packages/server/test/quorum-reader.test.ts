@@ -1,14 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Level } from 'level'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import type { QuorumWrite } from '@trimaran/raft'
 import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
 import { type QuorumItem, readQuorum } from '../src/quorum-store/quorum-reader.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'trimaran-reader-'))
-afterAll(() => rmSync(scratch, { recursive: true }))
+const scratch = scratchDirectory()
 
 const onFailure = (error: Error): never => {
   throw error

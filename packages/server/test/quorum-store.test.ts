@@ -1,15 +1,14 @@
 import * as fs from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { ClusterError } from '@trimaran/common'
 import type { Entry, QuorumStore, QuorumWrite } from '@trimaran/raft'
 import { quorumStoreSuite } from '@trimaran/raft/testing'
 import { LevelQuorumStore } from '../src/quorum-store/level-quorum-store.ts'
 import { MemoryQuorumStore } from '../src/quorum-store/memory-quorum-store.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const scratch = fs.mkdtempSync(join(tmpdir(), 'trimaran-quorum-'))
-afterAll(() => fs.rmSync(scratch, { recursive: true, force: true }))
+const scratch = scratchDirectory()
 let directories = 0
 const newDirectory = (): string => join(scratch, `store-${directories++}`)
 

@@ -1,17 +1,17 @@
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import type { AddressInfo } from 'node:net'
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
+import { errorCodes } from '@trimaran/protocol'
 import type { NodeStatus } from '../src/index.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess, portOf } from './support/node-process.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'trimaran-run-'))
-afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+const scratch = scratchDirectory()
 afterEach(killNodes)
 
 test('a node runs from a file, tells its health, refuses a second one on its data, and stops in order', async () => {
@@ -24,9 +24,11 @@ test('a node runs from a file, tells its health, refuses a second one on its dat
   const node = new NodeProcess({ file }, { KAFKA_CREATE_TOPICS: 'greetings:2:1:compact,words:1:1' })
   await node.logged('initial topic created')
   const client = new KafkaClient(portOf(await node.logged('node started')))
-  expect((await client.produce('greetings', 0, 'hello')).errorCode).not.toBe(3)
+  expect((await client.produce('greetings', 0, 'hello')).errorCode).not.toBe(
+    errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  )
   // The second topic comes a moment after the first.
-  while ((await client.produce('words', 0, 'hello')).errorCode !== 0);
+  while ((await client.produce('words', 0, 'hello')).errorCode !== errorCodes.NONE);
   const http = `http://127.0.0.1:${String((await node.logged('http served'))['port'])}`
   const health = await fetch(`${http}/healthz`)
   expect([health.status, await health.text()]).toEqual([200, 'ok\n'])
@@ -119,7 +121,7 @@ test('a node with the role controller alone and one with the role broker alone a
   )
   const client = new KafkaClient(portOf(await broker.logged('node started')))
   await broker.logged('partition leader')
-  expect((await client.produce('orders', 0, 'one')).errorCode).toBe(0)
+  expect((await client.produce('orders', 0, 'one')).errorCode).toBe(errorCodes.NONE)
   expect((await client.consume('orders', 0)).values).toEqual(['one'])
   client.close()
   broker.child.kill('SIGTERM')

@@ -1,21 +1,19 @@
-import fs, { mkdtempSync, rmSync } from 'node:fs'
+import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LaterDisk } from '@trimaran/common'
-import { apis } from '@trimaran/protocol'
-import { afterAll, expect, test } from 'vitest'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
 import { NodeHost } from '../src/node-host.ts'
 import { openDiskStorage } from '../src/node-storage.ts'
 import { systemClock } from '../src/ports/clock.ts'
 import { systemRandom } from '../src/ports/random.ts'
 import { KafkaClient } from './support/kafka-client.ts'
+import { scratchDirectory } from './support/scratch.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-slow-disk-'))
-afterAll(() => rmSync(directory, { recursive: true, force: true }))
+const directory = scratchDirectory()
 
 const random = systemRandom()
 const delayMs = 500
@@ -121,7 +119,7 @@ test('a disk that takes half a second for everything never keeps the event loop 
     const answers = await Promise.all(
       Array.from({ length: 36 }, (_, at) => client.produce(topic, at % 3, text)),
     )
-    written += answers.filter(({ errorCode }) => errorCode === 0).length
+    written += answers.filter(({ errorCode }) => errorCode === errorCodes.NONE).length
     expect((await client.consume(topic, 0, 10)).values).toHaveLength(2)
     await client.request(apis.deleteTopics, 5, { topicNames: [topic], timeoutMs: 10_000 })
   }

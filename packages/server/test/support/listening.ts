@@ -1,19 +1,16 @@
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 import { afterEach } from 'vitest'
-import type { ConnectionContext } from '@trimaran/broker'
 import { KafkaListener } from '../../src/listener/kafka-listener.ts'
 import type { KafkaListenerOptions, ListenerLimits } from '../../src/listener/kafka-listener.ts'
 
-export type Handle = (
-  connection: ConnectionContext,
-  frame: Uint8Array,
-) => Promise<readonly Uint8Array[] | null>
+export type Handle = KafkaListenerOptions['handle']
 
 interface Listening {
   readonly listener: KafkaListener
   readonly log: { phrase: string; fields: Readonly<Record<string, unknown>> | undefined }[]
   readonly failures: unknown[]
+  readonly port: number
   readonly dial: () => Client
 }
 
@@ -37,7 +34,7 @@ const defaults: ListenerLimits = {
 export async function listening(
   handle: Handle,
   limits: Partial<ListenerLimits> = {},
-  machine: Pick<KafkaListenerOptions, 'clock' | 'busyShare'> = {},
+  machine: Partial<Pick<KafkaListenerOptions, 'clock' | 'busyShare' | 'listeners'>> = {},
 ): Promise<Listening> {
   const log: Listening['log'] = []
   const failures: unknown[] = []
@@ -51,7 +48,8 @@ export async function listening(
   })
   running.add(listener)
   const [bound] = await listener.listen()
-  return { listener, log, failures, dial: () => new Client(bound?.port ?? 0) }
+  const port = bound?.port ?? 0
+  return { listener, log, failures, port, dial: () => new Client(port) }
 }
 
 /** A raw client: writes bytes, waits for bytes. */

@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
+import { errorCodes } from '@trimaran/protocol'
+import { KafkaClient } from './kafka-client.ts'
 
 const processes = new Set<ChildProcess>()
 
@@ -62,3 +64,17 @@ export class NodeProcess {
 export const portOf = (line: Line): number =>
   Number(/:(\d+)$/.exec(String((line['endpoints'] as string[])[0]))?.[1])
 export const anyPorts = { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0' }
+
+/** Starts a node with an HTTP listener and the topic `orders`, which has one record. */
+export async function nodeWithOrders(
+  directory: string,
+): Promise<{ http: string; client: KafkaClient }> {
+  const node = new NodeProcess(
+    { ...anyPorts, 'http.listener': '127.0.0.1:0', 'log.dirs': directory },
+    { KAFKA_CREATE_TOPICS: 'orders:2:1' },
+  )
+  await node.logged('initial topic created')
+  const client = new KafkaClient(portOf(await node.logged('node started')))
+  while ((await client.produce('orders', 0, 'hello')).errorCode !== errorCodes.NONE);
+  return { http: `http://127.0.0.1:${String((await node.logged('http served'))['port'])}`, client }
+}
