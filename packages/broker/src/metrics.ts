@@ -118,7 +118,7 @@ const fetchedBytes = bean(
   'kafka.server',
   'FetchStats',
   'FetchedBytes',
-  'Bytes of records in one answer to a fetch, by who fetched',
+  'Bytes of records in one answer to a fetch, by consumers and by followers',
 )
 
 function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMetrics {
@@ -131,8 +131,8 @@ function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMet
     bytesRejected: counter('BytesRejectedPerSec', 'Bytes of batches over max.message.bytes'),
     produceRequests: counter('TotalProduceRequestsPerSec', 'Partitions named in produce requests'),
     fetchRequests: counter('TotalFetchRequestsPerSec', 'Partitions named in fetch requests'),
-    failedProduceRequests: counter('FailedProduceRequestsPerSec', 'Of these, answered an error'),
-    failedFetchRequests: counter('FailedFetchRequestsPerSec', 'Of these, answered an error'),
+    failedProduceRequests: counter('FailedProduceRequestsPerSec', 'Partitions failed in produces'),
+    failedFetchRequests: counter('FailedFetchRequestsPerSec', 'Partitions failed in fetches'),
   }
 }
 

@@ -35,7 +35,7 @@ export class OffsetWaiters<T> {
     for (const waiter of this.#parked.splice(0, passed)) this.#settle(waiter.value, 'passed')
   }
 
-  /** For lost leadership and removed logs: this node cannot tell any more what becomes of the parked responses. */
+  /** Fails all parked responses. After it has lost the leadership or the log, a node cannot tell their outcome. */
   failAll(): void {
     for (const waiter of this.#parked.splice(0)) this.#settle(waiter.value, 'failed')
   }

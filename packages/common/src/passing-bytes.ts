@@ -1,7 +1,7 @@
 /**
  * Buffers of traffic lie outside of V8's heap, and only a garbage collection frees them. At full load their bytes alone
  * would make V8 collect ten times a second. Where a buffer has one holder at a time, the last holder gives it back
- * itself, and the next buffer takes the same memory. A buffer that nobody gives back is garbage as usual.
+ * itself, and the next buffer takes the same memory. A buffer that is never given back is garbage as usual.
  */
 const passing = new WeakSet<ArrayBufferLike>()
 

@@ -5,7 +5,7 @@ import type { Clock } from './ports.ts'
 /** A deadline. Arming it again moves it. */
 export class Timer implements HeapItem {
   readonly fire: () => void
-  /** By the monotonic clock. */
+  /** The deadline is a time of the monotonic clock. */
   deadlineMs = Infinity
   place = -1
 

@@ -6,7 +6,7 @@ export interface HostPort {
   readonly port: number
 }
 
-/** The host of a listener on every address of its machine. Nobody can connect to it by that name. */
+/** The host of a listener on every address of its machine. No client can connect to it by that name. */
 export const isEveryInterface = (host: string): boolean => ['', '0.0.0.0', '::'].includes(host)
 
 /** A member of the metadata quorum. A wiped disk is another voter: its directory id differs (KIP-853). */

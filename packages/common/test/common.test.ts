@@ -80,7 +80,7 @@ test('bytes join without a copy where one part is all there is', () => {
   expect(equalBytes(part, new Uint8Array([1, 3]))).toBe(false)
 })
 
-test('the absence of what must be there is a broken invariant', () => {
+test('a missing value that must be there is a broken invariant', () => {
   expect(must(0, 'zero is a value')).toBe(0)
   expect(() => must(undefined, 'broker 3 is registered')).toThrow('broker 3 is registered')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { giveBack, isPassing, passOn } from '../src/index.ts'
 
-test('the last holder of what was passed on frees it, by any view on it, and once', () => {
+test('a buffer that was passed on is freed once, through any view on it', () => {
   const whole = passOn(new Uint8Array(100_000))
   const view = whole.subarray(10, 20)
   expect(isPassing(view)).toBe(true)
@@ -11,7 +11,7 @@ test('the last holder of what was passed on frees it, by any view on it, and onc
   giveBack(whole)
 })
 
-test('what others hold parts of stays: bytes that nobody passed on, parts of a pool, small ones', () => {
+test('a buffer is not freed if it was never passed on, is part of a pool, or is small', () => {
   const shared = new Uint8Array(100_000)
   const pooled = passOn(new Uint8Array(64 * 1024).subarray(0, 30_000))
   const small = passOn(new Uint8Array(100))

@@ -23,7 +23,7 @@ test('the averages of a steady rate are that rate from the first look on', () =>
   }
 })
 
-test('what has stopped fades by e in one, five and fifteen minutes, as in the beans of Kafka', () => {
+test('the rates of a counter that has stopped fall by a factor of e in one, five and fifteen minutes, as in the beans of Kafka', () => {
   const meter = new Meter(0)
   meter.look(5_000, 500)
   // Looks at irregular times do not change the result.
@@ -36,7 +36,7 @@ test('what has stopped fades by e in one, five and fifteen minutes, as in the be
   expect(meter.fifteenMinuteRate).toBe(0)
 })
 
-test('percentiles are of recent values, and stay when nothing comes', () => {
+test('percentiles follow recent values, and stay while no new value is recorded', () => {
   const histogram = new Histogram(timeBounds)
   const recent = new RecentValues(histogram, 0)
   expect(recent.quantile(0.99)).toBe(0)
@@ -53,7 +53,7 @@ test('percentiles are of recent values, and stay when nothing comes', () => {
   expect(recent.quantile(1)).toBe(histogram.endOf(timeBounds.count - 1))
 })
 
-test('a registry has rates of what has counted, and percentiles of what has values', () => {
+test('a registry keeps rates and percentiles only for metrics that were used', () => {
   const registry = new MetricsRegistry()
   const name = bean('kafka.server', 'X', 'ThingsPerSec')
   const things = registry.counter(name)

@@ -43,7 +43,7 @@ const replicaReport = {
   /** The leader epoch of the last record; −1: there is none. */
   latestEpoch: int<LeaderEpoch>(4),
   logEndOffset: int<Offset>(5),
-  /** The copy is damaged, so nobody knows how many records it had. */
+  /** The copy is damaged, so it is unknown how many records it had. */
   isDamaged: bool(6),
   /** All records below this offset are deleted. */
   logStartOffset: int<Offset>(7),

@@ -69,6 +69,7 @@ export function decodeSnapshot(bytes: Uint8Array, endOffset: Offset): Image {
 
 function deletionEntry(record: ReplicaDeletionRecord): [string, ReplicaDeletionImage] {
   const { kind: _kind, state, ...rest } = record
-  if (state === 'nonExistent') throw new ClusterError('CORRUPT', 'a snapshot holds what exists')
+  if (state === 'nonExistent')
+    throw new ClusterError('CORRUPT', 'a snapshot has a finished deletion')
   return [deletionKey(rest.topicId, rest.brokerId), { ...rest, state }]
 }

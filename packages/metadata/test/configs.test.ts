@@ -129,7 +129,7 @@ test('hours and minutes become milliseconds, and any negative time is no limit',
   }
 })
 
-test('what did not change is the same object', () => {
+test('an unchanged topic configuration stays the same object', () => {
   const first = effectiveTopicConfig(orders, noStatic, 'orders', 1)
   const image = imageWith(orders, [
     { kind: 'topic', topicId: 'otherAAAAAAAAAAAAAAAAA', name: 'other' },
@@ -141,7 +141,7 @@ test('what did not change is the same object', () => {
   expect(effectiveTopicConfig(image, noStatic, 'other', 1)).toBe(other)
 })
 
-test('a static value that cannot be is told at once', () => {
+test('an invalid static value throws at once', () => {
   const staticConfig = new Map([['log.segment.bytes', 'big']])
   expect(() => effectiveTopicConfig(orders, staticConfig, 'orders')).toThrow('segment.bytes')
 })
@@ -184,7 +184,7 @@ test('a broker is described with where its values come from', () => {
   ])
 })
 
-test('values are told as they are in force, however they were typed', () => {
+test('values are described in their normal form, however they were typed', () => {
   const typed = [
     ['retention.ms', ' +800 ', '800'],
     ['flush.ms', '9223372036854775807', '9223372036854775807'],

@@ -68,7 +68,7 @@ test('a delta leaves its base as it was, shares what did not change, and can be 
   expect(after.topicsById.get(orders)).toBe(after.topicsByName.get('orders'))
 })
 
-test('equal lists of brokers and equal overrides are there once, in one order, whatever their history', () => {
+test('equal lists of brokers and equal overrides share one object, in one order, whatever their history', () => {
   const config = (resourceName: string, key: string, value: string | null): MetadataRecord => ({
     kind: 'config',
     resourceType: 'topic',
@@ -301,7 +301,7 @@ test('a deletion walks its states and ends', () => {
   expect([...after.deletions.keys()].toSorted()).toEqual([`${orders}/2`, `${orders}/3`])
 })
 
-test('removing a topic costs what its partitions are, not their square', () => {
+test('removing a topic takes linear time in its partitions', () => {
   const timeOf = (count: number): number => {
     const records: MetadataRecord[] = [{ kind: 'topic', topicId: topicId(1), name: 'large' }]
     for (let number = 0; number < count; number++) records.push(partition(topicId(1), number))
@@ -323,7 +323,7 @@ test('removing a topic costs what its partitions are, not their square', () => {
   expect(timeOf(20_000)).toBeLessThan(40 * timeOf(2_000))
 })
 
-test('replay and apply cost what changes, not what is there', () => {
+test('the cost of replay and apply depends on the change, not on the size of the image', () => {
   const records: MetadataRecord[] = [...threeBrokers]
   for (let topic = 0; topic < 10_000; topic++) {
     records.push({ kind: 'topic', topicId: topicId(topic), name: `topic-${topic}` })

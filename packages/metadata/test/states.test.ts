@@ -139,7 +139,7 @@ test('a partition may wait in New for its first leader', () => {
   ).toEqual(['orders-0 new>online', 'orders-0@1 new>online'])
 })
 
-test('a broker that goes takes its replicas offline; elections are told, with or without a new state', () => {
+test('a broker that goes takes its replicas offline; elections are reported, with or without a new state', () => {
   expect(
     told(cluster, [
       {
@@ -190,7 +190,7 @@ test('a removed topic walks through Offline to its end, its replicas to Deletion
   ])
 })
 
-test('the state of a replica is read from the picture', () => {
+test('the state of a replica is read from the image', () => {
   expect(replicaStateOf(cluster, orders, 0, 1)).toBe('online')
   expect(replicaStateOf(cluster, orders, 0, 9)).toBe('nonExistent')
   expect(replicaStateOf(cluster, orders, 9, 1)).toBe('nonExistent')

@@ -1,7 +1,7 @@
 import type { LogEvent, VolumeSize } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 
-/** With less, the next segment of a partition does not fit. */
+/** With less free space, the next segment of a partition does not fit. */
 const lowBytes = 1024 ** 3
 /** With this much the warning is armed again, so that a disk near the limit does not repeat it all the time. */
 const enoughBytes = 2 * lowBytes
@@ -28,10 +28,10 @@ export class DiskSpace {
     const gauge = (name: string, help: string, value: keyof VolumeSize): void =>
       metrics.gauge(bean('kafka.log', 'LogManager', name, help), () => this.#size?.[value] ?? 0)
     gauge('VolumeTotalBytes', 'Size of the disk that holds the data', 'totalBytes')
-    gauge('VolumeUsableBytes', 'What is left of it for this node', 'usableBytes')
+    gauge('VolumeUsableBytes', 'Bytes of the data disk that this node can still use', 'usableBytes')
   }
 
-  /** For as long as the process lives. */
+  /** Looks at the disk regularly, for as long as the process lives. */
   watch(): void {
     setInterval(() => void this.look(), lookEveryMs).unref()
     void this.look()

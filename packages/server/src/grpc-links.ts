@@ -5,7 +5,7 @@ import { GrpcTransport } from './grpc-transport.ts'
 import type { LinkStream } from './grpc-transport.ts'
 import { decodeEnvelope, encodeEnvelope } from './rpc/envelope.ts'
 import type { Hello } from './rpc/envelope.ts'
-import { cutFrame, FrameAssembler, MAX_FRAME_BYTES } from './rpc/frame-assembler.ts'
+import { cutFrame, FrameAssembler, frameBytesMax } from './rpc/frame-assembler.ts'
 import type { PeerAddress, PeerLinks, PeerReceiver } from './rpc/peer-links.ts'
 import { sizeOf } from './rpc/wire.ts'
 
@@ -29,7 +29,7 @@ const SEEK_INTERVAL_MS = 500
 /** Stands for the peer's node id in the hello of a dial that knows only an address. */
 const ANYBODY = -1
 /** Bytes that may wait for a slow peer: one of the largest frames and ten usual ones. Beyond, frames are dropped. */
-const MAX_QUEUED_BYTES = MAX_FRAME_BYTES + 16 * 1024 * 1024
+const MAX_QUEUED_BYTES = frameBytesMax + 16 * 1024 * 1024
 
 export interface GrpcLinksOptions {
   readonly clock: Clock
@@ -157,7 +157,7 @@ export class GrpcLinks implements PeerLinks {
       if (peer.dialing === null && peer.cancelRedial === null) this.#dial(peer)
       return false
     }
-    if (link.stream.queuedBytes > MAX_QUEUED_BYTES || sizeOf(frame) > MAX_FRAME_BYTES) return false
+    if (link.stream.queuedBytes > MAX_QUEUED_BYTES || sizeOf(frame) > frameBytesMax) return false
     for (const message of cutFrame(frame)) link.stream.write(message)
     return true
   }

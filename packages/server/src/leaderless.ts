@@ -51,7 +51,7 @@ export interface LeaderlessAccount {
   readonly topic: string
   readonly partition: number
   readonly state: LeaderlessState
-  /** In sentences. */
+  /** The explanation, in whole sentences. */
   readonly why: string
   /** Null while no replica is up that could be chosen. */
   readonly choice: {

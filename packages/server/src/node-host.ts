@@ -224,7 +224,7 @@ export class NodeHost {
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     await this.#node?.shutdown(options)
     // Responses that are being written get a moment. Clients that do not read them do not hold up the stop.
-    this.#listener.destroyAfter(CLIENT_FAREWELL_MS)
+    this.#listener.destroyAfter(lastResponsesMs)
     await this.#listener.close()
     this.#links.close()
     this.#unwatch()
@@ -243,4 +243,4 @@ export class NodeHost {
   }
 }
 
-const CLIENT_FAREWELL_MS = 250
+const lastResponsesMs = 250

@@ -37,7 +37,7 @@ import { PeerReplicaChannel } from './rpc/replica-channel.ts'
 export type { ClusterNodeOptions, SimulatedMistakes } from './node/node-options.ts'
 
 /** Container runtimes kill ten seconds after they asked for a stop; half of that is left for closing the logs. */
-const HAND_OVER_MAX_MS = 5_000
+const handOverMaxMs = 5_000
 
 /**
  * One node: quorum, controller and broker, wired over the ports. It has no sockets and no rules. Production and the
@@ -224,7 +224,7 @@ export class ClusterNode {
   #handOver(done: Promise<void> | undefined): Promise<void> {
     if (done === undefined || this.#isMajorityGone()) return Promise.resolve()
     return new Promise((resolve, reject) => {
-      const deadlineMs = this.#ports.clock.monotonicMs() + HAND_OVER_MAX_MS
+      const deadlineMs = this.#ports.clock.monotonicMs() + handOverMaxMs
       const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve)
       this.#abandonHandOver = resolve
       done.finally(cancel).then(resolve, reject)

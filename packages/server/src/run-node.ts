@@ -28,7 +28,7 @@ export interface RunNodeOptions {
   readonly onStarted?: (node: StartedNode) => void
 }
 
-/** What others on this machine need to find a node. */
+/** What other processes on this machine need to find a node. */
 export interface StartedNode {
   readonly config: ServerConfig
   readonly clusterId: string
@@ -40,12 +40,12 @@ export interface StartedNode {
 }
 
 /** A stop that takes longer is cut short, and the next start recovers the logs. */
-const SHUTDOWN_DEADLINE_MS = 30_000
+const shutdownDeadlineMs = 30_000
 /**
  * How long a stop waits for a node that is still opening. Most nodes are open sooner, and then stop in order. A long
  * recovery is given up.
  */
-const OPENING_GRACE_MS = 5_000
+const openingGraceMs = 5_000
 
 /**
  * Runs one node in this process until SIGTERM or SIGINT. Resolves after a clean stop. A broken invariant, a failed
@@ -83,7 +83,7 @@ export async function runConfiguredNode(
     logFatal(logger, error)
     process.exit(1)
   })
-  const host = await Promise.race([opening, asked.then(() => sleep(OPENING_GRACE_MS, null))])
+  const host = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
   if (host === null) {
     // The node still recovers its logs, which the next start does from the beginning.
     logger.logEvent('info', 'node stopped before it had started')
@@ -99,14 +99,14 @@ export async function runConfiguredNode(
 }
 
 /** Threads wait for the disk most of the time, and cost little memory. */
-const THREAD_POOL_SIZE = 16
+const threadPoolSize = 16
 
 /**
  * Node reads the number when the pool is first used. With its four threads, a client that writes little would wait
  * behind the large writes of the others and behind every fsync.
  */
 function widenThreadPool(): void {
-  process.env['UV_THREADPOOL_SIZE'] ??= String(THREAD_POOL_SIZE)
+  process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)
 }
 
 export function readConfigFile(path: string): string {
@@ -258,7 +258,7 @@ function requireClusterId(
   )
 }
 
-/** For a node under test only (`test.faults`). */
+/** Loads the fault switches, which only a node with `test.faults` has. */
 async function openFaults(
   logger: Logger,
   onFailure: (error: ClusterError) => void,
@@ -266,7 +266,7 @@ async function openFaults(
 ): Promise<FaultSwitches> {
   const { FaultSwitches: Switches } = await import('./faults/switches.ts')
   const { logEvent } = logger
-  logEvent('warn', 'test.faults is set: whoever is on this machine can make this node lose data')
+  logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
   const die = (): void => {
     logger.flush()
     process.kill(process.pid, 'SIGKILL')
@@ -318,10 +318,10 @@ function stopSignal(logger: Logger): Promise<void> {
       isAsked = true
       logger.logEvent('info', 'node is stopping', { signal })
       setTimeout(() => {
-        logger.logEvent('error', 'stop took too long', { deadlineMs: SHUTDOWN_DEADLINE_MS })
+        logger.logEvent('error', 'stop took too long', { deadlineMs: shutdownDeadlineMs })
         logger.flush()
         endAtOnce(1)
-      }, SHUTDOWN_DEADLINE_MS).unref()
+      }, shutdownDeadlineMs).unref()
       resolve()
     }
     process.on('SIGTERM', stop)

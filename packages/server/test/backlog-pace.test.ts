@@ -17,13 +17,13 @@ function pacing() {
   return { state, pace, after }
 }
 
-test('nobody waits while the event loop has room', () => {
+test('no client pauses while the event loop has room', () => {
   const { state, after } = pacing()
   state.share = 0.5
   for (let at = 0; at < 10; at++) expect(after(20)).toBe(0)
 })
 
-test('the wait grows while it is busy, to a bound, and is gone some judgements after', () => {
+test('the pause grows up to a bound while the event loop is busy, and ends soon afterwards', () => {
   const { state, after } = pacing()
   state.share = 0.9
   const grown = Array.from({ length: 12 }, () => after(20))
@@ -35,7 +35,7 @@ test('the wait grows while it is busy, to a bound, and is gone some judgements a
   expect(shrunk.at(-1)).toBe(0)
 })
 
-test('beside others they wait sooner, and longer', () => {
+test('backlogged clients pause sooner and longer while other clients are active', () => {
   const { state, pace, after } = pacing()
   state.share = 0.3
   expect(after(20)).toBe(0)
@@ -50,7 +50,7 @@ test('beside others they wait sooner, and longer', () => {
   expect(after(0)).toBe(0)
 })
 
-test('what nobody has asked for is forgotten, and no longer shown', () => {
+test('a pause that no client has asked for is forgotten and shown as 0', () => {
   const { state, pace, after } = pacing()
   state.share = 0.9
   for (let at = 0; at < 12; at++) after(20)
@@ -61,7 +61,7 @@ test('what nobody has asked for is forgotten, and no longer shown', () => {
   expect(after(0)).toBe(0)
 })
 
-test('many who ask at once are one judgement', () => {
+test('many clients that ask at once adjust the pause only once', () => {
   const { state, after } = pacing()
   state.share = 1
   expect(after(20)).toBe(1)

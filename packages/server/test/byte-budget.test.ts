@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { ByteBudget } from '../src/listener/byte-budget.ts'
 
-test('over the budget nobody reads on until bytes are given back, and then the oldest first', () => {
+test('over the budget no client is read until bytes are released, and then the oldest waiter is first', () => {
   const budget = new ByteBudget(100)
   const [a, b, c] = [{}, {}, {}]
   const resumed: object[] = []

@@ -94,7 +94,7 @@ test('an answer from another peer than the one that was asked is ignored', async
   expect(await asked).toBe('RPC_TIMEOUT')
 })
 
-test('a request fails with its link, and what has not left yet leaves on the next one', async () => {
+test('a request fails with its link, and an unsent one is sent on the next link', async () => {
   const side = new Side()
   const sent = codeOf(unregister(side))
   side.up.delete(2)
@@ -116,7 +116,7 @@ test('everything asked of a peer that is gone fails at once', async () => {
   expect(await toOther).toBe('answered')
 })
 
-test('what is served is answered on the link, errors by their code', async () => {
+test('requests of peers are answered on their link, and errors travel by their code', async () => {
   const side = new Side()
   side.rpc.receive(2, { kind: 'request', id: 7, call: 'unregisterBroker', body: { brokerId: 1 } })
   side.rpc.receive(3, { kind: 'request', id: 8, call: 'describeQuorum', body: {} })
@@ -188,7 +188,7 @@ test('a node that is not the controller yet is asked again after a moment', asyn
   expect(await asked).toEqual(ok)
 })
 
-test('what a repeated request finds done is done, and what a first one finds done is an error', async () => {
+test('finding its work done is success for a repeated request, and an error for a first one', async () => {
   const side = new Side()
   const channel = side.channel()
   const gone = { errorCode: errorCodes.VOTER_NOT_FOUND, errorMessage: 'no voter' }
@@ -212,7 +212,7 @@ test('what a repeated request finds done is done, and what a first one finds don
   expect(await deleted).toEqual({ topics: [{ ...topic, errorCode: errorCodes.NONE }, refused] })
 })
 
-test('who was told that it asked the wrong node has asked nobody yet', async () => {
+test('a request that got NOT_CONTROLLER does not count as repeated', async () => {
   const side = new Side()
   const channel = side.channel()
   channel.leaderChanged(2)
@@ -247,7 +247,7 @@ test('without an answer in time the last reason is given, and nothing is sent af
   expect(side.sent).toHaveLength(sent)
 })
 
-test('stopping fails what waits, halting says nothing to anybody', async () => {
+test('a stop fails pending requests, and a halt leaves them unsettled', async () => {
   const [stopped, halted] = [new Side(), new Side()]
   const asked = codeOf(unregister(stopped))
   stopped.rpc.stop()
@@ -260,7 +260,7 @@ test('stopping fails what waits, halting says nothing to anybody', async () => {
   expect(told).toBe(false)
 })
 
-test('an answer to an earlier life of this node is not taken for one to this life', async () => {
+test('an answer to a request from before a restart does not match a new request', async () => {
   const before = new Side(1)
   void unregister(before)
   const { envelope } = before.sent[0] as SentCall

@@ -23,7 +23,7 @@ describe('listeners', () => {
     ])
   })
 
-  test('are served on 9092 as well, which 0.1.0 listened on, if nobody else has that port', () => {
+  test('are served on 9092 as well, which 0.1.0 listened on, if that port is free', () => {
     const { listeners } = started({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })
     expect(listeners).toEqual([
       { name: 'PLAINTEXT', host: '', port: 19092 },
@@ -52,7 +52,7 @@ describe('listeners', () => {
     expect(config.nodeAdvertised).toEqual({ host: own, port: 9093 })
   })
 
-  test('may be kept to oneself', () => {
+  test('need not all be advertised', () => {
     const { listeners, advertised } = started({
       KAFKA_LISTENERS: 'PLAINTEXT://:9092,LOCAL://127.0.0.1:9094',
       KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://broker:9092',
@@ -62,7 +62,7 @@ describe('listeners', () => {
   })
 })
 
-test('a node that is its only voter keeps internal topics once', () => {
+test('a node that is its only voter has one replica of internal topics', () => {
   const factor = (voters: string): string | undefined =>
     started({
       KAFKA_CFG_NODE_ID: '0',
@@ -94,7 +94,7 @@ test('a cluster id may be padded base64', () => {
   expect(started({ CLUSTER_ID: 'u7Qm3vXcSZ2kD0pYt1WbNg==' }).clusterId).toBe(
     'u7Qm3vXcSZ2kD0pYt1WbNg==',
   )
-  expect(() => started({ CLUSTER_ID: 'two words' })).toThrow("'two words' is not one")
+  expect(() => started({ CLUSTER_ID: 'two words' })).toThrow("'two words' is not valid")
 })
 
 describe('topics to create', () => {
@@ -168,14 +168,14 @@ describe('variables as editors save them', () => {
 describe('defaults of an image', () => {
   const defaults = { 'log.dirs': '/image', 'http.listener': ':8080' }
 
-  test('are below everything else', () => {
+  test('give way to every other source', () => {
     expect(loadConfig({ defaults }).dataDirectory).toBe('/image')
     expect(loadConfig({ defaults, file: 'log.dirs=/file' }).dataDirectory).toBe('/file')
     const environment = { KAFKA_LOG_DIRS: '' }
     expect(loadConfig({ defaults, environment }).dataDirectory).toBe('/image')
   })
 
-  test('do not win by the newer name of a key', () => {
+  test('give way to a value under the older name of a key', () => {
     expect(loadConfig({ defaults, file: 'log.dir=/older' }).dataDirectory).toBe('/older')
     const environment = { KAFKA_LOG_DIR: '/older' }
     expect(loadConfig({ defaults, environment }).dataDirectory).toBe('/older')

@@ -64,7 +64,7 @@ describe('the environment', () => {
     })
   })
 
-  test('what is for the JVM, the image or Kubernetes is no key', () => {
+  test('variables for the JVM, the image or Kubernetes are not keys', () => {
     expect(
       keys({
         KAFKA_HEAP_OPTS: '-Xmx1G',
@@ -120,7 +120,7 @@ describe('a node', () => {
     expect(config.properties.get('offsets.topic.replication.factor')).toBe('1')
   })
 
-  test('alone and bound to an address listens nowhere else, neither for nodes', () => {
+  test('that is alone listens for nodes only on the address that it has for clients', () => {
     const local = 'PLAINTEXT://127.0.0.1:9092'
     expect(load({ listeners: local }).nodeListener).toEqual({ host: '127.0.0.1', port: 9093 })
     const both = load({ listeners: `${local},OUTSIDE://:9094` })
@@ -204,7 +204,7 @@ describe('a node', () => {
     expect(config.voters).toEqual([{ nodeId: 2_147_483_647, host: 'node1', port: 9093 }])
   })
 
-  test('tells of quotes, which are a part of the value', () => {
+  test('warns of quotes, which are a part of the value', () => {
     expect(() => load({ 'num.partitions': '"3"' })).toThrow(/num\.partitions.*without the quotes/)
     expect(load({ 'log.dirs': '"/data"' }).notices).toContainEqual({
       level: 'warn',
@@ -239,7 +239,7 @@ describe('a node', () => {
   test.each([
     'zookeeper.connect=localhost:2181\ncontroller.quorum.bootstrap.servers=node1:9193',
     'zookeeper.connect=\nzookeeper.connection.timeout.ms=18000',
-  ])('calls no node a cluster of its own that has %j', settings => {
+  ])('is not called a cluster of its own if it has %j', settings => {
     const { notices } = loadConfig({ file: `broker.id=2\n${settings}` })
     const hint = 'these keys can be removed'
     expect(notices).toMatchObject([{ level: 'info', fields: { hint } }])
@@ -317,7 +317,7 @@ test.each([
   ])
 })
 
-test('an unknown key that is like no other is named alone', () => {
+test('an unknown key that resembles no known one gets no suggestion', () => {
   expect(load({ 'my.own.plugin.setting': '1' }).notices[0]?.fields).toEqual({
     key: 'my.own.plugin.setting',
   })
@@ -361,7 +361,7 @@ test.each<[Record<string, string>, RegExp]>([
     },
     /controller\.quorum\.bootstrap\.servers/,
   ],
-])('%j is refused with words that help', (settings, words) => {
+])('%j is refused with a helpful message', (settings, words) => {
   expect(() => load(settings)).toThrow(
     expect.objectContaining({
       code: 'BAD_CONFIG',
@@ -415,7 +415,7 @@ describe('a data directory', () => {
   })
 })
 
-test('keys that are taken and change nothing are named at the start, once and not with their defaults', () => {
+test('keys without effect are named once at the start, unless they have their default', () => {
   const { notices } = load({
     'num.io.threads': '8',
     'num.network.threads': '12',
@@ -456,7 +456,7 @@ test('every key is read by some module, or is on the list of those without effec
   expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual(shown)
 })
 
-test('who asks for JMX is told where the same beans are', () => {
+test('a configuration for JMX gets a notice that says where the same beans are served', () => {
   const notices = (overrides: Record<string, string>, environment: Record<string, string>) =>
     loadConfig({ overrides, environment }).notices
   expect(notices({}, { JMX_PORT: ' ', KAFKA_HEAP_OPTS: '-Xmx1g' })).toEqual([])

@@ -51,7 +51,7 @@ test.each(served)('a node serves what dashboards query: $source', ({ names: quer
   expect(queried.filter(name => !names.has(name) && !rare.includes(name))).toEqual([])
 })
 
-test('what has no counterpart is not made up, and the manual gives the reason', () => {
+test('a series without a counterpart here is not served, and the manual gives the reason', () => {
   const manual = read('docs/metrics.md')
   const isServed = (beginning: string): boolean =>
     [...names].some(name => name.startsWith(beginning))

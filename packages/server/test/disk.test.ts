@@ -41,7 +41,7 @@ describe.each(kinds)('%s', (_name, make) => {
   })
 })
 
-test('a disk that was taken away from a killed node fails what the node still tries', async () => {
+test('the disk of a halted node refuses further calls', async () => {
   const medium = new MemoryDisk()
   const disk = new GuardedDisk(medium, () => {})
   const file = disk.open('log', { create: true })
@@ -72,7 +72,7 @@ test('the disk tells when a file was written last', () => {
   expect(Math.abs((disk.modifiedAtMs('a') ?? 0) - Date.now())).toBeLessThan(60_000)
 })
 
-test('a write that fails is told of, a file that is not there is not', () => {
+test('a failed write is reported as a failure of the disk, a missing file is not', () => {
   const failures: string[] = []
   const disk = new GuardedDisk(new NodeDisk(newRoot()), error => failures.push(error.code))
   expect(() => disk.readFile('not-there')).toThrow(ClusterError)

@@ -32,7 +32,7 @@ const codeOf = (action: () => unknown): string => {
   }
 }
 
-describe('a disk that can be failed, and is not', () => {
+describe('a faulty disk with no fault switched on', () => {
   test.each(diskSuite(() => faulty().disk as Disk))('$name', async ({ run }) => {
     await expect(run()).resolves.toBeUndefined()
   })
@@ -67,7 +67,7 @@ test('a power cut takes only what no fsync has covered, and does take it', async
   expect(zeroed).toBeGreaterThan(3)
 })
 
-test('names go that their directory was not synced for, the newest first; synced ones stay', async () => {
+test('a power cut undoes unsynced changes of names, the newest first, and keeps synced ones', async () => {
   const outcomes = new Set<string>()
   for (const seed of seeds) {
     const { disk, root } = faulty(seed)

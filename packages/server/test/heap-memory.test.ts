@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { collectGarbage } from '../src/heap-memory.ts'
 
-test('what nobody holds is gone after a collection, and the process has no gc function', async () => {
+test('an unreferenced object is gone after a collection, and the process has no gc function', async () => {
   const garbage = (() => new WeakRef(new Uint8Array(1024)))()
   await collectGarbage('last-resort')
   expect(garbage.deref()).toBeUndefined()

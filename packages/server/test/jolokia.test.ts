@@ -107,7 +107,7 @@ test('the beans that CMAK reads are there', async () => {
   expect(answers.map(({ status }) => status)).toEqual(beans.map(() => 200))
 })
 
-test('what is too much, or no request, is refused, and the node lives on', async () => {
+test('oversized and malformed requests are refused, and the node lives on', async () => {
   const status = async (body: string): Promise<number> =>
     (await fetch(url, { method: 'POST', body })).status
   expect(await status('{"type":')).toBe(400)

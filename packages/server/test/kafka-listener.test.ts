@@ -103,7 +103,7 @@ test('answers are written in the order of the requests, whatever the order in wh
   expect((await client.receive(21)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
 })
 
-test('what clients make a node hold, and how long requests wait, can be read', async () => {
+test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
   const waitedMs: number[] = []
   const answers: (() => void)[] = []
   const { listener, dial } = await listening((connection, frame) => {
@@ -137,7 +137,7 @@ test('what clients make a node hold, and how long requests wait, can be read', a
   unwatch()
 })
 
-test('the delay of the event loop is measured while a node is there, looked at or not', async () => {
+test('the delay of the event loop is measured while a node runs, even between scrapes', async () => {
   const { listener } = await listening(echo)
   const delayed = (): number => {
     const family = readPrometheusText(processMetricsText()).get('nodejs_eventloop_delay_seconds')
@@ -176,7 +176,7 @@ test('a request waits for the answer to an earlier one of its kind, and others g
   await client.receive(11 + 12 + 11)
 })
 
-test('answers that nobody reads are bounded over all connections together', async () => {
+test('unread answers are bounded over all connections together', async () => {
   const big = Buffer.alloc(4 * 1024 * 1024, 1)
   let handled = 0
   const { dial } = await listening(

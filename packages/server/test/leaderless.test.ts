@@ -96,7 +96,7 @@ const cases: readonly Case[] = [
     means: 'what node 2 has, and without what only node 1 may have',
   },
   {
-    it: 'whoever lost its disk is down again',
+    it: 'the replica that lost its disk is down again',
     lastKnownElr: [1],
     recovering: true,
     up: [2],
@@ -116,7 +116,7 @@ const cases: readonly Case[] = [
     means: 'what node 2 has, and without what only node 1 had',
   },
   {
-    it: 'the same, as far as the protocol of Kafka tells it',
+    it: 'the last whole replica has lost its disk, as seen through the protocol of Kafka',
     replicas: [1, 2],
     lastKnownElr: [1],
     up: [1, 2],
@@ -146,7 +146,7 @@ const cases: readonly Case[] = [
     means: 'the best copy of nodes 1 and 2, and without what is lost',
   },
   {
-    it: 'an older Kafka has nobody in sync',
+    it: 'an older Kafka has an empty ISR',
     isr: [],
     up: [2],
     state: 'needsChoice',
@@ -180,7 +180,7 @@ test.each(cases)('$it', ({ it: _, state, why, means, ...what }) => {
   })
 })
 
-test('nodes of 0.1.0 tell less on /status, and a partition that has a leader needs no words', () => {
+test('nodes of 0.1.0 tell less on /status, and a partition that has a leader needs no explanation', () => {
   const told = {
     ...orders({ isr: [1, 2] }),
     topicId: uuidFromBytes(new Uint8Array(16)),

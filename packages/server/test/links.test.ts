@@ -136,7 +136,7 @@ test('a frame larger than one message arrives whole', async () => {
   expect(Buffer.compare(b.frames[0] as Uint8Array, large)).toBe(0)
 })
 
-test('what a link has sent is given back by the end that accepted it, and what has come is its receiver’s to give back', async () => {
+test('the accepting end of a link frees the buffers that it has sent, and a receiver may free those that it gets', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   await linked(a, b)
   for (const [from, to, toId, fromId] of [
@@ -199,7 +199,7 @@ test('a peer that was gone is reachable again by itself when it comes back', asy
   expect(a.links.send(2, frame(2))).toBe(true)
 })
 
-test('a peer that nobody can dial is never called gone: there was no stream that broke', async () => {
+test('a peer that was never reached does not count as gone: there was no stream that broke', async () => {
   const a = await peer(1)
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: await freePort() })
   for (let dial = 0; dial < 3; dial++) {
@@ -210,7 +210,7 @@ test('a peer that nobody can dial is never called gone: there was no stream that
   expect(a.seen.filter(event => event.startsWith('gone'))).toEqual([])
 })
 
-test('who knows an address and nothing else finds out who is there, and comes back to it', async () => {
+test('a node that knows only an address learns which node is there, and dials it again later', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   const up = [a.next('reachable 2'), b.next('reachable 1')]
   a.links.seek([
@@ -230,7 +230,7 @@ test('who knows an address and nothing else finds out who is there, and comes ba
   await found
 })
 
-test('who seeks a cluster and finds another one says so, once', async () => {
+test('a node that finds another cluster at its bootstrap server logs that once', async () => {
   const [a, b] = [await peer(1), await peer(2, { clusterId: 'cluster-b' })]
   const refused = a.next('link refused')
   a.links.seek([{ host: '127.0.0.1', port: b.port }])

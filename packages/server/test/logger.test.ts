@@ -22,7 +22,7 @@ function run(script: string): Promise<End> {
     const logger = openLogger({ level: 'info', base: { nodeId: 1 } })
   `
   const child = spawn(process.execPath, ['--input-type=module', '-e', prelude + script], {
-    // Where pino is found.
+    // The script finds pino from this directory.
     cwd: join(import.meta.dirname, '..'),
     stdio: ['ignore', 'pipe', 'inherit'],
   })

@@ -67,7 +67,7 @@ test('a node that has ended its half of the connection is gone', async () => {
   await expect(node.ended).resolves.toBeUndefined()
 })
 
-test('what is neither protocol is named in one log line and closed, and nodes do not notice', async () => {
+test('a connection of neither protocol is named in one log line and closed, and nodes do not notice', async () => {
   const { client, node, log } = await shared()
   const link = await node()
   expect(await answersPing(link)).toBe(true)
@@ -112,7 +112,7 @@ test('max.connections holds for clients on this port, and never for nodes', asyn
   expect(await answersPing(await node())).toBe(true)
 })
 
-test('connections that say nothing are held to be of clients when there are many, and may speak later', async () => {
+test('silent connections count as clients when there are many, and may speak later', async () => {
   const { client, listener } = await shared()
   const silent = Array.from({ length: 260 }, client)
   await expect.poll(() => listener.connectionCount).toBe(4)

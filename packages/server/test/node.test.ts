@@ -90,7 +90,7 @@ test('a node that is its own quorum leads, registers its broker and serves', asy
   expect(world.fatal).toEqual([])
 })
 
-test('a broken invariant halts the node: it is told once, and nothing runs or is sent afterwards', async () => {
+test('a broken invariant halts the node: it is reported once, and nothing runs or is sent afterwards', async () => {
   const world = await new World({}, () => ({
     write: () => {
       throw new AssertionError('a vote went back')
@@ -183,7 +183,7 @@ test('a node that halts while it answers tells its clients nothing any more', as
   await expect(answer).rejects.toThrow('the node is stopping')
 })
 
-test('a halted node leaves no timer behind, so that a process that ends its cluster ends itself', async () => {
+test('a halted node leaves no timer behind, so that its process can exit', async () => {
   const world = await new World().started()
   expect(world.clock.step()).toBe(true)
   world.node.halt()

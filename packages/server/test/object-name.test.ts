@@ -48,7 +48,7 @@ test.each([
   expect(result.ok ? 'parsed' : result.why).toContain(why)
 })
 
-test('whatever a property is, it is read as it was written, and found by patterns that cover it', () => {
+test('any property is read as it was written, and found by patterns that cover it', () => {
   const prng = new Prng(11)
   const letters = ['a', 'b', '.', '-', ',', '=', ':', '"', '*', '?', '\\', '\n', ' ', 'é']
   const text = (from: readonly string[], max: number): string =>

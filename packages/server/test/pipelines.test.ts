@@ -61,7 +61,7 @@ test('many pipelines together have few requests under way beyond five each, and 
   clearInterval(pump)
 })
 
-test('a pipeline that is broken off gives back what it had beyond five', async () => {
+test('a pipeline that is broken off releases its share of the requests in flight', async () => {
   const answers: (() => void)[] = []
   const { dial } = await listening(
     (_connection, frame) => new Promise(resolve => answers.push(() => resolve([framed(frame)]))),
@@ -121,7 +121,7 @@ describe('a client that always has more requests waiting', () => {
     }
   })
 
-  test('has its burst, and then leaves a busy node alone for a moment between its requests', async () => {
+  test('may send a burst, and then pauses between its requests while the node is busy', async () => {
     const { listener, answerAll, settle, pass } = await flooded(0.9)
     pass(200)
     const inBurst = await answerAll()
@@ -137,7 +137,7 @@ describe('a client that always has more requests waiting', () => {
     expect(await settle()).toBe(underWay + 5)
   })
 
-  test('leaves a node that others ask alone before it is busy', async () => {
+  test('pauses at a lower load while other clients are active', async () => {
     const { listener, answerAll, settle, pass, dial } = await flooded(0.3)
     pass(300)
     await answerAll()
@@ -150,7 +150,7 @@ describe('a client that always has more requests waiting', () => {
     expect(listener.backlogWaitMs).toBe(1)
   })
 
-  test('makes nobody else wait, and may leave at any time', async () => {
+  test('makes no other client wait, and may leave at any time', async () => {
     const { listener, answerAll, settle, pass, dial, client } = await flooded(0.9)
     pass(300)
     await answerAll()

@@ -27,7 +27,7 @@ interface CallNode {
   readonly callFrame: { readonly functionName: string }
 }
 
-test('a profile of the seconds that were asked for, in pieces, with what the process has done', async () => {
+test('a profile covers the requested seconds, comes in chunks, and shows the work of the process', async () => {
   const port = await serve('127.0.0.1')
   const startMs = performance.now()
   const asked = fetch(`http://127.0.0.1:${port}/profile?seconds=1`)
@@ -56,7 +56,7 @@ test('a profile of the seconds that were asked for, in pieces, with what the pro
   expect(profile.samples.filter(id => spun.has(id)).length).toBeGreaterThan(20)
 })
 
-test('one at a time; whoever goes away makes room', async () => {
+test('one profile is taken at a time, and it ends when its client disconnects', async () => {
   const port = await serve('127.0.0.1')
   const url = `http://127.0.0.1:${port}/profile`
   const leaving = new AbortController()
@@ -76,7 +76,7 @@ test('one at a time; whoever goes away makes room', async () => {
     .toBe(200)
 })
 
-test.each(['0', '121', '-1', '1.5', 'x', ''])('%s seconds are none', async seconds => {
+test.each(['0', '121', '-1', '1.5', 'x', ''])('seconds=%s is refused', async seconds => {
   const port = await serve('127.0.0.1')
   const response = await fetch(`http://127.0.0.1:${port}/profile?seconds=${seconds}`)
   expect(response.status).toBe(400)

@@ -13,7 +13,7 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import { calls, decodeEnvelope, encodeEnvelope, envelopeMessages } from '../src/rpc/envelope.ts'
 import type { Envelope, PeerRequestKind } from '../src/rpc/envelope.ts'
-import { cutFrame, FrameAssembler, MAX_PIECE_BYTES } from '../src/rpc/frame-assembler.ts'
+import { cutFrame, FrameAssembler, pieceBytesMax } from '../src/rpc/frame-assembler.ts'
 import { quorumMessages } from '../src/rpc/quorum-wire-codec.ts'
 import { decodeFrame, encodePieces, readInt } from '../src/rpc/wire.ts'
 
@@ -182,10 +182,10 @@ test('numbers that a safe integer cannot hold are refused', () => {
 })
 
 test('a frame is cut into pieces and put together, and a lie about its size is refused', () => {
-  const frame = new Prng(3).bytes(3 * MAX_PIECE_BYTES + 5)
+  const frame = new Prng(3).bytes(3 * pieceBytesMax + 5)
   frame[0] = 0x1a
   // However it is given: as one, or as pieces that begin and end anywhere.
-  const cuts = [0, 1, 5, 5, 1030, MAX_PIECE_BYTES - 1, 2 * MAX_PIECE_BYTES, frame.length]
+  const cuts = [0, 1, 5, 5, 1030, pieceBytesMax - 1, 2 * pieceBytesMax, frame.length]
   const parts = cuts.slice(1).map((end, index) => frame.subarray(cuts[index], end))
   for (const given of [[frame], parts]) {
     const messages = cutFrame(given)

@@ -54,7 +54,7 @@ test('the log is read while its store is open, and the store goes on', async () 
   await store.close()
 })
 
-test('damaged and missing entries are told, and the others are read', async () => {
+test('damaged and missing entries are reported, and the others are read', async () => {
   const { directory, store } = await filled('damaged')
   await store.close()
   const db = new Level<string, Buffer>(join(directory, 'level'), { valueEncoding: 'buffer' })

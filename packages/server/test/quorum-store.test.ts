@@ -144,7 +144,7 @@ test('a database that vanished beside its marker is not an empty log', async () 
   expect((await failure(directory)).code).toBe('CORRUPT')
 })
 
-test('a database without its marker is not believed', async () => {
+test('a database without its marker is refused', async () => {
   const directory = await filled()
   fs.rmSync(join(directory, 'last-durable'))
   expect((await failure(directory)).message).toContain('last-durable is missing')
@@ -225,7 +225,7 @@ test('a snapshot of several chunks comes back whole, and a damaged one is found'
   expect((await failure(directory)).code).toBe('CORRUPT')
 })
 
-test('an abandoned store tells nobody any more that something is durable', async () => {
+test('an abandoned store reports no further write as durable', async () => {
   const directory = newDirectory()
   const store = await open(directory)
   let told = 0

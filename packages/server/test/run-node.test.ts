@@ -68,7 +68,7 @@ test('a node runs from a file, tells its health, refuses a second one on its dat
   expect(node.lines.slice(-3).map(({ msg }) => msg)).toContain('node stopped')
 })
 
-test('a configuration that cannot be used ends the process with words, before anything is touched', async () => {
+test('a configuration that cannot be used ends the process with a message, before anything is touched', async () => {
   const directory = join(scratch, 'untouched')
   const node = new NodeProcess({ 'log.dirs': directory, 'num.partitions': 'many' })
   expect(await node.exited).toBe(1)

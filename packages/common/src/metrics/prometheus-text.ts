@@ -9,7 +9,7 @@ import { otherNames, prometheusName } from './published-names.ts'
  */
 const renamedSeriesMax = 1_000
 
-/** Those that the JMX exporter makes of a bean's percentiles: `0.` and the digits of `999thPercentile`. */
+/** The quantiles that the JMX exporter makes of a bean's percentiles: `0.` and the digits of `999thPercentile`. */
 export const quantiles = [
   ['0.50', 0.5],
   ['0.75', 0.75],

@@ -82,7 +82,7 @@ export class SimClock implements Clock {
     return true
   }
 
-  /** The process that waited has died. */
+  /** Drops every wake, as when the process that waited has died. */
   forgetWakes(): void {
     this.#wakes.clear()
   }

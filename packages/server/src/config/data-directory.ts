@@ -14,7 +14,7 @@ export interface DirectoryIdentity {
 }
 
 /** Kafka's meta.properties, version 1. */
-const FILE = 'meta.properties'
+const identityFile = 'meta.properties'
 
 /**
  * Reads from meta.properties which node and cluster the data belong to, or writes it there at the first start. Throws
@@ -26,7 +26,7 @@ export function claimDirectory(
   random: Random,
 ): DirectoryIdentity {
   refuseKafkasData(directory)
-  const path = join(directory, FILE)
+  const path = join(directory, identityFile)
   const stored = readIdentity(path)
   const newUuid = (): Uuid => randomUuid(random)
   if (stored !== null) checkOwner(path, stored, own)
@@ -49,7 +49,8 @@ const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
  */
 export function refuseKafkasData(directory: string): void {
   const sign = signsOfKafka.find(name => fs.existsSync(join(directory, name)))
-  const hasBrokerId = sign === undefined && readIdentity(join(directory, FILE))?.has('broker.id')
+  const hasBrokerId =
+    sign === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
   if (sign === undefined && hasBrokerId !== true) return
   throw new ClusterError(
     'WRONG_DIRECTORY',
@@ -60,7 +61,7 @@ export function refuseKafkasData(directory: string): void {
 
 /** Null where there is no data yet. */
 export const storedClusterId = (directory: string): string | null =>
-  readIdentity(join(directory, FILE))?.get('cluster.id') ?? null
+  readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
 function readIdentity(path: string): Map<string, string> | null {
   try {
@@ -107,5 +108,5 @@ function writeIdentity(
     `directory.id=${directoryId}`,
     '',
   ]
-  new NodeDisk(directory).writeFileAtomic(FILE, Buffer.from(lines.join('\n')))
+  new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join('\n')))
 }

@@ -40,7 +40,7 @@ const promised: readonly string[] = [
   'max.connection.creation.rate',
   'quota.',
   'replication.quota.',
-  // Single ones.
+  // Other features.
   'compression.lz4.level',
   'config.providers',
   'controlled.shutdown.enable',

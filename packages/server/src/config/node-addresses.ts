@@ -8,9 +8,9 @@ import {
   type VoterAddress,
 } from './listeners.ts'
 import { badConfig } from './notices.ts'
-import { controllerListener, controllerNames, DEFAULT_NODE_PORT } from './quorum-config.ts'
+import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
 
-const DEFAULT_BROKER_PORT = 9092
+const defaultBrokerPort = 9092
 
 export interface NodeAddresses {
   /** Where clients connect; empty without the broker role. */
@@ -68,7 +68,7 @@ export function addressesOf(given: ReadonlyMap<string, string>, place: Place): N
 
 /** The default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
 function freeNodePort(listeners: readonly NamedAddress[]): number {
-  let port = DEFAULT_NODE_PORT
+  let port = defaultNodePort
   while (listeners.some(listener => listener.port === port)) port += 1000
   return port
 }
@@ -82,7 +82,7 @@ function commonHost(listeners: readonly NamedAddress[]): string {
 
 /** `host.name` and `port` are from before 0.9 and still in files. */
 const olderListener = (given: ReadonlyMap<string, string>): string =>
-  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? DEFAULT_BROKER_PORT}`
+  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
 
 function advertisedOf(
   given: ReadonlyMap<string, string>,
@@ -132,8 +132,8 @@ const reachable = (host: string): string | null => (isEveryInterface(host) ? nul
  * to it. So 9092 is served as well if it is free.
  */
 export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
-  const hasPort = listeners.some(({ port }) => port === DEFAULT_BROKER_PORT)
+  const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)
   const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
   if (hasPort || plain === undefined) return listeners
-  return [...listeners, { ...plain, port: DEFAULT_BROKER_PORT, isSpare: true }]
+  return [...listeners, { ...plain, port: defaultBrokerPort, isSpare: true }]
 }

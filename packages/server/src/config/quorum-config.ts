@@ -20,7 +20,7 @@ export interface QuorumConfig {
 
 const votersKey = 'controller.quorum.voters'
 const serversKey = 'controller.quorum.bootstrap.servers'
-export const DEFAULT_NODE_PORT = 9093
+export const defaultNodePort = 9093
 
 /**
  * `controller.quorum.voters` names the voters of a new quorum. Without it, `controller.quorum.bootstrap.servers` says
@@ -81,7 +81,7 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   const host = advertised?.host ?? listener?.host ?? ''
   return {
     host: isEveryInterface(host) ? null : host,
-    port: advertised?.port ?? listener?.port ?? DEFAULT_NODE_PORT,
+    port: advertised?.port ?? listener?.port ?? defaultNodePort,
   }
 }
 

@@ -58,16 +58,16 @@ export interface ConfigSources {
 }
 
 /** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
-const DEFAULT_DATA_DIRECTORY = 'data'
+const defaultDataDirectory = 'data'
 /**
  * Kafka's queued.max.request.bytes has no limit by default. Here it is two of the largest frames, or 5,000 of 50 KiB.
  */
-const DEFAULT_QUEUED_MAX_BYTES = 256 * 1024 * 1024
+const defaultQueuedBytesMax = 256 * 1024 * 1024
 /**
  * Kafka's default is 2 s. Here a heartbeat is one small frame on an open stream, so it can be sent more often, and the
  * controller notices a stall sooner.
  */
-const DEFAULT_HEARTBEAT_INTERVAL_MS = 500
+const defaultHeartbeatIntervalMs = 500
 
 /**
  * Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and what would be valid.
@@ -176,7 +176,7 @@ function rolesOf(
   }
   if (!roles.controller && isVoter) {
     throw badConfig(
-      `controller.quorum.voters names node ${nodeId}, which has not the role controller; add it to process.roles or take the voter out`,
+      `controller.quorum.voters names node ${nodeId}, which does not have the role controller; add it to process.roles or take the voter out`,
     )
   }
   return roles
@@ -189,7 +189,7 @@ function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): M
   const setUnlessGiven = (key: string, value: number): void => {
     if (!properties.has(key)) properties.set(key, String(value))
   }
-  setUnlessGiven('broker.heartbeat.interval.ms', DEFAULT_HEARTBEAT_INTERVAL_MS)
+  setUnlessGiven('broker.heartbeat.interval.ms', defaultHeartbeatIntervalMs)
   if (isOnly) {
     // One node cannot hold several replicas of internal topics. Kafka's own file for one node has these values, too.
     setUnlessGiven('offsets.topic.replication.factor', 1)
@@ -200,7 +200,7 @@ function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): M
 }
 
 function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
-  const text = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIRECTORY
+  const text = given.get('log.dirs') ?? given.get('log.dir') ?? defaultDataDirectory
   const directories = itemsOf(text)
   const [first] = directories
   if (first === undefined)
@@ -218,7 +218,7 @@ function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | nul
   if (given !== null) {
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.
     if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given
-    throw badConfig(`cluster id '${given}' is not one; 'kafka-storage random-uuid' makes one`)
+    throw badConfig(`cluster id '${given}' is not valid; 'kafka-storage random-uuid' makes one`)
   }
   if (voters === null) return null
   const text = voters.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`).join(',')
@@ -232,7 +232,7 @@ function limitsOf(settings: Settings): ListenerLimits {
   }
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
-    queuedMaxBytes: queued < 0 ? DEFAULT_QUEUED_MAX_BYTES : queued,
+    queuedMaxBytes: queued < 0 ? defaultQueuedBytesMax : queued,
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
     maxConnections: settings.number('max.connections'),
     maxConnectionsPerIp: settings.number('max.connections.per.ip'),

@@ -13,8 +13,8 @@ import { answerProfile } from './profile.ts'
 /** An `import` of this module reads every export, and so loads WebSockets: 45 ms and 14 MB for nothing. */
 const { createServer } = process.getBuiltinModule('node:http')
 /** Monitoring asks every few seconds and needs fewer connections than this. */
-const MAX_CONNECTIONS = 64
-const REQUEST_TIMEOUT_MS = 5_000
+const connectionsMax = 64
+const requestTimeoutMs = 5_000
 
 export interface HttpServer {
   readonly port: number
@@ -38,9 +38,9 @@ export async function serveHttp(
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     if (faults?.(request, response) !== true) answer(request, response, node())
   })
-  server.maxConnections = MAX_CONNECTIONS
-  server.requestTimeout = REQUEST_TIMEOUT_MS
-  server.headersTimeout = REQUEST_TIMEOUT_MS
+  server.maxConnections = connectionsMax
+  server.requestTimeout = requestTimeoutMs
+  server.headersTimeout = requestTimeoutMs
   await listen(server, address)
   return {
     port: (server.address() as AddressInfo).port,
@@ -62,9 +62,9 @@ async function listen(server: Server, { host: name, port }: HostPort): Promise<v
   })
 }
 
-const TEXT = 'text/plain; charset=utf-8'
-const JSON_TYPE = 'application/json'
-const PROMETHEUS = 'text/plain; version=0.0.4; charset=utf-8'
+const textType = 'text/plain; charset=utf-8'
+const jsonType = 'application/json'
+const prometheusType = 'text/plain; version=0.0.4; charset=utf-8'
 
 function answer(
   request: IncomingMessage,
@@ -78,21 +78,21 @@ function answer(
   const isJolokia = /^\/jolokia(?:\/|$)/.test(path)
   const isRead = request.method === 'GET' || request.method === 'HEAD'
   if (!isRead && !(isJolokia && request.method === 'POST')) {
-    send(405, TEXT, isJolokia ? 'only GET and POST\n' : 'only GET\n')
+    send(405, textType, isJolokia ? 'only GET and POST\n' : 'only GET\n')
     return
   }
   if (path === '/healthz') {
     const ill = node === null ? 'starting' : illness(node)
-    send(ill === null ? 200 : 503, TEXT, `${ill ?? 'ok'}\n`)
+    send(ill === null ? 200 : 503, textType, `${ill ?? 'ok'}\n`)
   }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
-  else if (path === '/livez') send(200, TEXT, 'ok\n')
+  else if (path === '/livez') send(200, textType, 'ok\n')
   else if (path === '/profile') answerProfile(request, response)
-  else if (node === null) send(503, TEXT, 'starting\n')
-  else if (path === '/metrics') send(200, PROMETHEUS, metricsText(node))
+  else if (node === null) send(503, textType, 'starting\n')
+  else if (path === '/metrics') send(200, prometheusType, metricsText(node))
   else if (isJolokia) answerJolokia(request, response, node)
-  else if (path === '/status') send(200, JSON_TYPE, JSON.stringify(node.status()))
-  else send(404, TEXT, 'try /healthz, /livez, /metrics, /jolokia, /status or /profile\n')
+  else if (path === '/status') send(200, jsonType, JSON.stringify(node.status()))
+  else send(404, textType, 'try /healthz, /livez, /metrics, /jolokia, /status or /profile\n')
 }
 
 /** Why the node does not serve clients; null if it does. */

@@ -4,11 +4,11 @@ import type { Profiler } from 'node:inspector'
 import { systemClock } from '../ports/clock.ts'
 
 /** Bounds the memory of a profile: some 8 bytes a sample, a thousand samples a second, kept until it is sent. */
-const SECONDS_MAX = 120
-const SECONDS_DEFAULT = 10
+const secondsMax = 120
+const secondsDefault = 10
 /** Elements that are turned into text at once, so that a long profile does not stop the event loop for long. */
-const CHUNK_ELEMENTS = 2000
-const TEXT = 'text/plain; charset=utf-8'
+const chunkElements = 2000
+const textType = 'text/plain; charset=utf-8'
 
 /**
  * The inspector profiles the whole thread, so there is one profile at a time, whichever node of the process is asked.
@@ -18,7 +18,9 @@ let isProfiling = false
 /** Answers with a CPU profile of this process over the next seconds, as a `.cpuprofile` file, to this machine only. */
 export function answerProfile(request: IncomingMessage, response: ServerResponse): void {
   const refuse = (code: number, text: string): void => {
-    response.writeHead(code, { 'content-type': TEXT, 'cache-control': 'no-store' }).end(`${text}\n`)
+    response
+      .writeHead(code, { 'content-type': textType, 'cache-control': 'no-store' })
+      .end(`${text}\n`)
   }
   if (request.method !== 'GET') {
     refuse(405, 'only GET')
@@ -30,7 +32,7 @@ export function answerProfile(request: IncomingMessage, response: ServerResponse
   }
   const seconds = secondsOf(request.url ?? '')
   if (seconds === null) {
-    refuse(400, `seconds must be a whole number from 1 to ${SECONDS_MAX}`)
+    refuse(400, `seconds must be a whole number from 1 to ${secondsMax}`)
     return
   }
   if (isProfiling) {
@@ -51,9 +53,9 @@ export const isLoopback = (address: string | undefined): boolean =>
 
 function secondsOf(url: string): number | null {
   const text = new URLSearchParams(url.split('?', 2)[1] ?? '').get('seconds')
-  if (text === null) return SECONDS_DEFAULT
+  if (text === null) return secondsDefault
   const seconds = /^\d{1,3}$/.test(text) ? Number(text) : 0
-  return seconds >= 1 && seconds <= SECONDS_MAX ? seconds : null
+  return seconds >= 1 && seconds <= secondsMax ? seconds : null
 }
 
 async function send(response: ServerResponse, seconds: number): Promise<void> {
@@ -108,8 +110,8 @@ function* chunksOf({ nodes, startTime, endTime, ...rest }: Profiler.Profile): Ge
   const lists = { nodes, samples: rest.samples ?? [], timeDeltas: rest.timeDeltas ?? [] }
   for (const [name, list] of Object.entries(lists)) {
     yield `,"${name}":[`
-    for (let at = 0; at < list.length; at += CHUNK_ELEMENTS) {
-      const text = JSON.stringify(list.slice(at, at + CHUNK_ELEMENTS))
+    for (let at = 0; at < list.length; at += chunkElements) {
+      const text = JSON.stringify(list.slice(at, at + chunkElements))
       yield `${at === 0 ? '' : ','}${text.slice(1, -1)}`
     }
     yield ']'

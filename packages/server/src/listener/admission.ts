@@ -3,33 +3,33 @@ import type { BacklogPace } from './backlog-pace.ts'
 import type { ByteBudget, UnreadBudget } from './byte-budget.ts'
 
 /** Requests that one connection may have in flight. */
-const MAX_IN_FLIGHT = 64
+const inFlightMax = 64
 /**
  * Requests that each connection may always have in flight: as many as Kafka's clients do
  * (max.in.flight.requests.per.connection).
  */
-const OWN_IN_FLIGHT = 5
+const ownInFlight = 5
 /**
- * Requests that all clients together may have in flight beyond `OWN_IN_FLIGHT` of each. All requests queue in the logs
+ * Requests that all clients together may have in flight beyond `ownInFlight` of each. All requests queue in the logs
  * and on the way to the followers, and the longer that queue, the later every response (docs/performance.md).
  */
-const PIPELINED_MAX = 16
+const pipelinedMax = 16
 /**
  * Bytes of responses that a client has not read. Beyond, its requests wait. One response of each api may exceed this.
  */
-const MAX_UNREAD_BYTES = 1024 * 1024
+const unreadBytesMax = 1024 * 1024
 /**
  * Bytes of requests that one connection may have in flight. One frame may exceed this; the rest stays in the kernel.
  */
-const MAX_REQUEST_BYTES = 8 * 1024 * 1024
+const requestBytesMax = 8 * 1024 * 1024
 /** For so long a client must have had more requests waiting than it may have in flight to count as backlogged. */
-const BACKLOG_MS = 250
+const backlogMs = 250
 /**
  * While others wait for room, a client that reads nothing for so long is disconnected. At worst, 5 MiB/s are too slow.
  */
-const UNREAD_STALL_MS = 10_000
+const unreadStallMs = 10_000
 /** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
-const PRODUCE_KEY = 0
+const produceKey = 0
 
 /** What the clients of a node share. */
 export interface SharedLimits {
@@ -100,7 +100,7 @@ export class Admission {
   /** Whether the client reads nothing while others wait for the room that its responses take. */
   isStalled(nowMs: number): boolean {
     if (this.#unreadBytes === 0 || this.#shared.unread.hasRoom) return false
-    return nowMs - this.#readMs > UNREAD_STALL_MS
+    return nowMs - this.#readMs > unreadStallMs
   }
 
   received(byteCount: number): void {
@@ -130,24 +130,21 @@ export class Admission {
     }
   }
 
-  /** If not, ask again when a response is written, when the client has read, and when `askAgain` is called. */
+  /** After a refusal, ask again when a response is written, the client has read, or `askAgain` is called. */
   mayHandle(apiKey: number, inFlight: readonly RequestInFlight[]): boolean {
     if (this.#pause !== null) return false
     const { unread, pipelinedCount } = this.#shared
     if (
-      inFlight.length >= MAX_IN_FLIGHT ||
-      (inFlight.length >= OWN_IN_FLIGHT && (this.#isPaced || pipelinedCount >= PIPELINED_MAX))
+      inFlight.length >= inFlightMax ||
+      (inFlight.length >= ownInFlight && (this.#isPaced || pipelinedCount >= pipelinedMax))
     ) {
       this.#backlogged()
       return false
     }
-    if (
-      this.#inFlightBytes >= MAX_REQUEST_BYTES ||
-      this.#socket.writableLength >= MAX_UNREAD_BYTES
-    ) {
+    if (this.#inFlightBytes >= requestBytesMax || this.#socket.writableLength >= unreadBytesMax) {
       return false
     }
-    if (apiKey === PRODUCE_KEY) return true
+    if (apiKey === produceKey) return true
     if (inFlight.some(request => request.apiKey === apiKey)) return false
     if (unread.hasRoom) return true
     unread.wait(this, this.#askAgain)
@@ -156,12 +153,12 @@ export class Admission {
 
   /**
    * The client has as many requests in flight as it may, and one more waits. If this lasts, the client has to pause
-   * between its requests, and may have no more than `OWN_IN_FLIGHT`.
+   * between its requests, and may have no more than `ownInFlight`.
    */
   #backlogged(): void {
     const nowMs = this.#nowMs()
     this.#backlogSinceMs ??= nowMs
-    if (nowMs - this.#backlogSinceMs < BACKLOG_MS) return
+    if (nowMs - this.#backlogSinceMs < backlogMs) return
     const waitMs = this.#shared.pace.waitMs()
     this.#isPaced = waitMs > 0
     if (!this.#isPaced) return
@@ -181,7 +178,7 @@ export class Admission {
     if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs)
     this.#inFlightBytes += request.heldBytes
     this.#shared.requests.handling(this)
-    request.isPipelined = inFlightCount >= OWN_IN_FLIGHT
+    request.isPipelined = inFlightCount >= ownInFlight
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
 

@@ -8,20 +8,20 @@ interface Bounds {
 /**
  * For a node without other active clients. It has limits as well, because it may follow a leader whose clients wait.
  */
-const BOUNDS_ALONE: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
-const BOUNDS_BESIDE_OTHERS: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
+const boundsAlone: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
+const boundsBesideOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
 /**
  * The pause is adjusted at most this often, because a shorter time says too little about how busy the event loop is.
  */
-const JUDGE_EVERY_MS = 20
+const judgeEveryMs = 20
 /**
  * A pause is forgotten when no backlogged client has asked for it in this time. Other clients that were silent for this
  * long do not count as active.
  */
-const FORGOTTEN_AFTER_MS = 250
-const WAIT_MIN_MS = 1
-const LONGER = 1.5
-const SHORTER = 0.8
+const forgottenAfterMs = 250
+const waitMinMs = 1
+const growthFactor = 1.5
+const shrinkFactor = 0.8
 
 /**
  * Decides how long backlogged clients pause before their next requests. Without the pause their requests are always in
@@ -57,21 +57,21 @@ export class BacklogPace {
   /** The pause for a backlogged client that asks now; 0 if it need not wait. */
   waitMs(): number {
     const nowMs = this.#nowMs()
-    if (nowMs - this.#judgedMs >= JUDGE_EVERY_MS) {
+    if (nowMs - this.#judgedMs >= judgeEveryMs) {
       if (this.#isForgotten(nowMs)) this.#waitMs = 0
       this.#judgedMs = nowMs
-      this.#judge(nowMs - this.#othersMs > FORGOTTEN_AFTER_MS ? BOUNDS_ALONE : BOUNDS_BESIDE_OTHERS)
+      this.#judge(nowMs - this.#othersMs > forgottenAfterMs ? boundsAlone : boundsBesideOthers)
     }
     return this.#waitMs
   }
 
   #judge({ busyShare, waitMaxMs }: Bounds): void {
     const isBusy = this.#busyShare() > busyShare
-    if (isBusy) this.#waitMs = Math.min(Math.max(this.#waitMs * LONGER, WAIT_MIN_MS), waitMaxMs)
-    else this.#waitMs = this.#waitMs * SHORTER < WAIT_MIN_MS ? 0 : this.#waitMs * SHORTER
+    if (isBusy) this.#waitMs = Math.min(Math.max(this.#waitMs * growthFactor, waitMinMs), waitMaxMs)
+    else this.#waitMs = this.#waitMs * shrinkFactor < waitMinMs ? 0 : this.#waitMs * shrinkFactor
   }
 
   #isForgotten(nowMs: number): boolean {
-    return nowMs - this.#judgedMs > FORGOTTEN_AFTER_MS
+    return nowMs - this.#judgedMs > forgottenAfterMs
   }
 }

@@ -19,12 +19,12 @@ export class ByteBudget {
     return this.#heldBytes
   }
 
-  mayRead(who: object): boolean {
-    return this.#heldBytes < this.#limitBytes || this.#privileged === who
+  mayRead(client: object): boolean {
+    return this.#heldBytes < this.#limitBytes || this.#privileged === client
   }
 
-  isPrivileged(who: object): boolean {
-    return this.#privileged === who
+  isPrivileged(client: object): boolean {
+    return this.#privileged === client
   }
 
   hold(count: number): void {
@@ -36,10 +36,10 @@ export class ByteBudget {
     this.#admit()
   }
 
-  /** `who` has received a whole frame. Its bytes are released when it has been handled. */
-  handling(who: object): void {
+  /** `client` has received a whole frame. Its bytes are released when it has been handled. */
+  handling(client: object): void {
     this.#handling++
-    if (this.#privileged === who) this.#privileged = null
+    if (this.#privileged === client) this.#privileged = null
   }
 
   handled(): void {
@@ -47,26 +47,26 @@ export class ByteBudget {
     this.#admit()
   }
 
-  /** `resume` is called once, when `who` may read again. */
-  wait(who: object, resume: () => void): void {
-    this.#waiting.set(who, resume)
+  /** `resume` is called once, when `client` may read again. */
+  wait(client: object, resume: () => void): void {
+    this.#waiting.set(client, resume)
     this.#admit()
   }
 
-  leave(who: object): void {
-    this.#waiting.delete(who)
-    if (this.#privileged === who) this.#privileged = null
+  leave(client: object): void {
+    this.#waiting.delete(client)
+    if (this.#privileged === client) this.#privileged = null
     this.#admit()
   }
 
   #admit(): void {
     while (this.#waiting.size > 0) {
-      const [who, resume] = this.#waiting.entries().next().value as [object, () => void]
+      const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
       if (this.#heldBytes >= this.#limitBytes) {
         if (this.#handling > 0 || this.#privileged !== null) return
-        this.#privileged = who
+        this.#privileged = client
       }
-      this.#waiting.delete(who)
+      this.#waiting.delete(client)
       resume()
     }
   }
@@ -100,17 +100,17 @@ export class UnreadBudget {
   release(count: number): void {
     this.#heldBytes -= count
     while (this.hasRoom && this.#waiting.size > 0) {
-      const [who, resume] = this.#waiting.entries().next().value as [object, () => void]
-      this.#waiting.delete(who)
+      const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
+      this.#waiting.delete(client)
       resume()
     }
   }
 
-  wait(who: object, resume: () => void): void {
-    this.#waiting.set(who, resume)
+  wait(client: object, resume: () => void): void {
+    this.#waiting.set(client, resume)
   }
 
-  leave(who: object): void {
-    this.#waiting.delete(who)
+  leave(client: object): void {
+    this.#waiting.delete(client)
   }
 }

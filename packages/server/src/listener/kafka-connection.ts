@@ -6,20 +6,20 @@ import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 
 /** Frames of one connection per turn of the event loop, so that a thousand small requests do not block it. */
-const FRAMES_PER_TURN = 64
+const framesPerTurn = 64
 /**
  * Bytes read ahead while earlier requests are handled, which is room for a few hundred small requests. A socket that is
  * not read never reports a reset, so a dead client would keep its memory until its long poll ends.
  */
-const READ_AHEAD_BYTES = 64 * 1024
+const readAheadBytes = 64 * 1024
 /** A client that may finish its frame above the node's limit is closed if it sends nothing for this long. */
-const PRIVILEGED_STALL_MS = 5_000
+const privilegedStallMs = 5_000
 /**
  * TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a long poll of 24 days open.
  */
-const HALF_CLOSED_MAX_MS = 10_000
-const SIZE_BYTES = 4
-const LINGER_MS = 1_000
+const defaultHalfClosedMaxMs = 10_000
+const sizeFieldBytes = 4
+const lingerMs = 1_000
 
 export interface ConnectionLimits {
   /** socket.request.max.bytes */
@@ -94,7 +94,7 @@ export class KafkaConnection {
 
   /** Whether the client has made no progress for longer than it may. */
   isStalled(): boolean {
-    const { connectionsMaxIdleMs, halfClosedMaxMs = HALF_CLOSED_MAX_MS } = this.#host.limits
+    const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
     const nowMs = this.#host.nowMs()
     const isBusy = this.#slots.length > 0
     this.#admission.countUnread()
@@ -107,7 +107,7 @@ export class KafkaConnection {
     if (this.#admission.isStalled(nowMs)) return true
     if (isBusy) return false
     const idleMs = nowMs - this.#lastActiveMs
-    if (this.#admission.isPrivileged && idleMs > PRIVILEGED_STALL_MS) return true
+    if (this.#admission.isPrivileged && idleMs > privilegedStallMs) return true
     return connectionsMaxIdleMs >= 0 && idleMs > connectionsMaxIdleMs
   }
 
@@ -134,7 +134,7 @@ export class KafkaConnection {
     if (this.#turnPending || this.#closing) return
     let isFull = false
     for (let handled = 0; !isFull; handled++) {
-      if (handled === FRAMES_PER_TURN) {
+      if (handled === framesPerTurn) {
         this.#nextTurn()
         return
       }
@@ -149,7 +149,7 @@ export class KafkaConnection {
     }
     if (this.#closing) return
     if (!isFull && this.#inputEndedMs !== null) this.finish()
-    else if (isFull && this.#frames.bufferedBytes >= READ_AHEAD_BYTES) this.#socket.pause()
+    else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#socket.pause()
     else this.#admission.readOn()
   }
 
@@ -172,7 +172,7 @@ export class KafkaConnection {
   #handle(frame: Uint8Array): void {
     const slot: Slot = {
       apiKey: apiKeyOf(frame),
-      heldBytes: SIZE_BYTES + frame.length,
+      heldBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
       answer: undefined,
       closeReason: null,
@@ -275,7 +275,7 @@ export class KafkaConnection {
 
   /**
    * Closing a socket with unread input resets the connection, and a reset can overtake the last responses. So this
-   * sends FIN, and then reads and drops what still comes until the client closes or `LINGER_MS` are over.
+   * sends FIN, and then reads and drops what still comes until the client closes or `lingerMs` are over.
    */
   #end(): void {
     if (this.#ended) return
@@ -283,7 +283,7 @@ export class KafkaConnection {
     this.#socket.end()
     this.#socket.resume()
     if (this.#inputEndedMs !== null) return
-    const linger = setTimeout(() => this.#socket.destroy(), LINGER_MS)
+    const linger = setTimeout(() => this.#socket.destroy(), lingerMs)
     this.#socket.once('close', () => clearTimeout(linger))
   }
 

@@ -35,10 +35,10 @@ export interface KafkaListenerOptions {
 }
 
 /** Seventy of the largest fetch answers (4 MiB), or five thousand of 55 KiB. */
-const UNREAD_MAX_BYTES = 275 * 1024 * 1024
-const SWEEP_INTERVAL_MS = 1_000
+const defaultUnreadBytesMax = 275 * 1024 * 1024
+const sweepIntervalMs = 1_000
 /** Refused connections are counted, not logged one by one. */
-const REFUSAL_LOG_INTERVAL_MS = 10_000
+const refusalLogIntervalMs = 10_000
 
 const isNeeded = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
@@ -67,7 +67,7 @@ export class KafkaListener {
       ...options,
       shared: {
         requests: new ByteBudget(Math.max(limits.queuedMaxBytes, limits.requestMaxBytes)),
-        unread: new UnreadBudget(limits.unreadMaxBytes ?? UNREAD_MAX_BYTES),
+        unread: new UnreadBudget(limits.unreadMaxBytes ?? defaultUnreadBytesMax),
         pace: new BacklogPace(nowMs, busyShare),
         pipelinedCount: 0,
       },
@@ -80,12 +80,12 @@ export class KafkaListener {
     return this.#connections.size
   }
 
-  /** Since the start. */
+  /** Connections accepted since the start. */
   get accepted(): number {
     return this.#nextId - 1
   }
 
-  /** Since the start. */
+  /** Connections refused since the start. */
   get refused(): number {
     return this.#refusedTotal
   }
@@ -117,7 +117,7 @@ export class KafkaListener {
         this.#options.logEvent('info', 'port not served, it is taken', { host, port, err })
       })
     }
-    this.#sweep = setInterval(() => this.#closeStalled(), SWEEP_INTERVAL_MS)
+    this.#sweep = setInterval(() => this.#closeStalled(), sweepIntervalMs)
     this.#sweep.unref()
     return bound
   }
@@ -183,7 +183,7 @@ export class KafkaListener {
     this.#refused++
     this.#refusedTotal++
     const nowMs = this.#host.nowMs()
-    if (nowMs - this.#refusedLoggedMs < REFUSAL_LOG_INTERVAL_MS) return
+    if (nowMs - this.#refusedLoggedMs < refusalLogIntervalMs) return
     this.#refusedLoggedMs = nowMs
     const { size } = this.#connections
     this.#options.logEvent('warn', 'too many connections', {

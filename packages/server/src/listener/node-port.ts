@@ -3,13 +3,13 @@ import type { HostPort, LogEvent } from '@trimaran/common'
 import { TcpPorts } from './tcp-ports.ts'
 
 /** The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB. */
-const HTTP2_BEGINNING = 'PRI '
+const http2Preface = 'PRI '
 /**
  * Nodes and tools send their first bytes at once. A connection that is silent for longer, or the oldest of more silent
  * ones than this, counts as a client's.
  */
-const SILENT_MAX_MS = 5_000
-const SILENT_MAX = 256
+const silentMaxMs = 5_000
+const silentMax = 256
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
@@ -34,7 +34,7 @@ export class NodePort {
     this.#ports = new TcpPorts(options.logEvent)
   }
 
-  /** On every interface if the host is empty; resolves with the port. Throws CANNOT_LISTEN. */
+  /** Listens on every interface if the host is empty, and resolves with the port. Throws CANNOT_LISTEN. */
   listen({ host, port }: HostPort): Promise<number> {
     const name = host.includes(':') ? `[${host}]` : host
     return this.#ports.listen({ host, port }, `for nodes on ${name}:${port}`, socket =>
@@ -55,10 +55,10 @@ export class NodePort {
       socket.setTimeout(0)
     }
     const look = (): void => {
-      const beginning = socket.read(HTTP2_BEGINNING.length) as Buffer | null
+      const beginning = socket.read(http2Preface.length) as Buffer | null
       if (beginning === null) return
       socket.unshift(beginning)
-      if (beginning.toString('latin1') !== HTTP2_BEGINNING) isClient()
+      if (beginning.toString('latin1') !== http2Preface) isClient()
       else {
         settled()
         this.#giveToGrpc(socket)
@@ -73,9 +73,9 @@ export class NodePort {
     // `close` follows every error. An error may also come when the socket has just been passed on.
     socket.on('error', () => {})
     socket.on('readable', look).on('timeout', isClient).on('end', leave).on('close', settled)
-    socket.setTimeout(SILENT_MAX_MS)
+    socket.setTimeout(silentMaxMs)
     const [holdOldest] = this.#silent.values()
-    if (this.#silent.size > SILENT_MAX) holdOldest?.()
+    if (this.#silent.size > silentMax) holdOldest?.()
   }
 
   /** HTTP/2 has no half-open connections: with the peer's FIN the link is gone, as when its process is killed. */

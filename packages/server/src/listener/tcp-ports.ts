@@ -5,7 +5,7 @@ import type { HostPort, LogEvent } from '@trimaran/common'
 import { addressesOf } from '../ports/addresses.ts'
 
 /** Connections that the kernel keeps while the event loop is busy. */
-const BACKLOG = 1024
+const acceptBacklog = 1024
 
 const absentAddressCodes: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT'])
 
@@ -55,7 +55,7 @@ export class TcpPorts {
         const text = `cannot listen ${where}: ${cause.message}`
         reject(new ClusterError('CANNOT_LISTEN', text, { cause }))
       })
-      server.listen({ ...(host === '' ? {} : { host }), port, backlog: BACKLOG }, () => {
+      server.listen({ ...(host === '' ? {} : { host }), port, backlog: acceptBacklog }, () => {
         // A failed accept (no file descriptor left) concerns that one connection.
         server.on('error', err => this.#logEvent('warn', 'accept failed', { err }))
         resolve((server.address() as AddressInfo).port)

@@ -19,7 +19,7 @@ const controllerGauges = [
   [
     'ReplicasIneligibleToDeleteCount',
     'replicasIneligibleToDeleteCount',
-    'Of these, on brokers that cannot be reached',
+    'Replicas being deleted on brokers that cannot be reached',
   ],
   ['PendingAnswerCount', 'pendingAnswerCount', 'Answers that wait for the quorum'],
 ] as const
@@ -50,7 +50,7 @@ export function registerNodeGauges(
   // Strimzi's dashboard expects the state as a label, and a series only for the present state.
   for (const role of quorumRoles) {
     registry.gauge(
-      quorum('current-state', 'Part that this node has in the quorum'),
+      quorum('current-state', 'Role of this node in the quorum'),
       () => (raft.status.role === role ? 1 : Number.NaN),
       { current_state: role },
     )

@@ -1,7 +1,7 @@
 import type { Clock } from '@trimaran/common'
 
 /** A Node timer above 2^31 − 1 ms fires at once, so longer waits are made of several timers. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1
+const longestTimerMs = 2 ** 31 - 1
 
 /**
  * The machine's clocks. A wake is never early (Node's timers may fire up to a millisecond before their time) and never
@@ -19,7 +19,7 @@ export const systemClock: Clock = {
     let timer: NodeJS.Timeout
     const arm = (): void => {
       const leftMs = Math.max(0, deadlineMs - performance.now())
-      timer = setTimeout(ring, Math.min(Math.ceil(leftMs), LONGEST_TIMER_MS))
+      timer = setTimeout(ring, Math.min(Math.ceil(leftMs), longestTimerMs))
     }
     const ring = (): void => {
       if (performance.now() < deadlineMs) arm()

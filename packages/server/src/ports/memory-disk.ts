@@ -2,8 +2,8 @@ import { assert, ClusterError } from '@trimaran/common'
 import type { Disk, DiskFile } from '@trimaran/common'
 
 /** A file grows by doubling blocks: small files stay small, large ones waste at most one block. */
-const SMALLEST_BLOCK_BYTES = 512
-const LARGEST_BLOCK_BYTES = 1024 * 1024
+const smallestBlockBytes = 512
+const largestBlockBytes = 1024 * 1024
 
 /** Files in memory, for clusters that live as long as a test. They outlast the node that wrote them, not the process. */
 export class MemoryDisk implements Disk {
@@ -155,7 +155,7 @@ class MemoryContent {
     if (last !== undefined && this.sizeBytes < last.start + last.bytes.length) {
       return { block: last.bytes, at: this.sizeBytes - last.start }
     }
-    const size = Math.min(LARGEST_BLOCK_BYTES, Math.max(SMALLEST_BLOCK_BYTES, this.sizeBytes))
+    const size = Math.min(largestBlockBytes, Math.max(smallestBlockBytes, this.sizeBytes))
     const block = new Uint8Array(size)
     this.#blocks.push({ start: this.sizeBytes, bytes: block })
     return { block, at: 0 }

@@ -4,8 +4,8 @@ import { checked, corrupt, withCrc } from './quorum-log-codec.ts'
 import { diskError } from '../ports/disk-errors.ts'
 
 /** The file has two slots, a sector apart, which are written in turn. So a power loss damages only one of them. */
-const SLOT_BYTES = 512
-const SLOT_CONTENT_BYTES = 12
+const slotBytes = 512
+const slotContentBytes = 12
 
 /**
  * A file beside the database, with an fsync of its own: the number of the last write known to be durable. A database
@@ -28,9 +28,9 @@ export class DurableMarker {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
       throw diskError('read', path, error)
     }
-    const slots = [0, SLOT_BYTES].flatMap(at => {
+    const slots = [0, slotBytes].flatMap(at => {
       try {
-        const content = checked(bytes.subarray(at, at + SLOT_CONTENT_BYTES), 'marker')
+        const content = checked(bytes.subarray(at, at + slotContentBytes), 'marker')
         return [content.readUInt32BE(0) * 2 ** 32 + content.readUInt32BE(4)]
       } catch {
         return []
@@ -47,9 +47,9 @@ export class DurableMarker {
     this.#written = sequence
     try {
       const slot = encodeSlot(sequence)
-      const both = Buffer.alloc(SLOT_BYTES + SLOT_CONTENT_BYTES)
+      const both = Buffer.alloc(slotBytes + slotContentBytes)
       both.set(slot, 0)
-      both.set(slot, SLOT_BYTES)
+      both.set(slot, slotBytes)
       const temporary = `${path}.tmp`
       this.#fd = fs.openSync(temporary, 'w+')
       fs.writeSync(this.#fd, both, 0, both.length, 0)
@@ -84,7 +84,7 @@ export class DurableMarker {
     while (this.#written < this.#wanted) {
       const sequence = this.#wanted
       const slot = encodeSlot(sequence)
-      const position = this.#next * SLOT_BYTES
+      const position = this.#next * slotBytes
       this.#next = this.#next === 0 ? 1 : 0
       await new Promise<void>((resolve, reject) => {
         const settle = (error: NodeJS.ErrnoException | null): void => {

@@ -24,9 +24,9 @@ const chunkKey = (generation: number, chunk: number): string =>
   `p${String(generation).padStart(12, '0')}/${String(chunk).padStart(6, '0')}`
 
 /** Largest value of a snapshot: LevelDB copies values in blocks of 32 KiB, and keeps them in memory until flushed. */
-const SNAPSHOT_CHUNK_BYTES = 1024 * 1024
+const snapshotChunkBytes = 1024 * 1024
 /** Values per call of the iterator; one call is one hop to the thread pool. */
-const READ_AHEAD = 1000
+const entriesAtOnce = 1000
 
 export type Database = Level<string, Buffer>
 type Operation = { type: 'put'; key: string; value: Buffer } | { type: 'del'; key: string }
@@ -214,8 +214,8 @@ function planSnapshot(
   const generation = (before?.generation ?? 0) + 1
   const content = Buffer.concat([voters, state])
   let chunkCount = 0
-  for (let at = 0; at < content.length; at += SNAPSHOT_CHUNK_BYTES) {
-    const value = content.subarray(at, at + SNAPSHOT_CHUNK_BYTES)
+  for (let at = 0; at < content.length; at += snapshotChunkBytes) {
+    const value = content.subarray(at, at + snapshotChunkBytes)
     operations.push({ type: 'put', key: chunkKey(generation, chunkCount++), value })
   }
   return {
@@ -268,7 +268,7 @@ async function loadEntries(
   const iterator = db.iterator({ gte: 'e', lt: 'f' })
   try {
     for (;;) {
-      const found = await iterator.nextv(READ_AHEAD)
+      const found = await iterator.nextv(entriesAtOnce)
       if (found.length === 0) break
       for (const [key, value] of found) {
         if (key !== entryKey(offset)) {

@@ -43,7 +43,7 @@ export const emptyStoredState: StoredState = {
   snapshot: null,
 }
 
-const ENTRY_OVERHEAD_BYTES = 21
+const entryOverheadBytes = 21
 const kinds: readonly Entry['kind'][] = ['data', 'leaderChange', 'voters']
 
 export interface ChainedEntry {
@@ -56,13 +56,13 @@ export function encodeEntry({ offset, previousCrc, entry }: ChainedEntry): {
   bytes: Buffer
   crc: number
 } {
-  const bytes = Buffer.allocUnsafeSlow(ENTRY_OVERHEAD_BYTES + entry.payload.length)
+  const bytes = Buffer.allocUnsafeSlow(entryOverheadBytes + entry.payload.length)
   bytes.writeUInt32BE(previousCrc, 4)
   bytes.writeUInt32BE(Math.floor(offset / 2 ** 32), 8)
   bytes.writeUInt32BE(offset % 2 ** 32, 12)
   bytes.writeUInt32BE(entry.epoch, 16)
   bytes.writeUInt8(kinds.indexOf(entry.kind), 20)
-  bytes.set(entry.payload, ENTRY_OVERHEAD_BYTES)
+  bytes.set(entry.payload, entryOverheadBytes)
   const crc = crc32c(bytes, 4, bytes.length)
   bytes.writeUInt32BE(crc, 0)
   return { bytes, crc }
@@ -74,7 +74,7 @@ export function decodeEntry(
   offset: Offset,
   previousCrc: number,
 ): { entry: Entry; crc: number } {
-  if (bytes.length < ENTRY_OVERHEAD_BYTES) throw corrupt(`entry ${offset} is cut short`)
+  if (bytes.length < entryOverheadBytes) throw corrupt(`entry ${offset} is cut short`)
   const crc = bytes.readUInt32BE(0)
   if (crc !== crc32c(bytes, 4, bytes.length)) throw corrupt(`entry ${offset} has a wrong checksum`)
   const storedOffset = bytes.readUInt32BE(8) * 2 ** 32 + bytes.readUInt32BE(12)
@@ -83,7 +83,7 @@ export function decodeEntry(
   const kind = kinds[bytes.readUInt8(20)]
   if (kind === undefined) throw corrupt(`entry ${offset} is of no known kind`)
   return {
-    entry: { epoch: bytes.readUInt32BE(16), kind, payload: bytes.subarray(ENTRY_OVERHEAD_BYTES) },
+    entry: { epoch: bytes.readUInt32BE(16), kind, payload: bytes.subarray(entryOverheadBytes) },
     crc,
   }
 }

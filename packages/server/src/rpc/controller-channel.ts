@@ -6,9 +6,9 @@ import type { PeerRpc } from './peer-rpc.ts'
 import { answerOfRepeated } from './repeated-request.ts'
 
 /** The pause between two attempts at the same leader. A new leader is asked at once. */
-const RETRY_BACKOFF_MS = 20
-const RETRY_BACKOFF_MAX_MS = 200
-const DEFAULT_TIMEOUT_MS = 30_000
+const retryBackoffMs = 20
+const retryBackoffMaxMs = 200
+const defaultTimeoutMs = 30_000
 
 type Kind = keyof ControllerRequests
 
@@ -59,7 +59,7 @@ export class PeerControllerChannel implements ControllerChannel {
   request<K extends Kind>(
     kind: K,
     request: ControllerRequests[K]['request'],
-    timeoutMs: number = DEFAULT_TIMEOUT_MS,
+    timeoutMs: number = defaultTimeoutMs,
   ): Promise<ControllerRequests[K]['response']> {
     if (this.#stopped) return Promise.reject(new ClusterError('STOPPING', 'the node is stopping'))
     return new Promise((resolve, reject) => {
@@ -142,7 +142,7 @@ export class PeerControllerChannel implements ControllerChannel {
     if (error.code === 'NOT_CONTROLLER') call.asked--
     call.lastError = error
     const { clock } = this.#options
-    const delayMs = backoffMs(RETRY_BACKOFF_MS, call.failures++, RETRY_BACKOFF_MAX_MS)
+    const delayMs = backoffMs(retryBackoffMs, call.failures++, retryBackoffMaxMs)
     call.cancelRetry = clock.wakeAt(clock.monotonicMs() + delayMs, () => this.#send(call))
   }
 

@@ -110,7 +110,7 @@ export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
       case 'response': {
         const { id, call, body } = envelope
         writer.uint32(delimitedTag(numbers[envelope.kind])).fork()
-        writeInt(writer.uint32(ID_TAG), id)
+        writeInt(writer.uint32(idTag), id)
         const { number } = calls[call]
         const codecs = callCodecs.get(number) as CallCodecs
         writeMessage(writer, number, codecs[envelope.kind], body)
@@ -138,7 +138,7 @@ export function encodeChunk(
 }
 
 /** The tag of the field `id`: number 1, a varint. */
-const ID_TAG = 8
+const idTag = 8
 
 /** Throws RPC_INVALID. */
 export function decodeEnvelope(frame: Uint8Array): Envelope {
@@ -176,7 +176,7 @@ function decodeCall(
   while (reader.pos < end) {
     const tag = reader.uint32()
     const codecs = callCodecs.get(tag >>> 3)
-    if (tag === ID_TAG) id = readInt(reader)
+    if (tag === idTag) id = readInt(reader)
     else if (codecs !== undefined) {
       ;({ call } = codecs)
       body = readMessage(reader, codecs[direction])

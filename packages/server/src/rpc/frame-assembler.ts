@@ -3,20 +3,20 @@ import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 import { sizeOf } from './wire.ts'
 
 /** Bytes of a frame in one gRPC message. With the header of a chunk this stays well below what a peer takes (2 MiB). */
-export const MAX_PIECE_BYTES = 1024 * 1024
+export const pieceBytesMax = 1024 * 1024
 /**
  * Largest frame that is cut or put together: one fetch response of many partitions (replica.fetch.response.max.bytes,
  * 10 MiB) or one batch as large as a client may send (socket.request.max.bytes, 100 MiB), and room for headers.
  */
-export const MAX_FRAME_BYTES = 112 * 1024 * 1024
+export const frameBytesMax = 112 * 1024 * 1024
 
 /** Cuts a frame into the messages that carry it: the frame itself, or its chunks. Nothing is copied. */
 export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
   const sizeBytes = sizeOf(frame)
-  if (sizeBytes <= MAX_PIECE_BYTES) return [frame]
+  if (sizeBytes <= pieceBytesMax) return [frame]
   const messages: (readonly Uint8Array[])[] = []
   let chunk: Uint8Array[] = []
-  let room = MAX_PIECE_BYTES
+  let room = pieceBytesMax
   for (const piece of frame) {
     for (let at = 0; at < piece.length;) {
       const part = piece.subarray(at, at + room)
@@ -26,7 +26,7 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
       if (room > 0) continue
       messages.push(encodeChunk(sizeBytes, chunk))
       chunk = []
-      room = MAX_PIECE_BYTES
+      room = pieceBytesMax
     }
   }
   if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk))
@@ -49,7 +49,7 @@ export class FrameAssembler {
     if (envelope.kind !== 'chunk') throw invalid('not a chunk')
     const { sizeBytes, piece } = envelope.chunk
     if (this.#pieces.length === 0) this.#announcedBytes = sizeBytes
-    if (sizeBytes !== this.#announcedBytes || sizeBytes > MAX_FRAME_BYTES || piece.length === 0) {
+    if (sizeBytes !== this.#announcedBytes || sizeBytes > frameBytesMax || piece.length === 0) {
       throw invalid(`a chunk of a frame of ${sizeBytes} bytes`)
     }
     this.#pieces.push(piece)

@@ -4,7 +4,7 @@ import { encodeEnvelope } from './envelope.ts'
 import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelope.ts'
 
 /** Requests to one peer that have no answer yet: heartbeats, fetches and admin requests are few per peer. */
-const MAX_PENDING_PER_PEER = 4096
+const pendingPerPeerMax = 4096
 
 /**
  * At each start a node numbers its requests from a random number on. A peer may answer a request of the former process
@@ -12,8 +12,8 @@ const MAX_PENDING_PER_PEER = 4096
  * numbers, 2^20 apart, so with 2^32 requests to come they stay below 2^53, and a late answer matches by chance once in
  * 2^31 times.
  */
-const LIVES = 2 ** 31
-const REQUESTS_PER_LIFE = 2 ** 20
+const idRangeCount = 2 ** 31
+const idsPerRange = 2 ** 20
 
 export interface PeerRpcOptions {
   readonly clock: Clock
@@ -52,7 +52,7 @@ export class PeerRpc {
 
   constructor(options: PeerRpcOptions) {
     this.#options = options
-    this.#nextId = options.random.between(0, LIVES - 1) * REQUESTS_PER_LIFE
+    this.#nextId = options.random.between(0, idRangeCount - 1) * idsPerRange
   }
 
   request<K extends PeerRequestKind>(
@@ -63,7 +63,7 @@ export class PeerRpc {
   ): Promise<PeerRequests[K]['response']> {
     if (this.#stopped) return Promise.reject(new ClusterError('STOPPING', 'the node is stopping'))
     const count = this.#countByPeer.get(to) ?? 0
-    if (count >= MAX_PENDING_PER_PEER) {
+    if (count >= pendingPerPeerMax) {
       return Promise.reject(
         new ClusterError('RPC_UNAVAILABLE', `${count} requests to node ${to} wait already`),
       )

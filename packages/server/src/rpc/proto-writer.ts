@@ -1,11 +1,11 @@
 /** Most messages between nodes fit into a buffer of this size, which comes from Node's own pool. */
-const FIRST_BUFFER_BYTES = 256
+const firstBufferBytes = 256
 /** From here on, handing the bytes over as a piece of their own is cheaper than copying them. */
-const OWN_PIECE_BYTES_MIN = 1024
+const ownPieceBytesMin = 1024
 /** Continuation bit of a varint's byte. */
-const MORE = 0x80
+const moreBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
-const LOW_RANGE = 2 ** 27
+const lowRange = 2 ** 27
 
 /**
  * Writes protobuf into a list of pieces. Large `bytes` become pieces themselves and are not copied, so the caller must
@@ -13,7 +13,7 @@ const LOW_RANGE = 2 ** 27
  * before it when it is known, by moving what follows.
  */
 export class ProtoWriter {
-  #buffer: Buffer = Buffer.allocUnsafe(FIRST_BUFFER_BYTES)
+  #buffer: Buffer = Buffer.allocUnsafe(firstBufferBytes)
   #at = 0
   /** Large `bytes` of callers, and how much of `#buffer` comes before each. */
   readonly #inserted: Uint8Array[] = []
@@ -29,18 +29,18 @@ export class ProtoWriter {
     return this
   }
 
-  /** Zigzag; a safe integer. */
+  /** Writes a safe integer as a zigzag varint. */
   sint64(value: number): this {
     this.#room(10)
     const sign = value < 0 ? 1 : 0
     const magnitude = value < 0 ? -value - 1 : value
-    const low = (magnitude % LOW_RANGE) * 2 + sign
-    const high = Math.floor(magnitude / LOW_RANGE)
+    const low = (magnitude % lowRange) * 2 + sign
+    const high = Math.floor(magnitude / lowRange)
     if (high === 0) {
       this.#varint(low)
       return this
     }
-    for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.#at++] = (low >>> shift) | MORE
+    for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.#at++] = (low >>> shift) | moreBit
     this.#varint(high)
     return this
   }
@@ -63,9 +63,9 @@ export class ProtoWriter {
     return this.raw(value)
   }
 
-  /** The bytes as they are, no length before them. */
+  /** Writes the bytes without a length before them. */
   raw(value: Uint8Array): this {
-    if (value.length >= OWN_PIECE_BYTES_MIN) {
+    if (value.length >= ownPieceBytesMin) {
       this.#inserted.push(value)
       this.#insertedAt.push(this.#at)
       this.#insertedBytes += value.length
@@ -105,7 +105,7 @@ export class ProtoWriter {
     return this
   }
 
-  /** All that was written, in order. The writer is not to be used again. */
+  /** Returns all that was written, in order. The writer is not to be used again. */
   pieces(): readonly Uint8Array[] {
     if (this.#inserted.length === 0) return [this.#buffer.subarray(0, this.#at)]
     const pieces: Uint8Array[] = []
@@ -122,8 +122,8 @@ export class ProtoWriter {
 
   #varint(value: number): void {
     let rest = value
-    while (rest >= MORE) {
-      this.#buffer[this.#at++] = (rest & 0x7f) | MORE
+    while (rest >= moreBit) {
+      this.#buffer[this.#at++] = (rest & 0x7f) | moreBit
       rest >>>= 7
     }
     this.#buffer[this.#at++] = rest
@@ -140,6 +140,6 @@ export class ProtoWriter {
 
 function varintBytes(value: number): number {
   let count = 1
-  for (let rest = value; rest >= MORE; rest >>>= 7) count++
+  for (let rest = value; rest >= moreBit; rest >>>= 7) count++
   return count
 }

@@ -7,7 +7,7 @@ import type {
 import type { PeerRpc } from './peer-rpc.ts'
 
 /** A response may take this much longer than its long poll: for the transfer, and for busy event loops. */
-const FETCH_MARGIN_MS = 2_000
+const fetchMarginMs = 2_000
 
 /** Sends the fetches of followers over the links. Each has a timeout that follows from the wait of its long poll. */
 export class PeerReplicaChannel implements ReplicaFetchChannel {
@@ -18,6 +18,6 @@ export class PeerReplicaChannel implements ReplicaFetchChannel {
   }
 
   fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
-    return this.#rpc.request(leader, 'replicaFetch', request, request.maxWaitMs + FETCH_MARGIN_MS)
+    return this.#rpc.request(leader, 'replicaFetch', request, request.maxWaitMs + fetchMarginMs)
   }
 }

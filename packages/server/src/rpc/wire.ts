@@ -51,7 +51,7 @@ function fieldCodec(name: string, { number, type, form }: Field): FieldCodec<unk
   return nullable(number, codec)
 }
 
-const KEY = /^[a-z][A-Za-z0-9]*$/
+const keyPattern = /^[a-z][A-Za-z0-9]*$/
 
 /**
  * Compiles straight-line JavaScript for one message, without lookups of fields by name or loops over them. So a message
@@ -62,7 +62,7 @@ function compile<T>(
   entries: readonly [string, Field][],
   constants: readonly [string, unknown][],
 ): MessageCodec<T> {
-  for (const [key] of [...entries, ...constants]) assert(KEY.test(key), `${name} has ${key}`)
+  for (const [key] of [...entries, ...constants]) assert(keyPattern.test(key), `${name} has ${key}`)
   const lines = (of: (key: string, field: Field, at: number) => string): string =>
     entries.map(([key, field], at) => of(key, field, at)).join('\n')
   const text = `'use strict'
@@ -94,10 +94,10 @@ ${lines((key, _, at) => `${key}: value${at},`)}
   ) as MessageCodec<T>
 }
 
-const VARINT = 0
-const DELIMITED = 2
-export const varintTag = (number: number): number => (number << 3) | VARINT
-export const delimitedTag = (number: number): number => (number << 3) | DELIMITED
+const varintType = 0
+const delimitedType = 2
+export const varintTag = (number: number): number => (number << 3) | varintType
+export const delimitedTag = (number: number): number => (number << 3) | delimitedType
 
 export function writeInt(writer: Writer, value: number): void {
   if (value >= -0x40000000 && value <= 0x3fffffff) writer.uint32((value << 1) ^ (value >> 31))
@@ -247,7 +247,7 @@ const texts = (number: number): FieldCodec<readonly string[]> => ({
   decode: (reader, before) => grown(before, reader.string()),
 })
 
-/** Packed. */
+/** Lists of integers are packed: they have one tag and one length. */
 const ints = (number: number): FieldCodec<readonly number[]> => ({
   absent: nothing,
   encode(writer, values) {

@@ -7,7 +7,7 @@ import type { BeanSource } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
 import { requestOfJson, requestOfPath } from './requests.ts'
 
-/** A thousand requests of a kilobyte. */
+/** This is room for a thousand requests of a kilobyte. */
 const bodyBytesMax = 1024 * 1024
 const bulkCountMax = 1_000
 

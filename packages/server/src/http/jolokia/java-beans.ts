@@ -5,8 +5,8 @@ import { cpuLoad } from '../../metrics.ts'
 import { openFileLimit } from '../../ports/open-file-limit.ts'
 import { openFileCount } from '../../ports/process-files.ts'
 
-const NANOSECONDS_PER_MICROSECOND = 1000
-const MS_PER_SECOND = 1000
+const nanosecondsPerMicrosecond = 1000
+const msPerSecond = 1000
 
 /** The beans that monitors of Java processes read first, with those attributes that make sense for this process. */
 export const javaBeans: readonly Bean[] = [
@@ -19,7 +19,7 @@ export const javaBeans: readonly Bean[] = [
       AvailableProcessors: availableParallelism(),
       SystemLoadAverage: loadavg()[0] ?? 0,
       ProcessCpuLoad: cpuLoad(),
-      ProcessCpuTime: (user + system) * NANOSECONDS_PER_MICROSECOND,
+      ProcessCpuTime: (user + system) * nanosecondsPerMicrosecond,
       TotalPhysicalMemorySize: totalmem(),
       FreePhysicalMemorySize: freemem(),
       ...known('OpenFileDescriptorCount', openFileCount()),
@@ -42,7 +42,7 @@ export const javaBeans: readonly Bean[] = [
     VmName: 'Node.js',
     VmVersion: process.version,
     StartTime: Math.floor(performance.timeOrigin),
-    Uptime: Math.floor(process.uptime() * MS_PER_SECOND),
+    Uptime: Math.floor(process.uptime() * msPerSecond),
   })),
 ]
 
