@@ -15,7 +15,7 @@ import {
 } from '@trimaran/protocol'
 import type { Field, Struct } from '@trimaran/protocol'
 import { emptyImage } from '@trimaran/metadata'
-import { failingApis } from '../src/in-process/failing-answers.ts'
+import { failingApi } from '../src/in-process/failing-api.ts'
 import { clientOf, leaderClient, start, within } from './support/clusters.ts'
 
 const { NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
@@ -240,7 +240,7 @@ function codesIn(fields: Struct, value: Record<string, unknown>, version: number
 test.for(Object.values(apis).map(api => [api.name, api] as const))(
   'a failed %s is a valid answer with the error in it, in every version',
   ([, api]) => {
-    const failing = failingApis.get(api.key)
+    const failing = failingApi(api)
     expect(failing).toBeDefined()
     const { min, max } = versionRange(api.versions)
     for (let version = min; version <= max; version++) {
@@ -249,7 +249,7 @@ test.for(Object.values(apis).map(api => [api.name, api] as const))(
       codec.encode(writer, sample(api.request, { next: 1 }) as never)
       const frame = writer.finishOne()
       const request = codec.decode(new Reader(frame))
-      const body = failing?.answer(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
+      const body = failing?.errorResponse(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
       const answer = Buffer.concat(encodeResponse(api as never, version, 7, body as never))
       const decoded = decodeResponse(api as never, version, responseReader(answer.subarray(4)))
       expect(decoded.correlationId).toBe(7)

@@ -61,13 +61,10 @@ export function splitOf(
   const hit = asked.filter(isHit)
   const others = asked.filter(item => !isHit(item))
   if (hit.length === 0) return null
-  const rest = { ...request, [topics.asked]: others }
+  const rest = { ...request, ...topics.restFields, [topics.asked]: others }
   return {
     failing: { ...request, [topics.asked]: hit },
-    rest:
-      others.length > 0 || topics.needsRest === true
-        ? ((topics.rest?.(rest as never) ?? rest) as Body)
-        : null,
+    rest: others.length > 0 || topics.needsRest === true ? rest : null,
     isHit,
   }
 }
@@ -108,7 +105,7 @@ export async function answerOnCommand(options: {
   }
   // A producer with acks=0 gets no response. As with Kafka, it learns of an error when its connection closes.
   if (wantsNoAnswer(rule, request.body)) throw new CloseConnection('failed on command, acks=0')
-  const failed = rule.failing.answer(split.failing as never, errorCode, metadata) as Body
+  const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
   if (real === null || topics === null) return answered(rule, request, failed)
   const reader = responseReader(Buffer.concat(real).subarray(SIZE_BYTES))

@@ -1,32 +1,48 @@
+import { errorResponses } from '@trimaran/broker'
 import type { Image } from '@trimaran/metadata'
-import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
+import { apis, type Api } from '@trimaran/protocol'
 
 /** Where an api lists its topics, if its errors are per topic. */
-export interface TopicLists {
+interface TopicLists {
   /** The field of the request that lists topics. If its value is null, all topics are meant. */
   readonly asked: string
   /** The field of the response that lists topics. */
   readonly answered: string
-  /** Adapts the request with which the broker is asked for the topics that do not fail. */
-  readonly rest?: (request: never) => unknown
+  /** These fields replace the client's in the request for the topics that do not fail. */
+  readonly restFields?: object
   /** True if the response needs data of the broker even when all topics fail. */
   readonly needsRest?: boolean
 }
 
-/** Builds the error responses of an api, for all versions. */
+/** An api that `failNext` can fail. */
 export interface FailingApi {
   readonly api: Api
-  readonly answer: (request: never, errorCode: number, image: Image) => unknown
+  readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
   /** Null if an error concerns the whole request. */
   readonly topics: TopicLists | null
 }
 
-/** `answer` returns the same response as Kafka's `getErrorResponse` of the request. */
-export const failing = <A extends Api>(
-  api: A,
-  answer: (request: RequestOf<A>, errorCode: number, image: Image) => ResponseOf<A>,
-  topics: (Omit<TopicLists, 'rest'> & { rest?: (request: RequestOf<A>) => unknown }) | null = null,
-): FailingApi => ({ api, answer, topics })
+const sameNames = { asked: 'topics', answered: 'topics' }
+/** A fetch session would not know that the partitions that fail were left out. */
+const withoutSession = { sessionId: 0, sessionEpoch: -1, maxWaitMs: 0 }
 
-/** Kafka's value for authorized operations that the request did not ask for. */
-export const NOT_ASKED = -2_147_483_648
+const topicListsByKey = new Map<number, TopicLists>([
+  [apis.produce.key, { asked: 'topicData', answered: 'responses' }],
+  [apis.fetch.key, { asked: 'topics', answered: 'responses', restFields: withoutSession }],
+  [apis.listOffsets.key, sameNames],
+  // Without brokers in the response, a client would have no node left to ask.
+  [apis.metadata.key, { ...sameNames, needsRest: true }],
+  [apis.offsetCommit.key, sameNames],
+  [apis.createTopics.key, sameNames],
+  [apis.deleteRecords.key, sameNames],
+  [apis.offsetForLeaderEpoch.key, sameNames],
+  [apis.createPartitions.key, { asked: 'topics', answered: 'results' }],
+  [apis.describeProducers.key, sameNames],
+  [apis.describeTopicPartitions.key, sameNames],
+])
+
+/** Returns undefined for an api that brokers do not serve. */
+export function failingApi(api: Api): FailingApi | undefined {
+  const errorResponse = errorResponses.get(api.key)
+  return errorResponse && { api, errorResponse, topics: topicListsByKey.get(api.key) ?? null }
+}

@@ -2,8 +2,7 @@ import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'
 import { bad, check, is, may, must, text, whole } from './arguments.ts'
-import { failingApis } from './failing-answers.ts'
-import type { FailingApi } from './failing-api.ts'
+import { failingApi, type FailingApi } from './failing-api.ts'
 
 /**
  * What `failNext` does to requests: answer with an `error`, lose the response `after` they were carried out, delay it
@@ -76,7 +75,7 @@ export function failingRule(options: FailNextOptions): FailingRule {
     const names = Object.keys(apis).join(', ')
     throw bad('failNext', [`there is no api ${api}; the apis are ${names}`])
   }
-  const failing = failingApis.get(definition.key)
+  const failing = failingApi(definition)
   if (failing === undefined)
     throw bad('failNext', [`requests of ${definition.name} cannot be failed`])
   if (topic !== undefined && failing.topics === null) {
