@@ -10,7 +10,7 @@
 # KAFKA_TEST_FAULTS=true. The same goes for a disk that is slow or full.
 set -eu
 
-deed="$1"
+action="$1"
 container="${TRIMARAN_CONTAINER_PREFIX:-trimaran-}${2:-1}"
 remembered="${TMPDIR:-/tmp}/chaos-hooks-$container.network"
 
@@ -24,11 +24,11 @@ until_gone() {
     [ "$(docker inspect --format '{{.State.Running}}' "$container")" = false ] && return 0
     sleep 0.2
   done
-  echo "$container is still there after $deed" >&2
+  echo "$container is still there after $action" >&2
   return 1
 }
 
-case "$deed" in
+case "$action" in
   can)
     echo kill stop pause unplug
     if docker exec "$container" printenv KAFKA_TEST_FAULTS 2>/dev/null | grep -qx true; then
@@ -50,5 +50,5 @@ case "$deed" in
   fill-disk) fault full-disk && until_gone ;;
   # It dies in the middle of the answer.
   cut-power) fault power-cut || true; until_gone ;;
-  *) echo "$0 does not know $deed" >&2; exit 2 ;;
+  *) echo "$0 does not know $action" >&2; exit 2 ;;
 esac

@@ -1,5 +1,5 @@
 /** A client as light as it gets: raw connections, batches made beforehand, no queue and no linger. */
-import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@trimaran/cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
 
@@ -12,8 +12,6 @@ export interface Address {
 export const retryPauseMs = 5
 /** The pause while nobody listens. Each attempt takes a millisecond of the processor on which the nodes start. */
 const connectPauseMs = 25
-/** Kafka's zero uuid, for requests that name the topic instead. */
-export const noTopicId = 'AAAAAAAAAAAAAAAAAAAAAA'
 /** The longest wait. A JVM cluster on a busy machine takes half a minute to format its storage and start. */
 const patienceMs = 90_000
 
@@ -25,13 +23,6 @@ export interface TopicLayout {
   readonly addresses: ReadonlyMap<number, Address>
 }
 
-/** Parses `host:port,…`. */
-export const addressesOf = (bootstrapServers: string): Address[] =>
-  bootstrapServers.split(',').map(server => {
-    const at = server.lastIndexOf(':')
-    return { host: server.slice(0, at), port: Number(server.slice(at + 1)) }
-  })
-
 export async function connect(address: Address): Promise<KafkaConnection> {
   return KafkaConnection.connect({ ...address, clientId: 'trimaran-bench' })
 }
@@ -39,7 +30,7 @@ export async function connect(address: Address): Promise<KafkaConnection> {
 /** Connects to the first of the addresses that answers. */
 export async function untilConnected(addresses: readonly Address[]): Promise<KafkaConnection> {
   return untilGiven(
-    'nobody listens',
+    'a broker listens',
     async () => {
       for (const address of addresses) {
         try {
@@ -54,34 +45,32 @@ export async function untilConnected(addresses: readonly Address[]): Promise<Kaf
   )
 }
 
+/** Runs `use` on a connection to the first of the addresses that answers, and closes it. */
+export async function withConnection<T>(
+  addresses: readonly Address[],
+  use: (connection: KafkaConnection) => Promise<T>,
+): Promise<T> {
+  const connection = await untilConnected(addresses)
+  return use(connection).finally(() => connection.close())
+}
+
 /** The address of each broker by its node id, as the first one that answers knows them. */
 export async function brokersOf(
   addresses: readonly Address[],
 ): Promise<ReadonlyMap<number, Address>> {
-  const connection = await untilConnected(addresses)
-  try {
+  return withConnection(addresses, async connection => {
     const { brokers } = await connection.request(apis.metadata, { topics: [] })
     return new Map(brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }]))
-  } finally {
-    connection.close()
-  }
+  })
 }
 
-/** Repeats the attempt until it gives something. */
-export async function untilGiven<T>(
-  missing: string,
+/** Waits with the patience of the bench, and with pauses so short that they add little to a measured time. */
+export const untilGiven = <T>(
+  what: string,
   attempt: () => Promise<T | null>,
   pauseMs = retryPauseMs,
   withinMs = patienceMs,
-): Promise<NonNullable<T>> {
-  const deadlineMs = performance.now() + withinMs
-  for (;;) {
-    const given = await attempt()
-    if (given !== null && given !== undefined) return given
-    if (performance.now() > deadlineMs) throw new Error(`${missing} within ${withinMs} ms`)
-    await sleep(pauseMs)
-  }
-}
+): Promise<T> => until(what, attempt, withinMs, pauseMs)
 
 export interface NewTopic {
   readonly name: string
@@ -97,7 +86,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
   const { name, partitions = 1, replicas } = topic
   const configs = { 'min.insync.replicas': '2', ...topic.configs }
   let refusal = ''
-  await untilGiven(`topic ${name} could not be made`, async () => {
+  await untilGiven(`topic ${name} is created`, async () => {
     const answer = await connection.request(apis.createTopics, {
       topics: [
         {
@@ -120,23 +109,6 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
   }).catch((error: unknown) => {
     throw new Error(`${(error as Error).message}: ${refusal}`, { cause: error })
   })
-}
-
-/** Deletes a topic, because its log would take the page cache that the next rounds need. */
-export async function dropTopic(brokers: readonly Address[], name: string): Promise<void> {
-  const connection = await untilConnected(brokers)
-  try {
-    const answer = await connection.request(apis.deleteTopics, {
-      topics: [{ name, topicId: noTopicId }],
-      topicNames: [name],
-      timeoutMs: 10_000,
-    })
-    const errorCode = answer.responses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
-    if (errorCode !== errorCodes.NONE)
-      throw new Error(`topic ${name} could not be removed: ${errorInfo(errorCode).name}`)
-  } finally {
-    connection.close()
-  }
 }
 
 /** Null: as far as this broker knows, some partition has no leader or, with `inSync`, a replica that is not in sync. */
@@ -204,7 +176,7 @@ export async function untilFirstAck(addresses: readonly Address[]): Promise<void
   await createTopic(bootstrap, { name })
   const connections = new Map<number, KafkaConnection>()
   try {
-    await untilGiven('no record was acknowledged', async () => {
+    await untilGiven('a record is acknowledged', async () => {
       const layout = await layoutOf(bootstrap, name)
       const leader = layout?.leaders[0]
       const address = leader === undefined ? undefined : layout?.addresses.get(leader)

@@ -3,7 +3,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
-import { connect, untilConnected, untilGiven, type Address } from './client.ts'
+import { connect, withConnection, untilGiven, type Address } from './client.ts'
 import type { Processes } from './processes.ts'
 
 export interface Cluster {
@@ -42,7 +42,7 @@ const quorum = {
  */
 export async function untilHealthy(addresses: readonly Address[]): Promise<number> {
   return untilGiven(
-    'the cluster did not become healthy',
+    'the cluster is healthy',
     async () => {
       const leaders = await Promise.all(
         addresses.map(address => quorumLeaderIfHealthy(address, addresses.length)),
@@ -80,8 +80,7 @@ async function quorumLeaderIfHealthy(
 }
 
 export async function factsOf(addresses: readonly Address[]): Promise<ClusterFacts> {
-  const connection = await untilConnected(addresses)
-  try {
+  return withConnection(addresses, async connection => {
     const { brokers, clusterId } = await connection.request(apis.metadata, { topics: [] })
     const software = { clientSoftwareName: 'trimaran-bench', clientSoftwareVersion: '0.1.0' }
     const { finalizedFeatures } = await connection.request(apis.apiVersions, software)
@@ -91,18 +90,13 @@ export async function factsOf(addresses: readonly Address[]): Promise<ClusterFac
       brokerCount: brokers.length,
       metadataVersion: level?.maxVersionLevel ?? null,
     }
-  } finally {
-    connection.close()
-  }
+  })
 }
 
 /** The topics that are not internal. */
 export async function topicNames(addresses: readonly Address[]): Promise<readonly string[]> {
-  const connection = await untilConnected(addresses)
-  try {
+  return withConnection(addresses, async connection => {
     const { topics } = await connection.request(apis.metadata, { topics: null })
     return topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name ?? '')
-  } finally {
-    connection.close()
-  }
+  })
 }

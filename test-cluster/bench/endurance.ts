@@ -5,7 +5,7 @@ import { untilHealthy, type Cluster } from './cluster.ts'
 import type { Figure } from './figures.ts'
 import { bootstrapOf, megabytesPerSecond, partitionCount, produceTo, withTopic } from './load.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { ProcessCluster } from './process-cluster.ts'
+import { OwnCluster } from './own-cluster.ts'
 import { pidsOf, residentMegabytes } from './processes.ts'
 
 const usualRounds = 2
@@ -37,8 +37,8 @@ export const endurance: Measurement = {
     'ten minutes at full load, a log of 20 GB, a reader of old records (not part of a whole run)',
   isOnDemand: true,
   async measure(context) {
-    const overrides = ['log.retention.check.interval.ms=5000']
-    const cluster = new ProcessCluster(context, { overrides })
+    const checksOften = { 'log.retention.check.interval.ms': '5000' }
+    const cluster = new OwnCluster(context, { settings: checksOften })
     await cluster.launch()
     await untilHealthy(cluster.addresses)
     const keptBytes = await logBytesThatFit(context)

@@ -13,7 +13,7 @@ import {
 } from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { ProcessCluster } from './process-cluster.ts'
+import { OwnCluster } from './own-cluster.ts'
 import { noteOf } from './turns.ts'
 
 const usualRounds = 50
@@ -33,7 +33,7 @@ export const failover: Measurement = {
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     const { besideCluster } = context
-    const samples = await measureCluster(context, new ProcessCluster(context), rounds)
+    const samples = await measureCluster(context, new OwnCluster(context), rounds)
     const beside =
       besideCluster?.isControlled === true
         ? await measureCluster(context, besideCluster, Math.min(rounds, besideRounds))
@@ -66,20 +66,20 @@ async function measureCluster(
   const samples: number[] = []
   await cluster.launch()
   for (let at = 1; at <= rounds; at++) {
-    const victim = await untilHealthy(cluster.addresses)
+    const target = await untilHealthy(cluster.addresses)
     const brokers = await brokersOf(cluster.addresses)
-    const others = [...brokers.keys()].filter(nodeId => nodeId !== victim)
-    const address = brokers.get(victim)
-    if (address === undefined) throw new Error(`node ${victim} leads the quorum and is no broker`)
+    const others = [...brokers.keys()].filter(nodeId => nodeId !== target)
+    const address = brokers.get(target)
+    if (address === undefined) throw new Error(`node ${target} leads the quorum and is no broker`)
     const topic = `failover-${at}`
     const admin = await connect(address)
-    await createTopic(admin, { name: topic, replicas: [victim, ...others] })
+    await createTopic(admin, { name: topic, replicas: [target, ...others] })
     admin.close()
     await untilHealthy(cluster.addresses)
-    const tookMs = await killUnderLoad(cluster, new Writer(brokers, topic), victim, at)
+    const tookMs = await killUnderLoad(cluster, new Writer(brokers, topic), target, at)
     samples.push(tookMs)
-    context.progress(`${at}/${rounds}${cluster.label}: node ${victim}, ${Math.round(tookMs)} ms`)
-    await cluster.restart(victim)
+    context.progress(`${at}/${rounds}${cluster.label}: node ${target}, ${Math.round(tookMs)} ms`)
+    await cluster.restart(target)
   }
   await cluster.stop()
   return samples
@@ -88,7 +88,7 @@ async function measureCluster(
 async function killUnderLoad(
   cluster: Cluster,
   writer: Writer,
-  victim: number,
+  target: number,
   round: number,
 ): Promise<number> {
   try {
@@ -97,7 +97,7 @@ async function killUnderLoad(
     await writer.writeUntil(performance.now() + steadyMs + ((round * 37) % 100))
     let killedMs: number | null = null
     let failure: Error | null = null
-    void cluster.kill(victim).then(
+    void cluster.kill(target).then(
       () => (killedMs = performance.now()),
       (error: unknown) => (failure = error as Error),
     )
@@ -105,7 +105,7 @@ async function killUnderLoad(
       const leader = await writer.write()
       const nowMs = performance.now()
       if (failure !== null) throw failure
-      if (killedMs !== null && leader !== null && leader !== victim) return nowMs - killedMs
+      if (killedMs !== null && leader !== null && leader !== target) return nowMs - killedMs
       if (nowMs - startMs > patienceMs)
         throw new Error(`no record was acknowledged within ${patienceMs} ms after the kill`)
     }

@@ -8,7 +8,7 @@ import { startAbuser } from './hostile/abuser-process.ts'
 import { metricsOf, valueOf } from './hostile/scrape.ts'
 import { bootstrapOf, makeTopic } from './load.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { fillCompileCache, ProcessCluster } from './process-cluster.ts'
+import { fillCompileCache, OwnCluster } from './own-cluster.ts'
 import { peakMegabytes, residentMegabytes, watchPeaks } from './processes.ts'
 
 const usualRounds = 3
@@ -21,8 +21,6 @@ const durationMs = 3_000
 const firstWarmUpMs = 3_000
 /** The pause after an abuse, in which nodes close its connections and throw its responses away. */
 const settleMs = 500
-/** The distance from a node's port for clients to that of /metrics. */
-const httpPortOffset = 2_000
 
 interface Percentiles {
   readonly ackMs: number
@@ -89,7 +87,7 @@ export async function measureAbuse(
   abuse: Abuse,
   rounds: number,
 ): Promise<readonly HostileRound[]> {
-  const cluster = new ProcessCluster(context)
+  const cluster = new OwnCluster(context)
   await cluster.launch()
   try {
     await untilHealthy(cluster.addresses)
@@ -149,21 +147,26 @@ interface Beside {
 async function besideAbuse(
   context: BenchContext,
   abuse: Abuse,
-  { addresses }: ProcessCluster,
-  who: { readonly client: string; readonly topic: string; readonly pids: readonly number[] },
+  cluster: OwnCluster,
+  {
+    client,
+    topic,
+    pids,
+  }: { readonly client: string; readonly topic: string; readonly pids: readonly number[] },
 ): Promise<Beside> {
-  const before = await levelsOf(addresses, abuse.series)
+  const { addresses } = cluster
+  const before = await levelsOf(cluster, abuse.series)
   const abuser = await startAbuser({
     abuse: abuse.name,
-    target: { addresses, topic: who.topic },
+    target: { addresses, topic },
   })
   context.onEnd(async () => abuser.kill())
-  watchPeaks(who.pids)
+  watchPeaks(pids)
   const startMs = performance.now()
   try {
-    const beside = await percentiles(addresses, who.client)
-    const peakMb = peakMegabytes(who.pids)
-    assertShown(abuse, before, await levelsOf(addresses, abuse.series))
+    const beside = await percentiles(addresses, client)
+    const peakMb = peakMegabytes(pids)
+    assertShown(abuse, before, await levelsOf(cluster, abuse.series))
     const tookMs = performance.now() - startMs
     const { told, cpuMs } = await abuser.stop()
     const words = Object.entries(told).map(([what, count]) => `${what} ${count}`)
@@ -178,18 +181,15 @@ async function besideAbuse(
 }
 
 /** The sum of a series over all nodes. */
-async function levelsOf(addresses: readonly Address[], series: Series): Promise<number> {
-  const pages = await Promise.all(
-    addresses.map(({ host, port }) => metricsOf({ host, port: port + httpPortOffset })),
-  )
-  return sumOf(pages, series)
+async function levelsOf({ state }: OwnCluster, series: Series): Promise<number> {
+  return sumOf(await Promise.all(state.nodes.map(metricsOf)), series)
 }
 
 /** The sum of a series over these pages. A counter that has not begun is not on its page. */
 export const sumOf = (pages: readonly string[], { name, labels }: Series): number =>
   pages.reduce((sum, page) => sum + (valueOf(page, name, labels) ?? 0), 0)
 
-/** Throws if an abuse does not show in the metrics: nobody can stop what nobody can see. */
+/** Throws if an abuse does not show in the metrics: an operator could not find it. */
 export function assertShown({ name, series }: Abuse, before: number, after: number): void {
   if (after - before >= series.grows) return
   throw new Error(

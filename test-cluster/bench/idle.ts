@@ -4,8 +4,8 @@ import { connect, type Address } from './client.ts'
 import { untilHealthy } from './cluster.ts'
 import { createTopics, topicsOf, untilAllLed } from './many-topics.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { fillCompileCache, ProcessCluster } from './process-cluster.ts'
-import { residentBytes } from './processes.ts'
+import { fillCompileCache, OwnCluster } from './own-cluster.ts'
+import { residentBytes } from '../support/proc.ts'
 
 const usualRounds = 2
 const connectionCount = 2_000
@@ -58,7 +58,7 @@ export const idle: Measurement = {
 }
 
 async function costOf(context: BenchContext): Promise<Cost> {
-  const cluster = new ProcessCluster(context)
+  const cluster = new OwnCluster(context)
   await cluster.launch()
   await untilHealthy(cluster.addresses)
   const { pids } = await cluster.processes()

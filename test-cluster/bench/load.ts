@@ -8,8 +8,9 @@ import {
   type ProduceOptions,
   type ProduceReport,
 } from 'trimaran/perf'
-import { createTopic, dropTopic, layoutOf, untilConnected, untilGiven } from './client.ts'
+import { createTopic, layoutOf, withConnection, untilGiven } from './client.ts'
 import type { Address } from './client.ts'
+import { deleteTopics } from './many-topics.ts'
 
 /**
  * Each producer has five requests under way per broker, as Kafka's, and in each a batch for each partition of the
@@ -45,14 +46,11 @@ export async function makeTopic(
   name: string,
   configs: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const admin = await untilConnected(brokers)
-  try {
+  return withConnection(brokers, async admin => {
     await createTopic(admin, { name, partitions: partitionCount, configs })
-    await untilGiven(`topic ${name} is not in sync`, () => layoutOf(admin, name, { inSync: true }))
+    await untilGiven(`topic ${name} is in sync`, () => layoutOf(admin, name, { inSync: true }))
     await sleep(settleMs)
-  } finally {
-    admin.close()
-  }
+  })
 }
 
 /** Creates a topic, uses it and deletes it, because its log would take the page cache that the next rounds need. */
@@ -66,7 +64,7 @@ export async function withTopic<T>(
   try {
     return await use()
   } finally {
-    await dropTopic(brokers, name)
+    await deleteTopics(brokers, [name])
   }
 }
 

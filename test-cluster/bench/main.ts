@@ -27,7 +27,7 @@ import {
   type Outcome,
   type Results,
 } from './report.ts'
-import { WarmCluster } from './running.ts'
+import { WarmCluster } from './own-cluster.ts'
 import { silentPartition } from './silent-partition.ts'
 import { simulator } from './simulator.ts'
 import { startInProcess } from './start-in-process.ts'
@@ -101,7 +101,7 @@ async function measureAll(options: BenchOptions): Promise<Results> {
   const besideCluster = beside?.cluster ?? null
   const conditions = beside === null ? ours : { ...ours, beside: beside.facts }
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
-  const ownCluster = new WarmCluster(root, directory)
+  const ownCluster = new WarmCluster(directory)
   const stopBoth = async (): Promise<void> => {
     await ownCluster.stop()
     await besideCluster?.stop()

@@ -1,7 +1,8 @@
 /** Creates and deletes topics by the thousand. */
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
-import { connect, noTopicId, untilConnected, untilGiven, type Address } from './client.ts'
+import { zeroUuid } from '@trimaran/common'
+import { connect, withConnection, untilGiven, type Address } from './client.ts'
 
 /** Kafka's controller accepts 10,000 records for one request. A topic is one, and so is each of its partitions. */
 const topicsPerRequest = 100
@@ -56,7 +57,7 @@ export async function deleteTopics(
     const answer = await connection.request(
       apis.deleteTopics,
       {
-        topics: chunk.map(name => ({ name, topicId: noTopicId })),
+        topics: chunk.map(name => ({ name, topicId: zeroUuid })),
         topicNames: [...chunk],
         timeoutMs: requestTimeoutMs,
       },
@@ -74,17 +75,14 @@ async function inChunks(
     chunk: readonly string[],
   ) => Promise<readonly { readonly name: string | null; readonly errorCode: number }[]>,
 ): Promise<void> {
-  const connection = await untilConnected(addresses)
-  try {
+  return withConnection(addresses, async connection => {
     for (let at = 0; at < names.length; at += topicsPerRequest) {
       const results = await request(connection, names.slice(at, at + topicsPerRequest))
       const refused = results.find(({ errorCode }) => errorCode !== errorCodes.NONE)
       if (refused !== undefined)
         throw new Error(`topic ${refused.name} was refused: ${errorInfo(refused.errorCode).name}`)
     }
-  } finally {
-    connection.close()
-  }
+  })
 }
 
 /** Waits until every partition has a leader that answers as such. The metadata may name it before. */
@@ -92,19 +90,16 @@ export async function untilAllLed(
   addresses: readonly Address[],
   names: readonly string[],
 ): Promise<LeadersOf> {
-  const connection = await untilConnected(addresses)
-  try {
+  return withConnection(addresses, async connection => {
     const leaders = await untilGiven(
-      'not every partition has a leader',
+      'every partition has a leader',
       () => leadersOf(connection, names),
       pollPauseMs,
       ledWithinMs,
     )
     await Promise.all([...leaders.values()].map(({ address, led }) => untilLeads(address, led)))
     return leaders
-  } finally {
-    connection.close()
-  }
+  })
 }
 
 async function leadersOf(
@@ -139,7 +134,7 @@ async function untilLeads(address: Address, led: Led): Promise<void> {
   let missing = led
   try {
     await untilGiven(
-      `${address.host}:${address.port} does not lead what the metadata says`,
+      `${address.host}:${address.port} leads what the metadata says`,
       async () => {
         missing = await notLed(connection, missing)
         return missing.size === 0 ? true : null
@@ -166,7 +161,7 @@ async function notLed(connection: KafkaConnection, led: Led): Promise<Led> {
   return new Map(
     answer.topics.flatMap(({ name, partitions }) => {
       const refused = partitions.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
-      const topicId = led.get(name)?.topicId ?? noTopicId
+      const topicId = led.get(name)?.topicId ?? zeroUuid
       const indexes = refused.map(({ partitionIndex }) => partitionIndex)
       return refused.length === 0 ? [] : [[name, { topicId, indexes }] as const]
     }),

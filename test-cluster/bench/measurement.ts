@@ -1,12 +1,10 @@
 import type { BesideCluster } from './beside.ts'
 import type { Address } from './client.ts'
 import type { Outcome } from './report.ts'
-import type { WarmCluster } from './running.ts'
+import type { ClusterContext, WarmCluster } from './own-cluster.ts'
 
-export interface BenchContext {
+export interface BenchContext extends ClusterContext {
   readonly root: string
-  /** A directory that is empty and removed at the end. */
-  readonly directory: string
   /** Brokers of another cluster to measure in turns with ours; null: there is none. */
   readonly beside: readonly Address[] | null
   /** The same cluster, with the means to control it. */
@@ -19,8 +17,6 @@ export interface BenchContext {
   rounds(usual: number): number
   /** Prints a line of progress. */
   progress(text: string): void
-  /** `clean` runs at the end, whether the measurement is done, has failed or was interrupted with Ctrl-C. */
-  onEnd(clean: () => Promise<void>): void
 }
 
 /** One row or a few of the table, each in a file of its own. */

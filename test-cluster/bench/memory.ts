@@ -3,7 +3,7 @@ import { connect, createTopic, layoutOf, prepareBatch, produce, untilGiven } fro
 import { untilHealthy, type Cluster } from './cluster.ts'
 import { makeTopic, produceTo } from './load.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
-import { fillCompileCache } from './process-cluster.ts'
+import { fillCompileCache } from './own-cluster.ts'
 import { pidsOf, residentMegabytes } from './processes.ts'
 import { inTurns, pairOf } from './turns.ts'
 
@@ -83,7 +83,7 @@ async function fillIdleTopic(cluster: Cluster): Promise<void> {
   const admin = await connect(first)
   await createTopic(admin, { name, partitions: idlePartitions })
   await untilHealthy(cluster.addresses)
-  const layout = await untilGiven('no leaders', () => layoutOf(admin, name))
+  const layout = await untilGiven('every partition has a leader', () => layoutOf(admin, name))
   admin.close()
   const batch = prepareBatch(1, 100)
   for (const [nodeId, address] of layout.addresses) {

@@ -1,11 +1,10 @@
-/**
- * What Linux tells of processes: which one listens on a port, its memory, its processor time. Other systems tell
- * nothing.
- */
+/** Finds the processes of a cluster, and measures their memory and processor time. This works on Linux only. */
 import { lookup } from 'node:dns/promises'
-import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { processFields } from '@trimaran/cluster/processes/state'
+import { listenerOf, memoryBytes, procText, residentBytes } from '../support/proc.ts'
 import type { Address } from './client.ts'
 
 /** Process ids, each once, or why they are not known. */
@@ -18,7 +17,6 @@ const megabyte = 1_000_000
 export const pidsOf = (processes: Processes): readonly number[] | null =>
   'pids' in processes ? processes.pids : null
 
-const stateListen = '0A'
 /** Programs that hold the port for a container. What they use is not what the node uses. */
 const forwarders: ReadonlySet<string> = new Set(['docker-proxy', 'rootlessport', 'slirp4netns'])
 
@@ -31,7 +29,7 @@ export async function processesAt(addresses: readonly Address[]): Promise<Proces
   for (const { port } of addresses) {
     const pid = listenerOf(port)
     if (pid === null)
-      return { why: `of who listens on port ${port} the process cannot be seen from here` }
+      return { why: `the process that listens on port ${port} cannot be seen from here` }
     if (forwarders.has(commandOf(pid)))
       return { why: `port ${port} is forwarded to a container by ${commandOf(pid)}` }
     pids.add(pid)
@@ -49,61 +47,12 @@ async function isThisMachine(host: string): Promise<boolean> {
   }
 }
 
-function listenerOf(port: number): number | null {
-  const inodes = new Set(
-    ['/proc/net/tcp', '/proc/net/tcp6'].flatMap(table => listeningInodes(table, port)),
-  )
-  if (inodes.size === 0) return null
-  const pids = namesIn('/proc').filter(name => /^\d+$/.test(name))
-  const pid = pids.find(each =>
-    namesIn(`/proc/${each}/fd`).some(fd => {
-      const inode = /^socket:\[(\d+)\]$/.exec(targetOf(`/proc/${each}/fd/${fd}`))?.[1]
-      return inode !== undefined && inodes.has(inode)
-    }),
-  )
-  return pid === undefined ? null : Number(pid)
-}
+const commandOf = (pid: number): string => procText(`${pid}/comm`).trim()
 
-function listeningInodes(table: string, port: number): string[] {
-  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`
-  return (textOf(table) ?? '').split('\n').flatMap(line => {
-    const [, local = '', , state, , , , , , inode] = line.trim().split(/\s+/)
-    return local.endsWith(suffix) && state === stateListen && inode !== undefined ? [inode] : []
-  })
-}
-
-const commandOf = (pid: number): string => (textOf(`/proc/${pid}/comm`) ?? '').trim()
-
-function textOf(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return null
-  }
-}
-
-/** Empty: the process has ended or belongs to another user. */
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory)
-  } catch {
-    return []
-  }
-}
-
-function targetOf(link: string): string {
-  try {
-    return readlinkSync(link)
-  } catch {
-    return ''
-  }
-}
-
-/** The fields of /proc/PID/stat from the state on. The name before them may hold blanks and brackets. */
 function statOf(pid: number): readonly string[] {
-  const stat = textOf(`/proc/${pid}/stat`)
-  if (stat === null) throw new Error(`process ${pid} has ended, or this system has no /proc`)
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  const fields = processFields(pid)
+  if (fields.length === 0) throw new Error(`process ${pid} has ended, or this system has no /proc`)
+  return fields
 }
 
 /** Time on a processor since its start, in user and kernel mode. */
@@ -113,18 +62,8 @@ export function processorMs(pid: number): number {
 }
 
 export function ageMsOf(pid: number): number {
-  const upSeconds = Number((textOf('/proc/uptime') ?? '').split(' ')[0])
+  const upSeconds = Number(procText('uptime').split(' ')[0])
   return upSeconds * 1000 - Number(statOf(pid)[19]) * tickMs
-}
-
-export const residentBytes = (pid: number): number => memoryBytes(pid, 'VmRSS')
-
-function memoryBytes(pid: number, what: 'VmRSS' | 'VmHWM'): number {
-  const line = new RegExp(`^${what}:\\s+(\\d+) kB`, 'm')
-  const kib = Number(line.exec(textOf(`/proc/${pid}/status`) ?? '')?.[1])
-  if (Number.isNaN(kib))
-    throw new Error(`process ${pid} has ended, or this system does not tell its memory (/proc)`)
-  return kib * 1024
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, each) => all + each, 0)

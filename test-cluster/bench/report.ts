@@ -1,3 +1,4 @@
+import { textTable } from '@trimaran/common/text-table'
 import type { Conditions } from './conditions.ts'
 import {
   ratio,
@@ -130,22 +131,11 @@ const scopeOf = (results: Results): string =>
 
 /** The report for a terminal. */
 export function textReport(results: Results): string {
-  const rows = rowsOf(results)
-  const titles = headOf(results)
-  const widths = titles.map((title, at) =>
-    Math.max(title.length, ...rows.map(row => row[at]?.length ?? 0)),
-  )
-  const line = (row: readonly string[]): string =>
-    row
-      .map((text, at) => text.padEnd(widths[at] ?? 0))
-      .join('  ')
-      .trimEnd()
   return [
     conditionsText(results),
     scopeOf(results),
     '',
-    line(titles),
-    ...rows.map(line),
+    ...textTable(headOf(results), rowsOf(results)),
     '',
     ...results.outcomes.map(({ name, settings }) => `${name}: ${settings}`),
     ...results.failures.map(({ name, error }) => `${name}: not measured: ${error}`),

@@ -1,11 +1,8 @@
 /** Measures our cluster and the one beside it in turns, while both run, warm, all the time. */
 import type { Address } from './client.ts'
-import { untilHealthy } from './cluster.ts'
 import type { Figure, RatioMust, Unit } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
-import { ProcessCluster } from './process-cluster.ts'
-import { warmUp } from './warm-up.ts'
 
 export interface RunningCluster {
   readonly label: '' | ' beside'
@@ -19,42 +16,6 @@ export interface RunningCluster {
 export interface RunningTurns<T> {
   readonly ours: readonly T[]
   readonly beside: readonly T[]
-}
-
-/**
- * Our cluster. It is started and warmed up like the one beside when a measurement first asks for it, and is kept for
- * the others.
- */
-export class WarmCluster {
-  readonly #root: string
-  readonly #directory: string
-  #cluster: ProcessCluster | null = null
-
-  constructor(root: string, directory: string) {
-    this.#root = root
-    this.#directory = directory
-  }
-
-  async ensureWarm(): Promise<readonly Address[]> {
-    if (this.#cluster === null) {
-      this.#cluster = new ProcessCluster({
-        root: this.#root,
-        directory: this.#directory,
-        // The cluster outlives the measurement that it was started for.
-        onEnd: () => {},
-      })
-      await this.#cluster.launch()
-      await untilHealthy(this.#cluster.addresses)
-      await warmUp(this.#cluster.addresses)
-    }
-    return this.#cluster.addresses
-  }
-
-  async stop(): Promise<void> {
-    const cluster = this.#cluster
-    this.#cluster = null
-    await cluster?.stop()
-  }
 }
 
 /** Measures both clusters, or ours alone. If a measurement fails, the next one gets a new cluster of ours. */

@@ -1,27 +1,18 @@
 /** Cuts off the node that is worst to lose, round after round. Prints what each round took on a line of its own. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/protocol'
 import { startCluster } from 'trimaran'
-import {
-  addressesOf,
-  connect,
-  createTopic,
-  layoutOf,
-  prepareBatch,
-  produce,
-  untilGiven,
-} from './client.ts'
+import { parseBootstrap } from 'trimaran/client'
+import { connect, createTopic, layoutOf, prepareBatch, produce, untilGiven } from './client.ts'
 import type { SilentRound } from './silent-partition.ts'
 
 const patienceMs = 60_000
 const steadyMs = 500
 const topic = 'silent'
 
-const sleep = (delayMs: number): Promise<void> =>
-  new Promise(resolve => setTimeout(resolve, delayMs))
-
 async function round(): Promise<SilentRound> {
   await using cluster = await startCluster({ nodes: 3 })
-  const addresses = addressesOf(cluster.bootstrapServers)
+  const addresses = parseBootstrap(cluster.bootstrapServers)
   const cutOff = cluster.controller()
   if (cutOff === null) throw new Error('a cluster without a controller')
   const others = cluster.nodeIds.filter(nodeId => nodeId !== cutOff)
@@ -45,7 +36,7 @@ async function round(): Promise<SilentRound> {
     await sleep(steadyMs)
     const startMs = performance.now()
     cluster.partition([cutOff])
-    await untilGiven('no other leader acknowledged a record', ackedByAnother, undefined, patienceMs)
+    await untilGiven('another leader acknowledges a record', ackedByAnother, undefined, patienceMs)
     return { cutOff, tookMs: performance.now() - startMs }
   } finally {
     admin.close()

@@ -4,13 +4,14 @@ import type { ClusterTimes } from './start-in-process.ts'
 
 enableCompileCache()
 const rounds = Number(process.argv[2])
-const { addressesOf, untilFirstAck } = await import('./client.ts')
+const { untilFirstAck } = await import('./client.ts')
+const { parseBootstrap } = await import('trimaran/client')
 const { startCluster } = await import('trimaran')
 // The first one counts from the start of the process, the import included.
 let beganMs = 0
 for (let round = 0; round <= rounds; round++) {
   const cluster = await startCluster({ nodes: 3 })
-  await untilFirstAck(addressesOf(cluster.bootstrapServers))
+  await untilFirstAck(parseBootstrap(cluster.bootstrapServers))
   const upMs = performance.now()
   await cluster.stop()
   const times: ClusterTimes = { startMs: upMs - beganMs, stopMs: performance.now() - upMs }

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { untilFirstAck } from './client.ts'
 import type { Cluster } from './cluster.ts'
 import type { Measurement } from './measurement.ts'
-import { fillCompileCache, ProcessCluster } from './process-cluster.ts'
+import { fillCompileCache, OwnCluster } from './own-cluster.ts'
 import { inTurns, pairOf } from './turns.ts'
 
 const usualRounds = 10
@@ -16,8 +16,8 @@ export const startProcesses: Measurement = {
   async measure(context) {
     const rounds = context.rounds(usualRounds)
     const cache = mkdtempSync(join(context.directory, 'compile-cache-'))
-    const environment = { ...process.env, NODE_COMPILE_CACHE: cache }
-    const firstMs = await untilAcked(new ProcessCluster(context, { environment }))
+    const env = { ...process.env, NODE_COMPILE_CACHE: cache }
+    const firstMs = await untilAcked(new OwnCluster(context, { env }))
     context.progress(`without a compile cache ${Math.round(firstMs)} ms`)
     await fillCompileCache(context)
     const options = { rounds, besideRounds, needsControl: true, needsProcesses: false }

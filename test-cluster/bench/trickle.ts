@@ -5,7 +5,7 @@ import { connect, prepareBatch, produce } from './client.ts'
 import { untilHealthy, type Cluster } from './cluster.ts'
 import { createTopics, deleteTopics, topicsOf, untilAllLed, type LeadersOf } from './many-topics.ts'
 import type { Measurement } from './measurement.ts'
-import { fillCompileCache } from './process-cluster.ts'
+import { fillCompileCache } from './own-cluster.ts'
 import { busyCores, pidsOf } from './processes.ts'
 import { inTurns, pairOf } from './turns.ts'
 

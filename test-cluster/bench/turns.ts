@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts'
 import type { Figure } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
-import { ProcessCluster } from './process-cluster.ts'
+import { OwnCluster } from './own-cluster.ts'
 import type { RunningTurns } from './running.ts'
 
 export interface Turns<T> {
@@ -37,7 +37,7 @@ export async function inTurns<T>(
   const beside: T[] = []
   for (let at = 1; at <= options.rounds; at++) {
     await untilWrittenBack()
-    ours.push(await round(new ProcessCluster(context), at))
+    ours.push(await round(new OwnCluster(context), at))
     if (!isBeside || at > options.besideRounds) continue
     await untilWrittenBack()
     beside.push(await round(besideCluster, at))

@@ -8,13 +8,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { History, type Verdict } from 'trimaran/history'
 import { ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
-import { measured, run, seconds, until } from '../support/run.ts'
+import { cliMain, measured, run, seconds, until } from '../support/run.ts'
 import { Numbers, kept, longestSilenceOfOneMs, verdict } from './numbers.ts'
 import { drain } from './readers.ts'
 import { bundledWriter, kafkaJsWriter } from './writers.ts'
 
 const partitions = 6
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 /** With this seed the first network partition ends before a broker's session does. */
 const hookSeed = '3'
 const timeout = 180_000
@@ -141,7 +140,7 @@ describe.skipIf(!dockerIsThere)('containers', () => {
       const { code, stdout, stderr } = await run(
         process.execPath,
         [
-          ...[main, 'chaos', 'run', '--json', '--scenario', 'partition', '--hooks', hooks],
+          ...[cliMain, 'chaos', 'run', '--json', '--scenario', 'partition', '--hooks', hooks],
           ...['-b', cluster.brokers.join(','), '--seed', hookSeed, '--duration', '1'],
           ...['--rate', '300', '--history', history],
         ],

@@ -16,13 +16,13 @@ export const everyFault: Scenario = {
   name: 'every-fault',
   words: 'a leader is cut off in every way there is, and its disk fails in every way there is',
   needs: inTurn.map(([fault]) => fault),
-  async round({ torture, random, partitions, wait }: Scene) {
+  async round({ torture: nemesis, random, partitions, wait }: Scene) {
     for (const [fault, remedy] of inTurn) {
-      const leader = await torture.leader(random.between(0, partitions - 1))
-      await torture.strike(fault, leader)
+      const leader = await nemesis.leader(random.between(0, partitions - 1))
+      await nemesis.strike(fault, leader)
       await wait(600, 900)
-      await torture.help(remedy, leader)
-      await torture.healed()
+      await nemesis.help(remedy, leader)
+      await nemesis.healed()
       await wait(200, 300)
     }
   },

@@ -1,12 +1,12 @@
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { History, HistoryReader, judge, type Verdict } from 'trimaran/history'
 import { everyFault } from './every-fault.ts'
-import { Running, measured, ownEnvironment, seconds, until } from '../support/run.ts'
+import { cliMain, measured, ownEnvironment, Running, seconds, until } from '../support/run.ts'
+import { allPids, procText } from '../support/proc.ts'
 
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-verb-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
@@ -15,7 +15,7 @@ function chaosRun(port: number, history: string, ...args: readonly string[]): Ru
   return new Running(
     process.execPath,
     [
-      ...[main, 'chaos', 'run', '--json', '--rate', '500', '--seed', '1'],
+      ...[cliMain, 'chaos', 'run', '--json', '--rate', '500', '--seed', '1'],
       ...['--port', String(port), '--history', history, ...args],
     ],
     { env: ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch }) },
@@ -31,16 +31,8 @@ function judgeFile(path: string): Verdict {
 
 /** Command lines of nodes in our folder that nobody has stopped. */
 function survivors(): string[] {
-  if (!existsSync('/proc')) return []
-  return readdirSync('/proc')
-    .filter(name => /^\d+$/.test(name))
-    .map(pid => {
-      try {
-        return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-      } catch {
-        return ''
-      }
-    })
+  return allPids()
+    .map(pid => procText(`${pid}/cmdline`))
     .filter(line => line.includes(scratch) && line.includes('node-process'))
 }
 

@@ -1,8 +1,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ProcessCluster } from '../hostile/support/process-cluster.ts'
-import type { NodeProcess } from '../hostile/support/process-cluster.ts'
 import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts'
+import { ChildCluster, type NodeProcess } from '../support/child-cluster.ts'
 
 const timeoutMs = 180_000
 /** A controller without the broker role, beside three nodes that have both. */
@@ -13,10 +12,10 @@ describe.skipIf(!apacheIsThere)(
   "Apache's tools with --bootstrap-controller",
   { timeout: timeoutMs },
   () => {
-    let cluster: ProcessCluster
+    let cluster: ChildCluster
     beforeAll(async () => {
       const options = { nodes: 4, port, settings: { 'default.replication.factor': '3' } }
-      cluster = new ProcessCluster({
+      cluster = new ChildCluster({
         ...options,
         settingsOf: nodeId =>
           nodeId === controllerOnly
@@ -24,9 +23,9 @@ describe.skipIf(!apacheIsThere)(
             : {},
       })
       for (const node of cluster.nodes) node.start()
-      await cluster.whenReady(cluster.nodes.filter(({ nodeId }) => nodeId !== controllerOnly))
+      await cluster.whenHealed(cluster.nodes.filter(({ nodeId }) => nodeId !== controllerOnly))
     }, timeoutMs)
-    afterAll(async () => cluster?.destroy())
+    afterAll(async () => cluster?.down())
 
     const controller = (node: NodeProcess): readonly [string, string] => [
       '--bootstrap-controller',

@@ -3,10 +3,9 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { ownEnvironment, runOk } from '../support/run.ts'
+import { cliMain, ownEnvironment, runOk } from '../support/run.ts'
 
 const dumpModule = join(import.meta.dirname, '../../packages/cli/src/dump/index.ts')
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 const timeoutMs = 180_000
 
 describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
@@ -23,7 +22,7 @@ describe('trimaran dump-log on a running node', { timeout: timeoutMs }, () => {
   afterAll(async () => cluster?.down())
 
   const dump = async (...args: readonly string[]): Promise<string> => {
-    const { stdout } = await runOk(process.execPath, [main, 'dump-log', data, ...args], {
+    const { stdout } = await runOk(process.execPath, [cliMain, 'dump-log', data, ...args], {
       env: ownEnvironment({ NO_COLOR: '1' }),
     })
     return stdout

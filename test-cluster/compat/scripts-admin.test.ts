@@ -1,10 +1,7 @@
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { ownEnvironment, run, runOk } from '../support/run.ts'
-
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
+import { cliMain, ownEnvironment, run, runOk } from '../support/run.ts'
 
 /**
  * Each call prints the same as Kafka's script. Only the order of the lines may differ, since it comes from Java's maps.
@@ -33,7 +30,7 @@ describe.skipIf(!apacheIsThere)("Kafka's scripts", { timeout: 120_000 }, () => {
   beforeAll(async () => {
     cluster = await CliCluster.up({ port: 21_450 })
     await cluster.createTopic('orders', 3, { 'retention.ms': '1000000', 'segment.ms': '100000' })
-    const produce = [main, 'produce', 'orders', '-b', cluster.bootstrapServers]
+    const produce = [cliMain, 'produce', 'orders', '-b', cluster.bootstrapServers]
     await runOk(process.execPath, produce, { input: 'a\nb\nc\nd\ne\n' })
     await cluster.trimaran('consume', 'orders', '--group', 'billing', '--from-beginning', '-n', '4')
   })
@@ -53,7 +50,7 @@ describe.skipIf(!apacheIsThere)("Kafka's scripts", { timeout: 120_000 }, () => {
     // kafka-cluster takes its options after the subcommand, all other tools before it.
     const all = name === 'kafka-cluster' ? [...args, ...server] : [...server, ...args]
     const kafka = await apacheOutcome(name, all)
-    const ours = await run(process.execPath, [main, 'script', `${name}.sh`, ...all], {
+    const ours = await run(process.execPath, [cliMain, 'script', `${name}.sh`, ...all], {
       env: ownEnvironment(),
     })
     expect(sorted(ours.stdout)).toEqual(sorted(kafka.stdout))

@@ -1,14 +1,12 @@
-import { join } from 'node:path'
 import { startCluster, type Cluster } from '@trimaran/cluster'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere, apacheOutcome } from '../support/apache.ts'
-import { ownEnvironment, run, type Outcome } from '../support/run.ts'
+import { cliMain, ownEnvironment, run, type Outcome } from '../support/run.ts'
 
 const timeoutMs = 180_000
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 
 const ours = (name: string, args: readonly string[], input?: string): Promise<Outcome> =>
-  run(process.execPath, [main, 'script', name, ...args], {
+  run(process.execPath, [cliMain, 'script', name, ...args], {
     env: ownEnvironment(),
     ...(input === undefined ? {} : { input }),
   })

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Kafka, Producer } from 'kafkajs'
 import { afterEach, expect, test } from 'vitest'
 import { startCluster } from 'trimaran'
@@ -74,7 +75,7 @@ test('pause: a send hangs while the leader is silent, and goes on with it', asyn
   const sending = send(producer, 'two').then(() => {
     isSent = true
   })
-  await new Promise(resolve => setTimeout(resolve, 300))
+  await sleep(300)
   expect(isSent).toBe(false)
   cluster.resume(leader)
   await sending

@@ -4,9 +4,9 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { apis, decodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { ClusterClient, PartitionReader, Producer } from 'trimaran/client'
+import type { NodeProcess } from '../support/child-cluster.ts'
+import { until, within } from '../support/run.ts'
 import { activeSegment, append, cut, filesOf, flipBit } from './support/damage.ts'
-import { until, within } from './support/process-cluster.ts'
-import type { NodeProcess } from './support/process-cluster.ts'
 import { RawClient } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -24,10 +24,7 @@ beforeAll(async () => {
   await fill()
 })
 afterEach(() => scene.expectHealthy())
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 const valueOf = (at: number): string => `${at}/${'v'.repeat(1_000)}`
 
@@ -117,7 +114,7 @@ test('kill -9 of all nodes at once while they write: what was acknowledged is th
     for (const path of bystanderLogs(node)) append(path, prng.bytes(100))
   }
   for (const node of scene.cluster.nodes) node.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   expect(await readFilled()).toEqual(filled)
 })
 
@@ -148,7 +145,7 @@ test('indexes, snapshots and epochs that are removed, empty, garbage or too shor
     for (const path of cachesIn(join(leader.dataDirectory, name))) prng.pick(damages)(path)
   }
   leader.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   expect(await readFilled()).toEqual(filled)
 })
 
@@ -157,7 +154,7 @@ test('checkpoints of the directory that are garbage change nothing (F6)', async 
   await node.stop()
   for (const path of filesOf(node.dataDirectory, '-checkpoint')) writeFileSync(path, '0\n2\nx -7\n')
   node.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   expect(await readFilled()).toEqual(filled)
 })
 
@@ -166,7 +163,7 @@ test('a wiped log of one partition is fetched again', async () => {
   await node.stop()
   rmSync(join(node.dataDirectory, 'filled-0'), { recursive: true })
   node.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   await until('it is whole', async () => {
     const status = await node.status()
     return (

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { within } from '../support/run.ts'
 import { mountSmallDisk } from './support/damage.ts'
 import type { SmallDisk } from './support/damage.ts'
-import { within } from './support/process-cluster.ts'
 import { Scene } from './support/scene.ts'
 
 const place = mkdtempSync(join(tmpdir(), 'trimaran-small-'))
@@ -26,12 +26,9 @@ beforeAll(async () => {
   })
 })
 afterAll(async () => {
-  const verdict = await scene?.close()
+  await scene?.close()
   disk?.unmount()
   for (const path of [place, elsewhere]) rmSync(path, { recursive: true, force: true })
-  if (verdict === undefined) return
-  const { acknowledged, longestSilenceMs } = verdict
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
 })
 
 test('a node whose disk is full stops and says so; the others go on; with room it comes back (F15)', async context => {

@@ -2,8 +2,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { apis, encodeBatch } from '@trimaran/protocol'
-import { until } from './support/process-cluster.ts'
-import type { NodeProcess } from './support/process-cluster.ts'
+import type { NodeProcess } from '../support/child-cluster.ts'
+import { until } from '../support/run.ts'
 import { framed, int32, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -14,10 +14,7 @@ beforeAll(async () => {
   target = scene.cluster.node(1)
 })
 afterEach(() => scene.expectHealthy())
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 const apiVersionsRequest = requestBytes(apis.apiVersions, 0, {})
 

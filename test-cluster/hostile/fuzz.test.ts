@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
@@ -24,10 +25,7 @@ beforeAll(async () => {
   scene = await Scene.open({ port: 28_120 })
   await scene.createTopic('fuzzed')
 })
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 /** UnregisterBroker is left out, because it may remove a broker that is alive. */
 const fuzzedApis = Object.values(apis).filter(({ key }) => key !== apis.unregisterBroker.key)
@@ -48,7 +46,7 @@ test(`mutated requests of every api and version, and plain noise, cost nothing b
       for (const { ports } of scene.cluster.nodes) {
         slowestMs = Math.max(slowestMs, await answerTimeMs(ports.client))
       }
-      await new Promise(resolve => setTimeout(resolve, 50))
+      await sleep(50)
     }
   })()
   const attacker = async (own: Prng): Promise<void> => {

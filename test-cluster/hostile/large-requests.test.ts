@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apis } from '@trimaran/protocol'
-import type { NodeProcess } from './support/process-cluster.ts'
+import type { NodeProcess } from '../support/child-cluster.ts'
 import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -17,10 +17,7 @@ beforeAll(async () => {
   target = scene.cluster.node(1)
 })
 afterEach(() => scene.expectHealthy())
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 /** Just below the number of elements that a request may hold: REQUEST_ELEMENTS_MAX in protocol. */
 const count = 131_000

@@ -1,21 +1,19 @@
 import { rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { ownEnvironment, runOk, until } from '../support/run.ts'
+import { cliMain, ownEnvironment, runOk, until } from '../support/run.ts'
 
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 const hasty = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '300' }
 
 let cluster: CliCluster
 beforeAll(async () => {
   cluster = await CliCluster.up({ port: 27_700, settings: hasty })
 })
-afterAll(() => cluster.killNow())
+afterAll(() => cluster.destroy())
 
 /** Runs a command line as the product has printed it, in a shell where `trimaran` is a command. */
 const inShell = (line: string): Promise<unknown> =>
-  runOk('sh', ['-c', `trimaran() { '${process.execPath}' '${main}' "$@"; }; ${line}`], {
+  runOk('sh', ['-c', `trimaran() { '${process.execPath}' '${cliMain}' "$@"; }; ${line}`], {
     env: ownEnvironment({ NO_COLOR: '1' }),
   })
 

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
+import type { NodeProcess } from '../support/child-cluster.ts'
+import { until, within } from '../support/run.ts'
 import { flipBit } from './support/damage.ts'
-import { until, within } from './support/process-cluster.ts'
-import type { NodeProcess } from './support/process-cluster.ts'
 import { Scene } from './support/scene.ts'
 
 const prng = new Prng(11)
@@ -17,10 +17,7 @@ beforeAll(async () => {
   for (let count = 0; count < 20; count++) await scene.createTopic(`topic-${count}`)
 })
 afterEach(() => scene.expectHealthy())
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 const quorumDirectory = (node: NodeProcess): string => join(node.dataDirectory, 'quorum')
 
@@ -126,7 +123,7 @@ test('the controller\u2019s own disk is wiped while it is down: the others had e
   await node.kill()
   rmSync(node.dataDirectory, { recursive: true, force: true })
   node.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   await until('it has the whole log of the quorum', async () => {
     const statuses = await Promise.all(scene.cluster.nodes.map(each => each.status()))
     return new Set(statuses.map(status => status?.metadataOffset)).size === 1

@@ -2,7 +2,7 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, renewCrc } from '@trimaran/protocol'
-import { until } from './support/process-cluster.ts'
+import { until } from '../support/run.ts'
 import { RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
@@ -17,10 +17,7 @@ beforeAll(async () => {
   port = (await scene.leaderOf('victim')).ports.client
 })
 afterEach(() => scene.expectHealthy())
-afterAll(async () => {
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
-})
+afterAll(() => scene.close())
 
 const nowMs = Date.now()
 const record = (

@@ -1,13 +1,12 @@
-import { execFile } from 'node:child_process'
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
-import { NodeProcess, until, within } from './support/process-cluster.ts'
+import { NodeProcess } from '../support/child-cluster.ts'
+import { cliMain, run, until, within } from '../support/run.ts'
 import { Scene } from './support/scene.ts'
 
-const main = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-start-'))
 
 let scene: Scene
@@ -17,23 +16,19 @@ beforeAll(async () => {
 afterEach(() => scene.expectHealthy())
 afterAll(async () => {
   rmSync(scratch, { recursive: true, force: true })
-  const { acknowledged, longestSilenceMs } = await scene.close()
-  process.stdout.write(`bystander: ${acknowledged} records, silent ${longestSilenceMs | 0} ms\n`)
+  await scene.close()
 })
 
 interface Ended {
-  readonly code: number | string | null
+  readonly code: number | null
   readonly output: string
 }
 
 /** Runs `trimaran start` with this file until it ends. */
-function startOn(file: string): Promise<Ended> {
-  const args = [main, 'start', '--config', file]
-  return new Promise(resolve => {
-    execFile(process.execPath, args, { timeout: 10_000 }, (error, stdout, stderr) =>
-      resolve({ code: error === null ? 0 : (error.code ?? null), output: stdout + stderr }),
-    )
-  })
+async function startOn(file: string): Promise<Ended> {
+  const args = [cliMain, 'start', '--config', file]
+  const { code, stdout, stderr } = await run(process.execPath, args, { timeoutMs: 10_000 })
+  return { code, output: stdout + stderr }
 }
 
 function startWith(properties: Readonly<Record<string, string>>): Promise<Ended> {
@@ -196,7 +191,7 @@ test('the copy of a directory, started beside its original, does not become a se
   const copy = join(scratch, 'copy')
   cpSync(node.dataDirectory, copy, { recursive: true })
   node.start()
-  await scene.cluster.whenReady()
+  await scene.cluster.whenHealed()
   const double = intruder(6, { 'node.id': '3', 'cluster.id': await clusterId(), 'log.dirs': copy })
   await until('the copy is refused', () =>
     /in use by another process|is used by another|DUPLICATE/.test(double.log()),

@@ -1,7 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { join } from 'node:path'
+
+export { until } from '@trimaran/cluster/processes/wait-until'
+
+/** Node runs this file as the `trimaran` command. */
+export const cliMain = join(import.meta.dirname, '../../packages/cli/src/main.ts')
 
 export interface Outcome {
   readonly code: number | null
@@ -23,8 +28,8 @@ const runTimeoutMs = 60_000
 /** The output that a tool may have. The longest are a few MB of consumed lines. */
 const outputBytesMax = 256 * 1024 * 1024
 
-/** Tools that still run die with this process. */
-const children = new Set<ChildProcess>()
+/** These processes are killed when this one exits. */
+export const children = new Set<ChildProcess>()
 process.on('exit', () => {
   for (const child of children) child.kill('SIGKILL')
 })
@@ -76,17 +81,13 @@ export class Running {
   }
 
   async outcome(timeoutMs = runTimeoutMs): Promise<Outcome> {
-    const over = new AbortController()
-    const late = sleep(timeoutMs, 'late' as const, { signal: over.signal }).catch(() => null)
-    const ended = await Promise.race([this.#exited, late])
-    over.abort()
-    if (ended === 'late') {
+    const code = await within(this.#exited, timeoutMs, 'did not end').catch((cause: Error) => {
       this.child.kill('SIGKILL')
       const said = `${this.stdout}\n${this.stderr}`.slice(-2000)
-      throw new Error(`${this.child.spawnfile} did not end within ${timeoutMs} ms:\n${said}`)
-    }
+      throw new Error(`${this.child.spawnfile}: ${cause.message}:\n${said}`, { cause })
+    })
     const elapsedMs = performance.now() - this.#startedMs
-    return { code: ended, stdout: this.stdout, stderr: this.stderr, elapsedMs }
+    return { code, stdout: this.stdout, stderr: this.stderr, elapsedMs }
   }
 
   #take(into: Buffer[], chunk: Buffer): void {
@@ -141,14 +142,9 @@ export const measured = (text: string): void => {
 
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`
 
-export async function until(
-  what: string,
-  isSo: () => boolean | Promise<boolean>,
-  timeoutMs = 30_000,
-): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs
-  while (!(await isSo())) {
-    if (performance.now() > deadlineMs) throw new Error(`not within ${timeoutMs} ms: ${what}`)
-    await sleep(20)
-  }
+/** Rejects with the text `what` if `done` takes longer. */
+export async function within<T>(done: Promise<T>, timeoutMs: number, what: string): Promise<T> {
+  const late = Promise.withResolvers<never>()
+  const timer = setTimeout(() => late.reject(new Error(`${what} (${timeoutMs} ms)`)), timeoutMs)
+  return Promise.race([done, late.promise]).finally(() => clearTimeout(timer))
 }

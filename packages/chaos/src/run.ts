@@ -5,18 +5,19 @@ import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import { clock } from './report.ts'
 import type { Scenario, Scene } from './scenarios/scenario.ts'
-import { Torture } from './torture/torture.ts'
-import { isFault, type Victim } from './torture/victim.ts'
+import { Nemesis } from './nemesis.ts'
+import { isFault } from './faults.ts'
+import type { Target } from './targets/target.ts'
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
-  readonly victim: Victim
+  readonly target: Target
   /** Partitions of the first topic. Scenarios strike the leaders of these. */
   readonly partitions: number
   readonly seed: number
   readonly durationMs: number
   readonly file: HistoryFile
-  /** Ends the torture early; what has happened by then is judged. */
+  /** Ends the faults early; what has happened by then is judged. */
   readonly signal: AbortSignal
   readonly say: (line: string) => void
 }
@@ -34,17 +35,17 @@ const silentMs = 500
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
   const { file, say } = options
   let struck = false
-  const torture = new Torture(options.victim, (what, node) => {
+  const nemesis = new Nemesis(options.target, (what, node) => {
     struck = true
     file.fault(what, node, isFault(what))
     say(`${clock(file.now)}  ${what} node ${node}`)
   })
   const load = new Load(options)
-  const stopLive = live(options, torture, load)
+  const stopLive = live(options, nemesis, load)
   const doubts: string[] = []
   try {
     load.start()
-    doubts.push(...(await tortureUntilOver(options, torture)))
+    doubts.push(...(await playRounds(options, nemesis)))
     if (!struck) doubts.push('no node was struck')
     say(`${clock(file.now)}  everything is read once more`)
     const unread = await load.finish()
@@ -59,9 +60,9 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
 }
 
 /** Plays rounds until the time is over, then brings all nodes back. Returns the errors. */
-async function tortureUntilOver(
+async function playRounds(
   { scenario, seed, durationMs, partitions, signal }: RunOptions,
-  torture: Torture,
+  nemesis: Nemesis,
 ): Promise<readonly string[]> {
   const doubts: string[] = []
   const doubt = (error: unknown): void => {
@@ -76,16 +77,16 @@ async function tortureUntilOver(
     const deadlineMs = performance.now() + durationMs
     while (performance.now() < deadlineMs) {
       // Each round has its own random stream, so that what one round draws does not change the next.
-      await playRound(scenario, torture, random.fork(1), partitions, pause)
-      await torture.healed()
+      await playRound(scenario, nemesis, random.fork(1), partitions, pause)
+      await nemesis.healed()
       await pause(random.between(restMinMs, restMaxMs))
     }
   } catch (error) {
     doubt(error)
   }
   try {
-    await torture.bringBack()
-    await torture.healed()
+    await nemesis.bringBack()
+    await nemesis.healed()
     await pause(calmMs)
   } catch (error) {
     doubt(error)
@@ -96,23 +97,23 @@ async function tortureUntilOver(
 /** Plays one round of the scenario, then takes back the faults that it has left in place. */
 export async function playRound(
   scenario: Scenario,
-  torture: Torture,
+  nemesis: Nemesis,
   random: Prng,
   partitions: number,
   pause: (ms: number) => Promise<void>,
 ): Promise<void> {
   const scene: Scene = {
-    torture,
+    torture: nemesis,
     random,
     partitions,
     wait: (minMs, maxMs) => pause(random.between(minMs, maxMs)),
   }
   await scenario.round(scene)
-  await torture.bringBack()
+  await nemesis.bringBack()
 }
 
 /** Prints the state of the run once a second. The returned function ends that. */
-function live({ file, say }: RunOptions, torture: Torture, load: Load): () => void {
+function live({ file, say }: RunOptions, nemesis: Nemesis, load: Load): () => void {
   let before = 0
   let beforeMs = performance.now()
   let busy = false
@@ -120,7 +121,7 @@ function live({ file, say }: RunOptions, torture: Torture, load: Load): () => vo
     if (busy) return
     busy = true
     try {
-      const { leaders, controller } = await torture.view()
+      const { leaders, controller } = await nemesis.view()
       const { counters } = load
       const now = counters.acknowledgedCount
       const nowMs = performance.now()
@@ -128,8 +129,8 @@ function live({ file, say }: RunOptions, torture: Torture, load: Load): () => vo
       before = now
       beforeMs = nowMs
       const silent = counters.silent(silentMs)
-      const struck = [...torture.troubles].map(
-        ([node, troubles]) => `${[...troubles].join('+')} ${node}`,
+      const struck = [...nemesis.troubles].map(
+        ([node, faults]) => `${[...faults].join('+')} ${node}`,
       )
       const parts = [
         `${rate.toFixed(0)} records/s`,

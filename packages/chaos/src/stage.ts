@@ -1,21 +1,21 @@
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { withClient } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { signal } from '@trimaran/cluster/processes/processes'
+import { stopNodes } from '@trimaran/cluster/processes/processes'
 import { parseOverrides } from '@trimaran/cluster/processes/overrides'
-import {
-  processState,
-  readPid,
-  requireState,
-  type LocalCluster,
-} from '@trimaran/cluster/processes/state'
+import { requireState } from '@trimaran/cluster/processes/state'
 import { CliError, count, dim, exitCodes } from '@trimaran/client/output'
-import { OwnCluster } from './own-cluster.ts'
+import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
+import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
+import { isFault, meansOf } from './faults.ts'
 import { cleaningSettings } from './load/topics.ts'
-import type { LinkNetwork } from './network/link-network.ts'
+import { LinkNetwork } from './network/link-network.ts'
 import type { Scenario } from './scenarios/scenario.ts'
-import { HookVictim, commandsOfFile, type Hooks } from './torture/hook-victim.ts'
-import { LocalVictim, ofNetwork, ofSwitches } from './torture/local-victim.ts'
-import type { Victim } from './torture/victim.ts'
+import { HookTarget, commandsOfFile, type Hooks } from './targets/hook-target.ts'
+import { LocalTarget } from './targets/local-target.ts'
+import type { Target } from './targets/target.ts'
 
 export interface StageOptions {
   readonly nodes: number
@@ -31,7 +31,7 @@ export interface StageOptions {
 /** The cluster that a run injects faults into, and what to do with it afterwards. */
 export interface Stage {
   readonly bootstrapServers: string
-  readonly victim: (topics: readonly string[]) => Promise<Victim>
+  readonly target: (topics: readonly string[]) => Promise<Target>
   /** Deletes what the run wrote if every promise was kept. Otherwise it is evidence, and the lines say where it is. */
   readonly leave: (kept: boolean, topics: readonly string[]) => Promise<readonly string[]>
 }
@@ -56,8 +56,8 @@ export function stageOf(
   if (override.length > 0 && (dir ?? bootstrapServer) !== undefined) {
     throw usage('--override is for the nodes of a temporary cluster; --dir and -b have theirs.')
   }
-  if (dir !== undefined) return localStage(dir, null)
-  if (bootstrapServer === undefined) return ownStage(options, scenario, say)
+  if (dir !== undefined) return localStage(new ProcessCluster(dir, requireState(dir)), null)
+  if (bootstrapServer === undefined) return temporaryStage(options, scenario, say)
   return hookStage(bootstrapServer, options)
 }
 
@@ -73,78 +73,80 @@ function hookStage(
       'A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in "docker kill broker-{}".',
     )
   }
-  let victim: HookVictim | null = null
+  let target: HookTarget | null = null
   return {
     bootstrapServers,
-    victim: async topics => {
+    target: async topics => {
       const ofFile: Hooks['commands'] = hooks === undefined ? {} : await commandsOfFile(hooks)
       const ofOptions: Hooks['commands'] =
         killCommand === undefined || healCommand === undefined
           ? {}
           : { kill: killCommand, start: healCommand }
-      return (victim = await HookVictim.open(
+      return (target = await HookTarget.open(
         { bootstrapServers, commands: { ...ofFile, ...ofOptions } },
         topics,
       ))
     },
     leave: async (kept, topics) => {
-      await victim?.close()
+      await target?.close()
       return leaveTopics(bootstrapServers, kept, topics)
     },
   }
 }
 
-const addresses = (state: LocalCluster): string =>
-  state.nodes.map(node => `127.0.0.1:${node.port}`).join(',')
-
-async function ownStage(options: StageOptions, scenario: Scenario, say: Say): Promise<Stage> {
-  const faults = [...scenario.needs, ...(scenario.wants ?? [])]
-  const cluster = await OwnCluster.up({
-    ...{ nodes: options.nodes, port: options.port },
-    hasProxies: faults.some(fault => ofNetwork.includes(fault)),
-    settings: new Map([
-      ...(faults.some(fault => ofSwitches.includes(fault))
-        ? ([['test.faults', 'true']] as const)
-        : []),
-      ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
-      ...Object.entries(scenario.settings ?? {}),
-      ...parseOverrides(options.override),
-    ]),
-  })
-  const { directory, state } = cluster
-  const { bootstrapServers, victim } = localStage(directory, cluster.network, state)
-  say(dim(`${count(options.nodes, 'node')} up at ${bootstrapServers}, data in ${directory}`))
+/** Starts a cluster for one run. Nothing of it outlives this process, unless its data are evidence. */
+async function temporaryStage(options: StageOptions, scenario: Scenario, say: Say): Promise<Stage> {
+  const means = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
+  const settings = [
+    ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
+    ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
+    ...Object.entries(scenario.settings ?? {}),
+    ...parseOverrides(options.override),
+  ]
+  const state = newCluster(options.nodes, options.port)
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-chaos-'))
+  const cluster = new ProcessCluster(directory, state)
+  cluster.killOnExit()
+  let network: LinkNetwork | null = null
+  const stop = async (keepsFiles: boolean): Promise<void> => {
+    await stopNodes(directory, cluster.nodeIds)
+    network?.close()
+    cluster.destroy({ keepsFiles })
+  }
+  try {
+    if (means.includes('proxy')) network = await LinkNetwork.open(state)
+    await startNodes(
+      directory,
+      state,
+      state.nodes,
+      node => new Map([...(network?.settingsOf(node) ?? []), ...settings]),
+    )
+  } catch (error) {
+    await stop(false)
+    throw error
+  }
+  const stage = localStage(cluster, network)
+  say(dim(`${count(options.nodes, 'node')} up at ${stage.bootstrapServers}, data in ${directory}`))
   return {
-    ...{ bootstrapServers, victim },
+    ...stage,
     leave: async kept => {
-      await cluster.down(!kept)
+      await stop(!kept)
       return kept ? [] : [dim(`The nodes' data and logs are in ${directory}.`)]
     },
   }
 }
 
-function localStage(
-  directory: string,
-  network: LinkNetwork | null,
-  state = requireState(directory),
-): Stage {
+function localStage(cluster: ProcessCluster, network: LinkNetwork | null): Stage {
   // A second Ctrl-C ends this process at once. No node may stay paused then.
-  process.once('exit', () => resumeAll(directory, state))
+  process.once('exit', () => cluster.signalAll('SIGCONT'))
   const bootstrapServers =
     network === null
-      ? addresses(state)
-      : state.nodes.map(({ id }) => network.clientAddress(id)).join(',')
+      ? cluster.bootstrapServers
+      : cluster.nodeIds.map(id => network.clientAddress(id)).join(',')
   return {
     bootstrapServers,
-    victim: async topics => new LocalVictim({ directory, state, topics, network }),
+    target: async topics => new LocalTarget(cluster, topics, network),
     leave: (kept, topics) => leaveTopics(bootstrapServers, kept, topics),
-  }
-}
-
-function resumeAll(directory: string, { nodes }: LocalCluster): void {
-  for (const { id } of nodes) {
-    const pid = processState(directory, id) === 'paused' ? readPid(directory, id) : null
-    if (pid !== null) signal(pid, 'SIGCONT')
   }
 }
 

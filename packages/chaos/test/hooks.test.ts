@@ -3,17 +3,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster, type Cluster } from '@trimaran/cluster'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { HookVictim, commandsOfFile, runShell } from '../src/torture/hook-victim.ts'
+import { processFields } from '@trimaran/cluster/processes/state'
+import { HookTarget, commandsOfFile, runShell } from '../src/targets/hook-target.ts'
+import { Nemesis } from '../src/nemesis.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-hooks-'))
 const told = join(scratch, 'told')
 let cluster: Cluster
-let victim: HookVictim
+let target: HookTarget
 
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({ name: 'struck', partitions: 3, replicationFactor: 3 })
-  victim = await HookVictim.open(
+  target = await HookTarget.open(
     {
       bootstrapServers: cluster.bootstrapServers,
       commands: { kill: `echo kill {} >> ${told}`, start: `echo heal {} >> ${told}` },
@@ -22,38 +24,39 @@ beforeAll(async () => {
   )
 })
 afterAll(async () => {
-  await victim?.close()
+  await target?.close()
   await cluster.stop()
   rmSync(scratch, { recursive: true, force: true })
 })
 
 test('a cluster behind commands is seen through the protocol', async () => {
-  expect(victim.nodes).toEqual([1, 2, 3])
-  await victim.healed()
-  const { leaders, controller } = await victim.view()
+  expect(target.nodes).toEqual([1, 2, 3])
+  const nemesis = new Nemesis(target, () => {})
+  await target.healed()
+  const { leaders, controller } = await target.view()
   expect(leaders).toHaveLength(3)
-  expect(victim.nodes).toContain(await victim.leader(1))
-  expect(await victim.leader(1)).toBe(leaders[1])
-  expect(await victim.controller()).toBe(controller)
+  expect(target.nodes).toContain(await nemesis.leader(1))
+  expect(await nemesis.leader(1)).toBe(leaders[1])
+  expect(await nemesis.controller()).toBe(controller)
 })
 
 test('commands are told the node, and their failure is said', async () => {
-  expect([...victim.can]).toEqual(['kill'])
-  await victim.act('kill', 2)
-  await victim.act('start', 2)
+  expect([...target.can]).toEqual(['kill'])
+  await target.act('kill', 2)
+  await target.act('start', 2)
   expect(readFileSync(told, 'utf8')).toBe('kill 2\nheal 2\n')
-  await expect(victim.act('pause', 2)).rejects.toThrow('no command for pause')
+  await expect(target.act('pause', 2)).rejects.toThrow('no command for pause')
   const hooks = (kill: string) => ({
     bootstrapServers: cluster.bootstrapServers,
     commands: { kill, start: 'true {}' },
   })
-  const failing = await HookVictim.open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
+  const failing = await HookTarget.open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
   await expect(failing.act('kill', 7)).rejects.toThrow('ended with 3: no such node 7')
   await failing.close()
-  await expect(HookVictim.open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
+  await expect(HookTarget.open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
 })
 
-test('a file of hooks says what it can, and is told deed and node', async () => {
+test('a file of hooks says what it can, and is told action and node', async () => {
   const file = join(scratch, "it's hooks.sh")
   const write = (can: string): void =>
     writeFileSync(file, `#!/bin/sh\n[ "$1" = can ] && echo ${can} || echo "$@" >> ${told}\n`, {
@@ -62,7 +65,7 @@ test('a file of hooks says what it can, and is told deed and node', async () => 
   write('unplug kill')
   const bootstrapServers = cluster.bootstrapServers
   const commands = await commandsOfFile(file)
-  const hooked = await HookVictim.open({ bootstrapServers, commands }, ['struck'])
+  const hooked = await HookTarget.open({ bootstrapServers, commands }, ['struck'])
   expect([...hooked.can]).toEqual(['unplug', 'kill'])
   writeFileSync(told, '')
   await hooked.act('unplug', 3)
@@ -86,15 +89,6 @@ test('a command that leaves something in the background is over, and one that ha
   )
   const [left = 0, ended = 0] = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
   process.kill(left)
-  await expect.poll(() => readState(ended)).toMatch(/^[ZX-]$/)
+  // The state is Z while no parent has waited for the dead process.
+  await expect.poll(() => processFields(ended)[0] ?? '-').toMatch(/^[ZX-]$/)
 })
-
-/** The state of a process: Z if it has died and nobody has waited for it, - if it is gone. */
-function readState(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    return stat.slice(stat.lastIndexOf(')') + 2)[0] ?? '-'
-  } catch {
-    return '-'
-  }
-}

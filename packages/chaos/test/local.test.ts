@@ -1,12 +1,13 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { LinkNetwork } from '../src/network/link-network.ts'
-import { LocalVictim } from '../src/torture/local-victim.ts'
-import { faults } from '../src/torture/victim.ts'
+import { LocalTarget } from '../src/targets/local-target.ts'
+import { faults, remedyOf, routes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/cluster/processes/node-config'
 import { newCluster } from '@trimaran/cluster/processes/startup'
+import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-local-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
@@ -17,7 +18,7 @@ test('what processes can be given: switches where all nodes have them, links whe
     for (const node of state.nodes) writeNodeConfig(scratch, state, node, new Map(overrides))
   }
   const can = (network: LinkNetwork | null): string[] =>
-    [...new LocalVictim({ directory: scratch, state, topics: ['t'], network }).can].toSorted()
+    [...new LocalTarget(new ProcessCluster(scratch, state), ['t'], network).can].toSorted()
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
   configure(['test.faults', 'false'])
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
@@ -31,7 +32,13 @@ test('what processes can be given: switches where all nodes have them, links whe
 
 test('who has died by itself is not struck, and that is said', async () => {
   const state = newCluster(1, 23_710)
-  const victim = new LocalVictim({ directory: scratch, state, topics: ['t'], network: null })
-  await expect(victim.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')
-  await expect(victim.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
+  const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
+  await expect(target.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')
+  await expect(target.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
+})
+
+test('the manual lists every fault with its remedy, and every route', () => {
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/chaos.md'), 'utf8')
+  for (const fault of faults) expect(page).toContain(`| \`${fault}\` | \`${remedyOf(fault)}\` |`)
+  for (const route of Object.values(routes)) expect(page).toContain(`POST ${route}`)
 })

@@ -3,9 +3,9 @@ import { expect, test } from 'vitest'
 import { playRound } from '../src/run.ts'
 import { scenarios } from '../src/scenarios/index.ts'
 import type { Scenario } from '../src/scenarios/scenario.ts'
-import { SimulatedVictim } from '../src/testing/simulated-victim.ts'
-import { Torture } from '../src/torture/torture.ts'
-import { faults, type Fault } from '../src/torture/victim.ts'
+import { SimulatedTarget } from './simulated-target.ts'
+import { Nemesis } from '../src/nemesis.ts'
+import { faults, type Fault } from '../src/faults.ts'
 
 /** The faults of a scenario in a simulated cluster of three nodes, with the times that it waits. */
 async function played(
@@ -15,14 +15,14 @@ async function played(
   can: readonly Fault[] = faults,
 ): Promise<string[]> {
   const events: string[] = []
-  const torture = new Torture(new SimulatedVictim(3, 6, can), (what, node) =>
+  const nemesis = new Nemesis(new SimulatedTarget(3, 6, can), (what, node) =>
     events.push(`${what} ${node}`),
   )
   const random = new Prng(seed)
   for (let round = 0; round < rounds; round++) {
-    await playRound(scenario, torture, random.fork(1), 6, async ms => void events.push(`${ms} ms`))
-    await torture.healed()
-    expect(torture.troubles.size).toBe(0)
+    await playRound(scenario, nemesis, random.fork(1), 6, async ms => void events.push(`${ms} ms`))
+    await nemesis.healed()
+    expect(nemesis.troubles.size).toBe(0)
   }
   return events
 }
@@ -90,12 +90,12 @@ test('a rolling restart touches every node once', async () => {
 test('what a scenario of somebody leaves down is brought back', async () => {
   const careless: Scenario = {
     name: 'careless',
-    words: 'forgets its victims',
+    words: 'forgets its targets',
     needs: ['kill', 'pause', 'cut'],
-    async round({ torture }) {
-      await torture.pause(1)
-      await torture.kill(2)
-      await torture.strike('cut', 3)
+    async round({ torture: nemesis }) {
+      await nemesis.pause(1)
+      await nemesis.kill(2)
+      await nemesis.strike('cut', 3)
     },
   }
   // The killed node comes back last, since it has to reach the others when it starts.
@@ -110,9 +110,9 @@ test('a node that is killed while it hangs only has to be started', async () => 
     name: 'twice',
     words: 'hangs, then dies',
     needs: ['kill', 'pause'],
-    async round({ torture }) {
-      await torture.pause(1)
-      await torture.kill(1)
+    async round({ torture: nemesis }) {
+      await nemesis.pause(1)
+      await nemesis.kill(1)
     },
   }
   expect(await played(twice, 1, 1)).toEqual(['pause 1', 'kill 1', 'start 1'])

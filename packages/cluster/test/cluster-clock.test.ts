@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import {
   clientOf,
   leaderClient,
   produceSomewhere,
-  sleep,
   start,
   until,
   within,

@@ -1,10 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import {
   clientOf,
   leaderClient,
   produceSomewhere,
-  sleep,
   start,
   until,
   within,

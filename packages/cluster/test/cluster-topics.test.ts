@@ -1,14 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
-import {
-  clientOf,
-  leaderClient,
-  produceSomewhere,
-  sleep,
-  start,
-  until,
-} from './support/clusters.ts'
+import { clientOf, leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
 import { joinGroup } from './support/group-member.ts'
 
 test('brokers are the bootstrap servers as a list', async () => {

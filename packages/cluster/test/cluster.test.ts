@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { startCluster } from '../src/index.ts'
@@ -117,7 +118,7 @@ test('a cluster of which one node cannot start leaves nothing open', async () =>
   await expect(startCluster({ inMemory: false, directory })).rejects.toThrow('node-2')
   expect(servers()).toBe(before)
   // A node that was still opening then would be open now.
-  await new Promise(resolve => setTimeout(resolve, 500))
+  await sleep(500)
   expect(servers()).toBe(before)
   rmSync(join(directory, 'node-2'))
   await (await startCluster({ inMemory: false, directory })).stop()
@@ -151,7 +152,7 @@ test('a node that comes back with an empty disk is a voter and a replica again, 
     const isReplaced = now.length === 3 && now.filter(disk => !before.includes(disk)).length === 1
     return isReplaced && inSync?.includes(other) === true
   }
-  while (!isBack()) await new Promise(resolve => setTimeout(resolve, 20))
+  while (!isBack()) await sleep(20)
   const [third] = [1, 2, 3].filter(id => id !== other && id !== cluster.controller())
   await cluster.kill(third as NodeId)
   await produceSomewhere(cluster, 'orders', 0, 'two')

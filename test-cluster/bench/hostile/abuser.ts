@@ -30,13 +30,10 @@ const starts = {
 const say = (word: Word): void => void process.send?.(word)
 
 async function layoutOfTarget({ addresses, topic }: Omit<Target, 'layout'>) {
-  const { layoutOf, untilConnected } = await import('../client.ts')
-  const connection = await untilConnected(addresses)
-  try {
+  const { layoutOf, withConnection } = await import('../client.ts')
+  return withConnection(addresses, async connection => {
     return await layoutOf(connection, topic)
-  } finally {
-    connection.close()
-  }
+  })
 }
 
 async function abuse({ abuse: name, target }: Order): Promise<void> {

@@ -1,19 +1,11 @@
 /** Reads the /metrics of nodes and adds up their series. */
-import { get } from 'node:http'
-import type { Address } from '../client.ts'
+import { fetchText } from '@trimaran/cluster/processes/node-status'
+import { must } from '@trimaran/common'
 
-/** One node's own page, in Prometheus' text format. */
-export function metricsOf(address: Address): Promise<string> {
-  return new Promise((settle, fail) => {
-    get({ ...address, path: '/metrics' }, response => {
-      let text = ''
-      response.setEncoding('utf8')
-      response.on('data', (part: string) => (text += part))
-      response.once('end', () => settle(text))
-      response.once('error', fail)
-    }).once('error', fail)
-  })
-}
+const timeoutMs = 60_000
+
+export const metricsOf = async (node: { readonly httpPort: number }): Promise<string> =>
+  must(await fetchText(node, '/metrics', timeoutMs), `the metrics at port ${node.httpPort}`)
 
 /** The sum of a series over all of its lines that have these labels. Null: there is no such line. */
 export function valueOf(text: string, name: string, labels: readonly string[] = []): number | null {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startCluster } from 'trimaran'
 import { afterEach, expect, onTestFinished, test } from 'vitest'
+import { parseBootstrap } from 'trimaran/client'
 import { BesideCluster, withVerb } from '../beside.ts'
 import type { Address } from '../client.ts'
 import { untilHealthy } from '../cluster.ts'
@@ -40,10 +41,7 @@ function recorder(command = 'echo {} >>'): { readonly control: string; verbs(): 
 async function cluster(): Promise<readonly Address[]> {
   const started = await startCluster({ nodes: 3 })
   onTestFinished(() => started.stop())
-  return started.bootstrapServers.split(',').map(server => {
-    const [host = '', port = ''] = server.split(':')
-    return { host, port: Number(port) }
-  })
+  return parseBootstrap(started.bootstrapServers)
 }
 
 test('the verb stands where its place is, with whatever comes after it, or at the end', () => {

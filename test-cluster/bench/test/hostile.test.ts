@@ -1,7 +1,9 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from 'trimaran'
 import { expect, onTestFinished, test } from 'vitest'
+import { parseBootstrap } from 'trimaran/client'
 import { makeTopic } from '../load.ts'
 import { assertShown, figuresOf, sumOf, type HostileRound } from '../hostile.ts'
 import { paced } from '../hostile/abuse.ts'
@@ -74,13 +76,13 @@ test('what is paced comes at its rate, and not after its end', async () => {
   let sent = 0
   const end = paced(1_000, count => (sent += count))
   const startMs = performance.now()
-  await new Promise(settle => setTimeout(settle, 200))
+  await sleep(200)
   end()
   const due = performance.now() - startMs
   expect(sent).toBeGreaterThan(0)
   expect(sent).toBeLessThanOrEqual(due)
   const before = sent
-  await new Promise(settle => setTimeout(settle, 50))
+  await sleep(50)
   expect(sent).toBe(before)
 })
 
@@ -91,23 +93,20 @@ test('metrics are read from where the node serves them', async () => {
   await new Promise<void>(settle => server.listen(0, '127.0.0.1', settle))
   onTestFinished(() => void server.close())
   const { port } = server.address() as AddressInfo
-  expect(await metricsOf({ host: '127.0.0.1', port })).toBe(page)
+  expect(await metricsOf({ httpPort: port })).toBe(page)
 })
 
 test('an abuser works in a process of its own, says what came of it, and is gone', async () => {
   const cluster = await startCluster({ nodes: 3 })
   onTestFinished(() => cluster.stop())
-  const addresses = cluster.bootstrapServers.split(',').map(server => {
-    const [host = '', port = ''] = server.split(':')
-    return { host, port: Number(port) }
-  })
+  const addresses = parseBootstrap(cluster.bootstrapServers)
   await makeTopic(addresses, 'abused')
   const abuser = await startAbuser({
     abuse: 'lone-records',
     target: { addresses, topic: 'abused' },
   })
   onTestFinished(() => abuser.kill())
-  await new Promise(settle => setTimeout(settle, 500))
+  await sleep(500)
   const { told, cpuMs } = await abuser.stop()
   expect(told['answered']).toBeGreaterThan(0)
   expect(cpuMs).toBeGreaterThan(0)

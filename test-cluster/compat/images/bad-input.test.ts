@@ -31,7 +31,7 @@ describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
     return stdout + stderr
   }
 
-  const whenServing = (id: string): Promise<void> =>
+  const whenServing = (id: string): Promise<boolean> =>
     until('the node serves', async () => (await log(id)).includes('Kafka Server started'))
 
   /** Starts a node that must refuse to start, and returns what it logged. */

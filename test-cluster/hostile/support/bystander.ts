@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { apis } from '@trimaran/protocol'
 import { ClusterClient, ConnectionError, PartitionReader, Producer } from 'trimaran/client'
 import type { ConsumedRecord, Delivery, Position } from 'trimaran/client'
+import { until } from '../../support/run.ts'
 
-const topic = 'bystander'
+export const topic = 'bystander'
 const partitions = [0, 1, 2]
 /**
  * The pause between batches of a partition. All partitions together make a few hundred requests a second, which is
@@ -12,7 +12,7 @@ const partitions = [0, 1, 2]
 const pauseMs = 5
 const drainTimeoutMs = 30_000
 
-export interface Verdict {
+interface Verdict {
   readonly acknowledged: number
   /** The longest time in which no partition acknowledged anything. */
   readonly longestSilenceMs: number
@@ -37,13 +37,6 @@ export class Bystander {
 
   static async start(bootstrapServers: string): Promise<Bystander> {
     const client = new ClusterClient({ bootstrapServers, clientId: 'bystander' })
-    await client.request(apis.createTopics, {
-      topics: [
-        { name: topic, numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] },
-      ],
-      timeoutMs: 10_000,
-      validateOnly: false,
-    })
     const bystander = new Bystander(client)
     await bystander.#begin()
     return bystander
@@ -54,18 +47,10 @@ export class Bystander {
     this.#reader = new PartitionReader(client, { readCommitted: false })
   }
 
-  get acknowledgedCount(): number {
-    return this.#acknowledged.size
-  }
-
   /** Returns when `count` more records are acknowledged. */
   async madeProgress(count = 10): Promise<void> {
     const target = this.#acknowledged.size + count
-    const deadlineMs = performance.now() + drainTimeoutMs
-    while (this.#acknowledged.size < target) {
-      if (performance.now() > deadlineMs) throw new Error('the bystander is stuck')
-      await sleep(5)
-    }
+    await until('the bystander makes progress', () => this.#acknowledged.size >= target)
   }
 
   async finish(): Promise<Verdict> {
@@ -92,7 +77,8 @@ export class Bystander {
 
   async #begin(): Promise<void> {
     const producers = partitions.map(
-      () => new Producer(this.#client, { topic, acks: -1, onDelivery: one => this.#took(one) }),
+      () =>
+        new Producer(this.#client, { topic, acks: -1, onDelivery: one => this.#onDelivery(one) }),
     )
     for (const producer of producers) await producer.open()
     this.#reader.assign(
@@ -114,7 +100,7 @@ export class Bystander {
     }
   }
 
-  #took({ partition, records, baseOffset, error }: Delivery): void {
+  #onDelivery({ partition, records, baseOffset, error }: Delivery): void {
     const nowMs = performance.now()
     this.#longestSilenceMs = Math.max(this.#longestSilenceMs, nowMs - this.#lastAckMs)
     this.#lastAckMs = nowMs
@@ -136,9 +122,7 @@ export class Bystander {
     try {
       records = await this.#reader.poll()
     } catch (error) {
-      // The broker that was asked may not have heard of the new topic yet.
-      const isEarly = error instanceof Error && error.name === 'CliError' && this.#seen.size === 0
-      if (!(error instanceof ConnectionError) && !isEarly) throw error
+      if (!(error instanceof ConnectionError)) throw error
       await sleep(20)
       return
     }

@@ -1,18 +1,22 @@
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
-import { apis, decodeResponse, encodeRequest, responseReader } from '@trimaran/protocol'
+import {
+  apis,
+  decodeResponse,
+  encodeRequest,
+  FrameReader,
+  responseReader,
+} from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 
 const timeoutMs = 10_000
-const sizeBytes = 4
 
 /** A socket that sends any bytes, reads frames, and tells how the connection ended. */
 export class RawClient {
   readonly socket: Socket
   /** `end`: the node has sent a FIN. `reset`: it has only reset the connection. */
   readonly closed: Promise<'end' | 'reset'>
-  #chunks: Buffer[] = []
-  #receivedBytes = 0
+  readonly #frames = new FrameReader()
   #isClosed = false
   #wake: () => void = () => {}
   #correlationId = 0
@@ -31,8 +35,7 @@ export class RawClient {
     this.socket = socket
     let ended = false
     socket.on('data', chunk => {
-      this.#chunks.push(chunk)
-      this.#receivedBytes += chunk.length
+      this.#frames.add(chunk)
       this.#wake()
     })
     socket.on('error', () => {})
@@ -61,7 +64,7 @@ export class RawClient {
     const timer = setTimeout(() => this.socket.destroy(), timeoutMs)
     try {
       for (;;) {
-        const frame = this.#takeFrame()
+        const frame = this.#frames.next()
         if (frame !== null) return frame
         if (this.#isClosed) return null
         await new Promise<void>(resolve => (this.#wake = resolve))
@@ -69,18 +72,6 @@ export class RawClient {
     } finally {
       clearTimeout(timer)
     }
-  }
-
-  #takeFrame(): Buffer | null {
-    if (this.#receivedBytes < sizeBytes) return null
-    if ((this.#chunks[0] as Buffer).length < sizeBytes) this.#chunks = [Buffer.concat(this.#chunks)]
-    const end = sizeBytes + (this.#chunks[0] as Buffer).readInt32BE(0)
-    if (this.#receivedBytes < end) return null
-    const all = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks)
-    const received = all as Buffer
-    this.#chunks = received.length > end ? [received.subarray(end)] : []
-    this.#receivedBytes -= end
-    return received.subarray(sizeBytes, end)
   }
 
   async request<Q extends Struct, R extends Struct>(
@@ -127,11 +118,8 @@ export function requestBytes<Q extends Struct, R extends Struct>(
   return Buffer.concat(encodeRequest(api, version, header, body))
 }
 
-export function framed(payload: Uint8Array): Buffer {
-  const size = Buffer.alloc(sizeBytes)
-  size.writeInt32BE(payload.length)
-  return Buffer.concat([size, payload])
-}
+export const framed = (payload: Uint8Array): Buffer =>
+  Buffer.concat([int32(payload.length), payload])
 
 export const int32 = (value: number): Buffer => {
   const bytes = Buffer.alloc(4)

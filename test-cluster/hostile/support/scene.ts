@@ -1,11 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { vi } from 'vitest'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { ClusterClient } from 'trimaran/client'
-import { Bystander } from './bystander.ts'
-import type { Verdict } from './bystander.ts'
-import { ProcessCluster, until } from './process-cluster.ts'
-import type { NodeProcess, ProcessClusterOptions } from './process-cluster.ts'
+import {
+  ChildCluster,
+  type NodeProcess,
+  type ChildClusterOptions,
+} from '../../support/child-cluster.ts'
+import { measured, until } from '../../support/run.ts'
+import { Bystander, topic as bystanderTopic } from './bystander.ts'
 import { RawClient } from './raw-client.ts'
 
 // A test takes seconds on an idle machine. On a busy one, several restarts of processes take much longer.
@@ -18,58 +21,28 @@ const attempts = 5
 
 /** A cluster of three processes, and a well-behaved client at work on it for as long as the scene lasts. */
 export class Scene {
-  readonly cluster: ProcessCluster
+  readonly cluster: ChildCluster
   readonly bystander: Bystander
 
-  static async open(options: ProcessClusterOptions): Promise<Scene> {
-    const cluster = await ProcessCluster.start(options)
+  static async open(options: ChildClusterOptions): Promise<Scene> {
+    const cluster = new ChildCluster(options)
     try {
+      await cluster.launch()
+      await createTopic(cluster, bystanderTopic, { partitions: 3 })
       return new Scene(cluster, await Bystander.start(cluster.bootstrapServers))
     } catch (error) {
-      await cluster.destroy()
+      await cluster.down()
       throw error
     }
   }
 
-  private constructor(cluster: ProcessCluster, bystander: Bystander) {
+  private constructor(cluster: ChildCluster, bystander: Bystander) {
     this.cluster = cluster
     this.bystander = bystander
   }
 
-  /** Resolves when the topic has a leader everywhere. */
-  async createTopic(
-    name: string,
-    options: {
-      readonly partitions?: number
-      readonly replicationFactor?: number
-      readonly configs?: Readonly<Record<string, string>>
-    } = {},
-  ): Promise<void> {
-    const client = new ClusterClient({ bootstrapServers: this.cluster.bootstrapServers })
-    const answer = await client.request(apis.createTopics, {
-      topics: [
-        {
-          name,
-          numPartitions: options.partitions ?? 1,
-          replicationFactor: options.replicationFactor ?? 3,
-          assignments: [],
-          configs: Object.entries(options.configs ?? {}).map(([key, value]) => ({
-            name: key,
-            value,
-          })),
-        },
-      ],
-      timeoutMs: 10_000,
-      validateOnly: false,
-    })
-    await client.close()
-    if (answer.topics[0]?.errorCode !== 0) throw new Error(`topic ${name} cannot be created`)
-    await until(`${name} has leaders everywhere`, async () => {
-      const statuses = await Promise.all(this.cluster.nodes.map(node => node.status()))
-      return statuses.every(
-        status => status?.partitions.some(one => one.topic === name && one.leader > 0) !== false,
-      )
-    })
+  createTopic(name: string, options: TopicOptions = {}): Promise<void> {
+    return createTopic(this.cluster, name, options)
   }
 
   async leaderOf(topic: string, partition = 0): Promise<NodeProcess> {
@@ -81,7 +54,7 @@ export class Scene {
    * bystander makes progress.
    */
   async expectHealthy(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
-    await this.cluster.whenReady(nodes)
+    await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {
       const tookMs = await answerTimeMs(ports.client)
       if (tookMs > answerMaxMs) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
@@ -89,14 +62,46 @@ export class Scene {
     await this.bystander.madeProgress()
   }
 
-  /** Returns the verdict of the bystander and removes the cluster. */
-  async close(): Promise<Verdict> {
+  /** Checks what the bystander has written and read, and removes the cluster. */
+  async close(): Promise<void> {
     try {
-      return await this.bystander.finish()
+      const { acknowledged, longestSilenceMs } = await this.bystander.finish()
+      measured(
+        `the bystander wrote ${acknowledged} records, and waited ${longestSilenceMs | 0} ms at most`,
+      )
     } finally {
-      await this.cluster.destroy()
+      await this.cluster.down()
     }
   }
+}
+
+interface TopicOptions {
+  readonly partitions?: number
+  readonly replicationFactor?: number
+  readonly configs?: Readonly<Record<string, string>>
+}
+
+/** Resolves when every node that answers knows a leader of the topic. */
+async function createTopic(
+  cluster: ChildCluster,
+  name: string,
+  options: TopicOptions,
+): Promise<void> {
+  const { partitions: numPartitions = 1, replicationFactor = 3 } = options
+  const configs = Object.entries(options.configs ?? {}).map(([name, value]) => ({ name, value }))
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+  const { topics } = await client.request(apis.createTopics, {
+    topics: [{ name, numPartitions, replicationFactor, assignments: [], configs }],
+    timeoutMs: 10_000,
+    validateOnly: false,
+  })
+  await client.close()
+  if (topics[0]?.errorCode !== errorCodes.NONE) throw new Error(`topic ${name} cannot be created`)
+  await until(`all nodes know a leader of ${name}`, async () =>
+    (await cluster.statuses()).every(({ partitions }) =>
+      partitions.some(({ topic, leader }) => topic === name && leader > 0),
+    ),
+  )
 }
 
 /** How long an ApiVersions request takes on an open connection. */

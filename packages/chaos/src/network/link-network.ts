@@ -1,13 +1,12 @@
 import type { LocalCluster, LocalNode } from '@trimaran/cluster/processes/state'
+import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
-
-export type LinkFault = 'cut' | 'unplug' | 'mute' | 'deafen' | 'slow-links'
 
 /** Added in each direction, which makes a round trip as slow as one between continents. */
 const slowMs = 100
 
-const silent: ReadonlySet<LinkFault | undefined> = new Set<LinkFault>(['cut', 'unplug', 'mute'])
-const deaf: ReadonlySet<LinkFault | undefined> = new Set<LinkFault>(['cut', 'unplug', 'deafen'])
+const silent: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
+const deaf: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'deafen'])
 const host = '127.0.0.1'
 
 interface Link {
@@ -24,7 +23,7 @@ interface Link {
 export class LinkNetwork {
   readonly #links: readonly Link[]
   readonly #clients: ReadonlyMap<number, LinkProxy>
-  readonly #faults = new Map<number, LinkFault>()
+  readonly #faults = new Map<number, Fault>()
 
   private constructor(links: readonly Link[], clients: ReadonlyMap<number, LinkProxy>) {
     this.#links = links
@@ -64,7 +63,7 @@ export class LinkNetwork {
     return `${host}:${proxy.port}`
   }
 
-  strike(node: number, fault: LinkFault): void {
+  strike(node: number, fault: Fault): void {
     this.#faults.set(node, fault)
     this.#apply()
   }

@@ -6,11 +6,11 @@ export const allKill: Scenario = {
   words: 'all nodes die within moments, and start again on what they have',
   needs: ['kill'],
   compacts: true,
-  async round({ torture, random, wait }) {
-    for (const node of shuffled(random, torture.nodes)) {
-      await torture.kill(node)
+  async round({ torture: nemesis, random, wait }) {
+    for (const node of shuffled(random, nemesis.nodes)) {
+      await nemesis.kill(node)
       await wait(0, 50)
     }
-    await Promise.all(torture.nodes.map(node => torture.start(node)))
+    await Promise.all(nemesis.nodes.map(node => nemesis.start(node)))
   },
 }

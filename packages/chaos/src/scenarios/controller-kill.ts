@@ -4,10 +4,10 @@ export const controllerKill: Scenario = {
   name: 'controller-kill',
   words: 'the active controller dies without a word, and comes back a little later',
   needs: ['kill'],
-  async round({ torture, wait }) {
-    const controller = await torture.controller()
-    await torture.kill(controller)
+  async round({ torture: nemesis, wait }) {
+    const controller = await nemesis.controller()
+    await nemesis.kill(controller)
     await wait(500, 3000)
-    await torture.start(controller)
+    await nemesis.start(controller)
   },
 }

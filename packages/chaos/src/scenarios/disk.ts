@@ -1,15 +1,15 @@
-import type { Fault } from '../torture/victim.ts'
+import type { Fault } from '../faults.ts'
 import type { Scenario } from './scenario.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
   words: "a leader's disk takes up to 300 ms longer for whatever waits for it",
   needs: ['slow-disk'],
-  async round({ torture, random, partitions, wait }) {
-    const leader = await torture.leader(random.between(0, partitions - 1))
-    await torture.strike('slow-disk', leader)
+  async round({ torture: nemesis, random, partitions, wait }) {
+    const leader = await nemesis.leader(random.between(0, partitions - 1))
+    await nemesis.strike('slow-disk', leader)
     await wait(1000, 6000)
-    await torture.help('repair-disk', leader)
+    await nemesis.help('repair-disk', leader)
   },
 }
 
@@ -19,11 +19,11 @@ const stopped = (name: string, fault: Fault, words: string): Scenario => ({
   words,
   needs: [fault],
   compacts: true,
-  async round({ torture, random, partitions, wait }) {
-    const leader = await torture.leader(random.between(0, partitions - 1))
-    await torture.strike(fault, leader)
+  async round({ torture: nemesis, random, partitions, wait }) {
+    const leader = await nemesis.leader(random.between(0, partitions - 1))
+    await nemesis.strike(fault, leader)
     await wait(500, 3000)
-    await torture.start(leader)
+    await nemesis.start(leader)
   },
 })
 
@@ -46,9 +46,9 @@ export const blackout: Scenario = {
   needs: ['cut-power'],
   compacts: true,
   settings: { 'log.flush.interval.messages': '1' },
-  async round({ torture, wait }) {
-    await Promise.all(torture.nodes.map(node => torture.strike('cut-power', node)))
+  async round({ torture: nemesis, wait }) {
+    await Promise.all(nemesis.nodes.map(node => nemesis.strike('cut-power', node)))
     await wait(0, 1000)
-    await Promise.all(torture.nodes.map(node => torture.start(node)))
+    await Promise.all(nemesis.nodes.map(node => nemesis.start(node)))
   },
 }

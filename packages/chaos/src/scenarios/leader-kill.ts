@@ -5,10 +5,10 @@ export const leaderKill: Scenario = {
   words: 'the leader of some partition dies without a word, and comes back a little later',
   needs: ['kill'],
   compacts: true,
-  async round({ torture, random, partitions, wait }) {
-    const leader = await torture.leader(random.between(0, partitions - 1))
-    await torture.kill(leader)
+  async round({ torture: nemesis, random, partitions, wait }) {
+    const leader = await nemesis.leader(random.between(0, partitions - 1))
+    await nemesis.kill(leader)
     await wait(500, 3000)
-    await torture.start(leader)
+    await nemesis.start(leader)
   },
 }

@@ -1,17 +1,17 @@
-import type { Fault } from '../torture/victim.ts'
+import type { Fault } from '../faults.ts'
 import type { Scenario, Scene } from './scenario.ts'
 
 /** Cuts a node off for a while. Half of the times its session of 9 s expires, and other nodes take over. */
 async function isolate(scene: Scene, node: number, ways: readonly Fault[]): Promise<void> {
-  const { torture, random, wait } = scene
-  await torture.strike(random.pick(ways.filter(way => torture.can.has(way))), node)
+  const { torture: nemesis, random, wait } = scene
+  await nemesis.strike(random.pick(ways.filter(way => nemesis.can.has(way))), node)
   if (random.chance(1, 2)) await wait(200, 2500)
   else await wait(10_000, 13_000)
-  await torture.reconnect(node)
+  await nemesis.reconnect(node)
 }
 
-const aLeader = ({ torture, random, partitions }: Scene): Promise<number> =>
-  torture.leader(random.between(0, partitions - 1))
+const aLeader = ({ torture: nemesis, random, partitions }: Scene): Promise<number> =>
+  nemesis.leader(random.between(0, partitions - 1))
 
 export const partition: Scenario = {
   name: 'partition',

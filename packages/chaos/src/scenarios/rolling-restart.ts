@@ -6,12 +6,12 @@ export const rollingRestart: Scenario = {
   words: 'every node is stopped in order and started again, one after the other',
   needs: ['stop'],
   compacts: true,
-  async round({ torture, random, wait }) {
-    for (const node of shuffled(random, torture.nodes)) {
-      await torture.stop(node)
+  async round({ torture: nemesis, random, wait }) {
+    for (const node of shuffled(random, nemesis.nodes)) {
+      await nemesis.stop(node)
       await wait(0, 500)
-      await torture.start(node)
-      await torture.healed()
+      await nemesis.start(node)
+      await nemesis.healed()
     }
   },
 }

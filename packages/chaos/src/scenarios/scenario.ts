@@ -1,10 +1,11 @@
 import type { Prng } from '@trimaran/common'
-import type { Torture } from '../torture/torture.ts'
-import type { Fault } from '../torture/victim.ts'
+import type { Nemesis } from '../nemesis.ts'
+import type { Fault } from '../faults.ts'
 
 /** What a scenario sees of a run. */
 export interface Scene {
-  readonly torture: Torture
+  /** The nemesis injects faults and ends them. */
+  readonly torture: Nemesis
   /** The source of all random choices, so that one seed gives one order of events. */
   readonly random: Prng
   /** The load writes to partitions 0 to this − 1. */

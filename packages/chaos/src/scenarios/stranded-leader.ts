@@ -5,14 +5,14 @@ export const strandedLeader: Scenario = {
   name: 'stranded-leader',
   words: 'all but one leader hang; it goes on alone, and dies as the others wake up',
   needs: ['kill', 'pause'],
-  async round({ torture, random, partitions, wait }) {
-    const leader = await torture.leader(random.between(0, partitions - 1))
-    const others = torture.nodes.filter(node => node !== leader)
-    for (const node of others) await torture.pause(node)
+  async round({ torture: nemesis, random, partitions, wait }) {
+    const leader = await nemesis.leader(random.between(0, partitions - 1))
+    const others = nemesis.nodes.filter(node => node !== leader)
+    for (const node of others) await nemesis.pause(node)
     await wait(200, 800)
-    await torture.kill(leader)
-    for (const node of others) await torture.resume(node)
+    await nemesis.kill(leader)
+    for (const node of others) await nemesis.resume(node)
     await wait(500, 3000)
-    await torture.start(leader)
+    await nemesis.start(leader)
   },
 }

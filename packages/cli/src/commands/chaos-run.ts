@@ -91,22 +91,22 @@ async function perform(
 ): Promise<Verdict> {
   const { bootstrapServers } = stage
   const names = topics.map(({ name }) => name)
-  const victim = await stage.victim(names)
-  const missing = scenario.needs.filter(need => !victim.can.has(need))
+  const target = await stage.target(names)
+  const missing = scenario.needs.filter(need => !target.can.has(need))
   if (missing.length > 0) {
     throw new CliError(
-      `${scenario.name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...victim.can].join(', ') || 'nothing'}. A temporary cluster (neither --dir nor -b) can be given everything.`,
+      `${scenario.name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. A temporary cluster (neither --dir nor -b) can be given everything.`,
       exitCodes.usage,
     )
   }
-  await createTopics(bootstrapServers, topics, victim.nodes.length)
-  await victim.healed()
+  await createTopics(bootstrapServers, topics, target.nodes.length)
+  await target.healed()
   const file = new HistoryFile(path)
   file.note({ scenario: scenario.name, seed, topics: names, acks, rate })
   let doubts: readonly string[] = []
   try {
     doubts = await runChaos({
-      ...{ scenario, victim, seed, durationMs: duration * 1000, signal: interrupt.signal, say },
+      ...{ scenario, target, seed, durationMs: duration * 1000, signal: interrupt.signal, say },
       ...{ bootstrapServers, topics, partitions, producers, consumers, file },
       acks: acks === '1' ? 1 : -1,
       recordsPerSecond: rate,

@@ -1,6 +1,7 @@
 import type { NodeId, Offset } from '@trimaran/common'
 import { explainStatus, leaderlessLines, type LeaderlessAccount } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
+import { textTable } from '@trimaran/common/text-table'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { Member, MemberState } from './member.ts'
@@ -228,21 +229,5 @@ function failingText({ api, error, left, nodeId, topic }: FailingAccount): strin
   return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`
 }
 
-/** Aligns numbers to the right, text to the left. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
-  if (rows.length === 0) return []
-  const all = [head, ...rows]
-  const widths = head.map((_, column) => Math.max(...all.map(row => row[column]?.length ?? 0)))
-  const isNumber = head.map((_, column) =>
-    rows.every(row => /^(-|none|\d+)$/.test(row[column] ?? '')),
-  )
-  return all.map(row =>
-    row
-      .map((cell, column) => {
-        const width = widths[column] ?? 0
-        return isNumber[column] === true ? cell.padStart(width) : cell.padEnd(width)
-      })
-      .join('  ')
-      .trimEnd(),
-  )
-}
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] =>
+  rows.length === 0 ? [] : textTable(head, rows, { rightAligned: /^(-|none|\d+)$/ })

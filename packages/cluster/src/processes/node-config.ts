@@ -12,12 +12,8 @@ const configFile = (directory: string, id: number): string =>
 const writtenFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
 
-/** The node's server.properties: what Kafka's own file would say, with our ports. */
-export function serverProperties(
-  state: LocalCluster,
-  node: LocalNode,
-  overrides: ReadonlyMap<string, string>,
-): string {
+/** Returns what Kafka's own server.properties would say, with the ports of this cluster. */
+export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
   const founders = state.nodes.filter(each => each.joined !== true)
   const voters = founders.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
   const servers = state.nodes
@@ -25,7 +21,7 @@ export function serverProperties(
     .map(each => `127.0.0.1:${each.nodePort}`)
     .join(',')
   const replicas = String(Math.min(3, state.nodes.length))
-  const settings = new Map([
+  return new Map([
     ['process.roles', 'broker,controller'],
     ['node.id', String(node.id)],
     node.joined === true
@@ -39,10 +35,17 @@ export function serverProperties(
     ['offsets.topic.replication.factor', replicas],
     ['min.insync.replicas', state.nodes.length >= 3 ? '2' : '1'],
     ['group.initial.rebalance.delay.ms', '0'],
-    ...overrides,
   ])
-  return `${[...settings].map(([key, value]) => `${key}=${value}`).join('\n')}\n`
 }
+
+export const propertiesText = (settings: Iterable<readonly [string, string]>): string =>
+  [...settings].map(([key, value]) => `${key}=${value}\n`).join('')
+
+export const serverProperties = (
+  state: LocalCluster,
+  node: LocalNode,
+  overrides: ReadonlyMap<string, string>,
+): string => propertiesText(new Map([...nodeSettings(state, node), ...overrides]))
 
 export function writeNodeConfig(
   directory: string,

@@ -11,7 +11,7 @@ export const isInternal = (topic: string): boolean => topic.startsWith('__')
 
 /** What the node says about itself; null: it does not answer. */
 export async function fetchStatus(
-  node: LocalNode,
+  node: Pick<LocalNode, 'httpPort'>,
   timeoutMs = statusTimeoutMs,
 ): Promise<NodeStatus | null> {
   const text = await fetchText(node, '/status', timeoutMs)
@@ -24,7 +24,7 @@ export async function fetchStatus(
 
 /** One page of a node; null: it does not answer. */
 export function fetchText(
-  node: LocalNode,
+  node: Pick<LocalNode, 'httpPort'>,
   path: '/status' | '/metrics',
   timeoutMs: number,
 ): Promise<string | null> {

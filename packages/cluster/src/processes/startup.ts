@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { randomUuid } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/client/output'
@@ -95,7 +96,7 @@ export async function waitUntilReady(directory: string, state: LocalCluster): Pr
           `The cluster did not become ready in ${readyTimeoutMs / 1000} s; see ${logFile(directory, node.id)}.`,
         )
       }
-      await new Promise(resolve => setTimeout(resolve, readyPauseMs))
+      await sleep(readyPauseMs)
     }
   }
 }

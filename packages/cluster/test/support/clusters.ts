@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { startCluster } from '../../src/index.ts'
@@ -32,9 +33,6 @@ export const leaderClient = (cluster: Cluster, topic: string, partition: number)
   expect(leader).not.toBe(null)
   return clientOf(cluster, leader ?? 0)
 }
-
-export const sleep = (delayMs: number): Promise<void> =>
-  new Promise(resolve => setTimeout(resolve, delayMs))
 
 /** Waits until the condition holds. The test's own time limit ends the wait otherwise. */
 export async function until(holds: () => boolean): Promise<void> {

@@ -1,6 +1,7 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { encodeConsumerSubscription, apis, errorCodes } from '@trimaran/protocol'
 import type { Cluster } from '../../src/index.ts'
-import { clientOf, sleep } from './clusters.ts'
+import { clientOf } from './clusters.ts'
 import type { KafkaClient } from '../../../server/test/support/kafka-client.ts'
 
 /** A consumer that has joined its group and reads nothing, for tests of what a cluster tells about groups. */

@@ -1,10 +1,11 @@
-import { faults, isFault, remedies } from '../torture/victim.ts'
-import type { ClusterView, Deed, Fault, Victim } from '../torture/victim.ts'
+import { faults, isFault, remedyOf, type Action, type Fault } from '../src/faults.ts'
+import type { Leaders, Target } from '../src/targets/target.ts'
 
 /** A stand-in for a cluster. When a node is away, the next node that is there takes over its leaderships. */
-export class SimulatedVictim implements Victim {
+export class SimulatedTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>
+  readonly electionTimeoutMs = 0
   readonly #away = new Map<number, Fault>()
   readonly #leaders: number[]
   #controller = 1
@@ -15,36 +16,28 @@ export class SimulatedVictim implements Victim {
     this.#leaders = Array.from({ length: partitions }, (_, at) => this.nodes[at % nodes] as number)
   }
 
-  async act(deed: Deed, node: number): Promise<void> {
-    const trouble = this.#away.get(node)
-    if (isFault(deed)) {
-      if (!this.can.has(deed)) throw new Error(`there is no ${deed} here`)
-      if (trouble !== undefined && remedies[trouble] === 'start') {
+  async act(action: Action, node: number): Promise<void> {
+    const fault = this.#away.get(node)
+    if (isFault(action)) {
+      if (!this.can.has(action)) throw new Error(`there is no ${action} here`)
+      if (fault !== undefined && remedyOf(fault) === 'start') {
         throw new Error(`node ${node} is dead already`)
       }
-      this.#away.set(node, deed)
+      this.#away.set(node, action)
     } else {
-      if (trouble !== undefined && remedies[trouble] !== deed) {
-        throw new Error(`${trouble} of node ${node} is not ended by ${deed}`)
+      if (fault !== undefined && remedyOf(fault) !== action) {
+        throw new Error(`${fault} of node ${node} is not ended by ${action}`)
       }
       this.#away.delete(node)
     }
     this.#elect()
   }
 
-  async leader(partition: number): Promise<number> {
-    return this.#leaders[partition] ?? -1
-  }
-
-  async controller(): Promise<number> {
-    return this.#controller
-  }
-
   async healed(): Promise<void> {
     if (this.#away.size > 0) throw new Error(`away: ${[...this.#away.keys()].join()}`)
   }
 
-  async view(): Promise<ClusterView> {
+  async view(): Promise<Leaders> {
     return { leaders: this.#leaders, controller: this.#controller }
   }
 

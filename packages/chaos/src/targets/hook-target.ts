@@ -6,31 +6,30 @@ import { apis } from '@trimaran/protocol'
 import { ClusterClient } from '@trimaran/client'
 import { signal } from '@trimaran/cluster/processes/processes'
 import { CliError, exitCodes } from '@trimaran/client/output'
-import { controllerIn, leaderIn } from './leaders.ts'
-import { faults, isFault, remedies } from './victim.ts'
-import type { ClusterView, Deed, Fault, Victim } from './victim.ts'
-import { waitUntil } from './wait-until.ts'
+import { untilHealed } from '@trimaran/cluster/processes/wait-until'
+import { faults, isFault, remedyOf, type Action, type Fault } from '../faults.ts'
+import type { Leaders, Target } from './target.ts'
 
 export interface Hooks {
   readonly bootstrapServers: string
-  /** For each deed, a command for a shell; `{}` is the node's id. */
-  readonly commands: Readonly<Partial<Record<Deed, string>>>
+  /** For each action, a command for a shell; `{}` is the node's id. */
+  readonly commands: Readonly<Partial<Record<Action, string>>>
 }
 
-const leaderTimeoutMs = 60_000
 /** Enough for a JVM that recovers its log and returns to the ISR. */
 const healTimeoutMs = 180_000
 /** Stopping a container may take ten seconds: its engine waits that long before it kills the process. */
 const commandTimeoutMs = 60_000
 /** The output of a command is read for this long after the command has ended. */
-const lastWordsMs = 200
+const outputGraceMs = 200
 /** Time limit of a question about the cluster's state, so that a hanging broker does not hang the run. */
 const askTimeoutMs = 1000
 
 /** Any Kafka cluster. Commands of its owner inject the faults, and Kafka's protocol tells its state. */
-export class HookVictim implements Victim {
+export class HookTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>
+  readonly electionTimeoutMs = 60_000
   readonly #commands: Hooks['commands']
   readonly #topic: string
   readonly #topics: readonly string[]
@@ -48,11 +47,11 @@ export class HookVictim implements Victim {
     this.#client = client
     this.nodes = nodes
     const given = Object.keys(commands).filter(isFault)
-    this.can = new Set(given.filter(fault => commands[remedies[fault]] !== undefined))
+    this.can = new Set(given.filter(fault => commands[remedyOf(fault)] !== undefined))
   }
 
-  /** `leader` is about the first topic. A cluster is healed when the partitions of all topics are. */
-  static async open(hooks: Hooks, topics: readonly string[]): Promise<HookVictim> {
+  /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
+  static async open(hooks: Hooks, topics: readonly string[]): Promise<HookTarget> {
     for (const command of Object.values(hooks.commands)) {
       if (command.includes('{}')) continue
       throw new CliError(
@@ -68,40 +67,24 @@ export class HookVictim implements Victim {
     try {
       const { brokers } = await client.metadata([])
       const nodes = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-      return new HookVictim(hooks, topics, client, nodes)
+      return new HookTarget(hooks, topics, client, nodes)
     } catch (error) {
       await client.close()
       throw error
     }
   }
 
-  async act(deed: Deed, node: number): Promise<void> {
-    const command = this.#commands[deed]
-    if (command === undefined) throw new CliError(`There is no command for ${deed}.`)
+  async act(action: Action, node: number): Promise<void> {
+    const command = this.#commands[action]
+    if (command === undefined) throw new CliError(`There is no command for ${action}.`)
     await runShell(command.replaceAll('{}', String(node)))
   }
 
-  leader(partition: number): Promise<number> {
-    const of = { topic: this.#topic, partition, timeoutMs: leaderTimeoutMs }
-    return leaderIn(() => this.view(), of)
-  }
-
-  controller(): Promise<number> {
-    return controllerIn(() => this.view(), leaderTimeoutMs)
-  }
-
   healed(): Promise<void> {
-    const look = async (): Promise<string | null> => {
-      try {
-        return await this.#wound()
-      } catch (error) {
-        return (error as Error).message
-      }
-    }
-    return waitUntil('a healed cluster', look, healTimeoutMs)
+    return untilHealed(() => this.#problem().catch((error: Error) => error.message), healTimeoutMs)
   }
 
-  async view(): Promise<ClusterView> {
+  async view(): Promise<Leaders> {
     const leaders: number[] = []
     try {
       const { partitions } = await this.#client.topic(this.#topic)
@@ -130,7 +113,7 @@ export class HookVictim implements Victim {
     }
   }
 
-  async #wound(): Promise<string | null> {
+  async #problem(): Promise<string | null> {
     const { brokers, topics } = await this.#client.metadata(this.#topics)
     const here = new Set(brokers.map(({ nodeId }) => nodeId))
     const away = this.nodes.filter(node => !here.has(node))
@@ -160,8 +143,8 @@ export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
       exitCodes.usage,
     )
   }
-  const deeds = words.filter(isFault).flatMap(fault => [fault, remedies[fault]])
-  return Object.fromEntries(deeds.map(deed => [deed, `${command} ${deed} {}`]))
+  const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])
+  return Object.fromEntries(actions.map(action => [action, `${command} ${action} {}`]))
 }
 
 /**
@@ -195,7 +178,7 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       setTimeout(() => {
         child.stdout.destroy()
         child.stderr.destroy()
-      }, lastWordsMs).unref()
+      }, outputGraceMs).unref()
     })
     child.once('close', code => {
       const how = isLate ? `did not end within ${timeoutMs / 1000} s` : `ended with ${String(code)}`

@@ -1,0 +1,105 @@
+import { statusPauseMs, until } from '@trimaran/cluster/processes/wait-until'
+import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
+import type { Leaders, Target } from './targets/target.ts'
+
+/** A node can start only when the others can be reached and are awake, so those remedies come first. */
+const remedyOrder: readonly Remedy[] = ['reconnect', 'resume', 'start', 'repair-disk']
+
+/** Injects the faults of a scenario, reports each of them, and remembers which ones have not been taken back. */
+export class Nemesis {
+  readonly nodes: readonly number[]
+  /** The cluster supports these faults. */
+  readonly can: ReadonlySet<Fault>
+  readonly #target: Target
+  readonly #report: (what: Action, node: number) => void
+  readonly #faults = new Map<number, Set<Fault>>()
+
+  constructor(target: Target, report: (what: Action, node: number) => void) {
+    this.#target = target
+    this.#report = report
+    this.nodes = target.nodes
+    this.can = target.can
+  }
+
+  /** The faults that each node still has. */
+  get troubles(): ReadonlyMap<number, ReadonlySet<Fault>> {
+    return this.#faults
+  }
+
+  kill(node: number): Promise<void> {
+    return this.strike('kill', node)
+  }
+
+  pause(node: number): Promise<void> {
+    return this.strike('pause', node)
+  }
+
+  stop(node: number): Promise<void> {
+    return this.strike('stop', node)
+  }
+
+  resume(node: number): Promise<void> {
+    return this.help('resume', node)
+  }
+
+  start(node: number): Promise<void> {
+    return this.help('start', node)
+  }
+
+  reconnect(node: number): Promise<void> {
+    return this.help('reconnect', node)
+  }
+
+  /** Waits until the partition has a leader. */
+  leader(partition: number): Promise<number> {
+    return this.#elected(`partition ${partition} has a leader`, ({ leaders }) => leaders[partition])
+  }
+
+  controller(): Promise<number> {
+    return this.#elected('there is an active controller', ({ controller }) => controller)
+  }
+
+  #elected(what: string, pick: (view: Leaders) => number | undefined): Promise<number> {
+    const look = async (): Promise<number | null> => {
+      const node = pick(await this.view()) ?? -1
+      return node < 0 ? null : node
+    }
+    return until(what, look, this.#target.electionTimeoutMs, statusPauseMs)
+  }
+
+  /** Resolves when every node serves and every replica is in sync. */
+  healed(): Promise<void> {
+    return this.#target.healed()
+  }
+
+  view(): Promise<Leaders> {
+    return this.#target.view()
+  }
+
+  async strike(fault: Fault, node: number): Promise<void> {
+    this.#report(fault, node)
+    const faults = this.#faults.get(node) ?? new Set()
+    // A pause ends with its process.
+    if (remedyOf(fault) === 'start') faults.delete('pause')
+    this.#faults.set(node, faults.add(fault))
+    await this.#target.act(fault, node)
+  }
+
+  async help(remedy: Remedy, node: number): Promise<void> {
+    this.#report(remedy, node)
+    await this.#target.act(remedy, node)
+    const faults = this.#faults.get(node)
+    for (const fault of faults ?? []) if (remedyOf(fault) === remedy) faults?.delete(fault)
+    if (faults?.size === 0) this.#faults.delete(node)
+  }
+
+  /** Takes back the faults that a scenario left in place. All nodes start at once: a majority may be needed. */
+  async bringBack(): Promise<void> {
+    for (const remedy of remedyOrder) {
+      const inNeed = [...this.#faults].filter(([, faults]) =>
+        [...faults].some(fault => remedyOf(fault) === remedy),
+      )
+      await Promise.all(inNeed.map(([node]) => this.help(remedy, node)))
+    }
+  }
+}

@@ -1,0 +1,123 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { postToNode } from '@trimaran/cluster/processes/node-control'
+import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
+import { waitUntilReady } from '@trimaran/cluster/processes/startup'
+import { nodeDirectory, readPid, requireNode } from '@trimaran/cluster/processes/state'
+import { CliError } from '@trimaran/client/output'
+import type { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
+import { untilHealed } from '@trimaran/cluster/processes/wait-until'
+import type { LinkNetwork } from '../network/link-network.ts'
+import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
+import type { Leaders, Target } from './target.ts'
+
+/** A killed process disappears from the process table within moments. */
+const goneTimeoutMs = 5000
+/** A node whose disk is full stops at its next write, and its checkpoints are written every few seconds. */
+const fullTimeoutMs = 20_000
+/** How long healing may make no progress: recovery and the return to the ISR take time on a busy machine. */
+const healTimeoutMs = 60_000
+/** How long healing may take in all. A replica that a power cut has damaged is fetched from its beginning. */
+const healLongestMs = 600_000
+
+/** A local cluster, whose nodes are processes of this machine. */
+export class LocalTarget implements Target {
+  readonly nodes: readonly number[]
+  readonly can: ReadonlySet<Fault>
+  readonly electionTimeoutMs = 30_000
+  readonly #cluster: ProcessCluster
+  /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
+  readonly #topics: readonly string[]
+  /** Null if the nodes are linked without proxies, so that no link can be cut. */
+  readonly #network: LinkNetwork | null
+
+  constructor(cluster: ProcessCluster, topics: readonly string[], network: LinkNetwork | null) {
+    this.#cluster = cluster
+    this.#topics = topics
+    this.#network = network
+    this.nodes = cluster.nodeIds
+    const route = this.nodes.every(node => hasFaultRoutes(cluster.directory, node))
+    const has = { signal: true, proxy: network !== null, route }
+    this.can = new Set(faults.filter(fault => has[meansOf(fault)]))
+  }
+
+  async act(action: Action, node: number): Promise<void> {
+    switch (action) {
+      case 'kill':
+        signal(this.#cluster.pid(node), 'SIGKILL')
+        return this.#mustEnd(node, action, goneTimeoutMs)
+      case 'pause':
+        return signal(this.#cluster.pid(node), 'SIGSTOP')
+      case 'resume':
+        return signal(this.#cluster.pid(node), 'SIGCONT')
+      case 'stop':
+        return this.#stop(node)
+      case 'start':
+        return this.#start(node)
+      case 'cut':
+      case 'unplug':
+      case 'mute':
+      case 'deafen':
+      case 'slow-links':
+        return this.#network?.strike(node, action)
+      case 'reconnect':
+        return this.#network?.reconnect(node)
+      case 'slow-disk':
+      case 'repair-disk':
+        return this.#post(node, routes[action])
+      case 'fill-disk':
+        await this.#post(node, routes[action])
+        return this.#mustEnd(node, action, fullTimeoutMs)
+      case 'cut-power':
+        // The node dies before it has answered.
+        await this.#post(node, routes[action]).catch(() => {})
+        return this.#mustEnd(node, action, goneTimeoutMs)
+    }
+  }
+
+  healed(): Promise<void> {
+    const topics = this.#topics
+    return untilHealed(() => this.#cluster.problem({ topics }), healTimeoutMs, healLongestMs)
+  }
+
+  async view(): Promise<Leaders> {
+    const [newest] = await this.#cluster.statuses()
+    if (newest === undefined) return { leaders: [], controller: -1 }
+    const leaders: number[] = []
+    for (const { topic, partition, leader } of newest.partitions) {
+      if (topic === this.#topics[0]) leaders[partition] = leader
+    }
+    return { leaders, controller: newest.controllerId }
+  }
+
+  async #stop(node: number): Promise<void> {
+    const killed = await stopNodes(this.#cluster.directory, [node])
+    if (killed.length > 0) throw new CliError(`Node ${node} did not stop on SIGTERM.`)
+  }
+
+  async #start(node: number): Promise<void> {
+    const { directory, state } = this.#cluster
+    if (readPid(directory, node) !== null) return
+    spawnNode(directory, state, node)
+    await waitUntilReady(directory, { ...state, nodes: [requireNode(state, node)] })
+  }
+
+  async #mustEnd(node: number, action: Action, timeoutMs: number): Promise<void> {
+    if (await waitUntilGone(this.#cluster.directory, node, timeoutMs)) return
+    throw new CliError(`Node ${node} is still there ${timeoutMs / 1000} s after ${action}.`)
+  }
+
+  #post(node: number, path: string): Promise<void> {
+    return postToNode(requireNode(this.#cluster.state, node), path)
+  }
+}
+
+/** True if the node serves the routes of faults, as with `cluster up --override test.faults=true`. */
+function hasFaultRoutes(directory: string, node: number): boolean {
+  try {
+    const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'), 'utf8')
+    return /^test\.faults=true$/m.test(settings)
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,202 @@
+import { spawn, type ChildProcess } from 'node:child_process'
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { nodeSettings, propertiesText } from '@trimaran/cluster/processes/node-config'
+import { fetchStatus } from '@trimaran/cluster/processes/node-status'
+import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import { until, untilHealed } from '@trimaran/cluster/processes/wait-until'
+import { must } from '@trimaran/common'
+import type { NodeStatus } from '@trimaran/server'
+import { CliCluster, logEntries, statusTimeoutMs, type Settings } from './cli-cluster.ts'
+import { acceptedSockets, residentBytes, type TcpSocket } from './proc.ts'
+import { children, cliMain, ownEnvironment, within } from './run.ts'
+
+const readyTimeoutMs = 30_000
+const stopTimeoutMs = 15_000
+/** A node has three ports: clients, nodes, HTTP. */
+const portsPerKind = 10
+
+export type PortKind = 'client' | 'node' | 'http'
+
+export interface ExitOutcome {
+  readonly code: number | null
+  readonly signal: NodeJS.Signals | null
+}
+
+/** One `trimaran start --config …`: its files, its process if it runs, and its log. */
+export class NodeProcess {
+  readonly nodeId: number
+  readonly directory: string
+  readonly ports: Readonly<Record<PortKind, number>>
+  readonly #settings: Settings
+  #child: ChildProcess | null = null
+  #exited: Promise<ExitOutcome> = Promise.resolve({ code: 0, signal: null })
+
+  constructor(options: {
+    readonly nodeId: number
+    readonly directory: string
+    readonly ports: NodeProcess['ports']
+    readonly settings: Settings
+  }) {
+    this.nodeId = options.nodeId
+    this.directory = options.directory
+    this.ports = options.ports
+    this.#settings = options.settings
+    mkdirSync(this.directory, { recursive: true })
+  }
+
+  get dataDirectory(): string {
+    return this.#settings['log.dirs'] ?? join(this.directory, 'data')
+  }
+
+  get isAlive(): boolean {
+    return this.#child !== null
+  }
+
+  /** The outcome of the last process. */
+  get exited(): Promise<ExitOutcome> {
+    return this.#exited
+  }
+
+  start(overrides: Settings = {}): void {
+    const config = join(this.directory, 'server.properties')
+    const settings = { 'log.dirs': this.dataDirectory, ...this.#settings, ...overrides }
+    writeFileSync(config, propertiesText(Object.entries(settings)))
+    const log = openSync(this.#logPath, 'a')
+    const child = spawn(process.execPath, [cliMain, 'start', '--config', config], {
+      stdio: ['ignore', log, log],
+      env: ownEnvironment(),
+    })
+    closeSync(log)
+    children.add(child)
+    this.#child = child
+    this.#exited = new Promise(resolve => {
+      child.once('exit', (code, signal) => {
+        children.delete(child)
+        if (this.#child === child) this.#child = null
+        resolve({ code, signal })
+      })
+    })
+  }
+
+  signal(name: NodeJS.Signals): void {
+    this.#child?.kill(name)
+  }
+
+  async kill(): Promise<void> {
+    this.signal('SIGKILL')
+    await this.#exited
+  }
+
+  /** Sends SIGTERM and returns the outcome. */
+  async stop(): Promise<ExitOutcome> {
+    this.signal('SIGTERM')
+    return within(this.#exited, stopTimeoutMs, `node ${this.nodeId} does not stop`)
+  }
+
+  /** Resolves with null if the node does not answer. */
+  status(): Promise<NodeStatus | null> {
+    return fetchStatus({ httpPort: this.ports.http }, statusTimeoutMs)
+  }
+
+  rssBytes(): number {
+    return residentBytes(this.#child?.pid ?? 0)
+  }
+
+  /** The number of sockets that the node has accepted at these ports, the listening ones included. */
+  socketCount(kinds: readonly PortKind[]): number {
+    return this.#sockets(kinds).length
+  }
+
+  /** Waits until there are at most so many sockets. The error lists those that are open. */
+  async untilSocketsAreClosed(kinds: readonly PortKind[], most: number): Promise<void> {
+    try {
+      await until(`${most} sockets or fewer are open`, () => this.socketCount(kinds) <= most)
+    } catch (cause) {
+      const open = this.#sockets(kinds).map(socket => JSON.stringify(socket))
+      throw new Error(`node ${this.nodeId} has open:\n${open.join('\n')}`, { cause })
+    }
+  }
+
+  #sockets(kinds: readonly PortKind[]): TcpSocket[] {
+    return acceptedSockets(
+      this.#child?.pid ?? 0,
+      kinds.map(kind => this.ports[kind]),
+    )
+  }
+
+  log(): string {
+    return readFileSync(this.#logPath, 'utf8')
+  }
+
+  /** Returns the log entries that have this message. */
+  logged(phrase: string): Record<string, unknown>[] {
+    return logEntries(this.log()).filter(line => line['msg'] === phrase)
+  }
+
+  get #logPath(): string {
+    return join(this.directory, 'node.log')
+  }
+}
+
+export interface ChildClusterOptions {
+  /** The cluster uses the thirty ports after this one. */
+  readonly port: number
+  readonly nodes?: number
+  readonly settings?: Settings
+  readonly settingsOf?: (nodeId: number) => Settings
+}
+
+/** A cluster whose nodes are children of the test, not of `cluster up`, so that the test sees their exit codes. */
+export class ChildCluster extends CliCluster {
+  readonly nodes: readonly NodeProcess[]
+
+  constructor(options: ChildClusterOptions) {
+    super(options)
+    const nodes = this.nodeIds.map(id => {
+      const port = options.port + id
+      return { id, port, nodePort: port + portsPerKind, httpPort: port + 2 * portsPerKind }
+    })
+    this.state = { ...this.state, nodes }
+    this.nodes = nodes.map(node => {
+      const usual = nodeSettings(this.state, node)
+      // A node then advertises its listeners, also where a test replaces them.
+      usual.delete('advertised.listeners')
+      return new NodeProcess({
+        nodeId: node.id,
+        directory: nodeDirectory(this.directory, node.id),
+        ports: { client: node.port, node: node.nodePort, http: node.httpPort },
+        settings: {
+          ...Object.fromEntries(usual),
+          ...options.settings,
+          ...options.settingsOf?.(node.id),
+        },
+      })
+    })
+  }
+
+  override async launch(): Promise<void> {
+    for (const node of this.nodes) node.start()
+    await this.whenHealed()
+  }
+
+  node(nodeId: number): NodeProcess {
+    return must(this.nodes[nodeId - 1], `node ${nodeId}`)
+  }
+
+  /** Waits for these nodes only, and fails at once if one of them has died. */
+  override whenHealed(nodes = this.nodes): Promise<void> {
+    const except = this.nodeIds.filter(id => !nodes.includes(this.node(id)))
+    return untilHealed(() => {
+      const dead = nodes.find(node => !node.isAlive)
+      if (dead === undefined) return this.problem({ except })
+      throw new Error(`node ${dead.nodeId} died:\n${dead.log().slice(-2000)}`)
+    }, readyTimeoutMs)
+  }
+
+  /** Kills the nodes and ignores their logs, since these tests provoke errors. */
+  override async down(): Promise<void> {
+    await Promise.all(this.nodes.map(node => node.kill()))
+    this.destroy({ keepsFiles: process.env['TRIMARAN_KEEP'] !== undefined })
+  }
+}
