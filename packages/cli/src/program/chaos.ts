@@ -14,7 +14,7 @@ export function addChaos(program: Command): void {
 function scenarioList(): string {
   const isSource = import.meta.filename.endsWith('.ts')
   const { scenarios } = createRequire(import.meta.url)(
-    isSource ? '../chaos/scenarios/index.ts' : './chaos.js',
+    isSource ? '@trimaran/chaos/scenarios' : './chaos.js',
   ) as typeof import('@trimaran/chaos/scenarios')
   return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join('\n')
 }
