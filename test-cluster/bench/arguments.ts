@@ -6,9 +6,9 @@ export interface BenchOptions {
   readonly rounds: Rounds
   /** Brokers of a running cluster that is measured in the same run; null: none. */
   readonly beside: readonly Address[] | null
-  /** A shell command that starts, stops and kills the nodes of that cluster; null: it just runs. */
+  /** A shell command that starts, stops and kills the nodes of that cluster; null means that it just runs. */
   readonly besideControl: string | null
-  /** A shell command that runs kafka-producer-perf-test; null: there is none. */
+  /** A shell command that runs kafka-producer-perf-test; null means that there is none. */
   readonly perfTest: string | null
   readonly json: boolean
   readonly readme: boolean

@@ -9,7 +9,7 @@ const verbPlace = '{}'
 /** How much is quoted of what a failed command has printed. */
 const saidCharactersMax = 2_000
 
-/** The command with the verb where `{}` stands, or at its end. */
+/** Returns the command with the verb where `{}` stands, or at its end. */
 export const withVerb = (command: string, verb: string): string =>
   command.includes(verbPlace) ? command.replaceAll(verbPlace, verb) : `${command} ${verb}`
 
@@ -32,7 +32,7 @@ export class BesideCluster implements Cluster {
     return this.#control !== null
   }
 
-  /** Why memory and processor time of its nodes are not known; null: they are. */
+  /** Why memory and processor time of its nodes are not known; null means that they are. */
   get whyHidden(): string | null {
     return this.#whyHidden
   }

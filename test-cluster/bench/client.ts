@@ -1,4 +1,7 @@
-/** A client as light as it gets: raw connections, batches made beforehand, no queue and no linger. */
+/**
+ * The bench's requests go over single connections with batches made beforehand, so that no queue or linger adds to a
+ * time.
+ */
 import { until } from '@trimaran/cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
@@ -54,7 +57,7 @@ export async function withConnection<T>(
   return use(connection).finally(() => connection.close())
 }
 
-/** The address of each broker by its node id, as the first one that answers knows them. */
+/** Returns the address of each broker by its node id, as the first one that answers knows them. */
 export async function brokersOf(
   addresses: readonly Address[],
 ): Promise<ReadonlyMap<number, Address>> {

@@ -14,7 +14,7 @@ export interface Cluster {
   readonly isLasting: boolean
   /** Starts the nodes on empty directories. Resolves once they take connections. */
   launch(): Promise<void>
-  /** How long its oldest process has run. Null: the time counts from the launch. */
+  /** Returns how long its oldest process has run. Null means that the time counts from the launch. */
   ageMs(): Promise<number | null>
   processes(): Promise<Processes>
   /** Sends SIGKILL to a node. */
@@ -27,7 +27,7 @@ export interface Cluster {
 export interface ClusterFacts {
   readonly clusterId: string
   readonly brokerCount: number
-  /** The finalized feature level; null: it finalizes none. */
+  /** The finalized feature level; null means that it finalizes none. */
   readonly metadataVersion: number | null
 }
 
@@ -93,7 +93,7 @@ export async function factsOf(addresses: readonly Address[]): Promise<ClusterFac
   })
 }
 
-/** The topics that are not internal. */
+/** Returns the topics that are not internal. */
 export async function topicNames(addresses: readonly Address[]): Promise<readonly string[]> {
   return withConnection(addresses, async connection => {
     const { topics } = await connection.request(apis.metadata, { topics: null })

@@ -1,4 +1,4 @@
-/** Under which conditions the figures were taken: without them they say nothing. */
+/** Notes the conditions of a run, without which its figures cannot be compared. */
 import { execFileSync } from 'node:child_process'
 import { arch, availableParallelism, cpus, loadavg, platform, release, totalmem } from 'node:os'
 import type { ClusterFacts } from './cluster.ts'
@@ -13,7 +13,7 @@ export interface Conditions {
   readonly node: string
   /** The load average before the first measurement. A high one is noise in every figure. */
   readonly loadBefore: number
-  /** The cluster beside ours; absent: there is none. No response tells which software it runs. */
+  /** The cluster beside ours; absent means that there is none. No response tells which software it runs. */
   readonly beside?: ClusterFacts
 }
 
@@ -30,7 +30,7 @@ export function readConditions(root: string): Conditions {
   }
 }
 
-/** The commit, with a + if the sources differ from it. */
+/** Returns the commit, with a + if the sources differ from it. */
 function commitOf(root: string): string {
   try {
     const git = (...args: readonly string[]): string =>

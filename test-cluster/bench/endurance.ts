@@ -1,4 +1,6 @@
-/** What only shows after a while: a log that has grown, memory after minutes at full load, a reader of old records. */
+/**
+ * Measures effects that take a while: a log that has grown, memory after minutes at full load, a reader of old records.
+ */
 import { statfs } from 'node:fs/promises'
 import { runConsume } from 'trimaran/perf'
 import { untilHealthy, type Cluster } from './cluster.ts'
@@ -64,7 +66,8 @@ export const endurance: Measurement = {
 }
 
 /**
- * The size of the log that each node may keep. Three nodes share this disk, and a fifth of its free space stays free.
+ * Returns the size of the log that each node may keep. Three nodes share this disk, and a fifth of its free space stays
+ * free.
  */
 async function logBytesThatFit({ directory }: BenchContext): Promise<number> {
   const { bavail, bsize } = await statfs(directory)
@@ -120,7 +123,10 @@ function figuresOf(bursts: readonly Burst[], keptBytes: number): Figure[] {
   ]
 }
 
-/** The producers' rate while a consumer reads from the beginning, divided by their rate without it before and after. */
+/**
+ * Returns the producers' rate while a consumer reads from the beginning, divided by their rate without it before and
+ * after.
+ */
 async function besideOldReads(
   context: BenchContext,
   cluster: Cluster,

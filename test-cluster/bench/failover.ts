@@ -141,7 +141,9 @@ class Writer {
     while (performance.now() < untilMs) await this.write()
   }
 
-  /** Returns the node that acknowledged the record. Null: none did, and the next call looks for the leader. */
+  /**
+   * Returns the node that acknowledged the record. Null means that none did, and the next call looks for the leader.
+   */
   async write(): Promise<number | null> {
     const leader = this.#leader ?? (await this.#findLeader())
     const connection = leader === null ? undefined : this.#connections.get(leader)

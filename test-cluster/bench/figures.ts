@@ -1,4 +1,4 @@
-/** What a measurement gives: samples with a unit, and what they must be. */
+/** A figure has the samples of a measurement, their unit, and the bounds that they must keep. */
 
 export type Unit =
   | 'ms'
@@ -15,7 +15,7 @@ export type Must =
   | { readonly of: Statistic; readonly below: number }
   | { readonly of: Statistic; readonly atLeast: number }
 
-/** A promise about ours divided by the other's. */
+/** Bounds our median divided by that of the cluster beside. */
 export type RatioMust = { readonly below: number } | { readonly atLeast: number }
 
 export type Statistic = 'median' | 'max' | 'min'
@@ -25,9 +25,9 @@ export interface Figure {
   readonly unit: Unit
   /** One per round, in the order they were taken; never empty. */
   readonly samples: readonly number[]
-  /** The samples of the cluster beside ours; absent: it was not measured. */
+  /** The samples of the cluster beside ours; absent means that it was not measured. */
   readonly beside?: readonly number[]
-  /** Empty: nothing is promised about it. */
+  /** Empty means that nothing is promised about it. */
   readonly must: readonly Must[]
   /** Judged only where there is a cluster beside. */
   readonly ratioMust?: RatioMust
@@ -40,7 +40,7 @@ export interface Summary {
   readonly count: number
 }
 
-/** The mean of the two middle samples if their number is even. */
+/** Returns the mean of the two middle samples if their number is even. */
 export function median(samples: readonly number[]): number {
   const sorted = samples.toSorted((a, b) => a - b)
   const middle = Math.floor(sorted.length / 2)
@@ -48,7 +48,7 @@ export function median(samples: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] ?? Number.NaN) + upper) / 2
 }
 
-/** The smallest sample that at least this share (0 to 1) of all samples does not exceed. */
+/** Returns the smallest sample that at least this share (0 to 1) of all samples does not exceed. */
 export function quantile(samples: readonly number[], share: number): number {
   const sorted = samples.toSorted((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? Number.NaN
@@ -68,12 +68,12 @@ export function holds(must: Must, summary: Summary): boolean {
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Our median divided by that of the cluster beside. Null: there is no such cluster. */
+/** Our median divided by that of the cluster beside. Null means that there is no such cluster. */
 export function ratio({ samples, beside }: Figure): number | null {
   return beside === undefined ? null : median(samples) / median(beside)
 }
 
-/** Null: nothing was promised, or there is nothing to compare with. */
+/** Null means that nothing was promised, or there is nothing to compare with. */
 export function ratioVerdict(figure: Figure): boolean | null {
   const value = ratio(figure)
   const { ratioMust: must } = figure
@@ -81,7 +81,7 @@ export function ratioVerdict(figure: Figure): boolean | null {
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Whether our own samples keep what was promised. Null: nothing was promised. */
+/** Whether our own samples keep what was promised. Null means that nothing was promised. */
 export function verdict(figure: Figure): boolean | null {
   if (figure.must.length === 0) return null
   const summary = summarize(figure.samples)

@@ -3,7 +3,7 @@ import type { Measurement } from './measurement.ts'
 import { withRunning } from './running.ts'
 
 const usualRounds = 3
-/** With three brokers these have 33 connections. */
+/** With three brokers these producers have 33 connections. */
 const producers = 11
 const valueBytes = 1024
 const batchBytes = 16 * 1024

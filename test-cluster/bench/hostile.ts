@@ -35,7 +35,7 @@ export interface HostileRound {
   readonly peakMb: number
 }
 
-/** What clients that misbehave do to one that does not. */
+/** Measures how clients that misbehave affect a well-behaved one. */
 export const hostile: Measurement = {
   name: 'hostile',
   title:
@@ -82,7 +82,7 @@ export function figuresOf(abuse: Abuse, rounds: readonly HostileRound[]): readon
   ]
 }
 
-export async function measureAbuse(
+async function measureAbuse(
   context: BenchContext,
   abuse: Abuse,
   rounds: number,
@@ -180,12 +180,12 @@ async function besideAbuse(
   }
 }
 
-/** The sum of a series over all nodes. */
+/** Returns the sum of a series over all nodes. */
 async function levelsOf({ state }: OwnCluster, series: Series): Promise<number> {
   return sumOf(await Promise.all(state.nodes.map(metricsOf)), series)
 }
 
-/** The sum of a series over these pages. A counter that has not begun is not on its page. */
+/** Returns the sum of a series over these pages. A counter that has not begun is not on its page. */
 export const sumOf = (pages: readonly string[], { name, labels }: Series): number =>
   pages.reduce((sum, page) => sum + (valueOf(page, name, labels) ?? 0), 0)
 

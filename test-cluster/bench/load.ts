@@ -113,7 +113,7 @@ export interface Passes {
   /** The bytes of all passes together. */
   readonly bytes: number
   readonly elapsedMs: number
-  /** How long the group of the first pass took to form; null: there was no group. */
+  /** How long the group of the first pass took to form; null means that there was no group. */
   readonly groupFormedMs: number | null
 }
 

@@ -80,8 +80,8 @@ function cleanUp(tasks: (() => Promise<void>)[]): Promise<unknown> {
 }
 
 /**
- * Null: there is no cluster beside. An error here counts as wrong usage, so that the user can put it right before
- * anything is measured.
+ * Null means that there is no cluster beside. An error here counts as wrong usage, so that the user can put it right
+ * before anything is measured.
  */
 async function openBeside(options: BenchOptions): Promise<Beside | null> {
   if (options.beside === null) return null

@@ -5,21 +5,21 @@ import type { ClusterContext, WarmCluster } from './own-cluster.ts'
 
 export interface BenchContext extends ClusterContext {
   readonly root: string
-  /** Brokers of another cluster to measure in turns with ours; null: there is none. */
+  /** Brokers of another cluster to measure in turns with ours; null means that there is none. */
   readonly beside: readonly Address[] | null
   /** The same cluster, with the means to control it. */
   readonly besideCluster: BesideCluster | null
   /** Our cluster, for measurements that need a running one. */
   readonly ownCluster: WarmCluster
-  /** How kafka-producer-perf-test is called; null: it is not there. */
+  /** How kafka-producer-perf-test is called; null means that it is not there. */
   readonly perfTest: string | null
-  /** How many rounds to measure. `usual` is the measurement's own number. */
+  /** Returns how many rounds to measure. `usual` is the measurement's own number. */
   rounds(usual: number): number
   /** Prints a line of progress. */
   progress(text: string): void
 }
 
-/** One row or a few of the table, each in a file of its own. */
+/** A measurement gives one or a few rows of the table, and has a file of its own. */
 export interface Measurement {
   readonly name: string
   readonly title: string

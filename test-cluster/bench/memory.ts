@@ -23,7 +23,7 @@ interface Resident {
   readonly busy: number | null
 }
 
-/** What the cluster costs a laptop: all three nodes together, shared pages of the executable counted three times. */
+/** Measures all three nodes together, so the shared pages of the executable count three times. */
 export const memory: Measurement = {
   name: 'memory',
   title: `resident memory of the three nodes: idle with ${idlePartitions} partitions, and under load`,

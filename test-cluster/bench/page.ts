@@ -3,7 +3,7 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 const start = '<!-- bench:start -->'
 const end = '<!-- bench:end -->'
 
-/** Replaces what stands between the markers of a text. Null: the text has no markers. */
+/** Replaces what stands between the markers of a text. Null means that the text has no markers. */
 export function replaceBlock(text: string, block: string): string | null {
   const from = text.indexOf(start)
   const to = text.indexOf(end, from + start.length)

@@ -13,14 +13,16 @@ export type Processes = { readonly pids: readonly number[] } | { readonly why: s
 /** USER_HZ, in which /proc counts, is 100 on every machine that Node runs on. */
 const tickMs = 10
 const megabyte = 1_000_000
-/** Null: they are not known. */
+/** Null means that they are not known. */
 export const pidsOf = (processes: Processes): readonly number[] | null =>
   'pids' in processes ? processes.pids : null
 
 /** Programs that hold the port for a container. What they use is not what the node uses. */
 const forwarders: ReadonlySet<string> = new Set(['docker-proxy', 'rootlessport', 'slirp4netns'])
 
-/** The processes that listen at these addresses, if they are on this machine and their open files can be read. */
+/**
+ * Returns the processes that listen at these addresses, if they are on this machine and their open files can be read.
+ */
 export async function processesAt(addresses: readonly Address[]): Promise<Processes> {
   for (const { host } of addresses) {
     if (!(await isThisMachine(host))) return { why: `${host} is not this machine` }
@@ -79,11 +81,11 @@ export function watchPeaks(pids: readonly number[]): void {
   for (const pid of pids) writeFileSync(`/proc/${pid}/clear_refs`, resetPeak)
 }
 
-/** The sum of each process's peak since `watchPeaks`. Together they have never used more. */
+/** Returns the sum of each process's peak since `watchPeaks`. Together they have never used more. */
 export const peakMegabytes = (pids: readonly number[]): number =>
   sum(pids.map(pid => memoryBytes(pid, 'VmHWM'))) / megabyte
 
-/** How many processors they keep busy together. */
+/** Returns how many processors they keep busy together. */
 export async function busyCores(pids: readonly number[], durationMs: number): Promise<number> {
   const startMs = performance.now()
   const before = sum(pids.map(processorMs))

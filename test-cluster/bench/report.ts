@@ -30,7 +30,7 @@ export interface Results {
   readonly failures: readonly Failure[]
 }
 
-/** A value with its unit, and with the digits that the noise leaves meaningful. */
+/** Returns a value with its unit, and with the digits that the noise leaves meaningful. */
 export function withUnit(value: number, unit: Unit): string {
   switch (unit) {
     case 'ms':
@@ -75,7 +75,7 @@ const hasBeside = ({ outcomes }: Results): boolean =>
 const headOf = (results: Results): readonly string[] =>
   hasBeside(results) ? [...head, ...headBeside] : head
 
-/** The cells of the cluster beside. They are empty if it was not measured. */
+/** Returns the cells of the cluster beside. They are empty if it was not measured. */
 function besideCells(figure: Figure): readonly string[] {
   const { unit, beside, ratioMust } = figure
   if (beside === undefined) return headBeside.map(() => '')
@@ -122,14 +122,14 @@ const conditionsText = ({ conditions }: Results): string => {
 
 const scope =
   'Nodes, clients and measurement share the machine; everything goes over loopback sockets and onto one disk.'
-/** What the settings of several measurements mean by "in turns" (`besideNote`). */
+/** Explains the words "in turns" that `besideNote` adds to the settings of several measurements. */
 const turnsScope =
   'Where the two clusters are measured in turns, both were warmed up with a minute and a half of such loads and run all the time, so each takes what the other leaves of the machine. What a load left in the page cache is written back before the next load begins.'
 
 const scopeOf = (results: Results): string =>
   hasBeside(results) ? `${scope} ${turnsScope}` : scope
 
-/** The report for a terminal. */
+/** Returns the report for a terminal. */
 export function textReport(results: Results): string {
   return [
     conditionsText(results),
@@ -146,7 +146,7 @@ export function textReport(results: Results): string {
 /** The columns that hold text: the figure, and must and verdict of both clusters. The others hold numbers. */
 const columnsOfText: ReadonlySet<number> = new Set([0, 4, 5, 9, 10])
 
-/** The report for docs/benchmarks.md, between its markers. */
+/** Returns the report for docs/benchmarks.md, between its markers. */
 export function markdownReport(results: Results): string {
   const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
   return [

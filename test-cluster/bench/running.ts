@@ -9,10 +9,7 @@ export interface RunningCluster {
   readonly addresses: readonly Address[]
 }
 
-/**
- * What the rounds gave, in order: those of our cluster, and those of the one beside, which are none if there is no such
- * cluster.
- */
+/** Holds the results of the rounds in order. `beside` is empty if there is no cluster beside. */
 export interface RunningTurns<T> {
   readonly ours: readonly T[]
   readonly beside: readonly T[]
@@ -66,6 +63,6 @@ export function figureOf<T>(
   }
 }
 
-/** For the settings under the table; the report says once what it means. */
+/** Returns a sentence for the settings under the table. The report explains it once. */
 export const besideNote = ({ beside }: BenchContext): string =>
   beside === null ? '' : ' In turns with the cluster beside.'

@@ -14,13 +14,13 @@ async function round(): Promise<SilentRound> {
   await using cluster = await startCluster({ nodes: 3 })
   const addresses = parseBootstrap(cluster.bootstrapServers)
   const cutOff = cluster.controller()
-  if (cutOff === null) throw new Error('a cluster without a controller')
+  if (cutOff === null) throw new Error('the cluster has no controller')
   const others = cluster.nodeIds.filter(nodeId => nodeId !== cutOff)
   const admin = await connect(addresses[(others[0] ?? 0) - 1] ?? { host: '', port: 0 })
   try {
     await createTopic(admin, { name: topic, replicas: [cutOff, ...others] })
     const batch = prepareBatch(1, 100)
-    /** Null: no other leader has acknowledged a record yet. */
+    /** Null means that no other leader has acknowledged a record yet. */
     const ackedByAnother = async (): Promise<true | null> => {
       const layout = await layoutOf(admin, topic)
       const leader = layout?.leaders[0] ?? -1

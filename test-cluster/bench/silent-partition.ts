@@ -3,7 +3,6 @@ import type { Measurement } from './measurement.ts'
 
 const usualRounds = 3
 
-/** The result of one round. */
 export interface SilentRound {
   readonly cutOff: number
   readonly tookMs: number

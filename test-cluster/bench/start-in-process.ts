@@ -9,7 +9,7 @@ export interface ClusterTimes {
   readonly stopMs: number
 }
 
-/** What a test suite pays per cluster. */
+/** Measures the time that a test suite spends on starting and stopping each cluster. */
 export const startInProcess: Measurement = {
   name: 'in-process',
   title: '`startCluster({ nodes: 3 })` → first record acknowledged by all, and its stop',

@@ -9,7 +9,7 @@ import { inTurns, pairOf } from './turns.ts'
 const usualRounds = 10
 const besideRounds = 3
 
-/** From the command line to the first acknowledged record, everything in between included. */
+/** Measures the time from the command line to the first acknowledged record. */
 export const startProcesses: Measurement = {
   name: 'start',
   title: 'three processes: `cluster up` → first record acknowledged by all',

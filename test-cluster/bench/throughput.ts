@@ -33,7 +33,7 @@ interface Round {
   readonly groupFormedMs: number
 }
 
-/** How much goes through: in, and out to one consumer and to a group. */
+/** Measures the rate of producers, of one consumer and of a group. */
 export const throughput: Measurement = {
   name: 'throughput',
   title: 'produce, consume by one and by a group of three; 1 KiB and 100 B records, RF 3, acks=all',

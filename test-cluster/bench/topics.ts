@@ -93,7 +93,7 @@ async function measureTopics(cluster: Cluster): Promise<Taken> {
       megabytes: pids === null ? null : residentMegabytes(pids),
     }
   } finally {
-    // An error from before says more than one of the clean-up.
+    // An error of the clean-up must not hide that of the measurement.
     if (cluster.isLasting) await deleteTopics(addresses, made).catch(() => null)
     await cluster.stop()
   }

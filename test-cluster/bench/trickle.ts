@@ -74,7 +74,7 @@ async function measureTrickle(cluster: Cluster): Promise<number | null> {
     stop.abort()
     await sending.catch(() => null)
     for (const connection of new Set(lanes.map(lane => lane.connection))) connection.close()
-    // An error from before says more than one of the clean-up.
+    // An error of the clean-up must not hide that of the measurement.
     if (cluster.isLasting) await deleteTopics(addresses, names).catch(() => null)
     await cluster.stop()
   }

@@ -9,9 +9,9 @@ import type { RunningTurns } from './running.ts'
 
 export interface Turns<T> {
   readonly ours: readonly T[]
-  /** Empty: nothing is measured beside. */
+  /** Empty means that nothing is measured beside. */
   readonly beside: readonly T[]
-  /** What the reader of the figures has to know of the cluster beside; empty if there is none. */
+  /** Says why figures of the cluster beside are missing; it is empty if none are. */
   readonly note: string
 }
 
@@ -57,7 +57,7 @@ export function noteOf(
     : ''
 }
 
-/** One number out of each round. Ours must be known; of the cluster beside it may be hidden. */
+/** Picks one number from each round. Ours must be known, while those of the cluster beside may be hidden. */
 export function pairOf<T>(
   turns: Turns<T> | RunningTurns<T>,
   pick: (taken: T) => number | null,

@@ -131,31 +131,27 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     expect(outcome).toBe(kept)
   })
 
-  test(
-    'chaos run strikes them through its hooks, without a word to anybody',
-    { timeout },
-    async () => {
-      const hooks = join(import.meta.dirname, '../../deploy/chaos-hooks.sh')
-      const history = join(scratch, 'hooks.jsonl')
-      const { code, stdout, stderr } = await run(
-        process.execPath,
-        [
-          ...[cliMain, 'chaos', 'run', '--json', '--scenario', 'partition', '--hooks', hooks],
-          ...['-b', cluster.brokers.join(','), '--seed', hookSeed, '--duration', '1'],
-          ...['--rate', '300', '--history', history],
-        ],
-        { timeoutMs: 120_000 },
-      )
-      expect(stderr).toMatch(/unplug node \d/)
-      expect(stderr).toMatch(/reconnect node \d/)
-      const told = JSON.parse(stdout) as Verdict
-      expect(told).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
-      expect(code).toBe(0)
-      measured(
-        `chaos run, docker network disconnect: silent for ${seconds(told.progress.silenceMaxMs)}`,
-      )
-    },
-  )
+  test('chaos run unplugs the containers through its hooks', { timeout }, async () => {
+    const hooks = join(import.meta.dirname, '../../deploy/chaos-hooks.sh')
+    const history = join(scratch, 'hooks.jsonl')
+    const { code, stdout, stderr } = await run(
+      process.execPath,
+      [
+        ...[cliMain, 'chaos', 'run', '--json', '--scenario', 'partition', '--hooks', hooks],
+        ...['-b', cluster.brokers.join(','), '--seed', hookSeed, '--duration', '1'],
+        ...['--rate', '300', '--history', history],
+      ],
+      { timeoutMs: 120_000 },
+    )
+    expect(stderr).toMatch(/unplug node \d/)
+    expect(stderr).toMatch(/reconnect node \d/)
+    const told = JSON.parse(stdout) as Verdict
+    expect(told).toMatchObject({ kept: true, lost: 0, duplicated: 0, reordered: 0, doubts: [] })
+    expect(code).toBe(0)
+    measured(
+      `chaos run, docker network disconnect: silent for ${seconds(told.progress.silenceMaxMs)}`,
+    )
+  })
 
   test(
     'down and up again: records and committed offsets are still there',

@@ -142,20 +142,16 @@ test('the controller hangs, is replaced, and wakes up as a follower', { timeout 
   expect(outcome).toBe(kept)
 })
 
-test(
-  'a leader is stopped in order, and nobody waits long for its partitions',
-  { timeout },
-  async () => {
-    const outcome = await survive('stopped-leader', async ({ topic }) => {
-      const leader = await cluster.leaderOf(topic, 0)
-      await cluster.one('stop', leader)
-      await newLeader(topic, leader)
-      await sleep(calmMs)
-      await cluster.one('restart', leader)
-    })
-    expect(outcome).toBe(kept)
-  },
-)
+test('a leader is stopped in order, and no client waits long', { timeout }, async () => {
+  const outcome = await survive('stopped-leader', async ({ topic }) => {
+    const leader = await cluster.leaderOf(topic, 0)
+    await cluster.one('stop', leader)
+    await newLeader(topic, leader)
+    await sleep(calmMs)
+    await cluster.one('restart', leader)
+  })
+  expect(outcome).toBe(kept)
+})
 
 test('every node is restarted, one after the other', { timeout }, async () => {
   const outcome = await survive('rolling-restart', async () => {

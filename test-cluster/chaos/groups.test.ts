@@ -35,7 +35,7 @@ interface Group {
   repeated: number
 }
 
-/** A member that commits its offset after each batch, and notes which commits were acknowledged. */
+/** Starts a member that commits its offset after each batch, and notes which commits were acknowledged. */
 async function startMember(name: string, group: Group): Promise<Consumer> {
   const { groupId, topic, history } = group
   const consumer = kafkaJs(cluster.brokers).consumer({

@@ -52,7 +52,7 @@ export function verdict(history: History): string {
   }
 }
 
-/** The longest time that a partition went without an acknowledgement: the price of a fault. */
+/** Returns the longest time that a partition went without an acknowledgement: the price of a fault. */
 export function longestSilenceOfOneMs(sends: readonly Send[]): number {
   let longestMs = 0
   for (const own of Map.groupBy(sends, send => send.partition).values()) {

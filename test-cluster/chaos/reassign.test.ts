@@ -42,7 +42,7 @@ async function killAndRestart(nodeId: number, isReplaced: () => Promise<boolean>
 }
 
 test(
-  'everybody in a reassignment dies once, and it ends with all records',
+  'a reassignment survives the deaths of its nodes and of the controller',
   { timeout: 120_000 },
   async () => {
     for (const topic of topics) {

@@ -63,7 +63,7 @@ test(
 )
 
 test(
-  'every fault of the network and the disk, one after the other, by a scenario from a file',
+  'a scenario from a file injects every fault of the network and the disk',
   { timeout: 120_000 },
   async () => {
     const file = join(import.meta.dirname, 'every-fault.ts')
@@ -107,7 +107,7 @@ test.concurrent(
 test.concurrent.each([
   ['blackout', ['--override', 'log.flush.interval.messages=9223372036854775807'], 'cut-power'],
   ['unclean-election', [], 'kill'],
-])('chaos run finds what a %s loses, acks=all and all', { timeout }, async (name, args, fault) => {
+])('chaos run finds what a %s loses despite acks=all', { timeout }, async (name, args, fault) => {
   const history = join(scratch, `${name}-lossy.jsonl`)
   const port = name === 'blackout' ? 23_760 : 23_780
   const running = chaosRun(port, history, '--scenario', name, '--duration', '1', ...args)

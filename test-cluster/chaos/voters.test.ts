@@ -20,7 +20,7 @@ beforeAll(async () => {
 })
 afterAll(async () => cluster?.down())
 
-/** Null: no other node leads at the moment. */
+/** Null means that no other node leads at the moment. */
 const leaderOtherThan = async (nodeId: number): Promise<number | null> => {
   const { controllerId } = await cluster.newestStatus()
   return controllerId > 0 && controllerId !== nodeId ? controllerId : null

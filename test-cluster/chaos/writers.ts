@@ -108,7 +108,7 @@ export async function kafkaJsWriter(options: WriterOptions): Promise<Writer> {
   const send: SendOne = async (partition, values) => {
     const messages = values.map(value => ({ value: String(value), partition }))
     const [answer] = await producer.send({ topic: options.topic, acks: -1, messages })
-    if (answer?.errorCode !== 0) throw new Error('nothing was said of the partition')
+    if (answer?.errorCode !== 0) throw new Error('the response does not acknowledge the partition')
     return Number(answer.baseOffset)
   }
   return start('kafkajs', options, send, () => producer.disconnect())
@@ -121,7 +121,7 @@ export async function platformaticWriter(options: WriterOptions): Promise<Writer
     const messages = values.map(value => ({ topic, value: String(value), partition }))
     const { offsets } = await producer.send({ messages })
     const offset = offsets?.find(answer => answer.partition === partition)?.offset
-    if (offset === undefined) throw new Error('nothing was said of the partition')
+    if (offset === undefined) throw new Error('the response does not acknowledge the partition')
     return Number(offset)
   }
   return start('platformatic', options, send, () => producer.close())

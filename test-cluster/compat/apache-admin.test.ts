@@ -70,7 +70,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     ])
   })
 
-  test('console producer and consumer, and all that is done to the offsets of a group', async () => {
+  test('the console tools produce and consume, and the offsets of their group can be managed', async () => {
     await cluster.createTopic('console', 3)
     const lines = Array.from({ length: 500 }, (_, at) => `line ${at}`)
     const keyed = lines.map((line, at) => `${at}\t${line}`).join('\n')
@@ -305,7 +305,10 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
       '--all-topic-partitions',
     ])
     expect(stdout).toMatch(/Successfully completed leader election \(PREFERRED\) for partitions/)
-    await until('it leads again', async () => (await cluster.leaderOf('elected', 0)) === preferred)
+    await until(
+      'the preferred replica leads again',
+      async () => (await cluster.leaderOf('elected', 0)) === preferred,
+    )
   })
 
   test('kafka-cluster, kafka-features and kafka-delete-records answer', async () => {
@@ -331,7 +334,7 @@ describe.skipIf(!apacheIsThere)("Apache's administration tools", { timeout: time
     expect(deleted.stdout).toContain('partition: shortened-0\tlow_watermark: 2')
   })
 
-  test('no tool is worth an error in a log', () => {
+  test('no tool makes a node log an error', () => {
     expect(cluster.complaints(50)).toEqual([])
   })
 })

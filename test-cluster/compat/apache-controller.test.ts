@@ -56,7 +56,7 @@ describe.skipIf(!apacheIsThere)(
       }
     })
 
-    test('kafka-features and kafka-cluster tell what they tell of brokers', async () => {
+    test('kafka-features and kafka-cluster work with controllers as with brokers', async () => {
       const features = await ask(controllerOnly, 'kafka-features', 'describe')
       expect(features).toMatch(/^Feature: metadata\.version\s.*FinalizedVersionLevel: 4\.3-IV0\s/m)
       const clusterId = (await cluster.node(1).status())?.clusterId

@@ -94,7 +94,7 @@ describe.skipIf(!apacheIsThere)(
       expect(consumed.stdout.trimEnd().split('\n').toSorted()).toEqual(lines.toSorted())
     })
 
-    test('what waits for a dead broker is listed, cancelled, and given another target', async () => {
+    test('a reassignment that waits for a dead broker is listed, cancelled, and given another target', async () => {
       await create('waiting', '1:2')
       const first = plan('waiting', [[3, 2]])
       await cluster.one('kill', 3)

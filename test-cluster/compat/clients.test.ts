@@ -9,7 +9,7 @@ import { measured, Running, seconds, until } from '../support/run.ts'
 import { allSteps, withTable, type ClientReport } from './clients/table.ts'
 import { anyToolchain, buildPrograms, type Program } from './clients/toolchains.ts'
 
-/** Enough to build all programs anew and then to run them at once on two cores. */
+/** This is enough time to build all programs anew and then to run them at once on two cores. */
 const timeout = 900_000
 const stepsTimeoutMs = 400_000
 /** The clients write before a broker dies, and go on after it is back. */
@@ -64,7 +64,7 @@ class RunningClient {
   }
 }
 
-/** The codecs in the segment file, whatever the client believes to have used. */
+/** Returns the codecs in the segment file, whatever the client believes to have used. */
 function storedCodecs(cluster: CliCluster, topic: string): ReadonlySet<string> {
   const [nodeId = 0] = cluster.nodeIds
   const file = join(cluster.dataDirectory(nodeId), `${topic}-0`, '00000000000000000000.log')

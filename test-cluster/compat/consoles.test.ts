@@ -22,15 +22,19 @@ describe.skipIf(!javaIsThere())('consoles', () => {
     await cluster?.down()
   })
 
-  test('what their pages ask is answered, but for what is not supported', { timeout }, async () => {
-    const program = javaArguments(jars, join(import.meta.dirname, 'consoles/Console.java'))
-    const { stdout } = await runOk('java', [...program, cluster.bootstrapServers])
-    expect(stdout.trim().split('\n')).toEqual([
-      'alterReplicaLogDirs: UnsupportedVersionException',
-      // A Kafka without an authorizer gives the same error.
-      'describeAcls: SecurityDisabledException',
-      'describeClientQuotas: UnsupportedVersionException',
-      '26 calls',
-    ])
-  })
+  test(
+    'get an answer to every request of their pages, except the unsupported ones',
+    { timeout },
+    async () => {
+      const program = javaArguments(jars, join(import.meta.dirname, 'consoles/Console.java'))
+      const { stdout } = await runOk('java', [...program, cluster.bootstrapServers])
+      expect(stdout.trim().split('\n')).toEqual([
+        'alterReplicaLogDirs: UnsupportedVersionException',
+        // A Kafka without an authorizer gives the same error.
+        'describeAcls: SecurityDisabledException',
+        'describeClientQuotas: UnsupportedVersionException',
+        '26 calls',
+      ])
+    },
+  )
 })

@@ -77,7 +77,7 @@ test('the admin client creates, lists, describes, grows and deletes topics', asy
   await admin.createPartitions({ topicPartitions: [{ topic: 'made', count: 5 }] })
   // Each request goes to any broker. As in Kafka, the others hear of a change a moment later.
   let [topic] = (await admin.fetchTopicMetadata({ topics: ['made'] })).topics
-  await until('whoever is asked has five partitions', async () => {
+  await until('the topic has five partitions', async () => {
     ;[topic] = (await admin.fetchTopicMetadata({ topics: ['made'] })).topics
     return topic?.partitions.length === 5
   })
@@ -216,7 +216,9 @@ test('a group of three owns each partition once, and goes on with two', async ()
   const startedMs = performance.now()
   const members = await Promise.all([1, 2, 3].map(() => member('three', topic)))
   const owned = (): number[] => members.flatMap(({ partitions }) => partitions)
-  await until('two partitions each', () => members.every(each => each.partitions.length === 2))
+  await until('each member owns two partitions', () =>
+    members.every(each => each.partitions.length === 2),
+  )
   measured(
     `kafkajs: a group of three is stable ${seconds(performance.now() - startedMs)} after its start`,
   )
@@ -234,9 +236,9 @@ test('a group of three owns each partition once, and goes on with two', async ()
 
   await members[0]?.consumer.disconnect()
   if (members[0] !== undefined) members[0].partitions = []
-  await until('the other two share it', () => owned().length === 6)
+  await until('the other two members share the partitions', () => owned().length === 6)
   await send(topic, valuesOf(600, 'later'))
-  await until('they read on', () => read().length >= 3600)
+  await until('the members read on', () => read().length >= 3600)
   expect(new Set(read()).size).toBe(3600)
 })
 

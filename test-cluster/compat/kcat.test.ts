@@ -211,7 +211,7 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     expect(read.map(line => line.text).toSorted()).toEqual(lines.toSorted())
   })
 
-  test('nothing the client does is worth an error or a warning in a log', () => {
+  test('the client makes no node log an error or a warning', () => {
     expect(cluster.complaints(40)).toEqual([])
   })
 })

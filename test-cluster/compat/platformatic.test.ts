@@ -139,7 +139,7 @@ test('the settings of a topic are read and changed', async () => {
     ],
   })
   // The next broker that is asked may be a moment behind.
-  await until('it is changed', async () => (await retention()) === '60000')
+  await until('the setting is changed', async () => (await retention()) === '60000')
 })
 
 test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
@@ -167,7 +167,9 @@ test('a group of three owns each partition once, and goes on with two', async ()
     await member('three', topic),
     await member('three', topic),
   ]
-  await until('two partitions each', () => members.every(each => partitionsOf(each).length === 2))
+  await until('each member owns two partitions', () =>
+    members.every(each => partitionsOf(each).length === 2),
+  )
   measured(
     `platformatic: a group of three is stable ${seconds(performance.now() - startedMs)} after its start`,
   )
@@ -184,9 +186,12 @@ test('a group of three owns each partition once, and goes on with two', async ()
 
   await members[0]?.close()
   const rest = members.slice(1)
-  await until('the other two share it', () => rest.flatMap(partitionsOf).length === 6)
+  await until(
+    'the other two members share the partitions',
+    () => rest.flatMap(partitionsOf).length === 6,
+  )
   await send(topic, valuesOf(600, 'later'))
-  await until('they read on', () => new Set(read()).size === 3600)
+  await until('the members read on', () => new Set(read()).size === 3600)
 })
 
 test('offsets of groups and of the log are listed, changed and deleted', async () => {

@@ -43,7 +43,7 @@ async function readAll(kafka: Kafka, groupId: string): Promise<string[]> {
   return values
 }
 
-test('failNext: a producer sends again, a consumer joins and reads again, and nobody is told anything', async () => {
+test('failNext: producer and consumer retry, and the application sees no error', async () => {
   const kafka = await begin()
   const producer = await producerOf(kafka)
   const failures = [
@@ -59,7 +59,7 @@ test('failNext: a producer sends again, a consumer joins and reads again, and no
   expect(failures.map(({ left }) => left)).toEqual([0, 0, 0, 0, 0])
 })
 
-test('failNext: what is not to be repeated reaches the caller by its name', async () => {
+test('failNext: an error that is not retriable reaches the caller by its name', async () => {
   const producer = await producerOf(await begin())
   cluster.failNext({ api: 'produce', error: 'TOPIC_AUTHORIZATION_FAILED' })
   await expect(send(producer, 'one')).rejects.toMatchObject({ type: 'TOPIC_AUTHORIZATION_FAILED' })

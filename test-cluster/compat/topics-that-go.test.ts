@@ -5,7 +5,7 @@ import { kafkaJs } from '../support/kafkajs.ts'
 import { OnePartition } from '../support/one-partition.ts'
 import { until } from '../support/run.ts'
 
-/** Topics and replicas that go and come again while something else goes wrong. */
+/** Deletes and recreates topics and replicas while something else goes wrong. */
 
 let cluster: Cluster
 let topics: OnePartition
@@ -14,7 +14,7 @@ afterEach(async () => {
   await cluster.stop()
 })
 
-/** More than the time of one retention check and one pass of the cleaner. */
+/** One retention check and one pass of the cleaner end within this time. */
 const cleanedMs = 3000
 const config = {
   'log.cleaner.backoff.ms': '100',
@@ -141,7 +141,7 @@ test('a deleted key stays deleted on a node that was down for longer than delete
   expect((await topics.read('orders')).filter(record => record.includes('k='))).toEqual([])
 })
 
-test('what is larger than its topic allows by now is read, copied and compacted', async () => {
+test('a batch above the present size limit of its topic is still read, copied and compacted', async () => {
   await begin({ config: { 'log.segment.bytes': '20000000' } })
   await create('orders', 2, true)
   await topics.configure('orders', { 'max.message.bytes': '10000000' })

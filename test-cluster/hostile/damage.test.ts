@@ -164,7 +164,7 @@ test('a wiped log of one partition is fetched again', async () => {
   rmSync(join(node.dataDirectory, 'filled-0'), { recursive: true })
   node.start()
   await scene.cluster.whenHealed()
-  await until('it is whole', async () => {
+  await until('the replica is complete', async () => {
     const status = await node.status()
     return (
       status?.partitions.some(
@@ -214,12 +214,15 @@ test('bits that flip under a running leader reach no consumer and no replica; ot
   const { NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE } = errorCodes
   const allowed: number[] = [NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE]
   expect([...errors].filter(code => !allowed.includes(code))).toEqual([])
-  await until('the log says so', () => leader.logged('damaged replica begins anew').length > 0)
+  await until(
+    'the leader logs the damage',
+    () => leader.logged('damaged replica begins anew').length > 0,
+  )
   expect((await scene.leaderOf('filled')).nodeId).not.toBe(leader.nodeId)
   expect(await readFilled()).toEqual(filled)
   await scene.expectHealthy()
-  await until('it has been fetched again', () => existsSync(first as string))
-  await until('it is whole', () => readFileSync(first as string).equals(sealed))
+  await until('the segment is fetched again', () => existsSync(first as string))
+  await until('the replica is complete', () => readFileSync(first as string).equals(sealed))
 })
 
 async function fetchAt(

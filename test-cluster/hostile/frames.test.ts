@@ -27,7 +27,7 @@ async function fate(bytes: Uint8Array): Promise<'closed' | 'answered'> {
   return frame === null ? 'closed' : 'answered'
 }
 
-/** A request with any api key and version in front of a body. */
+/** Returns a request with any api key and version in front of a body. */
 function requestOf(apiKey: number, apiVersion: number, body: Uint8Array = Buffer.alloc(0)): Buffer {
   const header = Buffer.alloc(8)
   header.writeInt16BE(apiKey, 0)
@@ -64,7 +64,7 @@ test('HTTP and TLS on the Kafka port end their connections, and the log says wha
   })
 })
 
-test('a request cut off anywhere, followed by the end, harms nobody', async () => {
+test('a request that is cut off at any byte does no harm', async () => {
   for (let length = 1; length < apiVersionsRequest.length; length++) {
     const client = await RawClient.connect(target.ports.client)
     client.socket.end(apiVersionsRequest.subarray(0, length))
@@ -81,7 +81,7 @@ test('unknown api keys, versions that are not served, and the nodes\u2019 own re
   }
 })
 
-test('ApiVersions of a version of tomorrow is answered with what is served today (KIP-511)', async () => {
+test('ApiVersions of a future version is answered with the versions that are served (KIP-511)', async () => {
   expect(await fate(requestOf(apis.apiVersions.key, 99))).toBe('answered')
 })
 
@@ -175,7 +175,7 @@ test('a reader that asks for much and never reads costs no more than one answer 
   for (const reader of readers) reader.destroy()
 })
 
-test('noise on the port for nodes, and on the one for monitoring, is noise (R4g, R5g)', async () => {
+test('random bytes on the ports for nodes and for monitoring do no harm (R4g, R5g)', async () => {
   const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
   const prng = new Prng(3)
   const noises = [

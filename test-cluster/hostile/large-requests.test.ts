@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterEach(() => scene.expectHealthy())
 afterAll(() => scene.close())
 
-/** Just below the number of elements that a request may hold: REQUEST_ELEMENTS_MAX in protocol. */
+/** This is just below the number of elements that the protocol package accepts in a request. */
 const count = 131_000
 const names = Array.from({ length: count }, (_, at) => `t${at.toString(36)}`)
 

@@ -17,7 +17,7 @@ const inShell = (line: string): Promise<unknown> =>
     env: ownEnvironment({ NO_COLOR: '1' }),
   })
 
-test('where the last whole replica lost its disk, the command that is printed brings back what the other one has', async () => {
+test('after the last whole replica has lost its disk, the printed command recovers the records of the other', async () => {
   const isr = async (): Promise<string> =>
     (await cluster.partitionsOf('orders'))[0]?.isr.join() ?? ''
   const configs = ['--config', 'min.insync.replicas=1']
@@ -36,7 +36,7 @@ test('where the last whole replica lost its disk, the command that is printed br
   await cluster.one('restart', 2)
 
   const described = (): Promise<string> => cluster.trimaran('topics', 'describe', 'orders')
-  await until('it waits', async () =>
+  await until('the partition waits for node 1', async () =>
     (await described()).includes('orders-0 has no leader: it waits for node 1,'),
   )
   await cluster.one('restart', 1)

@@ -30,7 +30,7 @@ const databaseFiles = (node: NodeProcess): string[] => {
     .sort((a, b) => statSync(a).size - statSync(b).size)
 }
 
-/** A follower of the quorum, so that the test is about the damage and not about an election. */
+/** Returns a follower of the quorum, so that the test is about the damage and not about an election. */
 async function follower(): Promise<NodeProcess> {
   const controllerId = await scene.cluster.controllerId()
   return scene.cluster.node((controllerId % 3) + 1)
@@ -91,7 +91,7 @@ test.each([/^CURRENT$/, /^MANIFEST/, /\.(log|ldb)$/])(
   },
 )
 
-test('the marker of what was durable is missed when it is gone, and when the database is (F8)', async () => {
+test('a voter refuses to start without its last-durable marker, or with the marker alone (F8)', async () => {
   const node = await follower()
   await node.stop()
   const marker = join(quorumDirectory(node), 'last-durable')
@@ -106,7 +106,7 @@ test('the marker of what was durable is missed when it is gone, and when the dat
   await wipeAndReturn(node)
 })
 
-test('bits flipped while the node runs harm nobody until it restarts, and then it says so', async () => {
+test('bits flipped under a running voter do no harm until it restarts and reports them', async () => {
   const node = await follower()
   const path = databaseFiles(node).at(-1) as string
   flipBit(path, Math.floor(statSync(path).size / 3), 5)
@@ -124,7 +124,7 @@ test('the controller\u2019s own disk is wiped while it is down: the others had e
   rmSync(node.dataDirectory, { recursive: true, force: true })
   node.start()
   await scene.cluster.whenHealed()
-  await until('it has the whole log of the quorum', async () => {
+  await until('the node has the whole log of the quorum', async () => {
     const statuses = await Promise.all(scene.cluster.nodes.map(each => each.status()))
     return new Set(statuses.map(status => status?.metadataOffset)).size === 1
   })

@@ -12,9 +12,9 @@ beforeAll(async () => {
   // This is the harder case: damage in a compressed batch comes to light only when somebody needs its records.
   const settings = { 'log.cleaner.backoff.ms': '500', 'compressed.batches.inspect': 'false' }
   scene = await Scene.open({ port: 28_040, settings })
-  await scene.createTopic('victim')
+  await scene.createTopic('target')
   await scene.createTopic('compacted', { configs: { 'cleanup.policy': 'compact' } })
-  port = (await scene.leaderOf('victim')).ports.client
+  port = (await scene.leaderOf('target')).ports.client
 })
 afterEach(() => scene.expectHealthy())
 afterAll(() => scene.close())
@@ -35,7 +35,7 @@ const good = (): Buffer => Buffer.from(encodeBatch({ records }))
 const [LENGTH, MAGIC, CRC, ATTRIBUTES] = [8, 16, 17, 21]
 const [LAST_DELTA, PRODUCER_ID, COUNT] = [23, 43, 57]
 
-/** A good batch with a change, and a checksum that fits. */
+/** Returns a good batch with a change, and a checksum that fits. */
 function changed(change: (batch: Buffer) => void): Buffer {
   const batch = good()
   change(batch)
@@ -48,7 +48,7 @@ const withAttributes = (bits: number): Buffer =>
   changed(batch => batch.writeInt16BE(bits, ATTRIBUTES))
 const withBaseOffset = (offset: bigint): Buffer =>
   changed(batch => batch.writeBigInt64BE(offset, 0))
-/** A good batch with a change and its old checksum. Lengths and magic are checked before the checksum. */
+/** Returns a good batch with a change and its old checksum. Lengths and magic are checked before the checksum. */
 function raw(change: (batch: Buffer) => void): Buffer {
   const batch = good()
   change(batch)
@@ -132,10 +132,10 @@ test.each(refusals)(
   '%s is refused with its own error, and nothing of it is stored (K29–K40)',
   async (_what, bytes, errorCode) => {
     const client = await RawClient.connect(port)
-    const refused = await client.produce({ topic: 'victim', partition: 0 }, bytes())
+    const refused = await client.produce({ topic: 'target', partition: 0 }, bytes())
     expect(refused).toMatchObject({ errorCode, baseOffset: -1 })
     // The connection stays usable, and the log is as long as before.
-    const accepted = await client.produce({ topic: 'victim', partition: 0 }, good())
+    const accepted = await client.produce({ topic: 'target', partition: 0 }, good())
     expect(accepted).toMatchObject({ errorCode: 0 })
     expect(accepted.baseOffset % records.length).toBe(0)
     client.destroy()
@@ -153,7 +153,7 @@ const unreadable: readonly [codec: string, records: () => Uint8Array][] = [
 ]
 
 test.each(unreadable)(
-  '%s that is none is refused by a topic whose records are looked at (K35)',
+  'invalid %s is refused by a topic whose records are inspected (K35)',
   async (_codec, bytes) => {
     const leader = await scene.leaderOf('compacted')
     const client = await RawClient.connect(leader.ports.client)
@@ -163,7 +163,7 @@ test.each(unreadable)(
   },
 )
 
-test('what was stored unseen and cannot be unpacked harms nobody who looks later', async () => {
+test('a stored batch that cannot be unpacked harms neither lookups nor the cleaner', async () => {
   const configs = { 'min.cleanable.dirty.ratio': '0', 'segment.ms': '1000' }
   await scene.createTopic('unseen', { configs })
   const leader = await scene.leaderOf('unseen')
@@ -204,7 +204,7 @@ test('what was stored unseen and cannot be unpacked harms nobody who looks later
 
 test('a gap in the sequence of a producer is refused, and its retry is answered with its offset (K38)', async () => {
   const client = await RawClient.connect(port)
-  const place = { topic: 'victim', partition: 0 }
+  const place = { topic: 'target', partition: 0 }
   const numbered = (baseSequence: number, producerEpoch = 0): Uint8Array =>
     encodeBatch({ records, producerId: 4711, producerEpoch, baseSequence })
   const first = await client.produce(place, numbered(0))
@@ -226,7 +226,7 @@ test('records whose lengths lie are refused (K32)', async () => {
   const values = [0x00, 0x01, 0x7e, 0x7f, 0x80, 0xfe, 0xff]
   const outcomeOf = async (at: number, value: number): Promise<number> => {
     const batch = changed(b => (b[at] = value))
-    return (await client.produce({ topic: 'victim', partition: 0 }, batch)).errorCode
+    return (await client.produce({ topic: 'target', partition: 0 }, batch)).errorCode
   }
   // The first byte is the length of the first record. With some of the values the bytes behind it are still valid.
   for (const value of values) {
@@ -268,10 +268,10 @@ test('acks of 2, an internal topic, a negative partition and a strange time-out 
   const client = await RawClient.connect(port)
   const outcome = async (topic: string, partition: number, acks = -1): Promise<number> =>
     (await client.produce({ topic, partition }, good(), { acks })).errorCode
-  expect(await outcome('victim', 0, 2)).toBe(errorCodes.INVALID_REQUIRED_ACKS)
-  expect(await outcome('victim', 0, -2)).toBe(errorCodes.INVALID_REQUIRED_ACKS)
-  expect(await outcome('victim', -1)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  expect(await outcome('victim', 2 ** 31 - 1)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect(await outcome('target', 0, 2)).toBe(errorCodes.INVALID_REQUIRED_ACKS)
+  expect(await outcome('target', 0, -2)).toBe(errorCodes.INVALID_REQUIRED_ACKS)
+  expect(await outcome('target', -1)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect(await outcome('target', 2 ** 31 - 1)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect(await outcome('../../etc/passwd', 0)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect(await outcome('__cluster_metadata', 0)).not.toBe(0)
   client.destroy()
@@ -283,7 +283,7 @@ test('acks=0 that fails closes the connection, since there is no answer to put t
     transactionalId: null,
     acks: 0,
     timeoutMs: 1_000,
-    topicData: [{ name: 'victim', partitionData: [{ index: 0, records: withInt32(COUNT, -1) }] }],
+    topicData: [{ name: 'target', partitionData: [{ index: 0, records: withInt32(COUNT, -1) }] }],
   })
   client.send(request)
   expect(await client.frame()).toBe(null)
@@ -310,7 +310,7 @@ test('fetches of impossible offsets and sizes are answered, and move nothing (K4
       sessionEpoch: -1,
       topics: [
         {
-          topic: 'victim',
+          topic: 'target',
           partitions: [
             {
               partition,

@@ -177,7 +177,7 @@ test('SIGTERM stops in order, a second one at once; both end with a code that te
 test('a node of three is stopped with two signals in a row and comes back', async () => {
   const node = scene.cluster.node(2)
   node.signal('SIGTERM')
-  await until('it has begun to stop', () => node.logged('node is stopping').length > 0)
+  await until('the node begins to stop', () => node.logged('node is stopping').length > 0)
   node.signal('SIGTERM')
   const { code } = await within(node.exited, 5_000, 'two signals do not stop it')
   expect([0, 130]).toContain(code)
@@ -253,7 +253,7 @@ function intruder(place: number, settings: Record<string, string>): NodeProcess 
 
 const untilStarted = (node: NodeProcess): Promise<void> =>
   until('the node runs', async () => {
-    if (!node.isAlive) throw new Error(`it died:\n${node.log().slice(-1500)}`)
+    if (!node.isAlive) throw new Error(`the node died:\n${node.log().slice(-1500)}`)
     return (await node.status())?.broker?.state === 'RUNNING'
   })
 

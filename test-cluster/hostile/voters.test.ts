@@ -80,7 +80,7 @@ test.each([
   expect(await voters()).toEqual(before)
 })
 
-test('a thousand requests at once to remove everybody leave a quorum, one change after the other', async () => {
+test('a thousand requests at once to remove all voters leave a quorum, and the others can return', async () => {
   const before = await voters()
   const raw = await RawClient.connect(scene.cluster.node(1).ports.client)
   for (let round = 0; round < 334; round++) {

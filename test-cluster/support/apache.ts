@@ -25,11 +25,11 @@ export const apache = (
     ...(input === undefined ? {} : { input }),
   })
 
-/** The outcome of a tool that may fail or end by its own time-out. */
+/** Returns the outcome of a tool that may fail or end by its own time-out. */
 export const apacheOutcome = (name: string, args: readonly string[]): Promise<Outcome> =>
   run(script, ['tool', name, ...args], { env: environment(), timeoutMs: 120_000 })
 
-/** The fields of each line of a table. They are separated by spaces or tabs. */
+/** Returns the fields of each line of a table. They are separated by spaces or tabs. */
 export const rows = (stdout: string): string[][] =>
   stdout
     .split('\n')

@@ -103,7 +103,7 @@ export class NodeProcess {
     return residentBytes(this.#child?.pid ?? 0)
   }
 
-  /** The number of sockets that the node has accepted at these ports, the listening ones included. */
+  /** Returns the number of sockets that the node has accepted at these ports, the listening ones included. */
   socketCount(kinds: readonly PortKind[]): number {
     return this.#sockets(kinds).length
   }

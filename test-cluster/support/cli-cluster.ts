@@ -19,7 +19,7 @@ const healTimeoutMs = 60_000
 export type Settings = Readonly<Record<string, string>>
 
 export interface CliClusterOptions {
-  /** Node i has port + i − 1, that + 1000, and that + 2000. */
+  /** Node 1 listens for clients on this port, as with `cluster up --port`. */
   readonly port: number
   readonly nodes?: number
   readonly settings?: Settings
@@ -40,7 +40,7 @@ export interface DescribedQuorum {
   }[]
 }
 
-/** The ids of the voters, in order. */
+/** Returns the ids of the voters, in order. */
 export const votersOf = ({ replicas }: DescribedQuorum): number[] =>
   replicas
     .filter(({ role }) => role !== 'observer')
@@ -144,7 +144,7 @@ export class CliCluster extends ProcessCluster {
     await this.whenHealed()
   }
 
-  /** The status of the node that has read most of the metadata, among those that answer. */
+  /** Returns the status of the node that has read most of the metadata, among those that answer. */
   async newestStatus(): Promise<NodeStatus> {
     const [newest] = await this.statuses()
     if (newest === undefined) throw new Error('no node answers')

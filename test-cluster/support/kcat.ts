@@ -53,7 +53,7 @@ export function parseLines(stdout: string): Line[] {
     })
 }
 
-/** The response to `-L` or `-Q` as kcat's JSON. */
+/** Returns the response to `-L` or `-Q` as kcat's JSON. */
 export async function kcatJson(...args: readonly string[]): Promise<unknown> {
   const { stdout } = await runOk('kcat', [...args, '-J'])
   return JSON.parse(stdout) as unknown

@@ -8,7 +8,7 @@ const topicResource = 2
 
 export interface NewRecord {
   readonly key?: string
-  /** Null: a tombstone. */
+  /** Null makes the record a tombstone. */
   readonly value: string | null
 }
 

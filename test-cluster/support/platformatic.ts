@@ -9,7 +9,7 @@ import {
 export type StringConsumer = Consumer<string, string, string, string>
 export type StringProducer = Producer<string, string, string, string>
 
-/** As users configure it for a cluster whose brokers may die: with more than three retries. */
+/** Users allow more than three retries for a cluster whose brokers may die. */
 const patience = { retries: 100, retryDelay: 100, connectTimeout: 1000 } as const
 
 export const platformaticAdmin = (brokers: readonly string[]): Admin =>

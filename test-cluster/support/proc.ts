@@ -25,8 +25,8 @@ export interface TcpSocket {
 }
 
 /**
- * The sockets that a process has accepted at these ports and still holds, without the connections that it has opened
- * itself.
+ * Returns the sockets that a process has accepted at these ports and still holds, without the connections that it has
+ * opened itself.
  */
 export function acceptedSockets(pid: number, ports: readonly number[]): TcpSocket[] {
   const known = tcpSockets(pid)

@@ -23,7 +23,7 @@ export interface RunOptions {
   readonly cwd?: string
 }
 
-/** Twice as long as a JVM takes to start on a busy machine. */
+/** This is twice as long as a JVM takes to start on a busy machine. */
 const runTimeoutMs = 60_000
 /** The output that a tool may have. The longest are a few MB of consumed lines. */
 const outputBytesMax = 256 * 1024 * 1024

@@ -8,10 +8,10 @@ import {
   type VerdictOptions,
 } from './history/index.ts'
 
-export const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
+const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 export const clock = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)
 
-/** The verdict as lines for a terminal: the answer first, then what it rests on. */
+/** Returns the verdict as lines for a terminal: the answer first, then what it rests on. */
 export function verdictLines(
   verdict: Verdict,
   file: string,

@@ -92,7 +92,7 @@ test('a write that was read once and is gone when all is read is lost', () => {
   expect(found(lostWrites, history)[0]).toContain('lost write: 2')
 })
 
-test('what only the leader had to acknowledge may be lost, and what was in a deleted topic', () => {
+test('records sent with acks=1 and records of a deleted topic may be lost', () => {
   const history = new History()
   send(history, [1], 0, { acks: 1 })
   history.finallyRead.add(partition)
@@ -102,14 +102,14 @@ test('what only the leader had to acknowledge may be lost, and what was in a del
   expect(found(lostWrites, history)).toEqual([])
 })
 
-test('one offset with two values is inconsistent, whoever saw them', () => {
+test('one offset with two values is inconsistent, whichever clients saw them', () => {
   const history = new History()
   poll(history, [[7, 1]], { process: 'one' })
   poll(history, [[7, 2]], { process: 'other' })
   expect(found(inconsistentOffsets, history)[0]).toContain('1 and 2 at orders/0@7')
 })
 
-test('what a consumer reads where a producer was told to have written must be that', () => {
+test('a consumer must read the value that was acknowledged at that offset', () => {
   const history = new History()
   send(history, [1], 5)
   poll(history, [[5, 2]])
@@ -142,7 +142,7 @@ test('a value that is stored again behind its deleted copy is no duplicate, and 
   expect(found(duplicates, deletedBelow(0))[0]).toContain('duplicate: 1')
 })
 
-test('who is refused must not be read, nor what nobody sent', () => {
+test('a record whose send failed must not be read, nor one that was never sent', () => {
   const history = new History()
   send(history, [1], -1, { status: 'failed' })
   poll(history, [[0, 1]])
@@ -169,14 +169,14 @@ test('a stream of polls neither goes back nor leaves anything out, until it seek
   expect(found(pollsOutOfOrder, seek)).toEqual([])
 })
 
-test('what is sent after an acknowledgement is stored behind it', () => {
+test('a record sent after an acknowledgement is stored behind the acknowledged one', () => {
   const history = new History()
   send(history, [1], 5)
   send(history, [2], 4)
   expect(found(realtimeInversions, history)[0]).toContain('realtime inversion')
 })
 
-test('what just misses an anomaly is none', () => {
+test('histories that just miss an anomaly have none', () => {
   const seenTwice = new History()
   send(seenTwice, [1], 7)
   poll(seenTwice, [[7, 1]], { process: 'one' })
@@ -214,7 +214,7 @@ test('writes under way at the same time may be stored in any order', () => {
   expect(found(realtimeInversions, history)).toEqual([])
 })
 
-test('the end of a partition goes back only where the teller has an older leader epoch', () => {
+test('only a leader of an older epoch may report an earlier end of a partition', () => {
   const told = { process: 'admin', partition }
   const history = new History()
   history.endOffsets.push(
@@ -238,7 +238,7 @@ test('a partition has one owner in a generation, and members never go back', () 
   expect(found(groupAnomalies, history)[0]).toContain('G2')
 })
 
-test('a committed offset is read by whoever asks after it was acknowledged', () => {
+test('every fetch after an acknowledged commit returns its offset', () => {
   const history = new History()
   const of = { process: 'a', group: 'g', partition }
   history.commits.push({

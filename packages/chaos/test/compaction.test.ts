@@ -62,7 +62,7 @@ class Story {
   }
 }
 
-test('what later values of the same keys have replaced may be gone', () => {
+test('a value may be gone once a later one of its key has replaced it', () => {
   const story = new Story().send('a', 1, 0).send('b', 2, 1).send('a', 3, 2).end([1, 2], [2, 3])
   expect(story.anomalies).toEqual([])
   const plain = new Story().send('a', 1, 0).send('b', 2, 1).send('a', 3, 2).end([1, 2], [2, 3])
@@ -84,7 +84,7 @@ test('a key that shows an older value than the last acknowledged one is stale', 
   expect(story.anomalies).toEqual(['stale-key 1 2', 'int-poll-skip 3'])
 })
 
-test('a value of unknown outcome may stand for the last one, and must not', () => {
+test('a value of unknown outcome may replace the last one, but need not', () => {
   const sent = (): Story => new Story().send('a', 1, 0).send('a', 2, -1).send('b', 3, 2)
   expect(sent().end([1, 2], [2, 3]).anomalies).toEqual([])
   expect(sent().end([0, 1], [2, 3]).anomalies).toEqual([])
@@ -117,7 +117,7 @@ test('where old records are deleted as well, a key may be gone when its last val
   expect(sent(50).anomalies).toEqual(['lost-key 1'])
 })
 
-test('what somebody had deleted by its offset is not lost', () => {
+test('records below a deletion are not lost', () => {
   const story = new Story().send('a', 1, 0).send('b', 2, 1)
   const invokedAt = 10
   story.history.deletions.push({
@@ -127,7 +127,7 @@ test('what somebody had deleted by its offset is not lost', () => {
   expect(story.end([1, 2]).anomalies).toEqual([])
 })
 
-test('who reads on may be shown gaps, but only of what was replaced by then', () => {
+test('a reader may skip only records that had been replaced by then', () => {
   const sent = new Story().send('a', 1, 0).send('b', 2, 1).send('c', 3, 2)
   sent.poll('early', [
     [0, 1],
@@ -141,7 +141,7 @@ test('who reads on may be shown gaps, but only of what was replaced by then', ()
   expect(sent.end([0, 1], [2, 3], [3, 4]).anomalies).toEqual(['int-poll-skip 3'])
 })
 
-test('what nobody sent, an offset with two values and values out of their order are told as elsewhere', () => {
+test('unsent values, inconsistent offsets and reordering are found in compacted partitions, too', () => {
   const sent = (): Story => new Story().send('a', 1, 0).send('a', 2, 1)
   expect(sent().end([1, 2], [2, -1]).anomalies).toEqual(['aborted-read -1'])
   expect(
@@ -157,7 +157,7 @@ test('what nobody sent, an offset with two values and values out of their order 
   expect(sentBack.anomalies).toContain('nonmonotonic-send 1 2')
 })
 
-test('an offset that nobody was told leaves the order open, and the key must still have a value', () => {
+test('an unknown offset leaves the order open, and the key must still have a value', () => {
   const sent = (): Story =>
     new Story().send('a', 1, -1, { status: 'acked' }).send('a', 2, -1, { status: 'acked' })
   expect(sent().end([0, 1]).anomalies).toEqual([])

@@ -32,14 +32,14 @@ const began = (time: number, leaderEpoch: number, offset: number): object => ({
 const readToEnd = { f: 'read-to-end', partition, stream: 'reader' }
 const three = [...send(1, 11, 0), ...send(2, 12, 1), ...send(3, 13, 2)]
 
-test('what is below a deletion is not lost, what is at it or above is', () => {
+test('a missing record is lost only at or above the offset of a deletion', () => {
   const acked = deletion(4, 2, { type: 'ok', lowWatermark: 2 })
   expect(anomalies([...three, ...acked, poll(6, [2, 13]), readToEnd])).toEqual([])
   const less = deletion(4, 1, { type: 'ok', lowWatermark: 1 })
   expect(anomalies([...three, ...less, poll(6, [2, 13]), readToEnd])).toEqual(['lost-write 1'])
 })
 
-test('a deletion of all that is committed counts up to what it was answered, or to anywhere', () => {
+test('a deletion of all records reaches to the offset in its response, or anywhere without one', () => {
   const acked = deletion(4, -1, { type: 'ok', lowWatermark: 1 })
   expect(anomalies([...three, ...acked, poll(6, [2, 13]), readToEnd])).toEqual(['lost-write 1'])
   const unanswered = deletion(4, -1, null)
@@ -53,12 +53,12 @@ test('a deletion that was refused deletes nothing, one without an answer may hav
   expect(anomalies([...three, ...unknown, poll(6, [2, 13]), readToEnd])).toEqual([])
 })
 
-test('what a leader says it begins behind is not lost', () => {
+test('records below the log start that a leader reports are not lost', () => {
   expect(anomalies([...three, began(4, 1, 2), poll(6, [2, 13]), readToEnd])).toEqual([])
   expect(anomalies([...three, began(4, 1, 1), poll(6, [2, 13]), readToEnd])).toHaveLength(1)
 })
 
-test('without an offset nobody knows whether it was deleted; without a deletion it is lost', () => {
+test('a missing record of unknown offset is lost only if there was no deletion', () => {
   const untold = [...send(1, 11, undefined), ...send(2, 12, 1)]
   expect(anomalies([...untold, poll(6, [1, 12]), readToEnd])).toHaveLength(1)
   expect(anomalies([...untold, began(4, 1, 1), poll(6, [1, 12]), readToEnd])).toEqual([])
@@ -70,7 +70,7 @@ test('a reader goes on behind what was deleted, and leaves nothing else out', ()
   expect(anomalies([...three, began(4, 1, 1), ...read])).toEqual(['poll-skip 0 2'])
 })
 
-test('a leader that begins earlier than it did has forgotten a deletion; another one may', () => {
+test('the log start must not go back within a leader epoch, but may in the next', () => {
   expect(anomalies([began(1, 4, 7), began(2, 4, 6)])).toEqual(['start-goes-back 7 6'])
   expect(anomalies([began(1, 4, 7), began(2, 5, 6)])).toEqual([])
 })

@@ -65,12 +65,12 @@ test('a verdict counts what was acknowledged, and shows what was lost with the f
   `)
 })
 
-test('the same with the record read keeps every promise', () => {
+test('a history in which every acknowledged record is read keeps every promise', () => {
   const history = historyOf([...lossy.slice(0, 3), poll(16, [0, 1], [1, 2]), readToEnd])
   expect(judge(history, all)).toMatchObject({ kept: true, lost: 0, doubts: [] })
 })
 
-test('acks=1 may lose, and the loss is told to who asks for it', () => {
+test('a loss with acks=1 is reported only on request', () => {
   const history = historyOf([send(1, [1], 1, 1), ok(1, 0, 2), readToEnd])
   const uncounted = judge(history, all)
   expect(uncounted).toMatchObject({ kept: true, lost: 0, records: { leaderOnly: 1 } })
@@ -82,7 +82,7 @@ test('acks=1 may lose, and the loss is told to who asks for it', () => {
   expect(verdictLines(counted, 'x', counting).join('\n')).not.toContain('--count-acks-1')
 })
 
-test('silences are told by kind of fault, where there are several', () => {
+test('silences are reported by kind of fault if there are several kinds', () => {
   const fault = (at: number, what: string): object => ({
     ...{ f: 'fault', time: at, what, node: 1, harms: true },
   })
@@ -122,7 +122,7 @@ test('anomalies are counted by name, and three of each are shown', () => {
   expect(verdict.evidence).toHaveLength(3)
 })
 
-test('a fault costs the longest that one partition took nothing, until the next fault', () => {
+test('the cost of a fault is the longest silence of one partition until the next fault', () => {
   const steady = (first: number, times: readonly number[], of = partition): object[] =>
     times.flatMap((time, index) => [
       { ...send(first + index, [first + index], time - 1), partition: of },
@@ -145,7 +145,7 @@ test('a median of an even number lies in the middle of the two', () => {
   expect([median([]), median([3]), median([9, 1]), median([4, 9, 1])]).toEqual([0, 3, 5, 4])
 })
 
-test('faults of one moment are one blow: each has cost what all of them cost', () => {
+test('simultaneous faults count as one, and each gets the whole cost', () => {
   const history = historyOf([
     ...[send(1, [1], 1), ok(1, 0, 10), kill(1, 20), kill(2, 22), kill(3, 60)],
     ...[send(2, [2], 70), ok(2, 1, 2010), kill(1, 3000), poll(4000, [0, 1], [1, 2]), readToEnd],
@@ -174,7 +174,7 @@ test.each([
   expect(() => new HistoryReader(new History()).take(line)).toThrow(why)
 })
 
-test('every kind of line finds its place', () => {
+test('every kind of line is read into its part of the history', () => {
   const group = { process: 'a', group: 'g', partition, generation: 1 }
   const history = historyOf([
     { f: 'delete', partition: 'orders/9' },
@@ -191,7 +191,7 @@ test('every kind of line finds its place', () => {
   expect(judge(history, all).anomalies).toEqual({ 'lost-commit': 1 })
 })
 
-test('what is written to a file is read from it, but for a last line that was cut off', async () => {
+test('a history file is read back whole, except for a last line that was cut off', async () => {
   const path = join(scratch, 'cut.jsonl')
   const file = new HistoryFile(path)
   const op = file.beginSend({ ...at, values: [1, 2], acks: -1, atMostOnce: true })

@@ -40,7 +40,7 @@ test('a cluster behind commands is seen through the protocol', async () => {
   expect(await nemesis.controller()).toBe(controller)
 })
 
-test('commands are told the node, and their failure is said', async () => {
+test('commands get the node id, and their failure is reported', async () => {
   expect([...target.can]).toEqual(['kill'])
   await target.act('kill', 2)
   await target.act('start', 2)
@@ -56,7 +56,7 @@ test('commands are told the node, and their failure is said', async () => {
   await expect(HookTarget.open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
 })
 
-test('a file of hooks says what it can, and is told action and node', async () => {
+test('a hooks file lists its faults, and is called with action and node', async () => {
   const file = join(scratch, "it's hooks.sh")
   const write = (can: string): void =>
     writeFileSync(file, `#!/bin/sh\n[ "$1" = can ] && echo ${can} || echo "$@" >> ${told}\n`, {
@@ -79,7 +79,7 @@ test('a file of hooks says what it can, and is told action and node', async () =
   await expect(commandsOfFile(file)).rejects.toThrow('prints some of: kill')
 })
 
-test('a command that leaves something in the background is over, and one that hangs is ended with all it began', async () => {
+test('background processes do not delay a command, and a hanging one is killed with its children', async () => {
   const pids = join(scratch, 'pids')
   const startedMs = performance.now()
   expect(await runShell(`sleep 60 & echo $! >> ${pids}; echo up`)).toBe('up\n')

@@ -11,7 +11,7 @@ afterEach(() => {
   for (const close of closing.splice(0)) close()
 })
 
-/** Long enough for loopback, on a busy machine. */
+/** Bytes cross the loopback interface within this time, even on a busy machine. */
 const moment = 150
 
 interface Ends {
@@ -89,7 +89,7 @@ test('bytes pass both ways, and so do an end and a reset', async () => {
   await expect.poll(() => two.events).toContain('error')
 })
 
-test('behind a cut there is silence: no byte, no end, no reset; mended, all of it arrives', async () => {
+test('a cut passes no byte, end or reset, and all of them arrive when it is mended', async () => {
   const { dial, accepted, proxy, told, there } = await joined()
   proxy.there.isOpen = false
   proxy.back.isOpen = false
@@ -148,7 +148,7 @@ test('one direction can be cut alone', async () => {
   expect(told.bytes()).toBe(0)
 })
 
-test('who sends into a cut is stopped by back-pressure, not held in memory', async () => {
+test('a sender into a cut is stopped by back-pressure, and fills no memory', async () => {
   const { dial, proxy } = await ends(echo)
   const told = await dial()
   told.socket.write('a')

@@ -12,12 +12,12 @@ const readAs = ({ key, value, headers = [] }: OutgoingRecord, more: object = {})
     ...{ key, value, headers, ...more },
   })
 
-test('what is read is the number that was sent, tombstones included', () => {
+test('a record gives back the number that it was made from, tombstones included', () => {
   expect(readAs(plainRecord(7))).toBe(7)
   for (const number of numbers) expect(readAs(keyedRecord(keyedNumber(number)))).toBe(number)
 })
 
-test('what was not sent so has no number', () => {
+test('a record that the load cannot have written has no number', () => {
   const sent = numbers.map(keyedNumber)
   const values = sent.filter(({ isTombstone }) => !isTombstone)
   const of = (key: string) => keyedRecord(values.find(one => one.key === key) ?? keyedNumber(0))

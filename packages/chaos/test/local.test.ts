@@ -12,7 +12,7 @@ import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-local-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-test('what processes can be given: switches where all nodes have them, links where there are proxies', async () => {
+test('disk faults need test.faults on all nodes, and link faults need proxies', async () => {
   const state = newCluster(3, 23_700)
   const configure = (...overrides: [string, string][]): void => {
     for (const node of state.nodes) writeNodeConfig(scratch, state, node, new Map(overrides))
@@ -30,7 +30,7 @@ test('what processes can be given: switches where all nodes have them, links whe
   network.close()
 })
 
-test('who has died by itself is not struck, and that is said', async () => {
+test('a fault for a node that has died by itself fails with an error', async () => {
   const state = newCluster(1, 23_710)
   const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
   await expect(target.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')

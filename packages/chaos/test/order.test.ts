@@ -11,7 +11,7 @@ import { worstRealtimeLag } from '../src/history/staleness.ts'
 import { brokenTransactions } from '../src/history/transactions.ts'
 import type { Finder } from '../src/history/anomaly.ts'
 
-/** Each anomaly with a history that has it and one that just misses it. */
+/** Tests each anomaly with a history that has it and one that just misses it. */
 
 const names = (finder: Finder, history: History): string[] =>
   [...finder(history)].map(({ name }) => name)
@@ -73,7 +73,7 @@ class Story {
 
 const story = (): Story => new Story()
 
-test('lost-write and unseen: by whether anything behind it was read', () => {
+test('a missing record is a lost-write if a later one was read, and unseen otherwise', () => {
   const lost = story()
     .send([1], 0)
     .send([2], 1)
@@ -93,7 +93,7 @@ test('lost-write and unseen: by whether anything behind it was read', () => {
   expect(names(lostWrites, notReadYet.history)).toEqual([])
 })
 
-test('poll-skip and int-poll-skip: only past what somebody knows of', () => {
+test('poll-skip and int-poll-skip: only the skip of a known record counts', () => {
   const between = story()
     .send([1, 2, 3], 0)
     .poll([[0, 1]])
@@ -113,7 +113,7 @@ test('poll-skip and int-poll-skip: only past what somebody knows of', () => {
   expect(names(pollsOutOfOrder, controlRecord.history)).toEqual([])
 })
 
-test('poll-skip: what an aborted transaction left in the log nobody is shown', () => {
+test('poll-skip: the records of an aborted transaction may be skipped', () => {
   const history = (status: Transaction['status']): History =>
     story()
       .transaction(1, { status })
@@ -151,7 +151,7 @@ test('poll-skip: the polls of one transaction follow each other, whatever become
   expect(names(pollsOutOfOrder, within)).toEqual(['poll-skip'])
 })
 
-test('nonmonotonic-poll and int-nonmonotonic-poll: back, or the same again', () => {
+test('nonmonotonic-poll and int-nonmonotonic-poll: a stream goes back or reads a record again', () => {
   const again = story()
     .poll([[1, 2]])
     .poll([[1, 2]])
@@ -179,7 +179,7 @@ test('nonmonotonic-poll and int-nonmonotonic-poll: back, or the same again', () 
   expect(names(pollsOutOfOrder, kept.history)).toEqual(['nonmonotonic-poll'])
 })
 
-test('nonmonotonic-send: of one process, acknowledged, and to one partition', () => {
+test('nonmonotonic-send: only acknowledged sends of one process to one partition count', () => {
   const back = story().send([1], 5).send([2], 4)
   expect(names(sendsOutOfOrder, back.history)).toEqual(['nonmonotonic-send'])
   const others = story().send([1], 5).send([2], 4, { process: 'other' })
@@ -231,7 +231,7 @@ test('G1a: an aborted transaction takes back what was acknowledged in it', () =>
   expect(names(lostWrites, notLost.history)).toEqual([])
 })
 
-test('precommitted-read: nobody reads in a transaction what it wrote itself', () => {
+test('precommitted-read: a transaction must not read its own writes', () => {
   const own = story().transaction(1).send([1], 0, { transaction: 1 })
   own.poll([[0, 1]], { transaction: 1 })
   expect(names(brokenTransactions, own.history)).toEqual(['precommitted-read'])
@@ -267,7 +267,7 @@ test('G1c: two transactions that each read what the other wrote', () => {
   expect(names(readCycles, crossed.history)).toEqual(['G1c'])
 })
 
-test('G1c-process and G1c-realtime: who read it had ended before its writer began', () => {
+test('G1c-process and G1c-realtime: the reader of a record ended before its writer began', () => {
   const early = { invokedAt: 1, endedAt: 2 }
   const late = { invokedAt: 3, endedAt: 4 }
   const future = (process: string, later: typeof late): History =>
@@ -291,7 +291,7 @@ test('G1c-realtime without transactions: a read that ended before its record was
   expect(names(readCycles, meanwhile.history)).toEqual([])
 })
 
-test('G0: interleaved writes of transactions are told to who asks, and are no anomaly', () => {
+test('G0: interleaved writes of transactions are reported on request, and are no anomaly', () => {
   const mixed = story().transaction(1).transaction(2)
   mixed.send([1], 0, { transaction: 1 }).send([2], 1, { transaction: 2 })
   expect(names(writeCycles, mixed.history)).toEqual([])
@@ -300,7 +300,7 @@ test('G0: interleaved writes of transactions are told to who asks, and are no an
   expect(names(readCycles, mixed.history)).toEqual([])
 })
 
-test('worst-realtime-lag: since when the next record was known that a reader was not given', () => {
+test('worst-realtime-lag counts from the time when the first unread record was known', () => {
   const history = new History()
   const poll = { process: 'slow', partition, stream: 'slow' }
   history.polls.push(

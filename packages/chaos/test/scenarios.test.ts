@@ -7,7 +7,7 @@ import { SimulatedTarget } from './simulated-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
 import { faults, type Fault } from '../src/faults.ts'
 
-/** The faults of a scenario in a simulated cluster of three nodes, with the times that it waits. */
+/** Returns the faults of a scenario in a simulated cluster of three nodes, with the times that it waits. */
 async function played(
   scenario: Scenario,
   seed: number,
@@ -34,7 +34,7 @@ const named = (name: string): Scenario => {
 }
 
 test.each(scenarios.map(scenario => [scenario.name, scenario] as const))(
-  '%s is the same for the same seed, another for another, and needs what it says',
+  '%s depends on its seed alone, and needs the faults that it names',
   async (_, scenario) => {
     const first = await played(scenario, 7, 8)
     expect(await played(scenario, 7, 8)).toEqual(first)
@@ -87,7 +87,7 @@ test('a rolling restart touches every node once', async () => {
   expect(stopped.toSorted()).toEqual(['stop 1', 'stop 2', 'stop 3'])
 })
 
-test('what a scenario of somebody leaves down is brought back', async () => {
+test('the faults that a scenario leaves in place are ended after its round', async () => {
   const careless: Scenario = {
     name: 'careless',
     words: 'forgets its targets',

@@ -10,7 +10,7 @@ import { leaderClient, start, until } from './support/clusters.ts'
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-rot-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-/** More than a log keeps in memory, so that its first segments are read from the disk. */
+/** These are more than a log keeps in memory, so its first segments are read from the disk. */
 const values = Array.from({ length: 60 }, (_, at) => `${at} ${'x'.repeat(60_000)}`)
 const config = { 'log.segment.bytes': '1048576' }
 
@@ -58,7 +58,7 @@ test('a leader with a rotten segment hands over, and fetches what it had from th
   expect(readdirSync(join(directory, `node-${rotten}`)).join()).toMatch(/orders-0\.[^,]*-stray/)
 })
 
-test('a replica that nobody can replace goes on with what is whole', async () => {
+test('a damaged replica that no other can replace goes on with its intact records', async () => {
   const directory = join(scratch, 'one')
   const cluster = await filled(directory, 1)
   flipAByte(firstSegment(directory, 1))

@@ -63,7 +63,7 @@ test('the session of a paused broker expires when the clock says so, without the
   await until(() => isFenced() === false)
 })
 
-test('a request that waits for time to pass is answered when it has', async () => {
+test('a waiting request times out when the clock is advanced', async () => {
   const cluster = await start({
     config: { 'min.insync.replicas': '1', 'replica.lag.time.max.ms': '600000' },
   })
@@ -78,7 +78,7 @@ test('a request that waits for time to pass is answered when it has', async () =
   expect((await within(waiting, 1_000)) as object).toMatchObject({ errorCode: 7 })
 })
 
-test('who has nothing to say for ten minutes loses its connection, and so says the clock', async () => {
+test('an idle connection is closed when the clock is advanced by ten minutes', async () => {
   const cluster = await start({ nodes: 1 })
   const client = clientOf(cluster, 1)
   await client.metadata()
@@ -87,7 +87,7 @@ test('who has nothing to say for ten minutes loses its connection, and so says t
   await until(() => cluster.explain().nodes[0]?.clients === 0)
 })
 
-test('what is older than its retention goes when the clock says so', async () => {
+test('records are deleted when the clock is advanced beyond their retention', async () => {
   const cluster = await start({ nodes: 1 })
   const configs = { 'retention.ms': '60000' }
   await cluster.createTopic({ name: 'orders', partitions: 1, configs })
@@ -101,7 +101,7 @@ test('what is older than its retention goes when the clock says so', async () =>
   await until(() => logStartOffset() === 1)
 })
 
-test('there is no way back', async () => {
+test('the clock cannot be advanced backwards', async () => {
   const cluster = await start({ nodes: 1 })
   expect(() => cluster.clock.advance(-1)).toThrow('clock.advance: -1 is no time to go forward')
 })

@@ -80,15 +80,15 @@ test('a paused follower holds up acks=all and leaves the ISR in its time', async
 test('a paused leader and controller is replaced after its time-outs, and finds itself deposed when it goes on', async () => {
   const cluster = await start({ config: hasty })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
-  const victim = cluster.controller() as NodeId
-  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === victim) as number
+  const target = cluster.controller() as NodeId
+  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === target) as number
   await produceSomewhere(cluster, 'orders', partition, 'before')
-  cluster.pause(victim)
-  const stale = clientOf(cluster, victim).produce('orders', partition, 'to the paused')
-  await until(() => ![null, victim].includes(cluster.leaderOf('orders', partition)))
-  expect(cluster.controller()).not.toBe(victim)
+  cluster.pause(target)
+  const stale = clientOf(cluster, target).produce('orders', partition, 'to the paused')
+  await until(() => ![null, target].includes(cluster.leaderOf('orders', partition)))
+  expect(cluster.controller()).not.toBe(target)
   await produceSomewhere(cluster, 'orders', partition, 'after')
-  cluster.resume(victim)
+  cluster.resume(target)
   expect((await stale).errorCode).not.toBe(0)
   const { values } = await leaderClient(cluster, 'orders', partition).consume('orders', partition)
   expect(values).toEqual(['before', 'after'])
@@ -105,7 +105,7 @@ test('a topic is created while the controller is paused: by the next one', async
   await until(() => cluster.node(paused).image.topicsByName.has('orders'))
 })
 
-test('what cannot be done to a node is told', async () => {
+test('an action that is impossible for a node is refused with its reason', async () => {
   const cluster = await start()
   cluster.pause(2)
   await expect(cluster.stop(2)).rejects.toThrow('node 2 is paused and cannot stop in order')
@@ -117,26 +117,26 @@ test('what cannot be done to a node is told', async () => {
   await cluster.restart(2)
 })
 
-test('a leader behind a partition takes no record with acks=all; the others elect, and heal puts it in its place', async () => {
+test('a leader that is cut off acknowledges nothing, is replaced, and follows after heal', async () => {
   const cluster = await start({ config: hasty })
   await cluster.createTopic({ name: 'orders', partitions: 3 })
-  const victim = cluster.controller() as NodeId
-  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === victim) as number
-  const [other = 0] = others(victim)
+  const target = cluster.controller() as NodeId
+  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === target) as number
+  const [other = 0] = others(target)
   await produceSomewhere(cluster, 'orders', partition, 'before')
-  cluster.partition([victim], others(victim))
+  cluster.partition([target], others(target))
   // Clients still reach the node, but it cannot acknowledge anything.
-  const cutOff = clientOf(cluster, victim).produce('orders', partition, 'cut off')
+  const cutOff = clientOf(cluster, target).produce('orders', partition, 'cut off')
   expect(await within(cutOff, 100)).toBe('waiting')
   await until(() => {
     const { leader = -1 } =
       cluster.node(other).image.topicsByName.get('orders')?.partitions[partition] ?? {}
-    return leader > 0 && leader !== victim
+    return leader > 0 && leader !== target
   })
-  expect(cluster.controller()).not.toBe(victim)
+  expect(cluster.controller()).not.toBe(target)
   await produceSomewhere(cluster, 'orders', partition, 'after')
-  expect(cluster.node(victim).image.topicsByName.get('orders')?.partitions[partition]?.leader).toBe(
-    victim,
+  expect(cluster.node(target).image.topicsByName.get('orders')?.partitions[partition]?.leader).toBe(
+    target,
   )
   cluster.heal()
   expect((await cutOff).errorCode).not.toBe(0)
@@ -148,7 +148,7 @@ test('a leader behind a partition takes no record with acks=all; the others elec
   expect(values).toEqual(['before', 'after'])
 })
 
-test('one group in a partition is cut off from all others; one way is a partition, too', async () => {
+test('a single group is cut off from all other nodes, and one direction can be cut alone', async () => {
   const cluster = await start({ config: hasty })
   const controller = cluster.controller() as NodeId
   const [one = 0, two = 0] = others(controller)
@@ -172,27 +172,27 @@ test('one group in a partition is cut off from all others; one way is a partitio
 test('behind a partition a death goes unnoticed', async () => {
   const cluster = await start()
   const controller = cluster.controller() as NodeId
-  const [victim = 0] = others(controller)
-  cluster.partition([victim])
-  await cluster.kill(victim)
+  const [target = 0] = others(controller)
+  cluster.partition([target])
+  await cluster.kill(target)
   // Without the cut the killed node would be fenced within 200 ms (docs/decisions.md, 15).
   await sleep(600)
-  expect(cluster.node(controller).image.brokers.get(victim)?.fenced).toBe(false)
+  expect(cluster.node(controller).image.brokers.get(target)?.fenced).toBe(false)
   cluster.heal()
-  await until(() => cluster.node(controller).image.brokers.get(victim)?.fenced === true)
+  await until(() => cluster.node(controller).image.brokers.get(target)?.fenced === true)
 })
 
 test('a node that was killed and starts again behind a partition is taken back after heal', async () => {
   const cluster = await start({ config: hasty })
   const controller = cluster.controller() as NodeId
-  const [victim = 0] = others(controller)
-  const epoch = cluster.node(controller).image.brokers.get(victim)?.epoch ?? 0
-  cluster.partition([victim])
-  await cluster.kill(victim)
-  await cluster.restart(victim)
-  expect(cluster.explain().nodes[victim - 1]?.state).toBe('running')
-  expect(cluster.node(victim).image.brokers.size).toBeLessThan(3)
+  const [target = 0] = others(controller)
+  const epoch = cluster.node(controller).image.brokers.get(target)?.epoch ?? 0
+  cluster.partition([target])
+  await cluster.kill(target)
+  await cluster.restart(target)
+  expect(cluster.explain().nodes[target - 1]?.state).toBe('running')
+  expect(cluster.node(target).image.brokers.size).toBeLessThan(3)
   cluster.heal()
-  const registration = () => cluster.node(controller).image.brokers.get(victim)
+  const registration = () => cluster.node(controller).image.brokers.get(target)
   await until(() => registration()?.fenced === false && (registration()?.epoch ?? 0) > epoch)
 })

@@ -12,14 +12,14 @@ afterEach(() => {
 type Untyped = Record<string, (...args: unknown[]) => unknown>
 const untyped = (cluster: Cluster): Untyped => cluster as unknown as Untyped
 
-/** The error with which a call is refused. */
+/** Returns the error with which a call is refused. */
 const refusal = async (call: () => unknown): Promise<ClusterError> => {
   try {
     await call()
   } catch (error) {
     return error as ClusterError
   }
-  throw new Error(`${String(call)} is done without a word`)
+  throw new Error(`${String(call)} was not refused`)
 }
 
 test.for([
@@ -126,7 +126,7 @@ test('a controller answers a program that asks for nonsense, and lives on', asyn
   await cluster.createTopic({ name: 'orders' })
 })
 
-test('whoever waits for a cluster hears of a crash at once: which node, why, and how the cluster is', async () => {
+test('a crash ends a wait at once, and the error has the node, the cause and the state of the cluster', async () => {
   const cluster = await start()
   cluster.pause(2)
   const { controllerChannel } = cluster.node(1)
@@ -144,7 +144,7 @@ test('whoever waits for a cluster hears of a crash at once: which node, why, and
   })
 })
 
-test('timers that the test has frozen are named, with the cure', async () => {
+test('frozen timers cause an error that says what to do', async () => {
   const cure = "with vi.useFakeTimers({ toFake: ['Date'] })"
   vi.useFakeTimers()
   await expect(startCluster({ nodes: 1 })).rejects.toThrow(cure)

@@ -43,14 +43,14 @@ test('a dead node leads and coordinates nothing, from the moment of its death', 
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   await joinGroup(cluster, 'billing', 'orders')
-  const victim = cluster.coordinatorOf('billing') as NodeId
-  const led = [0, 1, 2].filter(partition => cluster.leaderOf('orders', partition) === victim)
+  const target = cluster.coordinatorOf('billing') as NodeId
+  const led = [0, 1, 2].filter(partition => cluster.leaderOf('orders', partition) === target)
   expect(led).toHaveLength(1)
-  const killed = cluster.kill(victim)
+  const killed = cluster.kill(target)
   expect(cluster.leaderOf('orders', led[0] as number)).toBe(null)
   expect(cluster.coordinatorOf('billing')).toBe(null)
   await killed
-  await until(() => ![null, victim].includes(cluster.coordinatorOf('billing')))
+  await until(() => ![null, target].includes(cluster.coordinatorOf('billing')))
 })
 
 test('the lag of a group is what it has not committed, from the start of the log to its high watermark', async () => {

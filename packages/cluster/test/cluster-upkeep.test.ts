@@ -40,7 +40,7 @@ async function send(cluster: Cluster, topic: string, records: readonly Sent[]): 
 const valuesIn = async (cluster: Cluster, topic: string, offset = 0): Promise<string[]> =>
   (await leaderClient(cluster, topic, 0).consume(topic, 0, offset)).values
 
-test('after compact, consumers read the last value of each key alone, whoever leads', async () => {
+test('after compact, consumers read only the last value of each key, whichever node leads', async () => {
   const cluster = await start()
   const configs = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': DAY_MS }
   await cluster.createTopic({ name: 'prices', partitions: 1, configs })
@@ -58,7 +58,7 @@ test('after compact, consumers read the last value of each key alone, whoever le
   expect(await valuesIn(cluster, 'prices')).toEqual(['3', '4'])
 })
 
-test('what a topic does not do is refused in words', async () => {
+test('compact and expire refuse a topic with another cleanup.policy', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders' })
   await cluster.createTopic({ name: 'prices', configs: { 'cleanup.policy': 'compact' } })
@@ -69,7 +69,7 @@ test('what a topic does not do is refused in words', async () => {
   await expect(cluster.expire('returns')).rejects.toThrow('expire: there is no topic returns')
 })
 
-test('expire removes what is too old to the record, and what is too much', async () => {
+test('expire removes exactly the records beyond the retention by time and by size', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, configs: { 'retention.ms': DAY_MS } })
   await send(cluster, 'orders', [
@@ -90,7 +90,7 @@ test('expire removes what is too old to the record, and what is too much', async
   expect(cluster.lagOf('nobody', 'few')).toBe(3)
 })
 
-test('the date jumps a week at once: nobody is taken for dead, and what is too old goes', async () => {
+test('a jump of the date by a week fences no node, and deletes old records', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   await send(cluster, 'orders', [{ value: 'old' }])

@@ -35,15 +35,15 @@ test('what is produced to the leader with acks=all is consumed from it', async (
 test('killing the node that leads and controls loses no acknowledged record, and writing goes on at once', async () => {
   const cluster = await start({ config: { 'min.insync.replicas': '2' } })
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
-  const victim = cluster.controller() as NodeId
-  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === victim) as number
+  const target = cluster.controller() as NodeId
+  const partition = [0, 1, 2].find(index => cluster.leaderOf('orders', index) === target) as number
   const acknowledged: string[] = []
   for (let index = 0; index < 20; index++) {
     await produceSomewhere(cluster, 'orders', partition, `before ${index}`)
     acknowledged.push(`before ${index}`)
   }
   const killedAtMs = performance.now()
-  await cluster.kill(victim)
+  await cluster.kill(target)
   await produceSomewhere(cluster, 'orders', partition, 'first after')
   // Kafka takes nine seconds. Here a broken connection is evidence (docs/decisions.md, 15).
   expect(performance.now() - killedAtMs).toBeLessThan(3_000)
@@ -54,19 +54,19 @@ test('killing the node that leads and controls loses no acknowledged record, and
   }
   const { values } = await leaderClient(cluster, 'orders', partition).consume('orders', partition)
   expect(values).toEqual(acknowledged)
-  expect(cluster.controller()).not.toBe(victim)
+  expect(cluster.controller()).not.toBe(target)
 })
 
 test('a killed node comes back, catches up and is in the ISR again', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })
   await produceSomewhere(cluster, 'orders', 0, 'one')
-  const victim = cluster.leaderOf('orders', 0) as NodeId
-  await cluster.kill(victim)
+  const target = cluster.leaderOf('orders', 0) as NodeId
+  await cluster.kill(target)
   await produceSomewhere(cluster, 'orders', 0, 'two')
-  await cluster.restart(victim)
+  await cluster.restart(target)
   await cluster
-    .node(victim)
+    .node(target)
     .whenImage(image => image.topicsByName.get('orders')?.partitions[0]?.isr.length === 3)
   await produceSomewhere(cluster, 'orders', 0, 'three')
   const { values } = await leaderClient(cluster, 'orders', 0).consume('orders', 0)

@@ -9,7 +9,7 @@ const metadataLog = {
 }
 const controllers = { includeClusterAuthorizedOperations: false, endpointType: 2 }
 
-/** The ports on which nodes connect to each other, by node id. */
+/** Returns the ports on which nodes connect to each other, by node id. */
 async function nodePorts(cluster: Cluster): Promise<ReadonlyMap<number, number>> {
   const { nodes = [] } = await clientOf(cluster, 1).request(apis.describeQuorum, 2, metadataLog)
   return new Map(nodes.map(({ nodeId, listeners }) => [nodeId, listeners[0]?.port ?? 0]))
@@ -30,7 +30,7 @@ test('every node tells tools where the controllers are, and which is active, on 
   }
 })
 
-test('what changes the cluster may be sent to any controller', async () => {
+test('a request that changes the cluster may be sent to any controller', async () => {
   const cluster = await start({ nodes: 3 })
   for (const [nodeId, port] of await nodePorts(cluster)) {
     const client = new KafkaClient(port)
@@ -54,7 +54,7 @@ test('what changes the cluster may be sent to any controller', async () => {
   expect(topics.map(({ name }) => name).toSorted()).toEqual(['by-1', 'by-2', 'by-3'])
 })
 
-test('records are neither written nor read there: the request closes the connection', async () => {
+test('a request for records on the controller listener closes the connection', async () => {
   const cluster = await start()
   const [port = 0] = (await nodePorts(cluster)).values()
   await expect(new KafkaClient(port).metadata()).rejects.toThrow('connection closed')

@@ -3,7 +3,7 @@ import type { NodeId } from '@trimaran/common'
 import type { PartitionAccount } from '../src/index.ts'
 import { leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
 
-test('a cluster explains itself: who leads what, what is in sync, what is committed', async () => {
+test('explain shows leaders, ISRs and high watermarks', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 2 })
   const client = leaderClient(cluster, 'orders', 1)
@@ -30,7 +30,7 @@ test('a cluster explains itself: who leads what, what is in sync, what is commit
   expect(text).toMatch(/^orders +1 +\d +0 +\d,\d,\d +\d,\d,\d +2 +1:2 2:2 3:2$/m)
 })
 
-test('and what is wrong with it: nodes, links, requests, clock', async () => {
+test('explain shows the faults of nodes, links, requests and the clock', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0) as NodeId
@@ -68,7 +68,7 @@ test('a deposed leader that does not know it is named', async () => {
   expect(String(cluster.explain())).toContain(`node ${deposed} still believes to lead it`)
 })
 
-test('a partition without a leader says whom it waits for, and what an unclean election would lose', async () => {
+test('a partition without a leader says which node it waits for, and what an unclean election would lose', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
   const partition = (): PartitionAccount | undefined => cluster.explain().partitions[0]

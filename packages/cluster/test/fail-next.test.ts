@@ -38,7 +38,7 @@ test('the next two produces fail with the error, nothing is stored of them, and 
   expect((await client.consume('orders', 0)).values).toEqual(['three'])
 })
 
-test('only the topic fails that is named; the rest of the same request is carried out', async () => {
+test('only the named topic fails, and the rest of the same request is carried out', async () => {
   const cluster = await start({ nodes: 1 })
   for (const name of ['orders', 'payments']) await cluster.createTopic({ name, partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -81,7 +81,7 @@ test('a topic that a request names by its id only is known by its name', async (
   ])
 })
 
-test('only the node fails that is named, and not after it was cancelled', async () => {
+test('only the named node fails, and only until the failure is cancelled', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const leaders = [0, 1, 2].map(partition => cluster.leaderOf('orders', partition) as NodeId)
@@ -178,7 +178,7 @@ test('an answer comes as late as it is told to, by the clock of the cluster', as
   await late.happened
 })
 
-test('what has happened as often as it should is told, and what was cancelled before is, too', async () => {
+test('happened resolves after the last failed request, and rejects if it is cancelled before', async () => {
   const cluster = await start({ nodes: 1 })
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
@@ -192,7 +192,7 @@ test('what has happened as often as it should is told, and what was cancelled be
   await expect(never.happened).rejects.toThrow('cancelled when 1 of its requests had not come yet')
 })
 
-test('what no request can be answered with is refused at the call', async () => {
+test('failNext refuses impossible options at the call', async () => {
   const cluster = await start({ nodes: 1 })
   const error = 'REQUEST_TIMED_OUT'
   const bad: [Parameters<typeof cluster.failNext>[0], string][] = [
@@ -211,7 +211,7 @@ test('what no request can be answered with is refused at the call', async () => 
   for (const [options, text] of bad) expect(() => cluster.failNext(options)).toThrow(text)
 })
 
-/** A request with two of everything. */
+/** Returns a request with two of everything. */
 function sample(fields: Struct, seed: { next: number }): Record<string, unknown> {
   const one = ({ wire, facts }: Field): unknown => {
     if (typeof wire === 'object' && 'array' in wire) return [one(wire.array), one(wire.array)]
@@ -224,7 +224,7 @@ function sample(fields: Struct, seed: { next: number }): Record<string, unknown>
   return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, one(field)]))
 }
 
-/** Every `errorCode` in a decoded answer that is on the wire in this version. */
+/** Returns every `errorCode` in a decoded answer that is on the wire in this version. */
 function codesIn(fields: Struct, value: Record<string, unknown>, version: number): number[] {
   return Object.entries(fields).flatMap(([name, { wire, facts }]) => {
     if (facts.since !== undefined && !inVersions(facts.since, version)) return []

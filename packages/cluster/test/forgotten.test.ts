@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 
 const source = (file: string): string => JSON.stringify(new URL(`../src/${file}`, import.meta.url))
 
-/** What a script prints until it ends, or until it has printed `enough`. */
+/** Returns what a script prints until it ends, or until it has printed `enough`. */
 function saidBy(script: string, enough: string): Promise<string> {
   const child = spawn(process.execPath, ['--input-type=module', '--eval', script])
   return new Promise(resolve => {

@@ -4,7 +4,7 @@ import { LinkFaults } from '../src/in-process/link-faults.ts'
 import { PauseGate } from '../src/in-process/pause-gate.ts'
 import type { PeerLinks, PeerReceiver } from '@trimaran/server/rpc/peer-links'
 
-/** Two nodes whose frames arrive at once; what the links tell comes from the test. */
+/** Links two nodes whose frames arrive at once. The test supplies the events of the links. */
 function pair() {
   const faults = new LinkFaults()
   const receivers = new Map<NodeId, PeerReceiver>()
@@ -42,7 +42,7 @@ test('a cut has a direction; what is sent into it is taken and lost', () => {
   expect(take()).toEqual(['1 says again'])
 })
 
-test('a break is not heard through a cut; heal tells it, and tells of a link that lost frames', () => {
+test('a cut hides a broken link, and heal reports it and the links that lost frames', () => {
   const { faults, take, told } = pair()
   told(1)?.reachable(2)
   told(2)?.reachable(1)
@@ -62,7 +62,7 @@ test('a break is not heard through a cut; heal tells it, and tells of a link tha
   expect(take().toSorted()).toEqual(['1: 2 is reachable', '2: 1 is reachable'])
 })
 
-test('a paused node gets everything in order when it goes on, and says only then what it had to say', () => {
+test('a paused node receives and sends its frames in order when it is resumed', () => {
   const { faults, take, one, two, told } = pair()
   told(2)?.reachable(1)
   take()
@@ -77,7 +77,7 @@ test('a paused node gets everything in order when it goes on, and says only then
   expect(take()).toEqual(['2 says first', '1 says late', '2 says second', '2: 1 is reachable'])
 })
 
-test('a paused node is kept a bounded number of bytes', () => {
+test('only a bounded number of bytes waits for a paused node', () => {
   const { take, one, two } = pair()
   one.gate.pause()
   const mebibyte = 'x'.repeat(1024 * 1024)

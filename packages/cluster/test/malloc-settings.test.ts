@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { mallocSettings } from '../src/processes/processes.ts'
 
-test("a container's node has malloc's settings of a local cluster's", () => {
+test('nodes have the same malloc settings in a container as in a local cluster', () => {
   const path = join(import.meta.dirname, '../../../deploy/Dockerfile')
   const inImage = readFileSync(path, 'utf8').matchAll(/(MALLOC_\w+)=(\S+)/g)
   expect(Object.fromEntries([...inImage].map(([, name, value]) => [name, value]))).toEqual(

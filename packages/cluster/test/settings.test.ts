@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { shownSettings } from '../src/processes/settings.ts'
 
-test('settings are shown, passwords and what nobody knows are not', async () => {
+test('settings are shown, except the values of passwords and of unknown keys', async () => {
   const settings = {
     'log.level': 'debug',
     'num.io.threads': '4',

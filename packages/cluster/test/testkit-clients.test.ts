@@ -75,7 +75,7 @@ test('Confluent has the settings of kafkajs one level lower', () => {
   expect(seen).toMatchObject([{ kafkaJS: { brokers: cluster.brokers, clientId: 'shop' } }])
 })
 
-test('what is no known client is told what is', () => {
+test('connect refuses an unknown client, and names the known ones', () => {
   expect(() => cluster.connect(Map)).toThrow('connect: Map is of no client that is known here')
   const instance = new Kafka({ brokers: [] }) as unknown as typeof Kafka
   expect(() => cluster.connect(instance)).toThrow('is no class; give it Kafka of kafkajs')

@@ -37,7 +37,7 @@ test('workers have clusters of their own, and names that do not collide', async 
   expect(next.leaderOf('orders', 0)).toBe(null)
 })
 
-test('what another process has answers at once, as it would here', async () => {
+test('a cluster in another process answers synchronously where a local one does', async () => {
   await using cluster = (await one.lend(options, waitMs)).cluster
   await cluster.createTopic({
     name: 'orders',
@@ -106,13 +106,13 @@ test('a host that cannot start says why', async () => {
   })
 })
 
-test('a cluster that was given back is not to be had any more', async () => {
+test('a cluster that was given back refuses further calls', async () => {
   const { cluster, end } = await one.lend(options, waitMs)
   await end()
   expect(() => cluster.controller()).toThrow('the test has ended')
 })
 
-test('nobody is let in without the secret', async () => {
+test('the host refuses a connection without the secret', async () => {
   const path = process.env[HOST_VARIABLE]?.split('@')[1] ?? ''
   const socket = createConnection(path)
   const wrong = Buffer.alloc(68, 'x')

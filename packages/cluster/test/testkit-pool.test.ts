@@ -21,14 +21,14 @@ test('a cluster that is given back is lent again, as new', async () => {
   expect(again.clock.nowMs()).toBeLessThan(Date.now() + 1000)
 })
 
-test('who wants another kind of cluster gets another one', async () => {
+test('a test that asks for other options gets another cluster', async () => {
   const first = await pool.lend(options)
   pool.giveBack(first)
   const other = await pool.lend({ nodes: 1, config: { 'num.partitions': 3 } })
   expect(other).not.toBe(first)
 })
 
-test('what cannot be reset is replaced', async () => {
+test('a cluster that cannot be reset is replaced', async () => {
   const first = await pool.lend(options)
   await first.addNode()
   pool.giveBack(first)

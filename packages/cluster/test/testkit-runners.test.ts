@@ -31,7 +31,7 @@ test('a file of node:test ends, even if a test fails while its consumer runs', a
   })
 })
 
-test('any other runner lends its functions', async () => {
+test('testsFor gives clusters to the tests of any other runner', async () => {
   const hooks: (() => Promise<void>)[] = []
   const bodies = new Map<string, () => Promise<void>>()
   const add = (name: string, body: () => Promise<void>): void => void bodies.set(name, body)

@@ -10,13 +10,13 @@ beforeAll(async () => {
 afterAll(() => cluster.stop())
 beforeEach(() => cluster.reset())
 
-test('a cluster of the test kit is a Cluster as before', () => {
+test('a cluster of the test kit is a Cluster', () => {
   expect(cluster).toBeInstanceOf(Cluster)
   expect(cluster.node(1).status().nodeId).toBe(1)
 })
 
 describe('records', () => {
-  test('what is produced can be read, with objects as JSON', async () => {
+  test('produced records can be read, with objects as JSON', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 3 })
     const stored = await cluster.produce(
       'orders',
@@ -65,7 +65,7 @@ describe('records', () => {
     expect(performance.now() - startedMs).toBeLessThan(4000)
   })
 
-  test('what is let fail are the requests of clients, not those of the kit', async () => {
+  test('failNext fails the requests of clients, not those of the test kit', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1 })
     const failure = cluster.failNext({ api: 'produce', error: 'TOPIC_AUTHORIZATION_FAILED' })
     await cluster.produce('orders', { key: 'a' })
@@ -77,7 +77,7 @@ describe('records', () => {
     expect(failure.left).toBe(0)
   })
 
-  test('mistakes are answered with what is right', async () => {
+  test('the error for a wrong argument says what would be right', async () => {
     await cluster.createTopic({ name: 'orders', partitions: 1 })
     await expect(cluster.createTopic('orders' as never)).rejects.toThrow(
       "createTopic: 'orders' is no object of options, as in { name: … }",
@@ -133,7 +133,7 @@ describe('until', () => {
     expect(await cluster.until.leader('orders', 0)).not.toBe(leader)
   })
 
-  test('what does not come is told with what is there', async () => {
+  test('a wait that times out says what it has found instead', async () => {
     const options = { timeoutMs: 20 }
     await cluster.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
     await expect(cluster.until.stored('orders', 2, options)).rejects.toThrow(

@@ -54,7 +54,7 @@ test('a lost node is replaced by another one while records are written, and none
   await expect.poll(missing, { timeout: 10_000 }).toEqual([])
 })
 
-test('a node that joined comes back by what its log says, wherever its first contacts are', async () => {
+test('a joined node finds the quorum by its log after a restart, without its first contacts', async () => {
   const cluster = await start()
   const added = await cluster.addNode()
   await cluster.addVoter(added)
@@ -66,7 +66,7 @@ test('a node that joined comes back by what its log says, wherever its first con
   expect(voterIds(cluster, 1)).toEqual([2, 3, 4])
 })
 
-test('a node that knows one other, who does not lead, is told who does and where', async () => {
+test('a node whose only contact is a follower learns the address of the leader from it', async () => {
   const cluster = await start()
   const contact = cluster.nodeIds.find(id => id !== cluster.controller()) as NodeId
   const added = await cluster.addNode([contact])
@@ -86,7 +86,7 @@ test('a leader that is removed is followed by another, and goes on as a broker',
   await expect(cluster.addVoter(leader)).rejects.toThrow(/is a voter already/)
 })
 
-test('the only voter stays, and a voter that would be missed', async () => {
+test('neither the only voter nor one that the majority needs can be removed', async () => {
   const alone = await start({ nodes: 1 })
   await expect(alone.removeVoter(1)).rejects.toThrow(/only voter/)
   await expect(alone.removeVoter(7)).rejects.toThrow(/No voter is node 7/)

@@ -1,9 +1,9 @@
-/** What the abuses have in common: their target, and how they start and stop. */
+/** All abuses share these types and helpers. */
 import { connect as connectTcp, type Socket } from 'node:net'
 import { encodeRequest, type Api, type Encodable, type Struct } from '@trimaran/protocol'
 import type { Address, TopicLayout } from '../client.ts'
 
-/** What an abuse is aimed at: a topic that is not the well-behaved client's. */
+/** An abuse has a topic of its own, apart from that of the well-behaved client. */
 export interface Target {
   readonly addresses: readonly Address[]
   readonly topic: string
@@ -24,7 +24,7 @@ export type Start = (target: Target) => Promise<Attack>
 const tickMs = 10
 
 /**
- * Asks `send` for so many requests a second, evenly. What is late after a stall is asked for at once. The result ends
+ * Calls `send` for so many requests a second, evenly, and catches up at once after a stall. The returned function stops
  * it.
  */
 export function paced(perSecond: number, send: (count: number) => void): () => void {
@@ -60,7 +60,7 @@ export function open(address: Address): Promise<Socket> {
   })
 }
 
-/** The partitions of each leader, and where it listens. */
+/** Returns the partitions of each leader, and where it listens. */
 export function ledOf({
   layout,
 }: Target): readonly { readonly address: Address; readonly partitions: readonly number[] }[] {

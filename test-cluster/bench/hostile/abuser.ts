@@ -12,7 +12,7 @@ export interface Order {
   readonly abuse: AbuseName
   readonly target: Omit<Target, 'layout'>
 }
-/** What the abuser sends: `begun`, and then its report when it was told to stop. */
+/** The abuser sends `begun`, and then its report when it is told to stop. */
 export type Word =
   | { readonly kind: 'begun' }
   | { readonly kind: 'ended'; readonly told: Told; readonly cpuMs: number }

@@ -21,7 +21,7 @@ export interface Abuse {
   /** By how much the RSS of the three nodes may grow, and why. */
   readonly growthMaxMb: number
   readonly growthWhy: string
-  /** Creates what the abuse needs; absent: it needs nothing. */
+  /** Creates what the abuse needs; absent means that it needs nothing. */
   readonly prepare?: (addresses: readonly Address[], topic: string) => Promise<void>
 }
 

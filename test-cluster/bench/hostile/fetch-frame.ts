@@ -3,7 +3,7 @@ import { frameOf } from './abuse.ts'
 
 const version = 12
 
-/** A fetch from the beginning of each partition. */
+/** Returns a fetch from the beginning of each partition. */
 export const fetchFrame = (
   topic: string,
   partitions: readonly number[],

@@ -80,7 +80,7 @@ test('a promise about the ratio is judged where there is something beside, and f
   expect(ratioVerdict({ ...figure([11]), ratioMust: { atLeast: 1.2 }, beside: [10] })).toBe(false)
 })
 
-test('what must be of the ratio stands beside it, with its verdict, in every report', () => {
+test('every report shows the bound of a ratio and its verdict', () => {
   const kept = {
     ...figure([2], [{ of: 'median', below: 1 }]),
     beside: [40],
@@ -162,7 +162,7 @@ test('only what stands between the markers of a page is replaced', () => {
   expect(replaceBlock('<!-- bench:end --><!-- bench:start -->', 'new')).toBeNull()
 })
 
-test('what is asked for in a wrong way is refused before anything starts', () => {
+test('wrong arguments are refused before anything starts', () => {
   const names = ['start', 'memory']
   expect(parseOptions(['--only', 'start,memory', '--rounds', '3'], names)).toMatchObject({
     only: ['start', 'memory'],

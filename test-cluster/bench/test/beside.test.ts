@@ -44,7 +44,7 @@ async function cluster(): Promise<readonly Address[]> {
   return parseBootstrap(started.bootstrapServers)
 }
 
-test('the verb stands where its place is, with whatever comes after it, or at the end', () => {
+test('the verb replaces {} in the control command, or is appended to it', () => {
   expect(withVerb('./kafka {} --dir /k --heap 1g', 'kill 2')).toBe(
     './kafka kill 2 --dir /k --heap 1g',
   )
@@ -52,7 +52,7 @@ test('the verb stands where its place is, with whatever comes after it, or at th
 })
 
 test.runIf(isLinux)(
-  'who listens on a port is found, on IPv4 and IPv6, once for several ports',
+  'the process that listens on a port is found, on IPv4 and IPv6, once for several ports',
   async () => {
     const ports = [await listen('127.0.0.1'), await listen('0.0.0.0'), await listen('::')]
     const addresses = ports.map(port => ({ host: 'localhost', port }))
@@ -83,7 +83,7 @@ test('a port on which nobody listens and another machine have no processes, and 
   })
 })
 
-test('who is connected from a port does not listen on it', async () => {
+test('a process that is connected from a port does not count as its listener', async () => {
   const client = connectTcp({ host: '127.0.0.1', port: await listen('127.0.0.1') })
   onTestFinished(() => void client.destroy())
   await new Promise<void>(settle => client.once('connect', () => settle()))
@@ -164,7 +164,7 @@ test('without a control command the cluster is left as it is', async () => {
   expect(noteOf(null, needs)).toBe('')
 })
 
-test('what is not known of the cluster beside leaves the figure ours alone', () => {
+test('a figure has only our samples if those of the cluster beside are unknown', () => {
   const note = ''
   expect(pairOf({ ours: [1, 2], beside: [3], note }, each => each)).toEqual({
     samples: [1, 2],
@@ -177,7 +177,7 @@ test('what is not known of the cluster beside leaves the figure ours alone', () 
   expect(() => pairOf({ ours: [null], beside: [3], note }, each => each)).toThrow('/proc')
 })
 
-test('topics by the hundred are made, led by who the metadata says, and removed', async () => {
+test('topics by the hundred are created, led as the metadata says, and deleted', async () => {
   const addresses = await cluster()
   const names = topicsOf('many', 120)
   await createTopics(addresses, names, 2)

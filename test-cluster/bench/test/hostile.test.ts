@@ -72,7 +72,7 @@ test('there are six abuses, each with a bound that is explained', () => {
   }
 })
 
-test('what is paced comes at its rate, and not after its end', async () => {
+test('paced requests come at their rate, and none after the end', async () => {
   let sent = 0
   const end = paced(1_000, count => (sent += count))
   const startMs = performance.now()

@@ -1,6 +1,6 @@
 /** The table of clients in docs/compatibility.md. */
 
-/** What one client has reported of itself and of each step. Null: the step went well. */
+/** What one client has reported of itself and of each step. Null means that the step went well. */
 export interface ClientReport {
   readonly client: string
   readonly version: string
@@ -29,7 +29,7 @@ function row({ client, version, steps }: ClientReport): string {
   return `| ${[client, version, ...cells].join(' | ')} |`
 }
 
-/** The page with a table of these reports in place of the old one. */
+/** Returns the page with a table of these reports in place of the old one. */
 export function withTable(page: string, reports: readonly ClientReport[]): string {
   const from = page.indexOf(begin)
   const to = page.indexOf(end)

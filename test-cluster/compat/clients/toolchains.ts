@@ -82,7 +82,7 @@ export const anyToolchain = there.length > 0
 
 export interface Built {
   readonly programs: readonly Program[]
-  /** False: some clients are missing here. */
+  /** False means that some clients are missing here. */
   readonly isWhole: boolean
 }
 

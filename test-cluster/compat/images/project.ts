@@ -86,7 +86,7 @@ export class ComposeProject {
     rmSync(this.#directory, { recursive: true, force: true })
   }
 
-  /** A client on this machine. It can use the ports that the file names, and the names of the containers. */
+  /** Returns a client on this machine. It can use the ports that the file names, and the names of the containers. */
   async client(): Promise<Kafka> {
     const ids = await this.#containers()
     const format =

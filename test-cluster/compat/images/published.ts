@@ -28,7 +28,8 @@ export interface Published {
   /** Files beside the compose file that it mounts. */
   readonly files?: Readonly<Record<string, string>>
   /**
-   * The topic that the file creates by itself. Absent: the test creates one with Kafka's script in the first container.
+   * The topic that the file creates by itself. Absent means that the test creates one with Kafka's script in the first
+   * container.
    */
   readonly topic?: string
 }

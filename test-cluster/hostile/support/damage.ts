@@ -44,7 +44,7 @@ export const filesOf = (directory: string, suffix: string): string[] =>
 export const activeSegment = (dataDirectory: string, topic: string, partition: number): string =>
   filesOf(join(dataDirectory, `${topic}-${partition}`), '.log').at(-1) as string
 
-/** Mounts a file system of this size. Null: this process may not mount one. */
+/** Mounts a file system of this size. Null means that this process may not mount one. */
 export function mountSmallDisk(directory: string, size: string): SmallDisk | null {
   mkdirSync(directory, { recursive: true })
   try {

@@ -2,7 +2,7 @@ import type { Prng } from '@trimaran/common'
 import { encodeRequest, inVersions, versionRange } from '@trimaran/protocol'
 import type { Api, Encodable, Field, Struct } from '@trimaran/protocol'
 
-/** A request as bytes, without its size. Its arrays are empty or have one element each. */
+/** Returns a request as bytes, without its size. Its arrays are empty or have one element each. */
 export function minimalFrame(api: Api, version: number, elements: 0 | 1): Buffer {
   const body = structOf(api.request, version, elements) as Encodable<Struct>
   const header = { correlationId: 1, clientId: 'fuzz' }

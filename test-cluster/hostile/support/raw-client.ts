@@ -59,7 +59,7 @@ export class RawClient {
     this.socket.write(bytes)
   }
 
-  /** The next whole response, without its size. Null: the connection has ended before it. */
+  /** Returns the next whole response, without its size. Null means that the connection has ended before it. */
   async frame(): Promise<Buffer | null> {
     const timer = setTimeout(() => this.socket.destroy(), timeoutMs)
     try {
@@ -98,7 +98,7 @@ export class RawClient {
       topicData: [{ name: place.topic, partitionData: [{ index: place.partition, records }] }],
     })
     const answer = responses[0]?.partitionResponses[0]
-    if (answer === undefined) throw new Error('a produce answer without its partition')
+    if (answer === undefined) throw new Error('the produce response lacks its partition')
     return answer
   }
 
@@ -107,7 +107,7 @@ export class RawClient {
   }
 }
 
-/** A request with its size in front. */
+/** Returns a request with its size in front. */
 export function requestBytes<Q extends Struct, R extends Struct>(
   api: Api<Q, R>,
   version: number,

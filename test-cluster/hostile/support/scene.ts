@@ -104,7 +104,7 @@ async function createTopic(
   )
 }
 
-/** How long an ApiVersions request takes on an open connection. */
+/** Returns how long an ApiVersions request takes on an open connection. */
 export async function answerTimeMs(port: number): Promise<number> {
   const client = await RawClient.connect(port)
   let bestMs = Infinity

@@ -1,6 +1,6 @@
 import type { History, PartitionName } from './history.ts'
 
-/** A promise that was not kept, and what to look for in the history to see it. */
+/** Describes a broken promise, and where the history shows it. */
 export interface Anomaly {
   /** The id of the invariant in docs/invariants.md. */
   readonly id: string

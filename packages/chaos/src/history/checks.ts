@@ -16,7 +16,7 @@ import { realtimeInversions } from './realtime-inversion.ts'
 import { sendsOutOfOrder } from './send-order.ts'
 import { brokenTransactions } from './transactions.ts'
 
-/** Everything that can be said of a history without looking into the cluster, one anomaly after the other. */
+/** Yields every anomaly that the history shows by itself, without a look into the cluster. */
 export function* findAnomalies(
   history: History,
   options?: LostWriteOptions,

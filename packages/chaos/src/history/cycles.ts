@@ -185,7 +185,7 @@ interface Visit {
   readonly next: Iterator<Op>
 }
 
-/** Strongly connected components of more than one (Tarjan), without recursion. */
+/** Yields the strongly connected components of several operations, by Tarjan's algorithm without recursion. */
 function* cyclesIn(ops: readonly Op[], edges: readonly Edges[]): Generator<Op[]> {
   const index = new Map<Op, number>()
   const low = new Map<Op, number>()

@@ -13,11 +13,13 @@ export interface Operation {
   readonly what: string
 }
 
-/** As many as fit on a screen. A lost record takes its send, nearby faults and the reads of its neighbours. */
+/**
+ * This many operations fit on a screen. A lost record needs its send, nearby faults and the reads of its neighbours.
+ */
 const operationsMax = 14
 const neighbours = 1
 
-/** Everything that touches the anomaly's values and offsets, and what was done to the cluster meanwhile. */
+/** Collects the operations that touch the anomaly's values and offsets, and the faults between them. */
 export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   const values = new Set(anomaly.values)
   const near = new Set<number>()
@@ -43,7 +45,7 @@ const holdsOne = ({ baseOffset, values, status }: Send, offsets: readonly number
   baseOffset >= 0 &&
   offsets.some(offset => offset >= baseOffset && offset < baseOffset + values.length)
 
-/** `3`, or `3 to 7`. */
+/** Returns `3`, or `3 to 7`. */
 const range = (first: number, count: number): string =>
   count === 1 ? String(first) : `${first} to ${first + count - 1}`
 
@@ -73,7 +75,7 @@ const pollWords = ({ process, stream, endedAt }: Poll, records: Poll['records'])
   what: `reads ${records.map(({ offset, value }) => `${value} at ${offset}`).join(', ')}`,
 })
 
-/** The first operations and the last ones, with the faults from the first to the last. */
+/** Returns the first operations and the last ones, with the faults from the first to the last. */
 function withFaults({ faults }: History, operations: readonly Operation[]): Operation[] {
   const sorted = operations.toSorted((a, b) => a.at - b.at)
   const half = operationsMax / 2

@@ -1,6 +1,6 @@
 /**
- * What clients did and what they were told. Anomalies are computed from that alone, so that simulated and real clients
- * can be judged in the same way. Times are those of any clock that all clients share.
+ * A history records the requests of clients and the responses. Anomalies are computed from it alone, so that simulated
+ * and real clients are judged in the same way. Times are those of any clock that all clients share.
  */
 
 import { KeyedLog } from './keyed-log.ts'
@@ -56,7 +56,7 @@ export interface Transaction {
 
 /** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
 export interface CompactedPartition {
-  /** Records that are older may be gone altogether; Infinity: only compaction takes records away. */
+  /** Records that are older may be gone altogether; Infinity means that only compaction takes records away. */
   readonly retentionMs: number
 }
 
@@ -127,13 +127,13 @@ export interface OffsetFetch {
   readonly endedAt: number
 }
 
-/** What was done to the cluster. No anomaly depends on it, but people want to see it among the operations. */
+/** No anomaly depends on a fault, but people want to see the faults among the operations. */
 export interface Fault {
   readonly what: string
-  /** -1: the whole cluster. */
+  /** This is -1 if the fault concerns the whole cluster. */
   readonly node: number
   readonly at: number
-  /** False: it takes a fault back, as `start` and `resume` do. */
+  /** False means that it takes a fault back, as `start` and `resume` do. */
   readonly harms: boolean
 }
 
@@ -154,13 +154,13 @@ export class History {
   readonly deleted = new Set<PartitionName>()
   /** Partitions that were read to their end after everything else was over. */
   readonly finallyRead = new Set<PartitionName>()
-  /** The streams that did so, if they are known. What they were not given is lost, even if others had read it. */
+  /** These streams made the final reads. A record that they did not get is lost, even if others had read it. */
   readonly finalStreams = new Map<PartitionName, string>()
 }
 
 /**
- * All that was ever seen in a partition: which values at which offset, by acknowledgements and by polls. Nearly every
- * offset has one value and every value one offset, so only those that have more cost a set.
+ * Holds the values that acknowledgements and polls have shown at each offset of a partition. Nearly every offset has
+ * one value and every value one offset, so only those that have more cost a set.
  */
 export class SeenLog {
   readonly #valueByOffset = new Map<number, number>()
@@ -176,7 +176,7 @@ export class SeenLog {
   polledEnd = 0
   /** Records below this offset may be gone: a client has deleted them, or the leader has reported a later start. */
   deletedBelow = 0
-  /** What compaction may take from the partition; null: it keeps every record. */
+  /** Tells which records compaction may remove. It is null if the partition is not compacted. */
   keyed: KeyedLog | null = null
 
   add(offset: number, value: number): void {
@@ -185,7 +185,7 @@ export class SeenLog {
     this.#offsets = null
   }
 
-  /** The first offset at which the value was seen. */
+  /** Returns the first offset at which the value was seen. */
   offsetOf(value: number): number | undefined {
     return this.#offsetByValue.get(value)
   }
@@ -230,14 +230,16 @@ function noteOne(
   else if (known !== found) more.set(key, (more.get(key) ?? new Set([known])).add(found))
 }
 
-/** Every value that any consumer has read. */
+/** Returns every value that any consumer has read. */
 export function readsByValue({ polls }: History): ReadonlySet<number> {
   const read = new Set<number>()
   for (const { records } of polls) for (const { value } of records) read.add(value)
   return read
 }
 
-/** The status of a send's records: if their transaction was aborted, acknowledged ones are not written either. */
+/**
+ * Returns the status of a send's records: if their transaction was aborted, acknowledged ones are not written either.
+ */
 export function statusIn(
   transactions: ReadonlyMap<number, Transaction>,
   { status, transaction }: Send,
@@ -246,11 +248,11 @@ export function statusIn(
   return whole === undefined || status === 'failed' ? status : whole === 'acked' ? status : whole
 }
 
-/** The transactions of a history by their ids. */
+/** Indexes the transactions of a history by their ids. */
 export const transactionsById = ({ transactions }: History): ReadonlyMap<number, Transaction> =>
   new Map(transactions.map(transaction => [transaction.id, transaction]))
 
-/** What all consumers together have seen of each partition. */
+/** Returns what all consumers together have seen of each partition. */
 export function seenLogs(history: History): Map<PartitionName, SeenLog> {
   const logs = new Map<PartitionName, SeenLog>()
   const logOf = (partition: PartitionName): SeenLog => {
@@ -307,7 +309,7 @@ function noteDeleted(log: SeenLog, below: number): void {
   log.deletedBelow = Math.max(log.deletedBelow, below)
 }
 
-/** The offset below which a deletion may have removed records. */
+/** Returns the offset below which a deletion may have removed records. */
 function endOf({ offset, status, lowWatermark }: Deletion): number {
   if (status === 'failed') return 0
   if (offset >= 0) return offset

@@ -12,7 +12,7 @@ import type {
   Transaction,
 } from './history.ts'
 
-/** What is wrong with a line, in words for the author of the history. */
+/** Tells the author of a history what is wrong with a line. */
 export class HistoryFormatError extends Error {
   override readonly name = 'HistoryFormatError'
 }

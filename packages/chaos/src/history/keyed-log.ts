@@ -12,7 +12,7 @@ export interface KeyedWrite {
   readonly invokedAt: number
 }
 
-/** What was sent to a compacted partition, by key. */
+/** Holds the writes to a compacted partition, by key. */
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()
   /** The time from which on each value may be gone. */

@@ -18,7 +18,7 @@ export interface KeyOutcome {
   readonly cleaned: number
 }
 
-/** Every key with an acknowledged write. */
+/** Yields every key with an acknowledged write. */
 export function* keyOutcomes(
   history: History,
   logs: ReadonlyMap<PartitionName, SeenLog>,
@@ -59,7 +59,7 @@ function mayBeDeleted(
   )
 }
 
-/** The time of the last operation, which is no earlier than the last read of any partition. */
+/** Returns the time of the last operation, which is no earlier than the last read of any partition. */
 function endOf({ polls, sends }: History): number {
   let last = 0
   for (const { endedAt } of polls) last = Math.max(last, endedAt)

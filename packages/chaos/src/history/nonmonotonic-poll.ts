@@ -2,7 +2,6 @@ import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { seenLogs, transactionsById } from './history.ts'
 import type { History, SeenLog } from './history.ts'
 
-/** Where a stream stands. */
 interface Position {
   readonly last: number | undefined
   /** The transaction of the last poll. `before` is where the stream stood when that transaction began. */

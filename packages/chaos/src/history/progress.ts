@@ -8,7 +8,7 @@ export interface FaultCost {
 }
 
 /** Faults this close to each other count as one, as when all nodes lose power: nothing recovers in between. */
-const sameBlowMs = 100
+const simultaneousMs = 100
 
 /** For each harmful fault, the longest time between two acknowledgements of one partition, until the next fault. */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
@@ -27,7 +27,7 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
     acks: Float64Array.from(acks).sort(),
   }))
   return harms.map((fault, at) => {
-    const next = harms.find((other, later) => later > at && other.at - fault.at > sameBlowMs)
+    const next = harms.find((other, later) => later > at && other.at - fault.at > simultaneousMs)
     const until = Math.min(next?.at ?? lastAt, lastAt)
     let worst: FaultCost = { fault, partition: '', silenceMs: 0 }
     for (const { partition, acks } of times) {
@@ -38,7 +38,9 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
   })
 }
 
-/** The longest gap between two acknowledgements that reaches into the time `from`–`until`, cut off at `until`. */
+/**
+ * Returns the longest gap between two acknowledgements that reaches into the time `from`–`until`, cut off at `until`.
+ */
 function longestGap(acks: Float64Array, from: number, until: number, lastAt: number): number {
   let low = 0
   let high = acks.length
@@ -56,7 +58,7 @@ function longestGap(acks: Float64Array, from: number, until: number, lastAt: num
   return longest
 }
 
-/** The middle of the numbers; 0 if there are none. */
+/** Returns 0 if there are no numbers. */
 export function median(numbers: readonly number[]): number {
   const sorted = numbers.toSorted((a, b) => a - b)
   const upper = sorted[sorted.length >> 1] ?? 0

@@ -9,7 +9,7 @@ import { faultCosts, median, type FaultCost } from './progress.ts'
 
 /** Whether the promises were kept, with the counts and the evidence that it rests on. */
 export interface Verdict {
-  /** No anomaly, and enough was done and read to say so. */
+  /** True if there is no anomaly, and enough was written and read to trust that. */
   readonly kept: boolean
   readonly records: {
     readonly acknowledged: number

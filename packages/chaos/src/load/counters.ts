@@ -1,4 +1,4 @@
-/** What a load has done so far, for the live output. The history has the details. */
+/** Counts the work of a load for the live output. The history has the details. */
 export class LoadCounters {
   unknown = 0
   errors = 0
@@ -36,7 +36,7 @@ export class LoadCounters {
     return this.#lastAckMs.size
   }
 
-  /** The number of partitions that have acknowledged nothing for longer than this. */
+  /** Returns the number of partitions that have acknowledged nothing for longer than this. */
   silent(longerThanMs: number): number {
     const before = performance.now() - longerThanMs
     return [...this.#lastAckMs.values()].filter(lastMs => lastMs < before).length

@@ -17,7 +17,7 @@ export interface LoadOptions {
 }
 
 const clientTimeouts = {
-  /** Short, since the producers and consumers of the load try again by themselves. */
+  /** This time is short, since the producers and consumers of the load try again by themselves. */
   retryTimeoutMs: 10_000,
   queryTimeoutMs: 1000,
   requestTimeoutMs: 2000,

@@ -19,11 +19,11 @@ export interface PartitionWriterOptions {
 
 /** The most records in one send. After an outage the writer makes up for one such send, and skips what else was due. */
 const recordsPerSendMax = 100
-/** Large enough for a send to be one batch: that many records of a compacted topic are 300 KB. A broker takes 1 MiB. */
+/** A whole send must fit into one batch. In a compacted topic it has up to 300 KB, and a broker accepts 1 MiB. */
 const batchBytes = 1_000_000
 /** After a third more than this the client gives up on a silent broker and asks the current leader. */
 const requestTimeoutMs = 1500
-/** Longer than a cluster needs to get over any single fault; after it the outcome is unknown. */
+/** A cluster gets over any single fault within this time. After it the outcome of a send is unknown. */
 const deliveryTimeoutMs = 60_000
 const errorPauseMs = 100
 const pauseMaxMs = 50

@@ -22,7 +22,7 @@ export interface ReadingOptions {
 }
 
 const errorPauseMs = 100
-/** Enough to read what a load leaves behind, which is some hundred MB at most. */
+/** This is enough time to read all records of a load, which are some hundred MB at most. */
 const drainTimeoutMs = 120_000
 /** Retention may delete records just before they are read. The next attempt begins at the new start of each log. */
 const drainAttempts = 3
@@ -43,7 +43,7 @@ function note(
   counters.read += records.length
 }
 
-/** The start of every partition, or 0 where no leader can tell it. */
+/** Returns the start of every partition, or 0 where no leader can tell it. */
 function positionsFromStart(options: ReadingOptions): Promise<Position[]> {
   return Promise.all(
     options.topics.flatMap(({ name: topic, partitions }) =>

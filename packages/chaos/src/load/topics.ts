@@ -3,12 +3,12 @@ export interface LoadTopic {
   readonly name: string
   readonly partitions: number
   readonly configs: Readonly<Record<string, string>>
-  /** Not null: the records have keys, of which there are few, and some records are tombstones. */
+  /** If this is set, the records share a few keys, and some records are tombstones. */
   readonly compaction: Compaction | null
 }
 
 export interface Compaction {
-  /** Records older than this may be gone altogether; null: only compaction takes records away. */
+  /** Records older than this may be gone altogether; null means that only compaction takes records away. */
   readonly retentionMs: number | null
 }
 

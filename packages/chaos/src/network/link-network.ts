@@ -2,7 +2,7 @@ import type { LocalCluster, LocalNode } from '@trimaran/cluster/processes/state'
 import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
 
-/** Added in each direction, which makes a round trip as slow as one between continents. */
+/** This delay in each direction makes a round trip as slow as one between continents. */
 const slowMs = 100
 
 const silent: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])

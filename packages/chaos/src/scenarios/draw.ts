@@ -1,6 +1,6 @@
 import type { Prng } from '@trimaran/common'
 
-/** The Fisher–Yates shuffle. */
+/** Shuffles a copy, by Fisher and Yates. */
 export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
   const order = [...items]
   for (let at = order.length - 1; at > 0; at--) {

@@ -19,7 +19,7 @@ type Settings = Readonly<Record<string, string>>
 /** A way to make a cluster fail again and again: what happens in a round, and which faults that takes. */
 export interface Scenario {
   readonly name: string
-  /** What happens, for `--help` and the report. */
+  /** Describes the scenario in `--help` and in the report. */
   readonly words: string
   readonly needs: readonly Fault[]
   /** Faults that it uses only if the cluster supports them; it asks `torture.can`. */

@@ -16,7 +16,7 @@ export interface Hooks {
   readonly commands: Readonly<Partial<Record<Action, string>>>
 }
 
-/** Enough for a JVM that recovers its log and returns to the ISR. */
+/** A JVM may need this long to recover its log and return to the ISR. */
 const healTimeoutMs = 180_000
 /** Stopping a container may take ten seconds: its engine waits that long before it kills the process. */
 const commandTimeoutMs = 60_000
@@ -129,8 +129,8 @@ export class HookTarget implements Target {
 }
 
 /**
- * The commands of a hooks file such as `deploy/chaos-hooks.sh`. `FILE can` prints the faults that it knows, and `FILE
- * <fault or remedy> <node>` carries one out.
+ * Returns the commands of a hooks file such as `deploy/chaos-hooks.sh`. `FILE can` prints the faults that it knows, and
+ * `FILE <fault or remedy> <node>` carries one out.
  */
 export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new CliError(`There is no file ${file}.`, exitCodes.usage)

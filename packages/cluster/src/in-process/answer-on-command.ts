@@ -20,7 +20,6 @@ import type { FailingRule } from './failing-rule.ts'
 
 type Body = Record<string, unknown>
 
-/** A request that is to fail. */
 export interface FailingRequest {
   readonly header: RequestHeader
   readonly body: Body
@@ -72,7 +71,7 @@ export function splitOf(
 const allTopics = (metadata: Image): Body[] =>
   [...metadata.topicsByName.keys()].map(name => ({ name, topicId: zeroUuid }))
 
-/** The name of a topic in a request. Some versions of requests have only its id. */
+/** Returns the name of a topic in a request. Some versions of requests have only its id. */
 function nameOf(item: Body, metadata: Image): unknown {
   const name = item['name'] ?? item['topic']
   if (name !== undefined && name !== null && name !== '') return name

@@ -149,7 +149,7 @@ export class Cluster implements AsyncDisposable {
     this.#endWatch = watchForgotten(this.brokers)
   }
 
-  /** The running node. Throws if it is down or does not exist. */
+  /** Returns the running node. Throws if it is down or does not exist. */
   node(nodeId: NodeId): ClusterNode {
     const { node } = this.#members.get(nodeId)
     if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
@@ -341,14 +341,16 @@ export class Cluster implements AsyncDisposable {
 
   // State.
 
-  /** The leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down. */
+  /**
+   * Returns the leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down.
+   */
   leaderOf(topic: string, partition: number): NodeId | null {
     checkPartition('leaderOf', topic, partition)
     const leader = this.#members.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
     return this.#members.liveNode(leader) === null ? null : leader
   }
 
-  /** The active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
+  /** Returns the active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
   controller(): NodeId | null {
     return this.#members.controller
   }
@@ -397,32 +399,35 @@ export class Cluster implements AsyncDisposable {
     await this.#upkeep.expire(topic)
   }
 
-  /** All topics but Kafka's internal ones, in order. */
+  /** Returns all topics but Kafka's internal ones, in order. */
   topicNames(): string[] {
     return this.#topics.names
   }
 
-  /** All groups that have members or committed offsets, in order. */
+  /** Returns all groups that have members or committed offsets, in order. */
   groupIds(): string[] {
     return this.#groups.ids
   }
 
-  /** The node that coordinates a group, or would do so. Null while it is down, and before the first group exists. */
+  /**
+   * Returns the node that coordinates a group, or would do so. Null while it is down, and before the first group
+   * exists.
+   */
   coordinatorOf(group: string): NodeId | null {
     checkName('coordinatorOf', 'group', group)
     return this.#groups.coordinatorOf(group)
   }
 
-  /** How many members the group's coordinator reports. */
+  /** Returns how many members the group's coordinator reports. */
   membersOf(group: string): number {
     checkName('membersOf', 'group', group)
     return this.#groups.membersOf(group)
   }
 
   /**
-   * How many records the group has not committed yet, in one topic or in all that it reads. `Infinity` while that is
-   * unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither offsets
-   * nor subscriptions yet.
+   * Returns how many records the group has not committed yet, in one topic or in all that it reads. `Infinity` while
+   * that is unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither
+   * offsets nor subscriptions yet.
    */
   lagOf(group: string, topic?: string): number {
     checkName('lagOf', 'group', group)
@@ -436,7 +441,10 @@ export class Cluster implements AsyncDisposable {
     await this.#groups.delete(group)
   }
 
-  /** The voters in a node's configuration. A node that came later has none there, and finds the others by address. */
+  /**
+   * Returns the voters in a node's configuration. A node that came later has none there, and finds the others by
+   * address.
+   */
   #votersFor(id: NodeId): VoterAddress[] {
     if (!this.#founderIds.includes(id)) return []
     return this.#founderIds.map(nodeId => ({

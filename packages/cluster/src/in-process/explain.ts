@@ -12,7 +12,7 @@ export interface ClusterAccount {
   readonly clusterId: string
   readonly controller: NodeId | null
   readonly nodes: readonly NodeAccount[]
-  /** As the most up-to-date node knows them. */
+  /** These are the partitions as the node with the newest metadata knows them. */
   readonly partitions: readonly PartitionAccount[]
   readonly cuts: readonly Cut[]
   /** Requests that `failNext` will still fail. */
@@ -27,9 +27,9 @@ export interface NodeAccount {
   readonly nodeId: NodeId
   readonly state: MemberState
   readonly address: string
-  /** Connections of clients. */
+  /** This many connections of clients are open. */
   readonly clients: number
-  /** Null while the node is down. Of a paused node, the state in which it was paused. */
+  /** This is null while the node is down. A paused node shows the state in which it was paused. */
   readonly status: NodeStatus | null
 }
 
@@ -141,7 +141,7 @@ function partitionsOf(nodes: readonly NodeAccount[], hasController: boolean): Pa
   })
 }
 
-// As text.
+// The functions below write the account as text.
 
 function textOf(account: Omit<ClusterAccount, 'toString'>): string {
   const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = account

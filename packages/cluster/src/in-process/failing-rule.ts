@@ -19,7 +19,7 @@ export interface FailNextOptions {
   readonly delayMs?: number
   /** How many requests fail; 1 by default. */
   readonly times?: number
-  /** Only requests to this node. */
+  /** Only requests to this node fail. */
   readonly nodeId?: NodeId
   /** Fails only this topic. The rest of a request is carried out. */
   readonly topic?: string
@@ -39,7 +39,7 @@ export interface FailingRule {
 
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 
-/** The code of an error, given by name or number; undefined if Kafka has no such error. */
+/** Returns the code of an error, given by name or number; undefined if Kafka has no such error. */
 const errorCodeOf = (error: unknown): number | undefined => {
   const code = typeof error === 'string' ? errorCodes[error as ErrorName] : error
   const isError = code !== errorCodes.NONE && Object.values<unknown>(errorCodes).includes(code)
@@ -86,7 +86,7 @@ export function failingRule(options: FailNextOptions): FailingRule {
   return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }
 }
 
-/** What a rule does to a request: `REQUEST_TIMED_OUT, after it was stored`. */
+/** Returns what a rule does to a request: `REQUEST_TIMED_OUT, after it was stored`. */
 export function effectOf({ errorCode, isStored, delayMs }: FailingRule): string {
   const answer = errorCode === null ? [] : [errorInfo(errorCode).name]
   const stored = isStored

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 
 /** The real timer, in case a test replaces it later. */
 const realSetTimeout = setTimeout
-/** Long enough to see fake timers that advance by themselves, which they do every 20 ms. */
+/** Fake timers that advance by themselves do so every 20 ms, which shows within this time. */
 const PATIENCE_MS = 200
 
 /**

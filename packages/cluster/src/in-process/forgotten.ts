@@ -1,7 +1,10 @@
 import { isMainThread } from 'node:worker_threads'
 
 const LOOK_MS = 2_500
-/** Looks in a row that find nothing but the cluster. A test that waits for its cluster does other things in between. */
+/**
+ * The warning comes after this many checks in a row have found only the cluster. A test that waits for its cluster does
+ * other things in between.
+ */
 const LOOKS = 4
 
 /**

@@ -3,7 +3,9 @@ import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server/rpc/
 import { sizeOf } from '@trimaran/server/rpc/wire'
 import type { PauseGate } from './pause-gate.ts'
 
-/** Bytes of frames that wait for a paused node, in place of the buffers of both kernels. Beyond, frames are dropped. */
+/**
+ * A paused node is kept this many bytes of frames, in place of the buffers of both kernels. Further frames are dropped.
+ */
 const HELD_BYTES_MAX = 64 * 1024 * 1024
 
 /** One direction between two nodes that delivers nothing. */
@@ -100,7 +102,7 @@ class FaultyLinks implements PeerLinks {
   readonly #gate: PauseGate
   readonly #faults: LinkFaults
   readonly #linked = new Set<NodeId>()
-  /** News about peers that the node cannot know yet. */
+  /** Holds the changes of peers that the node cannot have noticed yet. */
   readonly #untold = new Map<NodeId, 'gone' | 'reachable'>()
   #receiver: PeerReceiver | null = null
   #heldBytes = 0

@@ -12,7 +12,7 @@ export interface MemberPorts {
   readonly node: number
 }
 
-/** Where a node of a cluster on disk has its data. */
+/** Returns where a node of a cluster on disk has its data. */
 export const dataDirectoryOf = (directory: string, nodeId: NodeId): string =>
   join(directory, `node-${nodeId}`)
 
@@ -45,7 +45,7 @@ export function memberConfig(
   return loaded
 }
 
-/** The configuration for a restart, with the ports that the node got at its first start. */
+/** Returns the configuration for a restart, with the ports that the node got at its first start. */
 export const onPorts = (config: ServerConfig, ports: MemberPorts): ServerConfig => ({
   ...config,
   listeners: config.listeners.map(listener => ({ ...listener, port: ports.client })),

@@ -44,7 +44,10 @@ export class Members {
     return this.all.filter(({ state }) => state === 'running').flatMap(({ node }) => node ?? [])
   }
 
-  /** The running nodes whose links with this one work in both directions, itself included. None if it does not run. */
+  /**
+   * Returns the running nodes whose links with this one work in both directions, itself included. None if it does not
+   * run.
+   */
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
     const hears = (member: Member): boolean =>
       member.state === 'running' &&
@@ -73,7 +76,7 @@ export class Members {
     return this.newest?.image
   }
 
-  /** The node with this id, or null if it is down: the metadata may name such a leader, or −1 for none. */
+  /** Returns the node with this id, or null if it is down: the metadata may name such a leader, or −1 for none. */
   liveNode(nodeId: NodeId): ClusterNode | null {
     return this.#byId.get(nodeId)?.node ?? null
   }

@@ -3,7 +3,7 @@ import type { LogLevel, NodeId } from '@trimaran/common'
 /** Kafka's keys with their values, which may be strings, numbers or booleans. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>
 
-/** The values as Kafka writes them. */
+/** Returns the values as Kafka writes them. */
 export const asText = (configs: ConfigValues = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(configs).map(([key, value]) => [key, String(value)]))
 

@@ -76,7 +76,9 @@ export class PauseGate {
     }
   }
 
-  /** A store that finishes writes during a pause, as the kernel does. The node learns of it when the gate opens. */
+  /**
+   * Returns a store that finishes writes during a pause, as the kernel does. The node learns of it when the gate opens.
+   */
   store(store: QuorumStore): QuorumStore {
     return {
       write: (write, done) => {

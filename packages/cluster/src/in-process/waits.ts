@@ -4,7 +4,7 @@ import { systemClock } from '@trimaran/server/ports/clock'
 import { timersMove } from './fake-timers.ts'
 
 const TIMEOUT_MS = 30_000
-/** What prevents a request for a moment is usually over within a few round trips. */
+/** The cause of a failed attempt is usually over within a few round trips. */
 const RETRY_MS = 5
 
 /** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes. */
@@ -62,7 +62,7 @@ export class Waits {
     for (const reject of this.#waiting) reject(error)
   }
 
-  /** With the state of the cluster in its message, and the last crash as its cause. */
+  /** Returns an error with the state of the cluster in its message, and the last crash as its cause. */
   error(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
     return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#crash })
   }

@@ -32,16 +32,16 @@ export interface PartitionView {
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  /** As the leader reports it; null while no leader answers. */
+  /** The leader reports this; it is null while no leader answers. */
   readonly highWatermark: number | null
   readonly logEndOffset: number | null
   /** Log end of each replica that answers. */
   readonly logEndOffsets: Readonly<Record<number, number>>
-  /** For acks=all; 0 while no replica answers. */
+  /** A write with acks=all needs an ISR of this size. It is 0 while no replica answers. */
   readonly minInSyncReplicas: number
-  /** True if there is a leader, and the ISR is smaller than that. */
+  /** True if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
   readonly refusesWrites: boolean
-  /** Why it has no leader, and what can be done; null: it has one. */
+  /** Why it has no leader, and what can be done; null means that it has one. */
   readonly leaderless: LeaderlessAccount | null
 }
 export interface ClusterView {

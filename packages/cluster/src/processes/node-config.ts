@@ -5,10 +5,10 @@ import { CliError } from '@trimaran/client/output'
 import { settingsOf } from './settings.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
-/** The configuration that a node starts with. */
+/** A node starts with the configuration in this file. */
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
-/** A copy of that file as it was written here. What differs from it was changed by the user. */
+/** This is a copy of that file as it was written here. What differs from it was changed by the user. */
 const writtenFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
 
@@ -64,7 +64,7 @@ const preface = `# Written by trimaran cluster up. A key that you change or add 
 # for every node: trimaran cluster up --override key=value
 `
 
-/** The cluster with the user's changes to the nodes' files since they were written here. */
+/** Returns the cluster with the user's changes to the nodes' files since they were written here. */
 export async function withEdits(
   directory: string,
   state: LocalCluster,
@@ -110,7 +110,7 @@ async function editsOf(
   )
 }
 
-/** What the node's server.properties says now, as the node reads it. */
+/** Returns what the node's server.properties says now, as the node reads it. */
 export async function settingsInFile(
   directory: string,
   id: number,

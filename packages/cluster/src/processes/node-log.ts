@@ -13,11 +13,11 @@ export function rotateLog(directory: string, id: number): void {
   if (sizeBytes > logBytesMax) renameSync(file, `${file}.1`)
 }
 
-/** The last lines, the newest at the end; empty: there is no log. */
+/** Returns the last lines, the newest at the end; empty means that there is no log. */
 export const lastLogLines = (directory: string, id: number, lines: number): string =>
   endOfLog(directory, id, tailBytes).trimEnd().split('\n').slice(-lines).join('\n')
 
-/** The last bytes of a log, which may begin in the middle of a line. */
+/** Returns the last bytes of a log, which may begin in the middle of a line. */
 export function endOfLog(directory: string, id: number, bytesMax: number): string {
   let file: number
   try {
@@ -37,7 +37,10 @@ export function endOfLog(directory: string, id: number, bytesMax: number): strin
 
 const fatalLevel = 60
 
-/** Why a node that does not run has ended; null: it was stopped, or it was killed and could say nothing. */
+/**
+ * Returns why a node that does not run has ended; null means that it was stopped, or it was killed and could say
+ * nothing.
+ */
 export function lastWords(directory: string, id: number): string | null {
   const line = lastLogLines(directory, id, 1)
   if (line.startsWith('error: ')) return line.slice('error: '.length)

@@ -1,14 +1,14 @@
 /**
- * What each process of a local cluster runs: `start --config FILE` without the parser of the command line, which would
- * cost every node as much as its configuration does. A file of its own, since it is where a process begins.
+ * Each process of a local cluster begins here. It does what `start --config FILE` does, but saves the time that the
+ * parser of the command line takes to load.
  */
 import { enableCompileCache, registerHooks } from 'node:module'
 import type { ResolveFnOutput } from 'node:module'
 
 enableCompileCache()
 // Our relative imports name the file itself, and our packages are the same for all of our files. So this hook skips
-// most look-ups, which saves each node 80 ms of CPU. Parents are real paths already, so every module keeps its URL. The
-// built package has few modules and needs no hook.
+// most look-ups, which shortens the start. Parents are real paths already, so every module keeps its URL. The built
+// package has few modules and needs no hook.
 const ownPackages = new Map<string, ResolveFnOutput>()
 if (import.meta.filename.endsWith('.ts')) {
   registerHooks({

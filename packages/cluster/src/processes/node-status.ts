@@ -3,13 +3,13 @@ import type { LocalNode } from './state.ts'
 
 /** `fetch`, or an `import` of node:http, would take longer to load than the rest of a command. */
 const { get } = process.getBuiltinModule('node:http')
-/** Short, so that a node that hangs does not hang the command. */
+/** The limit is short, so that a node that hangs does not hang the command. */
 const statusTimeoutMs = 500
 
-/** Kafka's own topics, and those of its tools, begin so. */
+/** The names of Kafka's own topics, and of those of its tools, begin with two underscores. */
 export const isInternal = (topic: string): boolean => topic.startsWith('__')
 
-/** What the node says about itself; null: it does not answer. */
+/** Resolves with null if the node does not answer. */
 export async function fetchStatus(
   node: Pick<LocalNode, 'httpPort'>,
   timeoutMs = statusTimeoutMs,
@@ -22,7 +22,7 @@ export async function fetchStatus(
   }
 }
 
-/** One page of a node; null: it does not answer. */
+/** Resolves with null if the node does not answer. */
 export function fetchText(
   node: Pick<LocalNode, 'httpPort'>,
   path: '/status' | '/metrics',

@@ -10,7 +10,7 @@ export interface QuorumView {
   readonly canDecide: boolean
 }
 
-/** The quorum as the nodes that answer report it. A leader that does not answer itself does not count. */
+/** Returns the quorum as the nodes that answer report it. A leader that does not answer itself does not count. */
 export function quorumView(
   nodes: readonly { readonly id: number }[],
   statuses: readonly Pick<NodeStatus, 'nodeId' | 'quorum'>[],
@@ -29,7 +29,7 @@ export function quorumView(
   }
 }
 
-/** What is wrong with the quorum, and what does not work meanwhile; null: nothing. */
+/** Says what is wrong with the quorum and what does not work meanwhile. Returns null if it can decide. */
 export function quorumFault(
   { voters, answering, canDecide }: QuorumView,
   stateOf: (id: number) => string,

@@ -5,11 +5,13 @@ import type { LocalCluster, LocalNode } from './state.ts'
 /** Keys of `server.properties` that somebody gave on the command line, with their values. */
 export type Settings = Readonly<Record<string, string>>
 
-/** The settings of the cluster, overridden by those of the node. */
+/** Returns the settings of the cluster, overridden by those of the node. */
 export const settingsOf = (state: LocalCluster, node: LocalNode): ReadonlyMap<string, string> =>
   new Map(Object.entries({ ...state.settings, ...node.settings }))
 
-/** The cluster with new `--override` settings for every node: `key=value` sets a key, `key` alone takes it back. */
+/**
+ * Returns the cluster with new `--override` settings for every node: `key=value` sets a key, `key` alone takes it back.
+ */
 export function withOverrides(state: LocalCluster, overrides: readonly string[]): LocalCluster {
   const given = parseOverrides(overrides.filter(text => text.includes('=')))
   const takenBack = overrides.filter(text => !text.includes('='))
@@ -38,7 +40,7 @@ function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
   )
 }
 
-/** The settings for output, without secret values. */
+/** Returns the settings for output, without secret values. */
 export async function shownSettings(settings: Settings = {}): Promise<Settings> {
   const entries = Object.entries(settings)
   // Most clusters have none, and need not load the definitions.

@@ -1,8 +1,8 @@
 const isOfKafka = (name: string): boolean => name.startsWith('KAFKA_')
 
 /**
- * The shell's environment for a node, without `KAFKA_*`: a node takes these variables for settings that override its
- * file. With the `KAFKA_NODE_ID` of some other Kafka, all nodes would have the same id.
+ * Returns the shell's environment for a node, without `KAFKA_*`: a node takes these variables for settings that
+ * override its file. With the `KAFKA_NODE_ID` of some other Kafka, all nodes would have the same id.
  */
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)))

@@ -17,7 +17,7 @@ import {
   type LocalNode,
 } from './state.ts'
 
-/** From the first spawn to a cluster that takes writes. */
+/** A cluster must take writes within this time after its nodes were spawned. */
 const readyTimeoutMs = 30_000
 const readyPauseMs = 25
 

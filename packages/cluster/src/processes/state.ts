@@ -2,29 +2,29 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { join, resolve } from 'node:path'
 import { CliError, exitCodes } from '@trimaran/client/output'
 
-/** What `cluster up` wrote down, so that every other `cluster` command finds the nodes again. */
+/** `cluster up` saves this state, so that every other `cluster` command finds the nodes again. */
 export interface LocalCluster {
   readonly clusterId: string
   readonly nodes: readonly LocalNode[]
-  /** What `cluster up --override` gave to every node; a cluster of 0.1.0 has none written down. */
+  /** `cluster up --override` gave these to every node. Version 0.1.0 did not save them. */
   readonly settings?: Readonly<Record<string, string>>
 }
 
 export interface LocalNode {
   readonly id: number
-  /** Where clients connect. */
+  /** Clients connect to this port. */
   readonly port: number
-  /** Where the other nodes connect (gRPC). */
+  /** The other nodes connect to this port (gRPC). */
   readonly nodePort: number
-  /** /healthz, /metrics, /status. */
+  /** This port serves /healthz, /metrics and /status. */
   readonly httpPort: number
   /** The node joined an existing cluster, and is an observer of the quorum until somebody adds it as a voter. */
   readonly joined?: boolean
-  /** What `cluster add --override` gave to this node alone. */
+  /** `cluster add --override` gave these to this node alone. */
   readonly settings?: Readonly<Record<string, string>>
 }
 
-/** From a node's port for clients to those for other nodes and for HTTP. */
+/** A node's ports for other nodes and for HTTP lie this far above its port for clients. */
 export const nodePortOffset = 1000
 export const httpPortOffset = 2000
 
@@ -69,7 +69,6 @@ export function requireNode(state: LocalCluster, id: number): LocalNode {
   return node
 }
 
-/** What clients of the nodes are given as bootstrap.servers. */
 export const bootstrapServersOf = (nodes: readonly Pick<LocalNode, 'port'>[]): string =>
   nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
 
@@ -77,7 +76,9 @@ export function writePid(directory: string, id: number, pid: number): void {
   writeFileSync(pidFile(directory, id), `${pid}\n`)
 }
 
-/** The node's process, if it lives. A recycled pid is told apart by the node's directory on its command line. */
+/**
+ * Returns the node's process, if it lives. A recycled pid is told apart by the node's directory on its command line.
+ */
 export function readPid(directory: string, id: number): number | null {
   const file = pidFile(directory, id)
   if (!existsSync(file)) return null
@@ -110,7 +111,10 @@ export function processState(directory: string, id: number): ProcessState {
   return state === 'T' || state === 't' ? 'paused' : 'running'
 }
 
-/** The fields of /proc/PID/stat after the name, the state first. Empty: the process is gone, or there is no /proc. */
+/**
+ * Returns the fields of /proc/PID/stat after the name, the state first. Empty means that the process is gone, or there
+ * is no /proc.
+ */
 export function processFields(pid: number): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')

@@ -1,10 +1,10 @@
 import { ClusterError } from '@trimaran/common'
 import { silentLog } from './kafkajs-log.ts'
 
-/** Taken when this module loads, since tests may replace the global ones by fake timers. */
+/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
 const { setTimeout, clearTimeout } = globalThis
 
-/** What every client is given, under the names that its class uses. */
+/** Every client gets these options, under the names that its class uses. */
 interface Given {
   readonly clientId: string
   readonly bootstrapBrokers: string[]

@@ -3,14 +3,17 @@ import { Buffer } from 'node:buffer'
 const HEAD_BYTES = 4
 const MESSAGE_MAX_BYTES = 1024 * 1024 * 1024
 
-/** A frame: the length of a message in four bytes, and the message. */
+/** Returns a frame: the length of a message in four bytes, and the message. */
 export function framed(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
   const head = Buffer.alloc(HEAD_BYTES)
   head.writeUInt32BE(message.length)
   return [head, message]
 }
 
-/** Cuts a stream into messages again. */
+/**
+ * Cuts a stream into messages. Unlike the reader of Kafka's frames it takes a limit per message, since the host accepts
+ * no long one before the secret.
+ */
 export class FrameReader {
   #chunks: Buffer[] = []
   #bytes = 0
@@ -24,7 +27,8 @@ export class FrameReader {
   next(maxBytes: number = MESSAGE_MAX_BYTES): Buffer | null {
     if (this.#bytes < HEAD_BYTES) return null
     const messageBytes = this.#first(HEAD_BYTES).readUInt32BE()
-    if (messageBytes > maxBytes) throw new RangeError(`a message of ${messageBytes} bytes`)
+    if (messageBytes > maxBytes)
+      throw new RangeError(`a message of ${messageBytes} bytes is too long`)
     const frameBytes = HEAD_BYTES + messageBytes
     if (this.#bytes < frameBytes) return null
     const first = this.#first(frameBytes)
@@ -33,7 +37,7 @@ export class FrameReader {
     return first.subarray(HEAD_BYTES, frameBytes)
   }
 
-  /** The first chunk, joined with all others if it is shorter than that. */
+  /** Returns the first chunk, joined with all others if it is shorter than that. */
   #first(bytes: number): Buffer {
     const [first] = this.#chunks
     if (first !== undefined && first.length >= bytes) return first

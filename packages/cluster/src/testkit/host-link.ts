@@ -5,10 +5,10 @@ import { pack, unpack, unpackError } from './messages.ts'
 import type { Answer } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
-/** Taken when this module loads, since tests may replace the global one by a fake clock. */
+/** The clock is saved when the module loads, since tests may replace the global one by a fake. */
 const { performance } = globalThis
 
-/** Such a question only looks at the memory of the host. If it takes longer than this, the host hangs. */
+/** A blocking question only looks at the memory of the host. If it takes longer than this, the host hangs. */
 const AT_ONCE_MAX_MS = 30_000
 
 /** The function that a test has called. */

@@ -16,7 +16,7 @@ import { Verbs } from './verbs.ts'
 const SECRET_BYTES = 32
 
 export interface Host {
-  /** For `HostLink`: `secret@path`. */
+  /** A `HostLink` connects to this address: `secret@path`. */
   readonly address: string
   close(): void
 }
@@ -83,7 +83,7 @@ class Caller {
     else {
       this.#isKnown =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
-      if (!this.#isKnown) throw new Error('a wrong secret')
+      if (!this.#isKnown) throw new Error('the secret is wrong')
     }
     return true
   }

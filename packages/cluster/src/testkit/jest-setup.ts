@@ -13,5 +13,5 @@ export const setupWith =
     if (process.env[HOST_VARIABLE] === undefined) await startHost(options)
   }
 
-/** What Jest calls before a run. */
+/** Jest calls this before a run. */
 export default setupWith({})

@@ -1,4 +1,4 @@
-/** Taken when this module loads, since tests may replace the global one by a fake timer. */
+/** The timer is saved when the module loads, since tests may replace the global one by a fake. */
 const { setImmediate } = globalThis
 
 /** A consumer that works never logs this often in one turn of the event loop. */

@@ -3,7 +3,7 @@ import { waitWithin } from './lender.ts'
 import type { Lender } from './lender.ts'
 import type { TestCluster } from './test-cluster.ts'
 
-/** What the function of a test gets. */
+/** The function of a test gets these. */
 export interface Fixtures {
   /** A cluster as good as new, for this test alone. */
   readonly cluster: TestCluster
@@ -44,7 +44,7 @@ const TEST_MS = 5000
 /** Brokers may take this long to load on a busy machine. */
 export const LOAD_MAX_MS = 60_000
 
-/** The functions of a runner, each of whose tests takes a cluster from the lender. */
+/** Returns the functions of a runner, each of whose tests takes a cluster from the lender. */
 export function lendingTests({ test, beforeAll, afterAll }: Runner, lender: Lender): ClusterTests {
   beforeAll(() => lender.load(), LOAD_MAX_MS)
   afterAll(() => lender.close())

@@ -4,10 +4,10 @@ import type { ClusterErrorCode } from '@trimaran/common'
 import { CliError } from '@trimaran/client/output'
 import type { ExitCode } from '@trimaran/client/output'
 
-/** What a test asks of the process that has the clusters. */
+/** A test sends this to the process that has the clusters. */
 export interface Question {
   readonly id: number
-  /** Which of the clusters that this caller has taken; 0 before it has one. */
+  /** Names one of the clusters that the caller has taken; it is 0 before the caller has one. */
   readonly cluster: number
   /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take` or `giveBack`. */
   readonly verb: string

@@ -3,12 +3,12 @@ import { startHost } from './host-process.ts'
 
 let end = async (): Promise<void> => {}
 
-/** What Node calls before a run. */
+/** Node calls this before a run. */
 export async function globalSetup(): Promise<void> {
   end = await startHost()
 }
 
-/** What Node calls after a run. */
+/** Node calls this after a run. */
 export async function globalTeardown(): Promise<void> {
   await end()
 }

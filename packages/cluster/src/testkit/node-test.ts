@@ -11,9 +11,9 @@ import type { Fixtures } from './lending-tests.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 
-/** What the function of a test gets. */
+/** The function of a test gets these. */
 export interface NodeFixtures extends Fixtures {
-  /** What `node:test` gives to a test. */
+  /** This is the context that `node:test` gives to a test. */
   readonly context: TestContext
 }
 

@@ -11,7 +11,7 @@ export interface Seed {
   /** A record without a value is a tombstone, too. */
   readonly value?: Content
   readonly headers?: Readonly<Record<string, Content>>
-  /** Chosen by the key unless told otherwise, as every Kafka client does. */
+  /** By default the key chooses the partition, as in every Kafka client. */
   readonly partition?: number
   /** The cluster's time (`clock.nowMs()`) unless told otherwise. */
   readonly timestamp?: number | Date
@@ -30,15 +30,15 @@ export interface StoredRecord<Value = unknown> {
   readonly bytes: RecordBytes
 }
 
-/** Exactly what is stored. */
+/** Holds the bytes of a record exactly as they are stored. */
 export interface RecordBytes {
   readonly key: Buffer | null
   readonly value: Buffer | null
-  /** In their order; a name may occur more than once. */
+  /** The headers keep their order, and a name may occur more than once. */
   readonly headers: readonly { readonly key: string; readonly value: Buffer | null }[]
 }
 
-/** A stored record without what follows from its bytes: this is what travels between processes. */
+/** A stored record travels between processes in this form, without the fields that are decoded from its bytes. */
 export interface RawRecord {
   readonly partition: number
   readonly offset: number
@@ -97,7 +97,7 @@ function encode(what: string, content: Content): Buffer | null {
   )
 }
 
-/** What tests see of a record. */
+/** Decodes a record into the form that tests see. */
 export function toStored<Value = unknown>(raw: RawRecord): StoredRecord<Value> {
   const { partition, offset, timestamp, bytes } = raw
   const record = {

@@ -187,7 +187,7 @@ export class RemoteCluster implements TestCluster {
   }
 }
 
-/** The record with its contents as bytes. Mistakes are found here, not in the other process. */
+/** Returns the record with its contents as bytes. Mistakes are found here, not in the other process. */
 function encodedSeed(seed: Seed): Seed {
   const { key, value, headers = [] } = encodeSeed(seed)
   return {

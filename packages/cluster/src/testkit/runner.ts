@@ -9,7 +9,7 @@ import type { ClusterTests, Runner } from './lending-tests.ts'
 export type { ClusterTest, ClusterTests, Fixtures, Runner } from './lending-tests.ts'
 export type { TestCluster } from './test-cluster.ts'
 
-/** The functions of a runner, each of whose tests has a cluster: `test('…', async ({ cluster }) => …)`. */
+/** Returns the functions of a runner, each of whose tests has a cluster: `test('…', async ({ cluster }) => …)`. */
 export const testsFor = (runner: Runner): ClusterTests =>
   lendingTests(
     runner,

@@ -3,7 +3,7 @@ import type { Cluster, NewTopicOptions } from '../index.ts'
 import type { Connect } from './clients.ts'
 import type { Seed, StoredRecord } from './record.ts'
 
-/** What every cluster can do, in this process or in another one. */
+/** Every cluster has these members, in this process or in another one. */
 type Shared = Pick<
   Cluster,
   | 'brokers'
@@ -66,11 +66,11 @@ export interface TestCluster extends Shared, AsyncDisposable {
 
 /** A topic for `createTopic`. */
 export interface TopicOptions extends NewTopicOptions {
-  /** What is in it from the beginning. */
+  /** The topic has these records from the beginning. */
   readonly records?: readonly Seed[]
 }
 
-/** For a single wait. */
+/** These options apply to a single wait. */
 export interface WaitOptions {
   /** Replaces `waitMs` of the cluster. */
   readonly timeoutMs?: number

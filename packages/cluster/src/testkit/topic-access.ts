@@ -78,12 +78,12 @@ export class TopicAccess {
     })
   }
 
-  /** Everything that a consumer could read now. */
+  /** Returns all records that a consumer could read now. */
   read(topic: string, untilMs: number): Promise<RawRecord[]> {
     return again(untilMs, () => this.#read(topic, untilMs))
   }
 
-  /** Everything from the beginning on until there are so many; fewer if the time is over. */
+  /** Reads from the beginning until it has `count` records or the time is over. */
   wait(topic: string, count: number, untilMs: number): Promise<RawRecord[]> {
     return again(untilMs, async () => {
       const positions = await this.#positions(topic)
@@ -104,7 +104,7 @@ export class TopicAccess {
     const found = await this.#gather(positions, () => positions.some(isOpen), { isOpen, untilMs })
     const left = positions.filter(isOpen).map(({ partition }) => partition)
     if (left.length === 0) return found
-    const text = `topic ${topic}: nobody lets partition ${left.join(', ')} be read to its end`
+    const text = `topic ${topic}: partition ${left.join(', ')} could not be read to its end`
     throw new ClusterError('RPC_TIMEOUT', text)
   }
 

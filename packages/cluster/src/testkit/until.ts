@@ -6,7 +6,7 @@ import type { StoredRecord } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
 
-/** Taken when this module loads, since tests may replace the global ones by fake timers. */
+/** These are saved when the module loads, since tests may replace the global ones by fake timers. */
 const { setTimeout, performance } = globalThis
 
 const LOOK_AGAIN_MS = 5
@@ -20,7 +20,7 @@ interface Sources {
 interface Wait<T> {
   /** Returns null while the cluster is not in the wanted state. */
   readonly look: () => T | null
-  /** What is waited for, and what is there instead, each to complete a sentence. */
+  /** These texts complete the error's sentences about the wanted state and the actual one. */
   readonly wanted: string
   readonly seen: () => string
 }
@@ -65,7 +65,7 @@ export class ClusterWaits implements Until {
         if (lag !== Infinity) return `${text(lag, 'record')} are left, and the group has ${members}`
         if (!cluster.groupIds().includes(group))
           return `there is no such group; ${listed('group', cluster.groupIds())}`
-        return `nobody can tell what is left, and the group has ${members}`
+        return `its lag is unknown, and the group has ${members}`
       },
     })
   }
@@ -108,7 +108,7 @@ export class ClusterWaits implements Until {
   #limit(verb: keyof Until, options: WaitOptions = {}): number {
     const { timeoutMs = this.#sources.waitMs() } = options
     if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return timeoutMs
-    throw new ClusterError('BAD_CONFIG', `until.${verb}: timeoutMs ${timeoutMs} is no time to wait`)
+    throw new ClusterError('BAD_CONFIG', `until.${verb}: timeoutMs ${timeoutMs} is not a duration`)
   }
 
   #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
@@ -122,7 +122,7 @@ export class ClusterWaits implements Until {
 
 function checkCount(verb: keyof Until, count: number): void {
   if (Number.isInteger(count) && count >= 0) return
-  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${count} is nothing to count up to`)
+  throw new ClusterError('BAD_CONFIG', `until.${verb}: ${count} is not a count`)
 }
 
 const text = (count: number, noun: string): string =>

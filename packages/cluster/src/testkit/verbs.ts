@@ -41,7 +41,7 @@ export const plainVerbs = [
 ] as const
 
 /** Verbs whose records travel as bytes. */
-export const recordVerbs = ['produce', 'records', 'until.stored'] as const
+const recordVerbs = ['produce', 'records', 'until.stored'] as const
 
 type Method = (...args: readonly unknown[]) => unknown
 

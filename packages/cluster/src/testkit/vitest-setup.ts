@@ -11,5 +11,5 @@ export const setupWith =
   () =>
     startHost(options)
 
-/** What vitest calls before a run; the result ends the process. */
+/** vitest calls this before a run. The function that it returns ends the process. */
 export default setupWith({})

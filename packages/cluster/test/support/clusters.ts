@@ -39,7 +39,7 @@ export async function until(holds: () => boolean): Promise<void> {
   while (!holds()) await sleep(5)
 }
 
-/** `waiting`, if nothing happens in so many milliseconds. */
+/** Resolves with `waiting` if the promise does not settle within the delay. */
 export const within = <T>(promise: Promise<T>, delayMs: number): Promise<T | 'waiting'> =>
   Promise.race([promise, sleep(delayMs).then(() => 'waiting' as const)])
 
