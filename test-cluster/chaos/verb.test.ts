@@ -15,8 +15,19 @@ function chaosRun(port: number, history: string, ...args: readonly string[]): Ru
   return new Running(
     process.execPath,
     [
-      ...[cliMain, 'chaos', 'run', '--json', '--rate', '500', '--seed', '1'],
-      ...['--port', String(port), '--history', history, ...args],
+      cliMain,
+      'chaos',
+      'run',
+      '--json',
+      '--rate',
+      '500',
+      '--seed',
+      '1',
+      '--port',
+      String(port),
+      '--history',
+      history,
+      ...args,
     ],
     { env: ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch }) },
   )
@@ -130,7 +141,12 @@ test('chaos run finds what acks=1 loses, and ends with 1', { timeout }, async ()
   const running = chaosRun(
     23_100,
     history,
-    ...['--scenario', 'stranded-leader', '--acks', '1', '--duration', '1'],
+    '--scenario',
+    'stranded-leader',
+    '--acks',
+    '1',
+    '--duration',
+    '1',
   )
   const { code, stdout, stderr } = await running.outcome()
   expect(stderr).toContain('kill node')

@@ -1,6 +1,7 @@
 import type { Producer as KafkaJsProducer } from 'kafkajs'
 import { ClusterClient, Producer } from 'trimaran/client'
 import type { History } from 'trimaran/history'
+import { errorCodes } from '@trimaran/protocol'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { platformaticProducer } from '../support/platformatic.ts'
 import { Numbers, noteSend, settle } from './numbers.ts'
@@ -108,7 +109,8 @@ export async function kafkaJsWriter(options: WriterOptions): Promise<Writer> {
   const send: SendOne = async (partition, values) => {
     const messages = values.map(value => ({ value: String(value), partition }))
     const [answer] = await producer.send({ topic: options.topic, acks: -1, messages })
-    if (answer?.errorCode !== 0) throw new Error('the response does not acknowledge the partition')
+    if (answer?.errorCode !== errorCodes.NONE)
+      throw new Error('the response does not acknowledge the partition')
     return Number(answer.baseOffset)
   }
   return start('kafkajs', options, send, () => producer.disconnect())

@@ -1,6 +1,7 @@
 import kafkajs from 'kafkajs'
 import type { Admin, Consumer, Kafka } from 'kafkajs'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { errorCodes } from '@trimaran/protocol'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { measured, seconds, until } from '../support/run.ts'
@@ -230,7 +231,11 @@ test('a group of three owns each partition once, and goes on with two', async ()
   expect(read().toSorted(), 'each value once').toEqual(values.toSorted())
 
   const { groups } = await admin.describeGroups(['three'])
-  expect(groups[0]).toMatchObject({ state: 'Stable', protocolType: 'consumer', errorCode: 0 })
+  expect(groups[0]).toMatchObject({
+    state: 'Stable',
+    protocolType: 'consumer',
+    errorCode: errorCodes.NONE,
+  })
   expect(groups[0]?.members).toHaveLength(3)
   expect((await admin.listGroups()).groups.map(group => group.groupId)).toContain('three')
 

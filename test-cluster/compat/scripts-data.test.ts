@@ -23,8 +23,12 @@ const consumers: Readonly<Record<string, readonly string[]>> = {
     ),
   ),
   'separators of its own': settings(
-    ...['print.key=true', 'print.headers=true', 'key.separator= | ', 'headers.separator=;'],
-    ...['line.separator=#', 'null.literal=-'],
+    'print.key=true',
+    'print.headers=true',
+    'key.separator= | ',
+    'headers.separator=;',
+    'line.separator=#',
+    'null.literal=-',
   ),
   'escaped bytes': settings(
     'value.deserializer=org.apache.kafka.common.serialization.BytesDeserializer',
@@ -45,7 +49,10 @@ describe.skipIf(!apacheIsThere)(
     afterAll(async () => cluster?.stop())
 
     const on = (topic: string): string[] => [
-      ...['--bootstrap-server', cluster.bootstrapServers, '--topic', topic],
+      '--bootstrap-server',
+      cluster.bootstrapServers,
+      '--topic',
+      topic,
     ]
     const all = ['--from-beginning', '--max-messages', '5']
 
@@ -53,7 +60,8 @@ describe.skipIf(!apacheIsThere)(
       const lines =
         'h1:v1,h2:v2\tk\tv\nh3:\t\t\nNUL\tNUL\tNUL\nh4:NUL\tk2\tNUL\nü:ö\tä\tß\\x\u0001\n'
       const how = ['parse.key=true', 'parse.headers=true', 'null.marker=NUL'].flatMap(each => [
-        ...['--reader-property', each],
+        '--reader-property',
+        each,
       ])
       await apache('kafka-console-producer', [...on('theirs'), ...how], lines)
       expect((await ours('kafka-console-producer', [...on('ours'), ...how], lines)).code).toBe(0)
@@ -81,8 +89,12 @@ describe.skipIf(!apacheIsThere)(
       ])
       expect(rest.stdout.split('\n')).toHaveLength(3)
       const internal = [
-        ...[...on('__consumer_offsets'), '--from-beginning', '--timeout-ms', '5000'],
-        ...['--formatter', 'org.apache.kafka.tools.consumer.OffsetsMessageFormatter'],
+        ...on('__consumer_offsets'),
+        '--from-beginning',
+        '--timeout-ms',
+        '5000',
+        '--formatter',
+        'org.apache.kafka.tools.consumer.OffsetsMessageFormatter',
       ]
       const theirs = await apacheOutcome('kafka-console-consumer', internal)
       const mine = await ours('kafka-console-consumer', internal)

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { apis, encodeBatch } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { NodeProcess } from '../support/child-cluster.ts'
 import { until } from '../support/run.ts'
 import { framed, int32, RawClient, requestBytes } from './support/raw-client.ts'
@@ -153,7 +153,7 @@ test('a reader that asks for much and never reads costs no more than one answer 
   const batch = encodeBatch({ records: [{ key: null, value, timestampMs: Date.now() }] })
   for (let count = 0; count < 24; count++) {
     const { errorCode } = await producer.produce({ topic: 'large', partition: 0 }, batch)
-    expect(errorCode).toBe(0)
+    expect(errorCode).toBe(errorCodes.NONE)
   }
   producer.destroy()
   const fetch = fetchBytes('large', 0, 50 * 1024 * 1024)

@@ -8,7 +8,7 @@ import { Scene } from './support/scene.ts'
  * The longest stall: half of a broker's session, so that nobody doubts that the node lives. A Fetch of so many
  * partitions comes closest. It makes a million objects, which a young generation of a megabyte collects slowly.
  */
-const stallMaxMs = 4_500
+const stallMsMax = 4_500
 
 let scene: Scene
 let target: NodeProcess
@@ -198,7 +198,7 @@ test.each(requests)(
     )
     client.destroy()
     expect(frame).not.toBe(null)
-    expect(slowestMs).toBeLessThan(stallMaxMs)
+    expect(slowestMs).toBeLessThan(stallMsMax)
   },
 )
 
@@ -209,7 +209,7 @@ test('a request of a million topics ends its connection before anything is made 
   const watch = await watchAnswers(target)
   client.send(request)
   expect(await client.frame()).toBe(null)
-  expect(await watch.stop()).toBeLessThan(stallMaxMs)
+  expect(await watch.stop()).toBeLessThan(stallMsMax)
 })
 
 /** Sends requests on another connection all the time. The slowest response shows the longest stall. */

@@ -136,7 +136,7 @@ test.each(refusals)(
     expect(refused).toMatchObject({ errorCode, baseOffset: -1 })
     // The connection stays usable, and the log is as long as before.
     const accepted = await client.produce({ topic: 'target', partition: 0 }, good())
-    expect(accepted).toMatchObject({ errorCode: 0 })
+    expect(accepted).toMatchObject({ errorCode: errorCodes.NONE })
     expect(accepted.baseOffset % records.length).toBe(0)
     client.destroy()
   },
@@ -172,14 +172,14 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
   const place = { topic: 'unseen', partition: 0 }
   const before = leader.rssBytes()
   for (const bytes of [...unreadable.map(([, make]) => make()), bomb, good()])
-    expect(await client.produce(place, bytes)).toMatchObject({ errorCode: 0 })
+    expect(await client.produce(place, bytes)).toMatchObject({ errorCode: errorCodes.NONE })
   // A lookup by time unpacks the first batch that may have the timestamp: here those around the bomb, and the bomb.
   const listed = await client.request(apis.listOffsets, 5, {
     replicaId: -1,
     isolationLevel: 0,
     topics: [{ name: 'unseen', partitions: [{ partitionIndex: 0, timestamp: nowMs }] }],
   })
-  expect(listed.topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, offset: 0 })
+  expect(listed.topics[0]?.partitions[0]).toMatchObject({ errorCode: errorCodes.NONE, offset: 0 })
   await client.request(apis.incrementalAlterConfigs, 0, {
     validateOnly: false,
     resources: [
@@ -194,7 +194,7 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
   const keyed = encodeBatch({
     records: [{ ...record('new', nowMs + 5_000), key: Buffer.from('k') }],
   })
-  expect((await client.produce(place, keyed)).errorCode).toBe(0)
+  expect((await client.produce(place, keyed)).errorCode).toBe(errorCodes.NONE)
   await until('the cleaner says what it does not clean', () =>
     scene.cluster.nodes.every(node => node.logged('damaged log is not compacted').length > 0),
   )
@@ -208,7 +208,7 @@ test('a gap in the sequence of a producer is refused, and its retry is answered 
   const numbered = (baseSequence: number, producerEpoch = 0): Uint8Array =>
     encodeBatch({ records, producerId: 4711, producerEpoch, baseSequence })
   const first = await client.produce(place, numbered(0))
-  expect(first.errorCode).toBe(0)
+  expect(first.errorCode).toBe(errorCodes.NONE)
   expect(await client.produce(place, numbered(0))).toMatchObject({ baseOffset: first.baseOffset })
   for (const sequence of [1, 4, 2 ** 31 - 1]) {
     const { errorCode } = await client.produce(place, numbered(sequence))
@@ -217,7 +217,7 @@ test('a gap in the sequence of a producer is refused, and its retry is answered 
   expect(await client.produce(place, numbered(3, 1))).toMatchObject({
     errorCode: OUT_OF_ORDER_SEQUENCE_NUMBER,
   })
-  expect((await client.produce(place, numbered(3))).errorCode).toBe(0)
+  expect((await client.produce(place, numbered(3))).errorCode).toBe(errorCodes.NONE)
   client.destroy()
 })
 
@@ -334,7 +334,8 @@ test('fetches of impossible offsets and sizes are answered, and move nothing (K4
   for (const fetchOffset of [-1, -2, highWatermark + 1, Number.MAX_SAFE_INTEGER]) {
     expect((await fetch({ fetchOffset })).errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   }
-  for (const maxBytes of [0, -1, 2 ** 31 - 1]) expect((await fetch({ maxBytes })).errorCode).toBe(0)
+  for (const maxBytes of [0, -1, 2 ** 31 - 1])
+    expect((await fetch({ maxBytes })).errorCode).toBe(errorCodes.NONE)
   for (const partition of [-1, 1, 2 ** 31 - 1]) {
     expect((await fetch({ partition })).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   }

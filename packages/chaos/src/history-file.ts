@@ -52,7 +52,8 @@ export class HistoryFile {
       partition,
       values,
       // JSON omits them where they are undefined.
-      ...{ keys, tombstones },
+      keys,
+      tombstones,
       acks,
       idempotent,
     })

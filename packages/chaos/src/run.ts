@@ -25,8 +25,8 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 /** For this long the load runs alone, before the first fault and after the last. */
 const calmMs = 1000
 /** After each round the cluster rests for a random time between these two. */
-const restMinMs = 300
-const restMaxMs = 1500
+const restMsMin = 300
+const restMsMax = 1500
 const liveEveryMs = 1000
 /** A partition that has acknowledged nothing for this long is reported as waiting. */
 const silentMs = 500
@@ -79,7 +79,7 @@ async function playRounds(
       // Each round has its own random stream, so that what one round draws does not change the next.
       await playRound(scenario, nemesis, random.fork(1), partitions, pause)
       await nemesis.healed()
-      await pause(random.between(restMinMs, restMaxMs))
+      await pause(random.between(restMsMin, restMsMax))
     }
   } catch (error) {
     doubt(error)

@@ -21,8 +21,14 @@ class Story {
   send(key: string, value: number, offset: number, more: Partial<Send> = {}): this {
     const invokedAt = ++this.#time
     this.history.sends.push({
-      ...{ process: 'producer', partition, values: [value], keys: [key], acks: -1 },
-      ...{ atMostOnce: true, invokedAt, endedAt: ++this.#time },
+      process: 'producer',
+      partition,
+      values: [value],
+      keys: [key],
+      acks: -1,
+      atMostOnce: true,
+      invokedAt,
+      endedAt: ++this.#time,
       status: offset < 0 ? 'unknown' : 'acked',
       baseOffset: offset,
       ...more,
@@ -37,7 +43,11 @@ class Story {
   poll(stream: string, records: [number, number][], more: Partial<Poll> = {}): this {
     const invokedAt = ++this.#time
     this.history.polls.push({
-      ...{ process: stream, partition, stream, invokedAt, endedAt: ++this.#time },
+      process: stream,
+      partition,
+      stream,
+      invokedAt,
+      endedAt: ++this.#time,
       records: records.map(([offset, value]) => ({ offset, value })),
       ...more,
     })
@@ -121,8 +131,13 @@ test('records below a deletion are not lost', () => {
   const story = new Story().send('a', 1, 0).send('b', 2, 1)
   const invokedAt = 10
   story.history.deletions.push({
-    ...{ process: 'admin', partition, offset: 1, invokedAt, endedAt: 11 },
-    ...{ status: 'acked', lowWatermark: 1 },
+    process: 'admin',
+    partition,
+    offset: 1,
+    invokedAt,
+    endedAt: 11,
+    status: 'acked',
+    lowWatermark: 1,
   })
   expect(story.end([1, 2]).anomalies).toEqual([])
 })
@@ -169,7 +184,8 @@ test('the verdict counts lost keys as lost, and says how much was checked and cl
   const { history } = new Story().send('a', 1, 0).send('a', 2, 1).send('b', 3, 2).end([1, 2])
   const verdict = judge(history, options)
   expect(verdict).toMatchObject({
-    ...{ kept: false, lost: 1 },
+    kept: false,
+    lost: 1,
     compaction: { topics: 1, keys: 2, cleaned: 1 },
   })
   expect(verdictLines(verdict, 'x', options).join('\n')).toContain(

@@ -14,20 +14,38 @@ function anomalies(lines: readonly object[]): string[] {
 
 const send = (op: number, value: number, offset: number | undefined): object[] => [
   {
-    ...{ f: 'send', type: 'invoke', op, time: op, process: 'producer', partition },
-    ...{ values: [value], acks: -1, idempotent: true },
+    f: 'send',
+    type: 'invoke',
+    op,
+    time: op,
+    process: 'producer',
+    partition,
+    values: [value],
+    acks: -1,
+    idempotent: true,
   },
   { f: 'send', type: 'ok', op, time: op + 0.5, ...(offset !== undefined && { offset }) },
 ]
 const poll = (time: number, ...records: [number, number][]): object => ({
-  ...{ f: 'poll', time, invoked: time, process: 'reader', partition, records },
+  f: 'poll',
+  time,
+  invoked: time,
+  process: 'reader',
+  partition,
+  records,
 })
 const deletion = (op: number, offset: number, outcome: object | null): object[] => [
   { f: 'delete-records', type: 'invoke', op, time: op, process: 'admin', partition, offset },
   ...(outcome ? [{ f: 'delete-records', op, time: op + 0.5, ...outcome }] : []),
 ]
 const began = (time: number, leaderEpoch: number, offset: number): object => ({
-  ...{ f: 'log-start', time, invoked: time, process: 'reader', partition, leaderEpoch, offset },
+  f: 'log-start',
+  time,
+  invoked: time,
+  process: 'reader',
+  partition,
+  leaderEpoch,
+  offset,
 })
 const readToEnd = { f: 'read-to-end', partition, stream: 'reader' }
 const three = [...send(1, 11, 0), ...send(2, 12, 1), ...send(3, 13, 2)]

@@ -19,18 +19,37 @@ function historyOf(lines: readonly object[]): History {
 const partition = 'orders/0'
 const at = { process: 'producer', partition }
 const send = (op: number, values: number[], time: number, acks = -1): object => ({
-  ...{ f: 'send', type: 'invoke', op, time, values, acks, idempotent: true },
+  f: 'send',
+  type: 'invoke',
+  op,
+  time,
+  values,
+  acks,
+  idempotent: true,
   ...at,
 })
 const ok = (op: number, offset: number, time: number): object => ({
-  ...{ f: 'send', type: 'ok', op, time, offset },
+  f: 'send',
+  type: 'ok',
+  op,
+  time,
+  offset,
 })
 const poll = (time: number, ...records: [number, number][]): object => ({
-  ...{ f: 'poll', time, invoked: time, process: 'reader', partition, records },
+  f: 'poll',
+  time,
+  invoked: time,
+  process: 'reader',
+  partition,
+  records,
 })
 const readToEnd = { f: 'read-to-end', partition }
 const kill = (node: number, time: number): object => ({
-  ...{ f: 'fault', time, what: 'kill', node, harms: true },
+  f: 'fault',
+  time,
+  what: 'kill',
+  node,
+  harms: true,
 })
 
 /** The example in the description of the format. */
@@ -84,12 +103,21 @@ test('a loss with acks=1 is reported only on request', () => {
 
 test('silences are reported by kind of fault if there are several kinds', () => {
   const fault = (at: number, what: string): object => ({
-    ...{ f: 'fault', time: at, what, node: 1, harms: true },
+    f: 'fault',
+    time: at,
+    what,
+    node: 1,
+    harms: true,
   })
   const history = historyOf([
-    ...[fault(0, 'kill'), send(1, [1], 1), ok(1, 0, 1000)],
-    ...[fault(2000, 'unplug'), send(2, [2], 2001), ok(2, 1, 5000)],
-    ...[poll(6000, [0, 1], [1, 2]), readToEnd],
+    fault(0, 'kill'),
+    send(1, [1], 1),
+    ok(1, 0, 1000),
+    fault(2000, 'unplug'),
+    send(2, [2], 2001),
+    ok(2, 1, 5000),
+    poll(6000, [0, 1], [1, 2]),
+    readToEnd,
   ])
   const text = verdictLines(judge(history, all), 'x', all).join('\n')
   expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, in 1\n +unplug +4.00 s median/)
@@ -147,8 +175,16 @@ test('a median of an even number lies in the middle of the two', () => {
 
 test('simultaneous faults count as one, and each gets the whole cost', () => {
   const history = historyOf([
-    ...[send(1, [1], 1), ok(1, 0, 10), kill(1, 20), kill(2, 22), kill(3, 60)],
-    ...[send(2, [2], 70), ok(2, 1, 2010), kill(1, 3000), poll(4000, [0, 1], [1, 2]), readToEnd],
+    send(1, [1], 1),
+    ok(1, 0, 10),
+    kill(1, 20),
+    kill(2, 22),
+    kill(3, 60),
+    send(2, [2], 70),
+    ok(2, 1, 2010),
+    kill(1, 3000),
+    poll(4000, [0, 1], [1, 2]),
+    readToEnd,
   ])
   expect(faultCosts(history).map(({ silenceMs }) => silenceMs)).toEqual([2000, 2000, 2000, 0])
 })

@@ -54,7 +54,9 @@ async function ends(onAccept: (socket: Socket) => void = () => {}): Promise<Ends
     () => proxy.close(),
   )
   return {
-    ...{ proxy, server, accepted },
+    proxy,
+    server,
+    accepted,
     dial: async () => {
       const socket = connect({ port: proxy.port, host: '127.0.0.1', allowHalfOpen: true })
       await once(socket, 'connect')

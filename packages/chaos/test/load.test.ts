@@ -7,9 +7,15 @@ const numbers = Array.from({ length: 5000 }, (_, at) => at + 1)
 
 const readAs = ({ key, value, headers = [] }: OutgoingRecord, more: object = {}): number =>
   numberOf({
-    ...{ topic: 't', partition: 0, offset: 0 },
-    ...{ timestampMs: 0, timestampType: 'createTime' as const },
-    ...{ key, value, headers, ...more },
+    topic: 't',
+    partition: 0,
+    offset: 0,
+    timestampMs: 0,
+    timestampType: 'createTime' as const,
+    key,
+    value,
+    headers,
+    ...more,
   })
 
 test('a record gives back the number that it was made from, tombstones included', () => {

@@ -56,7 +56,14 @@ test('a leader is killed and started, and nothing else', async () => {
 test('a stranded leader is alone when it is killed', async () => {
   const events = await played(named('stranded-leader'), 1, 1)
   expect(events.map(event => event.replace(/\d+/, '#'))).toEqual([
-    ...['pause #', 'pause #', '# ms', 'kill #', 'resume #', 'resume #', '# ms', 'start #'],
+    'pause #',
+    'pause #',
+    '# ms',
+    'kill #',
+    'resume #',
+    'resume #',
+    '# ms',
+    'start #',
   ])
 })
 
@@ -100,8 +107,12 @@ test('the faults that a scenario leaves in place are ended after its round', asy
   }
   // The killed node comes back last, since it has to reach the others when it starts.
   expect(await played(careless, 1, 1)).toEqual([
-    ...['pause 1', 'kill 2', 'cut 3'],
-    ...['reconnect 3', 'resume 1', 'start 2'],
+    'pause 1',
+    'kill 2',
+    'cut 3',
+    'reconnect 3',
+    'resume 1',
+    'start 2',
   ])
 })
 

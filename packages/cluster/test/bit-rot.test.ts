@@ -35,7 +35,8 @@ async function readAll(cluster: Cluster): Promise<string[]> {
   const all: string[] = []
   while (all.length < values.length) {
     const got = await leaderClient(cluster, 'orders', 0).consume('orders', 0, all.length)
-    if (got.errorCode !== 0) throw new Error(`error ${got.errorCode} at ${all.length}`)
+    if (got.errorCode !== errorCodes.NONE)
+      throw new Error(`error ${got.errorCode} at ${all.length}`)
     all.push(...got.values)
   }
   return all
@@ -64,7 +65,9 @@ test('a damaged replica that no other can replace goes on with its intact record
   flipAByte(firstSegment(directory, 1))
   await expect(readAll(cluster)).rejects.toThrow(`error ${errorCodes.CORRUPT_MESSAGE}`)
   const client = leaderClient(cluster, 'orders', 0)
-  expect(await client.produce('orders', 0, 'one more')).toMatchObject({ errorCode: 0 })
+  expect(await client.produce('orders', 0, 'one more')).toMatchObject({
+    errorCode: errorCodes.NONE,
+  })
   const { values: rest } = await client.consume('orders', 0, 50)
   expect(rest).toEqual([...values.slice(50), 'one more'])
   expect(cluster.leaderOf('orders', 0)).toBe(1)

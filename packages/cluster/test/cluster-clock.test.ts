@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import {
   clientOf,
   leaderClient,
@@ -75,7 +76,9 @@ test('a waiting request times out when the clock is advanced', async () => {
   const waiting = leaderClient(cluster, 'orders', 0).produce('orders', 0, 'one')
   expect(await within(waiting, 100)).toBe('waiting')
   await cluster.clock.advance(5_100)
-  expect((await within(waiting, 1_000)) as object).toMatchObject({ errorCode: 7 })
+  expect((await within(waiting, 1_000)) as object).toMatchObject({
+    errorCode: errorCodes.REQUEST_TIMED_OUT,
+  })
 })
 
 test('an idle connection is closed when the clock is advanced by ten minutes', async () => {

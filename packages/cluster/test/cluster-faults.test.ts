@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import {
   clientOf,
   leaderClient,
@@ -43,7 +44,7 @@ test('a paused node says nothing on connections that stay open, and answers ever
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const leader = cluster.leaderOf('orders', 0) as NodeId
   const [before, during] = [clientOf(cluster, leader), clientOf(cluster, leader)]
-  expect((await before.produce('orders', 0, 'one')).errorCode).toBe(0)
+  expect((await before.produce('orders', 0, 'one')).errorCode).toBe(errorCodes.NONE)
   cluster.pause(leader)
   const waiting = Promise.all([
     before.produce('orders', 0, 'two'),
@@ -56,8 +57,8 @@ test('a paused node says nothing on connections that stay open, and answers ever
   cluster.resume(leader)
   const [two, three] = await waiting
   expect([two, three]).toMatchObject([
-    { errorCode: 0, baseOffset: 1 },
-    { errorCode: 0, baseOffset: 2 },
+    { errorCode: errorCodes.NONE, baseOffset: 1 },
+    { errorCode: errorCodes.NONE, baseOffset: 2 },
   ])
 })
 
@@ -69,7 +70,7 @@ test('a paused follower holds up acks=all and leaves the ISR in its time', async
   cluster.pause(follower)
   const acknowledged = clientOf(cluster, leader).produce('orders', 0, 'one')
   expect(await within(acknowledged, 150)).toBe('waiting')
-  expect((await acknowledged).errorCode).toBe(0)
+  expect((await acknowledged).errorCode).toBe(errorCodes.NONE)
   const isr = (): readonly NodeId[] | undefined =>
     cluster.node(leader).image.topicsByName.get('orders')?.partitions[0]?.isr
   expect(isr()).not.toContain(follower)

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
-import { apis } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { clientOf, leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
 import { joinGroup } from './support/group-member.ts'
 
@@ -120,7 +120,10 @@ test('a reset cluster is as new, whatever was broken', async () => {
   expect([cluster.topicNames(), cluster.groupIds()]).toEqual([[], []])
   await cluster.createTopic({ name: 'orders', partitions: 3 })
   const client = leaderClient(cluster, 'orders', 0)
-  expect(await client.produce('orders', 0, 'new')).toMatchObject({ errorCode: 0, baseOffset: 0 })
+  expect(await client.produce('orders', 0, 'new')).toMatchObject({
+    errorCode: errorCodes.NONE,
+    baseOffset: 0,
+  })
   expect(cluster.lagOf('billing', 'orders')).toBe(1)
 })
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
-import { apis, encodeBatch } from '@trimaran/protocol'
+import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { Cluster } from '../src/index.ts'
 import { leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
 
-const DAY_MS = 86_400_000
+const dayMs = 86_400_000
 
 interface Sent {
   readonly key?: string
@@ -33,7 +33,7 @@ async function send(cluster: Cluster, topic: string, records: readonly Sent[]): 
       timeoutMs: 5_000,
       topicData: [{ name: topic, partitionData: [{ index: 0, records: batch }] }],
     })
-    expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(0)
+    expect(responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
   }
 }
 
@@ -42,7 +42,7 @@ const valuesIn = async (cluster: Cluster, topic: string, offset = 0): Promise<st
 
 test('after compact, consumers read only the last value of each key, whichever node leads', async () => {
   const cluster = await start()
-  const configs = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': DAY_MS }
+  const configs = { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': dayMs }
   await cluster.createTopic({ name: 'prices', partitions: 1, configs })
   const all = ['1', '2', '3'].flatMap(value => ['tea', 'milk'].map(key => ({ key, value })))
   await send(cluster, 'prices', all)
@@ -71,16 +71,16 @@ test('compact and expire refuse a topic with another cleanup.policy', async () =
 
 test('expire removes exactly the records beyond the retention by time and by size', async () => {
   const cluster = await start()
-  await cluster.createTopic({ name: 'orders', partitions: 1, configs: { 'retention.ms': DAY_MS } })
+  await cluster.createTopic({ name: 'orders', partitions: 1, configs: { 'retention.ms': dayMs } })
   await send(cluster, 'orders', [
-    { value: 'old', ageMs: 2 * DAY_MS },
-    { value: 'young', ageMs: DAY_MS / 2 },
+    { value: 'old', ageMs: 2 * dayMs },
+    { value: 'young', ageMs: dayMs / 2 },
     { value: 'new' },
   ])
   await cluster.expire('orders')
   expect(await valuesIn(cluster, 'orders', 1)).toEqual(['young', 'new'])
   expect(cluster.lagOf('nobody', 'orders')).toBe(2)
-  await cluster.clock.jump(cluster.clock.nowMs() + 0.6 * DAY_MS)
+  await cluster.clock.jump(cluster.clock.nowMs() + 0.6 * dayMs)
   await cluster.expire('orders')
   expect(cluster.lagOf('nobody', 'orders')).toBe(1)
   await cluster.createTopic({ name: 'few', partitions: 1, configs: { 'retention.bytes': 1_000 } })
@@ -97,7 +97,7 @@ test('a jump of the date by a week fences no node, and deletes old records', asy
   const { image } = cluster.node(1)
   const epochs = [1, 2, 3].map(nodeId => image.brokers.get(nodeId)?.epoch)
   const startedMs = performance.now()
-  const to = new Date(Date.now() + 8 * DAY_MS)
+  const to = new Date(Date.now() + 8 * dayMs)
   await cluster.clock.jump(to)
   expect(performance.now() - startedMs).toBeLessThan(500)
   expect(cluster.clock.nowMs() - to.getTime()).toBeLessThan(1_000)
@@ -111,5 +111,5 @@ test('a jump of the date by a week fences no node, and deletes old records', asy
   await cluster.reset()
   expect(Math.abs(cluster.clock.nowMs() - Date.now())).toBeLessThan(100)
   await expect(cluster.clock.jump(new Date('soon'))).rejects.toThrow('Invalid Date is no date')
-  await expect(cluster.clock.jump(7 * DAY_MS)).rejects.toThrow('add it to clock.nowMs()')
+  await expect(cluster.clock.jump(7 * dayMs)).rejects.toThrow('add it to clock.nowMs()')
 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import { startCluster } from '../src/index.ts'
 import { clientOf, leaderClient, produceSomewhere, start } from './support/clusters.ts'
 
@@ -29,7 +30,11 @@ test('what is produced to the leader with acks=all is consumed from it', async (
   const client = leaderClient(cluster, 'orders', 1)
   const answers = await Promise.all(values.map(value => client.produce('orders', 1, value)))
   expect(answers.map(({ baseOffset }) => baseOffset)).toEqual(values.map((_, index) => index))
-  expect(await client.consume('orders', 1)).toEqual({ errorCode: 0, values, highWatermark: 50 })
+  expect(await client.consume('orders', 1)).toEqual({
+    errorCode: errorCodes.NONE,
+    values,
+    highWatermark: 50,
+  })
 })
 
 test('killing the node that leads and controls loses no acknowledged record, and writing goes on at once', async () => {

@@ -132,7 +132,10 @@ test('a consumer is told the error for its partitions, and reads on when it asks
     values: [],
     highWatermark: -1,
   })
-  expect(await client.consume('orders', 0)).toMatchObject({ errorCode: 0, values: ['one'] })
+  expect(await client.consume('orders', 0)).toMatchObject({
+    errorCode: errorCodes.NONE,
+    values: ['one'],
+  })
 })
 
 test('a produce that wants no answer ends its connection, as with Kafka', async () => {
@@ -174,7 +177,7 @@ test('an answer comes as late as it is told to, by the clock of the cluster', as
   expect(late.left).toBe(0)
   expect(await within(late.happened, 10)).toBe('waiting')
   await cluster.clock.advance(3_000)
-  expect((await answer).errorCode).toBe(0)
+  expect((await answer).errorCode).toBe(errorCodes.NONE)
   await late.happened
 })
 

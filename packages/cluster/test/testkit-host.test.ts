@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { Kafka } from 'kafkajs'
 import { ClusterError } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { HOST_VARIABLE, startHost } from '../src/testkit/host-process.ts'
+import { hostVariable, startHost } from '../src/testkit/host-process.ts'
 import { HostLender } from '../src/testkit/lender.ts'
 
 let endHost: () => Promise<void>
@@ -113,7 +113,7 @@ test('a cluster that was given back refuses further calls', async () => {
 })
 
 test('the host refuses a connection without the secret', async () => {
-  const path = process.env[HOST_VARIABLE]?.split('@')[1] ?? ''
+  const path = process.env[hostVariable]?.split('@')[1] ?? ''
   const socket = createConnection(path)
   const wrong = Buffer.alloc(68, 'x')
   wrong.writeUInt32BE(64)
@@ -125,9 +125,9 @@ test('the host refuses a connection without the secret', async () => {
 
 /** A test runner that starts a host with one cluster and then waits. */
 const runner = `
-  import { HOST_VARIABLE, startHost } from '${import.meta.dirname}/../src/testkit/host-process.ts'
+  import { hostVariable, startHost } from '${import.meta.dirname}/../src/testkit/host-process.ts'
   await startHost({ nodes: 1, clusters: 1 })
-  console.log(process.env[HOST_VARIABLE])
+  console.log(process.env[hostVariable])
   setInterval(() => {}, 1000)`
 
 test('one cluster for all: tests wait for each other; it ends with a runner that is killed', async () => {
@@ -135,11 +135,11 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const [address] = (await once(createInterface(child.stdout), 'line')) as [string]
-  const own = process.env[HOST_VARIABLE]
-  process.env[HOST_VARIABLE] = address
+  const own = process.env[hostVariable]
+  process.env[hostVariable] = address
   const [first, second] = [new HostLender(), new HostLender()]
   await Promise.all([first.load(), second.load()])
-  process.env[HOST_VARIABLE] = own
+  process.env[hostVariable] = own
   const { cluster } = await first.lend(options, waitMs)
   const waiting = second.lend(options, waitMs)
   expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)

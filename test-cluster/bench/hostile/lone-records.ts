@@ -10,7 +10,7 @@ const version = 9
 /** Requests in one write at most. */
 const runLength = 256
 /** Bytes that may wait for the kernel to take them. More would only fill the abuser's own memory. */
-const pendingMaxBytes = 1024 * 1024
+const pendingBytesMax = 1024 * 1024
 
 interface Lane {
   readonly socket: Socket
@@ -52,7 +52,7 @@ export const loneRecords: Start = async target => {
     for (const { socket, run, requestBytes } of lanes) {
       for (let left = share; left > 0; left -= runLength) {
         const some = Math.min(left, runLength)
-        if (socket.destroyed || socket.writableLength > pendingMaxBytes) withheld += some
+        if (socket.destroyed || socket.writableLength > pendingBytesMax) withheld += some
         else {
           socket.write(some === runLength ? run : run.subarray(0, some * requestBytes))
           sent += some

@@ -15,7 +15,7 @@ import { RawClient } from './raw-client.ts'
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 })
 
 /** An idle node answers within a few milliseconds. This limit is for a loaded machine with two cores. */
-const answerMaxMs = 100
+const answerMsMax = 100
 /** A garbage collection or the scheduler may delay a single response, so the best of a few counts. */
 const attempts = 5
 
@@ -57,7 +57,7 @@ export class Scene {
     await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {
       const tookMs = await answerTimeMs(ports.client)
-      if (tookMs > answerMaxMs) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
+      if (tookMs > answerMsMax) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
     }
     await this.bystander.madeProgress()
   }
@@ -108,7 +108,7 @@ async function createTopic(
 export async function answerTimeMs(port: number): Promise<number> {
   const client = await RawClient.connect(port)
   let bestMs = Infinity
-  for (let attempt = 0; attempt < attempts && bestMs > answerMaxMs; attempt++) {
+  for (let attempt = 0; attempt < attempts && bestMs > answerMsMax; attempt++) {
     if (attempt > 0) await sleep(50)
     const startMs = performance.now()
     await client.request(apis.apiVersions, 0, {})

@@ -296,7 +296,11 @@ function noteKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>): 
     if (keys === undefined || log === undefined || status === 'failed') continue
     for (const [at, value] of values.entries()) {
       log.keyed?.add(keys[at] as string, {
-        ...{ value, process, acks, status, invokedAt },
+        value,
+        process,
+        acks,
+        status,
+        invokedAt,
         isTombstone: tombstones?.includes(value) === true,
         offset: log.offsetOf(value) ?? Infinity,
       })

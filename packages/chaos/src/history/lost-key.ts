@@ -35,7 +35,9 @@ export function* keyOutcomes(
       const last = promised.findLast(({ offset }) => offset < Infinity) ?? promised.at(-1)
       if (last === undefined) continue
       yield {
-        ...{ partition, key, last },
+        partition,
+        key,
+        last,
         found: writes.findLast(({ value }) => log.polled.has(value)),
         mustBeThere: !mayBeDeleted(writes, last, log, log.keyed, readAt),
         cleaned: promised.filter(write => write !== last && !log.polled.has(write.value)).length,

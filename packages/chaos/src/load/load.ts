@@ -56,7 +56,12 @@ export class Load {
       return topics.flatMap(topic =>
         Array.from({ length: topic.partitions }, (__, partition) =>
           writePartition({
-            ...{ client, topic, partition, acks, file, counters },
+            client,
+            topic,
+            partition,
+            acks,
+            file,
+            counters,
             process: `producer-${producer + 1}`,
             recordsPerSecond: recordsPerSecond / producers / counters.partitionCount,
             isStopped: () => this.#stopWriting,
@@ -83,7 +88,10 @@ export class Load {
     await this.#writing
     const client = this.#client('chaos-final')
     const unread = await readAll({
-      ...{ client, process: 'final', topics, file },
+      client,
+      process: 'final',
+      topics,
+      file,
       counters: this.counters,
     })
     this.#stopReading = true

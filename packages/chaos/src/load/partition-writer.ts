@@ -26,7 +26,7 @@ const requestTimeoutMs = 1500
 /** A cluster gets over any single fault within this time. After it the outcome of a send is unknown. */
 const deliveryTimeoutMs = 60_000
 const errorPauseMs = 100
-const pauseMaxMs = 50
+const pauseMsMax = 50
 
 /** Sends one batch after the other at the given rate. Each is in the history before its first byte leaves. */
 export async function writePartition(options: PartitionWriterOptions): Promise<void> {
@@ -37,7 +37,7 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
   while (!isStopped()) {
     const waitMs = nextDueMs - performance.now()
     if (waitMs > 0) {
-      await sleep(Math.min(waitMs, pauseMaxMs))
+      await sleep(Math.min(waitMs, pauseMsMax))
       continue
     }
     try {
@@ -66,7 +66,11 @@ async function writeOnce(
   const name = `${topic.name}/${partition}`
   const keyed = topic.compaction === null ? null : values.map(keyedNumber)
   const op = file.beginSend({
-    ...{ process, partition: name, values, acks, atMostOnce: acks === -1 },
+    process,
+    partition: name,
+    values,
+    acks,
+    atMostOnce: acks === -1,
     ...(keyed === null
       ? {}
       : {

@@ -36,7 +36,10 @@ function note(
   const groups = Map.groupBy(records, record => `${record.topic}/${record.partition}`)
   for (const [partition, group] of groups) {
     file.poll({
-      ...{ process, partition, stream, invokedAt },
+      process,
+      partition,
+      stream,
+      invokedAt,
       records: group.map(record => ({ offset: record.offset, value: numberOf(record) })),
     })
   }
@@ -48,7 +51,9 @@ function positionsFromStart(options: ReadingOptions): Promise<Position[]> {
   return Promise.all(
     options.topics.flatMap(({ name: topic, partitions }) =>
       Array.from({ length: partitions }, async (_, partition) => ({
-        ...{ topic, partition, highWatermark: -1 },
+        topic,
+        partition,
+        highWatermark: -1,
         nextOffset: (await offsetOf(options, { topic, partition }, earliest)) ?? 0,
       })),
     ),

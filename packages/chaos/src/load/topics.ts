@@ -19,7 +19,7 @@ const partitionsMax = 2
 const rolledTopics = 3
 const retentionMs = 20_000
 /** How far the clocks of brokers and clients may differ. */
-const clockSkewMaxMs = 5000
+const clockSkewMsMax = 5000
 
 /** Segments end all the time, by size and by age, so that there is always something to clean and to delete. */
 const smallSegments: Settings = { 'segment.bytes': String(1024 * 1024), 'segment.ms': '1000' }
@@ -40,7 +40,9 @@ export const cleaningSettings: Settings = {
 }
 
 const plainTopic = (name: string, partitions: number, configs: Settings): LoadTopic => ({
-  ...{ name, partitions, configs },
+  name,
+  partitions,
+  configs,
   compaction: null,
 })
 
@@ -59,19 +61,21 @@ export function topicsWithCompaction(
     plainTopic(`${name}-rolled-${at + 1}`, few, { ...smallSegments, ...configs }),
   )
   const compacted: LoadTopic = {
-    ...{ name: `${name}-compacted`, partitions: few },
+    name: `${name}-compacted`,
+    partitions: few,
     configs: { 'cleanup.policy': 'compact', ...compaction, ...configs },
     compaction: { retentionMs: null },
   }
   const expiring: LoadTopic = {
-    ...{ name: `${name}-compacted-deleted`, partitions: few },
+    name: `${name}-compacted-deleted`,
+    partitions: few,
     configs: {
       'cleanup.policy': 'compact,delete',
       'retention.ms': String(retentionMs),
       ...compaction,
       ...configs,
     },
-    compaction: { retentionMs: retentionMs - clockSkewMaxMs },
+    compaction: { retentionMs: retentionMs - clockSkewMsMax },
   }
   return [plainTopic(name, partitions, configs), ...rolled, compacted, expiring]
 }

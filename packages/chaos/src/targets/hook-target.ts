@@ -62,7 +62,8 @@ export class HookTarget implements Target {
     const client = new ClusterClient({
       bootstrapServers: hooks.bootstrapServers,
       clientId: 'chaos-torture',
-      ...{ retryTimeoutMs: askTimeoutMs, queryTimeoutMs: askTimeoutMs },
+      retryTimeoutMs: askTimeoutMs,
+      queryTimeoutMs: askTimeoutMs,
     })
     try {
       const { brokers } = await client.metadata([])

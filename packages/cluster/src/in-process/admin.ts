@@ -5,7 +5,7 @@ import type { ClusterNode } from '@trimaran/server/node'
 import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
-const TIMEOUT_MS = 30_000
+const requestTimeoutMs = 30_000
 
 /** Sends requests of the test cluster to its own controller. */
 export class Admin {
@@ -26,7 +26,7 @@ export class Admin {
     if (first === undefined) {
       return Promise.reject(this.waits.error('RPC_UNAVAILABLE', 'no node is running'))
     }
-    const answer = first.controllerChannel.request(kind, request, TIMEOUT_MS)
+    const answer = first.controllerChannel.request(kind, request, requestTimeoutMs)
     return this.waits.for(answer, `the controller did not answer ${kind}`)
   }
 

@@ -107,7 +107,7 @@ export async function answerOnCommand(options: {
   const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
   if (real === null || topics === null) return answered(rule, request, failed)
-  const reader = responseReader(Buffer.concat(real).subarray(SIZE_BYTES))
+  const reader = responseReader(Buffer.concat(real).subarray(sizeBytes))
   const { api } = rule.failing
   const body = decodeResponse(api, request.header.apiVersion, reader).body as Body
   const { answered: list } = topics
@@ -126,10 +126,10 @@ function askForRest(
 ): Answer {
   if (rest === null) return Promise.resolve(null)
   const frame = encodeRequest(failing.api, header.apiVersion, header, rest as never)
-  return ask(Buffer.concat(frame).subarray(SIZE_BYTES))
+  return ask(Buffer.concat(frame).subarray(sizeBytes))
 }
 
-const SIZE_BYTES = 4
+const sizeBytes = 4
 
 const wantsNoAnswer = ({ failing }: FailingRule, request: Body): boolean =>
   failing.api.key === apis.produce.key && request['acks'] === 0

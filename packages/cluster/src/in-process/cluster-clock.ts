@@ -5,7 +5,7 @@ import { systemClock } from '@trimaran/server/ports/clock'
  * Time advances in steps of this length, and after each step the nodes can exchange messages. The step is much shorter
  * than every timeout, so no node counts as dead because its heartbeat had no time to travel.
  */
-const STEP_MS = 50
+const stepMsMax = 50
 
 interface Wake {
   readonly deadlineMs: number
@@ -56,8 +56,8 @@ export class ClusterClock implements Clock {
   }
 
   async #advance(byMs: number, settled: () => Promise<void>): Promise<void> {
-    for (let leftMs = byMs; leftMs > 0; leftMs -= STEP_MS) {
-      this.#aheadMs += Math.min(STEP_MS, leftMs)
+    for (let leftMs = byMs; leftMs > 0; leftMs -= stepMsMax) {
+      this.#aheadMs += Math.min(stepMsMax, leftMs)
       const nowMs = this.monotonicMs()
       this.#rearm(entry => entry.deadlineMs <= nowMs)
       await settled()

@@ -19,7 +19,7 @@ import { Groups } from './groups.ts'
 import { LinkFaults } from './link-faults.ts'
 import { Member } from './member.ts'
 import type { MemberContext } from './member.ts'
-import { dataDirectoryOf, HOST, memberConfig } from './member-config.ts'
+import { dataDirectoryOf, loopbackHost, memberConfig } from './member-config.ts'
 import { Members } from './members.ts'
 import {
   checkContacts,
@@ -41,9 +41,9 @@ import { addVoter, removeVoter } from './voters.ts'
 import { Waits } from './waits.ts'
 
 /** A step of the clock has settled after so many turns of the event loop without a frame or a write under way. */
-const QUIET_TURNS = 3
+const quietTurnsMin = 3
 /** A step of the clock waits for frames no longer than this, since some never arrive. */
-const SETTLE_MAX_MS = 100
+const settleMsMax = 100
 
 /**
  * Starts a real cluster in this process, with sockets, quorum and logs for each node. Resolves when it takes records.
@@ -187,7 +187,9 @@ export class Cluster implements AsyncDisposable {
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
-    const others = contacts.map(id => `${HOST}:${this.#members.get(id).ports.node}`).join(',')
+    const others = contacts
+      .map(id => `${loopbackHost}:${this.#members.get(id).ports.node}`)
+      .join(',')
     const options = { ...this.#options, nodes: this.#founderIds.length }
     const config = memberConfig(nodeId, options, this.#logEvent, others)
     const isInMemory = this.#options.inMemory ?? true
@@ -449,7 +451,7 @@ export class Cluster implements AsyncDisposable {
     if (!this.#founderIds.includes(id)) return []
     return this.#founderIds.map(nodeId => ({
       nodeId,
-      host: HOST,
+      host: loopbackHost,
       port: this.#members.get(nodeId).ports.node,
     }))
   }
@@ -462,8 +464,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   async #settled(): Promise<void> {
-    const untilMs = systemClock.monotonicMs() + SETTLE_MAX_MS
-    for (let quiet = 0; quiet < QUIET_TURNS && systemClock.monotonicMs() < untilMs;) {
+    const untilMs = systemClock.monotonicMs() + settleMsMax
+    for (let quiet = 0; quiet < quietTurnsMin && systemClock.monotonicMs() < untilMs;) {
       await new Promise(resolve => setImmediate(resolve))
       const members = this.#members.all
       const isQuiet =

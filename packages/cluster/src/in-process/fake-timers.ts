@@ -3,7 +3,7 @@ import { ClusterError } from '@trimaran/common'
 /** The real timer, in case a test replaces it later. */
 const realSetTimeout = setTimeout
 /** Fake timers that advance by themselves do so every 20 ms, which shows within this time. */
-const PATIENCE_MS = 200
+const patienceMs = 200
 
 /**
  * Rejects if the test has frozen the timers of this process. The nodes run in the same process and would be frozen as
@@ -16,7 +16,7 @@ export async function timersMove(): Promise<void> {
     isMoving = true
   }, 1)
   if (!('clock' in realSetTimeout)) {
-    await new Promise(resolve => realSetTimeout(resolve, PATIENCE_MS))
+    await new Promise(resolve => realSetTimeout(resolve, patienceMs))
   }
   if (isMoving) return
   const text =

@@ -10,8 +10,8 @@ import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
 /** The timestamps with which Kafka's ListOffsets names the two ends of a partition. */
-const LATEST = -1
-const EARLIEST = -2
+const latestTimestamp = -1
+const earliestTimestamp = -2
 
 /** The consumer groups of a cluster, as their coordinators report them to clients. */
 export class Groups {
@@ -126,7 +126,10 @@ export class Groups {
     return topic.partitions.reduce((sum, { partition, leader }) => {
       const broker = this.#members.liveNode(leader)?.broker
       const at = { topicId: topic.id, partition }
-      const [start, end] = [endOf(broker, at, EARLIEST), endOf(broker, at, LATEST)]
+      const [start, end] = [
+        endOf(broker, at, earliestTimestamp),
+        endOf(broker, at, latestTimestamp),
+      ]
       if (start === null || end === null) return Infinity
       return sum + Math.max(0, end - Math.max(start, committed.get(partition) ?? -1))
     }, 0)

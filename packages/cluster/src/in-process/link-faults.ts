@@ -6,7 +6,7 @@ import type { PauseGate } from './pause-gate.ts'
 /**
  * A paused node is kept this many bytes of frames, in place of the buffers of both kernels. Further frames are dropped.
  */
-const HELD_BYTES_MAX = 64 * 1024 * 1024
+const heldBytesMax = 64 * 1024 * 1024
 
 /** One direction between two nodes that delivers nothing. */
 export interface Cut {
@@ -185,7 +185,7 @@ class FaultyLinks implements PeerLinks {
   }
 
   #hold(sizeBytes: number, action: () => void): boolean {
-    if (this.#heldBytes + sizeBytes > HELD_BYTES_MAX) return false
+    if (this.#heldBytes + sizeBytes > heldBytesMax) return false
     this.#heldBytes += sizeBytes
     this.#gate.run(() => {
       this.#heldBytes -= sizeBytes

@@ -5,7 +5,7 @@ import type { ServerConfig } from '@trimaran/server/config/server-config'
 import { asText } from './options.ts'
 import type { StartClusterOptions } from './options.ts'
 
-export const HOST = '127.0.0.1'
+export const loopbackHost = '127.0.0.1'
 
 export interface MemberPorts {
   readonly client: number
@@ -35,7 +35,7 @@ export function memberConfig(
       ...asText(config),
       'node.id': String(nodeId),
       'process.roles': 'broker,controller',
-      listeners: `PLAINTEXT://${HOST}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${HOST}:0`,
+      listeners: `PLAINTEXT://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
       'controller.listener.names': 'CONTROLLER',
       ...(joins !== null && { 'controller.quorum.bootstrap.servers': joins }),
       ...(inMemory ? {} : { 'log.dirs': dataDirectoryOf(directory ?? '', nodeId) }),

@@ -8,7 +8,7 @@ import type { NodeStorage } from '@trimaran/server/node-host'
 import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
 import { systemClock } from '@trimaran/server/ports/clock'
 import type { LinkFaults } from './link-faults.ts'
-import { HOST, onPorts } from './member-config.ts'
+import { loopbackHost, onPorts } from './member-config.ts'
 import type { MemberPorts } from './member-config.ts'
 import { PauseGate } from './pause-gate.ts'
 import type { RequestFaults } from './request-faults.ts'
@@ -62,7 +62,7 @@ export class Member {
 
   /** The address for clients. */
   get address(): string {
-    return `${HOST}:${this.#ports.client}`
+    return `${loopbackHost}:${this.#ports.client}`
   }
 
   get connectionCount(): number {

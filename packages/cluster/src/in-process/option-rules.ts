@@ -122,13 +122,13 @@ export function checkName(verb: string, what: 'topic' | 'group', name: string): 
 }
 
 /** A number that means an earlier date is most likely a duration. */
-const EARLIEST_MS = Date.UTC(2000, 0)
+const earliestMs = Date.UTC(2000, 0)
 
 /** Returns the date in milliseconds since 1970. */
 export function checkDate(verb: string, to: Date | number): number {
   const ms = types.isDate(to) ? to.getTime() : to
   if (!Number.isFinite(ms)) throw bad(verb, [`${shown(to)} is no date`])
-  if (typeof to === 'number' && ms < EARLIEST_MS) {
+  if (typeof to === 'number' && ms < earliestMs) {
     const when = new Date(ms).toISOString()
     throw bad(verb, [`${to} is ${when}; for a distance add it to clock.nowMs()`])
   }

@@ -2,7 +2,7 @@ import type { Image } from '@trimaran/metadata'
 import type { Admin } from './admin.ts'
 import { mustSucceed } from './admin.ts'
 
-const PREFIX = 'broker:'
+const brokerPrefix = 'broker:'
 
 /** Undoes changes of the brokers' configurations that were made while they ran. */
 export class Settings {
@@ -21,10 +21,10 @@ export class Settings {
     const now = this.#admin.members.image?.configs
     if (now === undefined || now === this.#atStart) return
     const resources = [...now.keys()]
-      .filter(key => key.startsWith(PREFIX))
+      .filter(key => key.startsWith(brokerPrefix))
       .map(key => ({
         resourceType: 'broker' as const,
-        resourceName: key.slice(PREFIX.length),
+        resourceName: key.slice(brokerPrefix.length),
         changes: changes(now.get(key), this.#atStart?.get(key)),
       }))
       .filter(resource => resource.changes.length > 0)

@@ -6,7 +6,7 @@ import type { Admin } from './admin.ts'
 import type { Topics } from './topics.ts'
 
 /** How long a leader waits until its followers have moved their log starts as well. */
-const TIMEOUT_MS = 10_000
+const requestTimeoutMs = 10_000
 
 /** Runs compaction and retention at once, instead of after some time. */
 export class Upkeep {
@@ -35,7 +35,7 @@ export class Upkeep {
       this.#admin.waits.until(async () => {
         const leader = this.#admin.members.image?.topicsById.get(topic.id)?.partitions[partition]
         const broker = this.#admin.members.liveNode(leader?.leader ?? -1)?.broker
-        const result = await broker?.replicas.expire(topic.id, partition, TIMEOUT_MS)
+        const result = await broker?.replicas.expire(topic.id, partition, requestTimeoutMs)
         if (result === undefined || errorInfo(result.errorCode).retriable) return null
         return result
       }, `topic ${name} did not expire`),

@@ -4,14 +4,14 @@ import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { mustSucceed } from './admin.ts'
 import type { Admin } from './admin.ts'
-import { HOST } from './member-config.ts'
+import { loopbackHost } from './member-config.ts'
 
 /** Makes a node a voter of the quorum (KIP-853). Resolves when that is committed. */
 export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const { node, ports } = admin.members.get(nodeId)
   if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
   const { directoryId } = node.raft.core.state.config
-  const place = { host: HOST, port: ports.node, waitsForCommit: true }
+  const place = { host: loopbackHost, port: ports.node, waitsForCommit: true }
   await change(admin, 'addRaftVoter', { clusterId: null, nodeId, directoryId, ...place })
 }
 

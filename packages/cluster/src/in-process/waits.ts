@@ -3,9 +3,9 @@ import type { NodeId } from '@trimaran/common'
 import { systemClock } from '@trimaran/server/ports/clock'
 import { timersMove } from './fake-timers.ts'
 
-const TIMEOUT_MS = 30_000
+const defaultTimeoutMs = 30_000
 /** The cause of a failed attempt is usually over within a few round trips. */
-const RETRY_MS = 5
+const retryMs = 5
 
 /** Waits for the cluster. Each wait ends with its result, with a timeout, or when a node crashes. */
 export class Waits {
@@ -22,7 +22,7 @@ export class Waits {
    * Rejects after the timeout with an error that begins with `what`, as in 'node 2 did not come back'. Rejects at once
    * when a node crashes or when the test has frozen the time.
    */
-  for<T>(done: Promise<T>, what: string, timeoutMs: number = TIMEOUT_MS): Promise<T> {
+  for<T>(done: Promise<T>, what: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
       reject(this.error('RPC_TIMEOUT', `${what} within ${timeoutMs} ms`))
@@ -45,7 +45,7 @@ export class Waits {
       for (;;) {
         const result = await attempt()
         if (result !== null || isOver) return result as T
-        await new Promise(resolve => setTimeout(resolve, RETRY_MS))
+        await new Promise(resolve => setTimeout(resolve, retryMs))
       }
     }
     try {

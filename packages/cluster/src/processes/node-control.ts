@@ -9,10 +9,7 @@ export function postToNode(node: LocalNode, path: string): Promise<void> {
   return new Promise((settle, fail) => {
     const where = `Node ${node.id}, POST ${path}`
     const posting = request(
-      {
-        ...{ host: '127.0.0.1', port: node.httpPort, path, method: 'POST' },
-        timeout: answerTimeoutMs,
-      },
+      { host: '127.0.0.1', port: node.httpPort, path, method: 'POST', timeout: answerTimeoutMs },
       response => {
         response.resume()
         if (response.statusCode === 200) settle()

@@ -28,13 +28,13 @@ type Fields = Record<string, unknown>
 type Closing = () => Promise<unknown>
 
 /** The levels are those of kafkajs. */
-const NO_LOG = 0
-const EVERYTHING = 5
+const logNothing = 0
+const logEverything = 5
 
-const silent = (): object => ({ logLevel: EVERYTHING, logCreator: silentLog })
+const silent = (): object => ({ logLevel: logEverything, logCreator: silentLog })
 
 /** Closing a client may hang when its node is dead, and must not delay the test. */
-const CLOSE_MAX_MS = 2000
+const closeMsMax = 2000
 
 /**
  * Many quick retries: a new leader is there after some 100 ms, so a producer finds it, and what will never succeed
@@ -86,7 +86,7 @@ export class Clients {
       const common = { clientId, brokers, retry }
       const options = isKafkajs
         ? merged({ ...common, ...('logLevel' in more ? {} : silent()) }, more)
-        : merged({ kafkaJS: { ...common, logLevel: NO_LOG } }, more)
+        : merged({ kafkaJS: { ...common, logLevel: logNothing } }, more)
       return this.#watch(new Class(options as never), isKafkajs)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
@@ -109,7 +109,7 @@ export class Clients {
     this.#closings = []
     if (closings.length === 0) return
     const { promise: late, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, CLOSE_MAX_MS)
+    const timer = setTimeout(resolve, closeMsMax)
     await Promise.race([Promise.allSettled(closings.map(close => close())), late])
     clearTimeout(timer)
   }

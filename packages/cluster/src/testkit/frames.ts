@@ -1,11 +1,11 @@
 import { Buffer } from 'node:buffer'
 
-const HEAD_BYTES = 4
-const MESSAGE_MAX_BYTES = 1024 * 1024 * 1024
+const headBytes = 4
+const messageBytesMax = 1024 * 1024 * 1024
 
 /** Returns a frame: the length of a message in four bytes, and the message. */
 export function framed(message: Uint8Array): readonly [head: Buffer, message: Uint8Array] {
-  const head = Buffer.alloc(HEAD_BYTES)
+  const head = Buffer.alloc(headBytes)
   head.writeUInt32BE(message.length)
   return [head, message]
 }
@@ -24,17 +24,17 @@ export class FrameReader {
   }
 
   /** Null if the next message is not complete yet. Throws if it is longer than `maxBytes`. */
-  next(maxBytes: number = MESSAGE_MAX_BYTES): Buffer | null {
-    if (this.#bytes < HEAD_BYTES) return null
-    const messageBytes = this.#first(HEAD_BYTES).readUInt32BE()
+  next(maxBytes: number = messageBytesMax): Buffer | null {
+    if (this.#bytes < headBytes) return null
+    const messageBytes = this.#first(headBytes).readUInt32BE()
     if (messageBytes > maxBytes)
       throw new RangeError(`a message of ${messageBytes} bytes is too long`)
-    const frameBytes = HEAD_BYTES + messageBytes
+    const frameBytes = headBytes + messageBytes
     if (this.#bytes < frameBytes) return null
     const first = this.#first(frameBytes)
     this.#chunks[0] = first.subarray(frameBytes)
     this.#bytes -= frameBytes
-    return first.subarray(HEAD_BYTES, frameBytes)
+    return first.subarray(headBytes, frameBytes)
   }
 
   /** Returns the first chunk, joined with all others if it is shorter than that. */

@@ -9,7 +9,7 @@ import type { ThreadData } from './host-thread.ts'
 const { performance } = globalThis
 
 /** A blocking question only looks at the memory of the host. If it takes longer than this, the host hangs. */
-const AT_ONCE_MAX_MS = 30_000
+const blockingMsMax = 30_000
 
 /** The function that a test has called. */
 export type Caller = (...args: never[]) => unknown
@@ -72,13 +72,13 @@ export class HostLink {
     const outcomes: (Answer | Error)[] = []
     const put = (outcome: Answer | Error): void => void outcomes.push(outcome)
     this.#send({ cluster, verb, args }, { settle: put, fail: put })
-    const untilMs = performance.now() + AT_ONCE_MAX_MS
+    const untilMs = performance.now() + blockingMsMax
     while (outcomes.length === 0) {
       const heard = Atomics.load(this.#signal, 0)
       const received = receiveMessageOnPort(this.#port)
       if (received !== undefined) this.#hear(received.message as Uint8Array | null)
       else if (Atomics.wait(this.#signal, 0, heard, untilMs - performance.now()) === 'timed-out')
-        throw new ClusterError('RPC_TIMEOUT', `${verb}: no answer within ${AT_ONCE_MAX_MS} ms`)
+        throw new ClusterError('RPC_TIMEOUT', `${verb}: no answer within ${blockingMsMax} ms`)
     }
     const [outcome] = outcomes
     if (outcome instanceof Error) throw outcome

@@ -7,7 +7,7 @@ import { unpackError } from './messages.ts'
 import type { PackedError } from './messages.ts'
 
 /** Tells the workers of a test runner where the clusters are, and the secret that lets them in. */
-export const HOST_VARIABLE = 'TRIMARAN_TEST_HOST'
+export const hostVariable = 'TRIMARAN_TEST_HOST'
 
 /** The clusters of a test run: those that are ready when it begins, and how many there may be. */
 export interface HostOptions extends StartClusterOptions {
@@ -34,9 +34,9 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
   if (typeof address !== 'string') throw unpackError(address, calledAt)
   host.unref()
   host.channel?.unref()
-  process.env[HOST_VARIABLE] = address
+  process.env[hostVariable] = address
   return async () => {
-    if (process.env[HOST_VARIABLE] === address) delete process.env[HOST_VARIABLE]
+    if (process.env[hostVariable] === address) delete process.env[hostVariable]
     host.ref()
     host.disconnect()
     await exited

@@ -13,7 +13,7 @@ import type { Answer, Question } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
 import { Verbs } from './verbs.ts'
 
-const SECRET_BYTES = 32
+const secretBytes = 32
 
 export interface Host {
   /** A `HostLink` connects to this address: `secret@path`. */
@@ -23,7 +23,7 @@ export interface Host {
 
 /** Lends the clusters of a pool to other processes of this user that know the secret. */
 export async function openHost(pool: ClusterPool): Promise<Host> {
-  const secret = randomBytes(SECRET_BYTES).toString('hex')
+  const secret = randomBytes(secretBytes).toString('hex')
   // Other users cannot enter a directory of mkdtemp.
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
   const isWindows = process.platform === 'win32'

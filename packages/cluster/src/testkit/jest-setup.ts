@@ -1,5 +1,5 @@
 /** For `globalSetup` of Jest: one process with the clusters of the whole run. It ends with Jest. */
-import { HOST_VARIABLE, startHost } from './host-process.ts'
+import { hostVariable, startHost } from './host-process.ts'
 import type { HostOptions } from './host-process.ts'
 
 /**
@@ -10,7 +10,7 @@ export const setupWith =
   (options: HostOptions): (() => Promise<void>) =>
   async () => {
     // In watch mode Jest sets up each run anew, in the same process.
-    if (process.env[HOST_VARIABLE] === undefined) await startHost(options)
+    if (process.env[hostVariable] === undefined) await startHost(options)
   }
 
 /** Jest calls this before a run. */

@@ -2,7 +2,7 @@
 const { setImmediate } = globalThis
 
 /** A consumer that works never logs this often in one turn of the event loop. */
-const CALLS_MAX = 1000
+const callsMax = 1000
 
 interface LogEntry {
   readonly log: { readonly message: string }
@@ -26,6 +26,6 @@ export function silentLog(): (entry: LogEntry) => void {
         calls = 0
       })
     }
-    if (++calls > CALLS_MAX) throw new Error('a consumer that is stopped still fetches')
+    if (++calls > callsMax) throw new Error('a consumer that is stopped still fetches')
   }
 }

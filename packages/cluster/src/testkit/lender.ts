@@ -1,6 +1,6 @@
 import type { StartClusterOptions } from '../index.ts'
 import { HostLink } from './host-link.ts'
-import { HOST_VARIABLE, startHost } from './host-process.ts'
+import { hostVariable, startHost } from './host-process.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './remote-cluster.ts'
 import type { TestCluster } from './test-cluster.ts'
@@ -26,7 +26,7 @@ export interface Lender {
 
 /** Lends from the host of the run, or else from a pool in this process. */
 export const openLender = (loadPool: () => Promise<typeof import('./pool.ts')>): Lender =>
-  process.env[HOST_VARIABLE] === undefined ? new PoolLender(loadPool) : new HostLender()
+  process.env[hostVariable] === undefined ? new PoolLender(loadPool) : new HostLender()
 
 class PoolLender implements Lender {
   readonly #loadPool: () => Promise<typeof import('./pool.ts')>
@@ -100,8 +100,8 @@ export class HostLender implements Lender {
 
   async #open(): Promise<HostLink> {
     if (this.#link !== null) return this.#link
-    if (process.env[HOST_VARIABLE] === undefined) this.#endHost = await startHost()
-    this.#link = new HostLink(process.env[HOST_VARIABLE] ?? '')
+    if (process.env[hostVariable] === undefined) this.#endHost = await startHost()
+    this.#link = new HostLink(process.env[hostVariable] ?? '')
     return this.#link
   }
 }

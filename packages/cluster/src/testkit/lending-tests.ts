@@ -39,20 +39,20 @@ export interface ClusterTests {
 }
 
 /** The time limit of a test unless it has its own. Jest has the same. */
-const TEST_MS = 5000
+const defaultTestMs = 5000
 
 /** Brokers may take this long to load on a busy machine. */
-export const LOAD_MAX_MS = 60_000
+export const loadMsMax = 60_000
 
 /** Returns the functions of a runner, each of whose tests takes a cluster from the lender. */
 export function lendingTests({ test, beforeAll, afterAll }: Runner, lender: Lender): ClusterTests {
-  beforeAll(() => lender.load(), LOAD_MAX_MS)
+  beforeAll(() => lender.load(), loadMsMax)
   afterAll(() => lender.close())
   const testWith = (options: StartClusterOptions): ClusterTest => {
     lender.announce(options)
     const lending =
       (run: Run): RunWithCluster =>
-      (name, body, timeoutMs = TEST_MS) => {
+      (name, body, timeoutMs = defaultTestMs) => {
         run(name, () => runWith({ lender, options, testMs: timeoutMs }, body), timeoutMs)
       }
     return Object.assign(lending(test), { only: lending(test.only), skip: lending(test.skip) })

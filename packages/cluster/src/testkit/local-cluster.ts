@@ -10,10 +10,10 @@ import { TopicAccess } from './topic-access.ts'
 import { ClusterWaits } from './until.ts'
 
 /** Test runners give a test five seconds: a wait should say what is missing before they say "timed out". */
-const WAIT_MS = 4000
+const defaultWaitMs = 4000
 
 /** A late wait still has time to find what is there already. */
-const WAIT_MIN_MS = 100
+const waitMsMin = 100
 
 /** Allows clients of `connect` short sessions: a group waits for a dead member until its session ends. */
 const testConfig = { 'group.min.session.timeout.ms': 1000 }
@@ -38,7 +38,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   readonly #clients = new Clients(() => this.brokers)
   #topics: TopicAccess | null = null
   readonly #nodeCount = this.nodeIds.length
-  #waitMs = WAIT_MS
+  #waitMs = defaultWaitMs
   #lastWaitEndsMs = Infinity
 
   readonly until: Until = new ClusterWaits({
@@ -53,7 +53,7 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   get waitMs(): number {
     const leftMs = Math.round(this.#lastWaitEndsMs - performance.now())
-    return Math.min(this.#waitMs, Math.max(leftMs, WAIT_MIN_MS))
+    return Math.min(this.#waitMs, Math.max(leftMs, waitMsMin))
   }
 
   set waitMs(waitMs: number) {

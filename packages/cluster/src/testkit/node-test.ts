@@ -23,7 +23,7 @@ type Body = (fixtures: NodeFixtures) => unknown
 export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => Promise<void>
 
 /** Node's runner has no limit unless it is given one. */
-const TEST_MS = 30_000
+const defaultTestMs = 30_000
 
 const lender = openLender(() => import('./pool.ts'))
 before(() => lender.load())
@@ -34,7 +34,7 @@ export const testWith = (options: StartClusterOptions): NodeTest => {
   lender.announce(options)
   return (name, ...rest) => {
     const [testOptions, body] = rest.length === 1 ? [{}, rest[0]] : rest
-    const testMs = Math.min(testOptions.timeout ?? TEST_MS, TEST_MS)
+    const testMs = Math.min(testOptions.timeout ?? defaultTestMs, defaultTestMs)
     return node(name, testOptions, context =>
       runWith({ lender, options, testMs }, ({ cluster }) => body({ cluster, context })),
     )

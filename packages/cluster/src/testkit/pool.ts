@@ -5,7 +5,7 @@ import { startCluster } from './local-cluster.ts'
 import type { LocalCluster } from './local-cluster.ts'
 
 /** Brokers notice a closed connection only a moment later. */
-const FAREWELL_MAX_MS = 50
+const disconnectMsMax = 50
 
 /** One running cluster, lent or free. */
 interface Slot {
@@ -96,8 +96,8 @@ const kindOf = (options: StartClusterOptions): string =>
 
 async function renew(cluster: LocalCluster, options: StartClusterOptions): Promise<LocalCluster> {
   await cluster.disconnect()
-  const untilMs = performance.now() + FAREWELL_MAX_MS
-  while (!cluster.isAsStarted && performance.now() < untilMs) await sleep(FAREWELL_MAX_MS / 10)
+  const untilMs = performance.now() + disconnectMsMax
+  while (!cluster.isAsStarted && performance.now() < untilMs) await sleep(disconnectMsMax / 10)
   if (cluster.isAsStarted) {
     try {
       await cluster.reset()

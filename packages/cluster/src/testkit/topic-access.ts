@@ -15,7 +15,7 @@ import { inOrder } from './record.ts'
 import type { EncodedSeed, RawRecord } from './record.ts'
 
 /** Pause between two looks for new records. */
-const LOOK_AGAIN_MS = 5
+const lookAgainMs = 5
 
 interface Reading {
   /** True while a partition may still have wanted records. */
@@ -145,7 +145,7 @@ export class TopicAccess {
       reader.assign(positions.filter(isOpen))
       const records = await reader.poll()
       found.push(...records.map(toRaw))
-      if (records.length === 0) await sleep(LOOK_AGAIN_MS)
+      if (records.length === 0) await sleep(lookAgainMs)
     }
     return inOrder(found)
   }
@@ -161,7 +161,7 @@ async function again<T>(untilMs: number, attempt: () => Promise<T>): Promise<T> 
       return await attempt()
     } catch (error) {
       if (!(error instanceof CliError) || performance.now() > untilMs) throw error
-      await sleep(LOOK_AGAIN_MS)
+      await sleep(lookAgainMs)
     }
   }
 }

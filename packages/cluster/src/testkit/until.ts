@@ -9,7 +9,7 @@ import type { TopicAccess } from './topic-access.ts'
 /** These are saved when the module loads, since tests may replace the global ones by fake timers. */
 const { setTimeout, performance } = globalThis
 
-const LOOK_AGAIN_MS = 5
+const lookAgainMs = 5
 
 interface Sources {
   readonly cluster: Cluster
@@ -101,7 +101,7 @@ export class ClusterWaits implements Until {
       const found = look()
       if (found !== null) return found
       if (performance.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen())
-      await new Promise(resolve => setTimeout(resolve, LOOK_AGAIN_MS))
+      await new Promise(resolve => setTimeout(resolve, lookAgainMs))
     }
   }
 

@@ -7,7 +7,7 @@ import { beforeAll, expect, test as vitest } from 'vitest'
 import type { TestAPI } from 'vitest'
 import { openLender, waitWithin } from './lender.ts'
 import type { Lender } from './lender.ts'
-import { LOAD_MAX_MS } from './lending-tests.ts'
+import { loadMsMax } from './lending-tests.ts'
 import type { Fixtures } from './lending-tests.ts'
 
 export { expect }
@@ -16,7 +16,7 @@ export type { TestCluster } from './test-cluster.ts'
 
 const lender = openLender(() => import('./pool.ts'))
 // The time of the first test is too short to load brokers and start a cluster in it.
-beforeAll(() => lender.load(), LOAD_MAX_MS)
+beforeAll(() => lender.load(), loadMsMax)
 
 const lending = vitest.extend<{ lender: Lender }>({
   lender: [

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterEach, expect } from 'vitest'
 import type { NodeId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import { startCluster } from '../../src/index.ts'
 import type { Cluster, StartClusterOptions } from '../../src/index.ts'
 import { KafkaClient } from '../../../server/test/support/kafka-client.ts'
@@ -56,7 +57,7 @@ export async function produceSomewhere(
       const client = clientOf(cluster, leader)
       const answer = await client.produce(topic, partition, value).catch(() => null)
       client.close()
-      if (answer?.errorCode === 0) return answer.baseOffset
+      if (answer?.errorCode === errorCodes.NONE) return answer.baseOffset
     }
     await sleep(5)
   }
