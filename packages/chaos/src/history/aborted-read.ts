@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import { statusIn, transactionsById } from './history.ts'
+import { statusIn, transactionsById } from './seen-log.ts'
 import type { History, Send } from './history.ts'
 
 /** `G1a`: no consumer reads a record whose send has failed, or one that was never sent. */

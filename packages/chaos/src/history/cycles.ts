@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import { readsByValue, seenLogs } from './history.ts'
+import { readsByValue, seenLogs } from './seen-log.ts'
 import type { History, PartitionName } from './history.ts'
 
 /** A transaction, or a send or a poll outside of any transaction. */

@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import { seenLogs } from './history.ts'
+import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 
 /** P12, P13 `inconsistent-offsets`: one offset has one value, for all readers and at all times. */

@@ -1,6 +1,7 @@
 import type { Anomaly, AnomalyName } from './anomaly.ts'
-import { seenLogs, transactionsById } from './history.ts'
-import type { History, SeenLog } from './history.ts'
+import { seenLogs, transactionsById } from './seen-log.ts'
+import type { History } from './history.ts'
+import type { SeenLog } from './seen-log.ts'
 
 interface Position {
   readonly last: number | undefined

@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import { seenLogs } from './history.ts'
+import { seenLogs } from './seen-log.ts'
 import type { History, Send } from './history.ts'
 
 /**

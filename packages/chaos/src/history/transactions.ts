@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import { readsByValue } from './history.ts'
+import { readsByValue } from './seen-log.ts'
 import type { History, PartitionName, Send } from './history.ts'
 
 /**

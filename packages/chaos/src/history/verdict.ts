@@ -1,7 +1,7 @@
 import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { findAnomalies } from './checks.ts'
 import { evidenceOf, type Evidence } from './evidence.ts'
-import { seenLogs } from './history.ts'
+import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
 import { keyOutcomes, type KeyOutcome } from './lost-key.ts'
 import { worstRealtimeLag, type Staleness } from './staleness.ts'

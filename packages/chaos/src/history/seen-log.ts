@@ -1,0 +1,164 @@
+import type { Deletion, History, PartitionName, Send, Transaction } from './history.ts'
+import { KeyedLog } from './keyed-log.ts'
+
+/**
+ * Holds the values that acknowledgements and polls have shown at each offset of a partition. Nearly every offset has
+ * one value and every value one offset, so only those that have more cost a set.
+ */
+export class SeenLog {
+  readonly #valueByOffset = new Map<number, number>()
+  readonly #offsetByValue = new Map<number, number>()
+  #offsets: Float64Array | null = null
+  /** Offsets with more than one value. */
+  readonly contested = new Map<number, Set<number>>()
+  /** Values at more than one offset. */
+  readonly repeated = new Map<number, Set<number>>()
+  /** Values that the final stream of the partition has read, or any stream if the final one is not known. */
+  readonly polled = new Set<number>()
+  /** The offset after the last record that was read. */
+  polledEnd = 0
+  /** Records below this offset may be gone: a client has deleted them, or the leader has reported a later start. */
+  deletedBelow = 0
+  /** Tells which records compaction may remove. It is null if the partition is not compacted. */
+  keyed: KeyedLog | null = null
+
+  add(offset: number, value: number): void {
+    noteOne(this.#valueByOffset, this.contested, offset, value)
+    noteOne(this.#offsetByValue, this.repeated, value, offset)
+    this.#offsets = null
+  }
+
+  /** Returns the first offset at which the value was seen. */
+  offsetOf(value: number): number | undefined {
+    return this.#offsetByValue.get(value)
+  }
+
+  knowsBetween(from: number, to: number): boolean {
+    return this.between(from, to).next().done !== true
+  }
+
+  /** The values that were seen between the two offsets, both of which are excluded. */
+  *between(from: number, to: number): Generator<number> {
+    const offsets = this.#sorted()
+    let low = 0
+    let high = offsets.length
+    while (low < high) {
+      const middle = (low + high) >> 1
+      if ((offsets[middle] as number) <= from) low = middle + 1
+      else high = middle
+    }
+    for (let at = low; (offsets[at] ?? to) < to; at++) {
+      yield this.#valueByOffset.get(offsets[at] as number) as number
+    }
+  }
+
+  *inOrder(): Generator<number> {
+    for (const offset of this.#sorted()) yield this.#valueByOffset.get(offset) as number
+  }
+
+  #sorted(): Float64Array {
+    this.#offsets ??= Float64Array.from(this.#valueByOffset.keys()).sort()
+    return this.#offsets
+  }
+}
+
+function noteOne(
+  first: Map<number, number>,
+  more: Map<number, Set<number>>,
+  key: number,
+  found: number,
+): void {
+  const known = first.get(key)
+  if (known === undefined) first.set(key, found)
+  else if (known !== found) more.set(key, (more.get(key) ?? new Set([known])).add(found))
+}
+
+/** Returns every value that any consumer has read. */
+export function readsByValue({ polls }: History): ReadonlySet<number> {
+  const read = new Set<number>()
+  for (const { records } of polls) for (const { value } of records) read.add(value)
+  return read
+}
+
+/**
+ * Returns the status of a send's records: if their transaction was aborted, acknowledged ones are not written either.
+ */
+export function statusIn(
+  transactions: ReadonlyMap<number, Transaction>,
+  { status, transaction }: Send,
+): Send['status'] {
+  const whole = transaction === undefined ? undefined : transactions.get(transaction)?.status
+  return whole === undefined || status === 'failed' ? status : whole === 'acked' ? status : whole
+}
+
+/** Indexes the transactions of a history by their ids. */
+export const transactionsById = ({ transactions }: History): ReadonlyMap<number, Transaction> =>
+  new Map(transactions.map(transaction => [transaction.id, transaction]))
+
+/** Returns what all consumers together have seen of each partition. */
+export function seenLogs(history: History): Map<PartitionName, SeenLog> {
+  const logs = new Map<PartitionName, SeenLog>()
+  const logOf = (partition: PartitionName): SeenLog => {
+    const known = logs.get(partition)
+    if (known) return known
+    const log = new SeenLog()
+    logs.set(partition, log)
+    return log
+  }
+  for (const { partition, stream, records } of history.polls) {
+    const log = logOf(partition)
+    const isFinal = (history.finalStreams.get(partition) ?? stream) === stream
+    for (const { offset, value } of records) {
+      log.add(offset, value)
+      if (isFinal) log.polled.add(value)
+      log.polledEnd = Math.max(log.polledEnd, offset + 1)
+    }
+  }
+  const transactions = transactionsById(history)
+  for (const send of history.sends) {
+    const { partition, values, baseOffset, acks } = send
+    // Another record may take the place of one that only a leader had, and no reader is given an aborted one.
+    if (statusIn(transactions, send) !== 'acked' || baseOffset < 0 || acks !== -1) continue
+    values.forEach((value, at) => logOf(partition).add(baseOffset + at, value))
+  }
+  for (const deletion of history.deletions) noteDeleted(logOf(deletion.partition), endOf(deletion))
+  for (const { partition, offset } of history.logStarts) noteDeleted(logOf(partition), offset)
+  for (const [partition, compacted] of history.compacted) {
+    logOf(partition).keyed = new KeyedLog(compacted)
+  }
+  if (history.compacted.size > 0) noteKeys(history, logs)
+  return logs
+}
+
+function noteKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>): void {
+  const transactions = transactionsById(history)
+  for (const send of history.sends) {
+    const { partition, values, keys, tombstones, process, acks, invokedAt } = send
+    const log = logs.get(partition)
+    const status = statusIn(transactions, send)
+    if (keys === undefined || log === undefined || status === 'failed') continue
+    for (const [at, value] of values.entries()) {
+      log.keyed?.add(keys[at] as string, {
+        value,
+        process,
+        acks,
+        status,
+        invokedAt,
+        isTombstone: tombstones?.includes(value) === true,
+        offset: log.offsetOf(value) ?? Infinity,
+      })
+    }
+  }
+  for (const { keyed } of logs.values()) keyed?.finish()
+}
+
+function noteDeleted(log: SeenLog, below: number): void {
+  log.deletedBelow = Math.max(log.deletedBelow, below)
+}
+
+/** Returns the offset below which a deletion may have removed records. */
+function endOf({ offset, status, lowWatermark }: Deletion): number {
+  if (status === 'failed') return 0
+  if (offset >= 0) return offset
+  return status === 'acked' ? lowWatermark : Infinity
+}
