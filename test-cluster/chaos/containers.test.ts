@@ -6,19 +6,18 @@ import { GenericContainer, Wait } from 'testcontainers'
 import { ClusterClient, commitOffsets, fetchCommitted } from 'trimaran/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { History, type Verdict } from 'trimaran/history'
-import { ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { cliMain, measured, run, seconds, until } from '../support/run.ts'
-import { Numbers, kept, longestSilenceOfOneMs, verdict } from './numbers.ts'
+import { Numbers, kept, verdict } from './numbers.ts'
 import { drain } from './readers.ts'
-import { bundledWriter, kafkaJsWriter } from './writers.ts'
+import { kafkaJsWriter } from './writers.ts'
+import { startWorkload } from './workload.ts'
 
 const partitions = 6
 /** With this seed the first network partition ends before a broker's session does. */
 const hookSeed = '3'
 const timeout = 180_000
-/** On a new machine the image is built from scratch. */
-const buildTimeoutMs = 11 * 60_000
 
 describe.skipIf(!dockerIsThere)('containers', () => {
   const cluster = new ComposeCluster(21_500)
@@ -76,27 +75,15 @@ describe.skipIf(!dockerIsThere)('containers', () => {
    * judged.
    */
   async function survive(name: string, fault: (leader: string) => Promise<void>): Promise<string> {
-    const history = new History()
-    const options = { brokers: cluster.brokers, partitions, history, numbers: new Numbers() }
     const topics = [`${name}-bundled`, `${name}-kafkajs`] as const
     for (const topic of topics) await createTopic(topic)
-    const writers = [
-      await bundledWriter({ ...options, topic: topics[0] }),
-      await kafkaJsWriter({ ...options, topic: topics[1] }),
-    ]
+    const workload = await startWorkload(cluster.brokers, topics, partitions)
     await sleep(1000)
     await fault(cluster.containerOf(await leaderOf(topics[0])))
     await cluster.whenHealthy()
     for (const topic of topics) await whenHealed(topic)
     await sleep(1000)
-    await Promise.all(writers.map(writer => writer.stop()))
-    let read = 0
-    for (const topic of topics) read += await drain({ ...options, topic })
-    measured(
-      `${name}: ${history.sends.length} sends, ${read} records, ` +
-        `a partition was silent for ${seconds(longestSilenceOfOneMs(history.sends))} at most`,
-    )
-    return verdict(history)
+    return verdict(await workload.finish())
   }
 
   test('every node is healthy, and none runs as root', async () => {

@@ -1,11 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { History } from 'trimaran/history'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { measured, seconds, until } from '../support/run.ts'
-import { Numbers, kept, longestSilenceOfOneMs, verdict } from './numbers.ts'
-import { drain, follow } from './readers.ts'
-import { bundledWriter, kafkaJsWriter, platformaticWriter } from './writers.ts'
+import { measured, seconds } from '../support/run.ts'
+import { kept, verdict } from './numbers.ts'
+import { startWorkload } from './workload.ts'
 
 const partitions = 3
 /** How long the clients write before a fault and after it is over. */
@@ -17,52 +15,16 @@ beforeAll(async () => {
 })
 afterAll(async () => cluster?.down())
 
-interface Scene {
-  readonly topic: string
-}
-
 /** Three clients write and one reads while `fault` strikes. Then everything is read and judged. */
-async function survive(name: string, fault: (scene: Scene) => Promise<void>): Promise<string> {
-  const history = new History()
-  const numbers = new Numbers()
-  const { brokers } = cluster
+async function survive(name: string, fault: (topic: string) => Promise<void>): Promise<string> {
   const topics = ['bundled', 'kafkajs', 'platformatic'].map(client => `${name}-${client}`)
-  for (const topic of topics) {
-    await cluster.trimaran(
-      'topics',
-      'create',
-      topic,
-      '--partitions',
-      '3',
-      '--replication-factor',
-      '3',
-    )
-  }
-  await cluster.whenHealed()
-  const [first = '', second = '', third = ''] = topics
-  const options = { brokers, partitions, history, numbers }
-  const follower = await follow({ ...options, topic: first })
-  const writers = [
-    await bundledWriter({ ...options, topic: first }),
-    await kafkaJsWriter({ ...options, topic: second }),
-    await platformaticWriter({ ...options, topic: third }),
-  ]
+  for (const topic of topics) await cluster.createTopic(topic, partitions)
+  const workload = await startWorkload(cluster.brokers, topics, partitions, { readsAlong: true })
   await sleep(calmMs)
-  await fault({ topic: first })
+  await fault(`${name}-bundled`)
   await cluster.whenHealed()
   await sleep(calmMs)
-  await Promise.all(writers.map(writer => writer.stop()))
-  await follower.stop()
-  let read = 0
-  for (const topic of topics) read += await drain({ ...options, topic })
-  const unknown = history.sends.filter(send => send.status !== 'acked').length
-  for (const topic of topics) {
-    const silenceMs = longestSilenceOfOneMs(
-      history.sends.filter(send => send.partition.startsWith(topic)),
-    )
-    measured(`${topic}: a partition was silent for ${seconds(silenceMs)} at most`)
-  }
-  measured(`${name}: ${history.sends.length} sends, ${unknown} of unknown outcome, ${read} records`)
+  const history = await workload.finish()
   for (const topic of topics) {
     const acked = history.sends.filter(
       send => send.status === 'acked' && send.partition.startsWith(topic),
@@ -74,19 +36,11 @@ async function survive(name: string, fault: (scene: Scene) => Promise<void>): Pr
 
 const timeout = 120_000
 
-/** Waits until another node leads. */
-async function newLeader(topic: string, old: number): Promise<void> {
-  await until(`${topic}-0 has another leader than ${old}`, async () => {
-    const leader = await cluster.leaderOf(topic, 0)
-    return leader > 0 && leader !== old
-  })
-}
-
 test('a leader is killed, and comes back', { timeout }, async () => {
-  const outcome = await survive('killed-leader', async ({ topic }) => {
+  const outcome = await survive('killed-leader', async topic => {
     const leader = await cluster.leaderOf(topic, 0)
     await cluster.one('kill', leader)
-    await newLeader(topic, leader)
+    await cluster.untilNewLeader(topic, 0, leader)
     await sleep(calmMs)
     await cluster.one('restart', leader)
   })
@@ -98,10 +52,7 @@ test('the controller is killed, and comes back', { timeout }, async () => {
     const controllerId = await cluster.controllerId()
     const startedMs = performance.now()
     await cluster.one('kill', controllerId)
-    await until('there is another controller', async () => {
-      const other = (await cluster.newestStatus()).controllerId
-      return other > 0 && other !== controllerId
-    })
+    await cluster.controllerId({ otherThan: controllerId })
     measured(
       `another controller ${seconds(performance.now() - startedMs)} after the command was given`,
     )
@@ -112,16 +63,13 @@ test('the controller is killed, and comes back', { timeout }, async () => {
 })
 
 test('a leader hangs, is replaced, and wakes up as a follower', { timeout }, async () => {
-  const outcome = await survive('paused-leader', async ({ topic }) => {
+  const outcome = await survive('paused-leader', async topic => {
     const controllerId = await cluster.controllerId()
     const all = await cluster.partitionsOf(topic)
     const leader = all.map(each => each.leader).find(each => each !== controllerId) ?? -1
     const partition = all.find(each => each.leader === leader)?.partition ?? -1
     await cluster.one('pause', leader)
-    await until(
-      'another node leads',
-      async () => (await cluster.leaderOf(topic, partition)) !== leader,
-    )
+    await cluster.untilNewLeader(topic, partition, leader)
     await sleep(calmMs)
     await cluster.one('resume', leader)
   })
@@ -132,10 +80,7 @@ test('the controller hangs, is replaced, and wakes up as a follower', { timeout 
   const outcome = await survive('paused-controller', async () => {
     const controllerId = await cluster.controllerId()
     await cluster.one('pause', controllerId)
-    await until('there is another controller', async () => {
-      const other = (await cluster.newestStatus()).controllerId
-      return other > 0 && other !== controllerId
-    })
+    await cluster.controllerId({ otherThan: controllerId })
     await sleep(calmMs)
     await cluster.one('resume', controllerId)
   })
@@ -143,10 +88,10 @@ test('the controller hangs, is replaced, and wakes up as a follower', { timeout 
 })
 
 test('a leader is stopped in order, and no client waits long', { timeout }, async () => {
-  const outcome = await survive('stopped-leader', async ({ topic }) => {
+  const outcome = await survive('stopped-leader', async topic => {
     const leader = await cluster.leaderOf(topic, 0)
     await cluster.one('stop', leader)
-    await newLeader(topic, leader)
+    await cluster.untilNewLeader(topic, 0, leader)
     await sleep(calmMs)
     await cluster.one('restart', leader)
   })

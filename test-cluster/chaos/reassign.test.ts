@@ -2,12 +2,10 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { History } from 'trimaran/history'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { measured, until } from '../support/run.ts'
-import { Numbers, kept, verdict } from './numbers.ts'
-import { drain, follow } from './readers.ts'
-import { bundledWriter, kafkaJsWriter } from './writers.ts'
+import { until } from '../support/run.ts'
+import { kept, verdict } from './numbers.ts'
+import { startWorkload } from './workload.ts'
 
 const topics = ['moving-bundled', 'moving-kafkajs'] as const
 const partitions = 3
@@ -28,9 +26,12 @@ const statesOf = async (): Promise<readonly string[]> => {
 }
 
 /** The node comes back before the next one dies, because two replicas in sync are enough and one is not. */
-async function killAndRestart(nodeId: number, isReplaced: () => Promise<boolean>): Promise<void> {
+async function killAndRestart(
+  nodeId: number,
+  untilReplaced: () => Promise<unknown>,
+): Promise<void> {
   await cluster.one('kill', nodeId)
-  await until(`another node takes over from ${nodeId}`, isReplaced)
+  await untilReplaced()
   await sleep(calmMs)
   await cluster.one('restart', nodeId)
   await until(`node ${nodeId} is in sync again`, async () => {
@@ -50,13 +51,7 @@ test(
       await cluster.trimaran('topics', 'create', topic, '--replica-assignment', assignment)
     }
     await cluster.whenHealed()
-    const history = new History()
-    const options = { brokers: cluster.brokers, partitions, history, numbers: new Numbers() }
-    const follower = await follow({ ...options, topic: topics[0] })
-    const writers = [
-      await bundledWriter({ ...options, topic: topics[0] }),
-      await kafkaJsWriter({ ...options, topic: topics[1] }),
-    ]
+    const workload = await startWorkload(cluster.brokers, topics, partitions, { readsAlong: true })
     await sleep(calmMs)
 
     // The new replica is down, so no reassignment can end before it is back.
@@ -73,15 +68,9 @@ test(
     await cluster.trimaran('reassign', '--file', plan, '--no-wait')
     const leader = await cluster.leaderOf(topics[0], 0)
     expect(leader).toBe(1)
-    await killAndRestart(leader, async () => {
-      const now = await cluster.leaderOf(topics[0], 0)
-      return now > 0 && now !== leader
-    })
+    await killAndRestart(leader, () => cluster.untilNewLeader(topics[0], 0, leader))
     const controllerId = await cluster.controllerId()
-    await killAndRestart(controllerId, async () => {
-      const now = (await cluster.newestStatus()).controllerId
-      return now > 0 && now !== controllerId
-    })
+    await killAndRestart(controllerId, () => cluster.controllerId({ otherThan: controllerId }))
     expect(new Set(await statesOf())).toEqual(new Set(['moving']))
 
     await cluster.one('restart', added)
@@ -89,11 +78,7 @@ test(
     await cluster.whenHealed()
     expect(await cluster.trimaran('reassign', '--list')).toBe('Nothing is being reassigned.\n')
     await sleep(calmMs)
-    await Promise.all(writers.map(writer => writer.stop()))
-    await follower.stop()
-    let read = 0
-    for (const topic of topics) read += await drain({ ...options, topic })
-    measured(`reassigned under fire: ${history.sends.length} sends, ${read} records`)
+    const history = await workload.finish()
     expect(history.sends.filter(({ status }) => status === 'acked').length).toBeGreaterThan(100)
     expect(verdict(history)).toBe(kept)
   },

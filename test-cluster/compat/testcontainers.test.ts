@@ -4,15 +4,13 @@ import { join } from 'node:path'
 import { KafkaContainer } from '@testcontainers/kafka'
 import { Wait } from 'testcontainers'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
 import { copyJars, javaArguments, javaIsThere } from '../support/java.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { measured, runOk, seconds } from '../support/run.ts'
 import { read, write } from './images/project.ts'
 
 const timeout = 120_000
-/** On a new machine the image is built from scratch. */
-const buildTimeoutMs = 11 * 60_000
 /** The module for Node takes the image's tag for a version of Confluent's images, which have no ZooKeeper from 8 on. */
 const image = { withZookeeper: 'trimaran-test:7.9.0', withKraft: 'trimaran-test:8.0.0' }
 const whenServing = Wait.forLogMessage('Kafka Server started')

@@ -251,7 +251,7 @@ function intruder(place: number, settings: Record<string, string>): NodeProcess 
   return node
 }
 
-const untilStarted = (node: NodeProcess): Promise<void> =>
+const untilStarted = (node: NodeProcess): Promise<boolean> =>
   until('the node runs', async () => {
     if (!node.isAlive) throw new Error(`the node died:\n${node.log().slice(-1500)}`)
     return (await node.status())?.broker?.state === 'RUNNING'

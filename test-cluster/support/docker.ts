@@ -8,7 +8,9 @@ process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true'
 const composeFile = join(import.meta.dirname, '../../deploy/docker-compose.yml')
 /** Keeps the tests apart from a cluster that somebody runs from the same file. */
 const project = 'trimaran-test'
-const buildTimeoutMs = 10 * 60_000
+const composeTimeoutMs = 10 * 60_000
+/** On a new machine the image is built from scratch. A test waits longer than the command, whose error says more. */
+export const buildTimeoutMs = composeTimeoutMs + 60_000
 const healthyTimeoutMs = 60_000
 
 const answers = (command: string, ...args: readonly string[]): boolean =>
@@ -41,7 +43,7 @@ export function dockerCompose(
   const [command = 'docker', ...first] = composeCommand ?? ['docker', 'compose']
   return runOk(command, [...first, ...args], {
     env: ownEnvironment(environment),
-    timeoutMs: buildTimeoutMs,
+    timeoutMs: composeTimeoutMs,
   })
 }
 

@@ -165,13 +165,12 @@ export class OnePartition implements AsyncDisposable {
   async #until<T>(
     attempt: () => Promise<{ readonly errorCode: number; readonly value: T }>,
   ): Promise<T> {
-    let done: { readonly value: T } | null = null
-    await until('the request is carried out', async () => {
+    const done = await until('the request is carried out', async () => {
       const { errorCode, value } = await this.client.retry(attempt)
-      if (errorCode === errorCodes.NONE) done = { value }
-      else if (!errorInfo(errorCode).retriable) throw new Error(errorInfo(errorCode).name)
-      return done !== null
+      if (errorCode === errorCodes.NONE) return { value }
+      if (errorInfo(errorCode).retriable) return null
+      throw new Error(errorInfo(errorCode).name)
     })
-    return must<{ readonly value: T }>(done, 'an outcome').value
+    return done.value
   }
 }

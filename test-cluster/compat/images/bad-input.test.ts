@@ -3,13 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { apache, apacheIsThere } from '../../support/apache.ts'
-import { ComposeCluster, docker, dockerIsThere } from '../../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../../support/docker.ts'
 import { run, until } from '../../support/run.ts'
 
 const image = 'trimaran:latest'
 const data = '/data/kafka'
-/** On a new machine the image is built from scratch. */
-const buildTimeoutMs = 11 * 60_000
 
 describe.skipIf(!dockerIsThere)('a container', { timeout: 60_000 }, () => {
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-bad-input-'))

@@ -1,13 +1,11 @@
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
-import { ComposeCluster, dockerIsThere } from '../../support/docker.ts'
+import { buildTimeoutMs, ComposeCluster, dockerIsThere } from '../../support/docker.ts'
 import { measured, seconds, until } from '../../support/run.ts'
 import { ComposeProject, read, write } from './project.ts'
 import { published, severalWithZookeeper } from './published.ts'
 
 const firstPort = 21_550
 const timeout = 120_000
-/** On a new machine the image is built from scratch. */
-const buildTimeoutMs = 11 * 60_000
 
 /** The script's path in the documentation of each image. */
 const topicsScripts: Readonly<Record<string, string>> = {

@@ -5,6 +5,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { startCluster } from '../../src/index.ts'
 import type { Cluster, StartClusterOptions } from '../../src/index.ts'
 import { KafkaClient } from '../../../server/test/support/kafka-client.ts'
+import { until as waitUntil } from '../../src/processes/wait-until.ts'
 
 const clusters = new Set<Cluster>()
 const clients = new Set<KafkaClient>()
@@ -35,10 +36,9 @@ export const leaderClient = (cluster: Cluster, topic: string, partition: number)
   return clientOf(cluster, leader ?? 0)
 }
 
-/** Waits until the condition holds. The test's own time limit ends the wait otherwise. */
-export async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await sleep(5)
-}
+/** The error of a wait that takes too long quotes the source of its condition. */
+export const until = (holds: () => boolean): Promise<boolean> =>
+  waitUntil(String(holds), holds, 30_000, 5)
 
 /** Resolves with `waiting` if the promise does not settle within the delay. */
 export const within = <T>(promise: Promise<T>, delayMs: number): Promise<T | 'waiting'> =>
