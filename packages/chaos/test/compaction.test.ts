@@ -2,9 +2,10 @@ import { expect, test } from 'vitest'
 import { findAnomalies } from '../src/history/checks.ts'
 import { History } from '../src/history/history.ts'
 import type { Poll, Send } from '../src/history/history.ts'
-import { HistoryFormatError, HistoryReader } from '../src/history/json-lines.ts'
+import { HistoryFormatError } from '../src/history/json-lines.ts'
 import { judge } from '../src/history/verdict.ts'
 import { verdictLines } from '../src/report.ts'
+import { historyOf } from './history-lines.ts'
 
 const partition = 'prices/0'
 
@@ -197,22 +198,19 @@ test('the verdict counts lost keys as lost, and says how much was checked and cl
 })
 
 test('a line of the history says what is compacted, and sends have keys', () => {
-  const history = new History()
-  const reader = new HistoryReader(history)
   const send = { f: 'send', type: 'invoke', op: 1, time: 1, process: 'p', partition, acks: -1 }
-  for (const line of [
+  const history = historyOf([
     { f: 'compacted', partition },
     { f: 'compacted', partition: 'prices/1', retentionMs: 5 },
     { ...send, values: [1, 2], keys: ['a', 'b'], tombstones: [2] },
     { ...send, op: 2, values: [3] },
   ])
-    reader.take(JSON.stringify(line))
   expect([...history.compacted]).toEqual([
     [partition, { retentionMs: Infinity }],
     ['prices/1', { retentionMs: 5 }],
   ])
   expect(history.sends).toMatchObject([{ keys: ['a', 'b'], tombstones: [2] }, { values: [3] }])
   expect(history.sends[1]?.keys).toBeUndefined()
-  const short = JSON.stringify({ ...send, op: 3, values: [4, 5], keys: ['a'] })
-  expect(() => reader.take(short)).toThrow(HistoryFormatError)
+  const short = { ...send, op: 3, values: [4, 5], keys: ['a'] }
+  expect(() => historyOf([short])).toThrow(HistoryFormatError)
 })

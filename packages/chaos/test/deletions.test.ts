@@ -1,39 +1,14 @@
 import { expect, test } from 'vitest'
 import { findAnomalies } from '../src/history/checks.ts'
-import { History } from '../src/history/history.ts'
-import { HistoryReader } from '../src/history/json-lines.ts'
+import { historyOf, ok, partition, poll, send } from './history-lines.ts'
 
-const partition = 'orders/0'
+const anomalies = (lines: readonly object[]): string[] =>
+  [...findAnomalies(historyOf(lines))].map(({ name, offsets }) => `${name} ${offsets.join(' ')}`)
 
-function anomalies(lines: readonly object[]): string[] {
-  const history = new History()
-  const reader = new HistoryReader(history)
-  for (const line of lines) reader.take(JSON.stringify(line))
-  return [...findAnomalies(history)].map(({ name, offsets }) => `${name} ${offsets.join(' ')}`)
-}
-
-const send = (op: number, value: number, offset: number | undefined): object[] => [
-  {
-    f: 'send',
-    type: 'invoke',
-    op,
-    time: op,
-    process: 'producer',
-    partition,
-    values: [value],
-    acks: -1,
-    idempotent: true,
-  },
-  { f: 'send', type: 'ok', op, time: op + 0.5, ...(offset !== undefined && { offset }) },
+const written = (op: number, value: number, offset: number | undefined): object[] => [
+  send(op, [value], op),
+  ok(op, offset, op + 0.5),
 ]
-const poll = (time: number, ...records: [number, number][]): object => ({
-  f: 'poll',
-  time,
-  invoked: time,
-  process: 'reader',
-  partition,
-  records,
-})
 const deletion = (op: number, offset: number, outcome: object | null): object[] => [
   { f: 'delete-records', type: 'invoke', op, time: op, process: 'admin', partition, offset },
   ...(outcome ? [{ f: 'delete-records', op, time: op + 0.5, ...outcome }] : []),
@@ -48,7 +23,7 @@ const began = (time: number, leaderEpoch: number, offset: number): object => ({
   offset,
 })
 const readToEnd = { f: 'read-to-end', partition, stream: 'reader' }
-const three = [...send(1, 11, 0), ...send(2, 12, 1), ...send(3, 13, 2)]
+const three = [...written(1, 11, 0), ...written(2, 12, 1), ...written(3, 13, 2)]
 
 test('a missing record is lost only at or above the offset of a deletion', () => {
   const acked = deletion(4, 2, { type: 'ok', lowWatermark: 2 })
@@ -77,7 +52,7 @@ test('records below the log start that a leader reports are not lost', () => {
 })
 
 test('a missing record of unknown offset is lost only if there was no deletion', () => {
-  const untold = [...send(1, 11, undefined), ...send(2, 12, 1)]
+  const untold = [...written(1, 11, undefined), ...written(2, 12, 1)]
   expect(anomalies([...untold, poll(6, [1, 12]), readToEnd])).toHaveLength(1)
   expect(anomalies([...untold, began(4, 1, 1), poll(6, [1, 12]), readToEnd])).toEqual([])
 })
@@ -95,7 +70,7 @@ test('the log start must not go back within a leader epoch, but may in the next'
 
 test('an end of a deletion that never began is refused', () => {
   expect(() =>
-    anomalies([...send(1, 1, 0), { f: 'delete-records', type: 'ok', op: 9, time: 3 }]),
+    anomalies([...written(1, 1, 0), { f: 'delete-records', type: 'ok', op: 9, time: 3 }]),
   ).toThrow('operation 9 ends and never began')
   expect(() =>
     anomalies([...deletion(1, 1, null), { f: 'delete-records', type: 'ok', op: 1, time: 3 }]),

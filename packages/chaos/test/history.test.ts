@@ -5,44 +5,12 @@ import { afterAll, expect, test } from 'vitest'
 import { HistoryFile, readHistory } from '../src/history-file.ts'
 import { History, HistoryReader, faultCosts, judge, median } from '../src/history/index.ts'
 import { verdictLines } from '../src/report.ts'
+import { historyOf, ok, partition, poll, send } from './history-lines.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-history-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-function historyOf(lines: readonly object[]): History {
-  const history = new History()
-  const reader = new HistoryReader(history)
-  for (const line of lines) reader.take(JSON.stringify(line))
-  return history
-}
-
-const partition = 'orders/0'
 const at = { process: 'producer', partition }
-const send = (op: number, values: number[], time: number, acks = -1): object => ({
-  f: 'send',
-  type: 'invoke',
-  op,
-  time,
-  values,
-  acks,
-  idempotent: true,
-  ...at,
-})
-const ok = (op: number, offset: number, time: number): object => ({
-  f: 'send',
-  type: 'ok',
-  op,
-  time,
-  offset,
-})
-const poll = (time: number, ...records: [number, number][]): object => ({
-  f: 'poll',
-  time,
-  invoked: time,
-  process: 'reader',
-  partition,
-  records,
-})
 const readToEnd = { f: 'read-to-end', partition }
 const kill = (node: number, time: number): object => ({
   f: 'fault',

@@ -3,13 +3,13 @@ import { abortedReads } from '../src/history/aborted-read.ts'
 import { readCycles, writeCycles } from '../src/history/cycles.ts'
 import { History } from '../src/history/history.ts'
 import type { Poll, Send, Transaction } from '../src/history/history.ts'
-import { HistoryReader } from '../src/history/json-lines.ts'
 import { lostWrites } from '../src/history/lost-write.ts'
 import { pollsOutOfOrder } from '../src/history/nonmonotonic-poll.ts'
 import { sendsOutOfOrder } from '../src/history/send-order.ts'
 import { worstRealtimeLag } from '../src/history/staleness.ts'
 import { brokenTransactions } from '../src/history/transactions.ts'
 import type { Finder } from '../src/history/anomaly.ts'
+import { historyOf } from './history-lines.ts'
 
 /** Tests each anomaly with a history that has it and one that just misses it. */
 
@@ -316,9 +316,7 @@ test('worst-realtime-lag counts from the time when the first unread record was k
 })
 
 test('a history in lines may have transactions', () => {
-  const history = new History()
-  const reader = new HistoryReader(history)
-  for (const line of [
+  const history = historyOf([
     { f: 'txn', type: 'invoke', op: 1, time: 1, process: 'p' },
     {
       f: 'send',
@@ -335,9 +333,7 @@ test('a history in lines may have transactions', () => {
     { f: 'send', type: 'ok', op: 2, time: 3, offset: 0 },
     { f: 'txn', type: 'fail', op: 1, time: 4 },
     { f: 'poll', time: 5, process: 'c', partition, records: [[0, 1]] },
-  ]) {
-    reader.take(JSON.stringify(line))
-  }
+  ])
   expect(history.transactions).toMatchObject([{ id: 1, status: 'failed', endedAt: 4 }])
   expect(names(abortedReads, history)).toEqual(['aborted-read'])
 })

@@ -1,16 +1,12 @@
 import type { Fault } from '../faults.ts'
 import type { Scenario } from './scenario.ts'
+import { strikeLeader } from './steps.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
   words: "a leader's disk takes up to 300 ms longer for whatever waits for it",
   needs: ['slow-disk'],
-  async round({ torture: nemesis, random, partitions, wait }) {
-    const leader = await nemesis.leader(random.between(0, partitions - 1))
-    await nemesis.strike('slow-disk', leader)
-    await wait(1000, 6000)
-    await nemesis.help('repair-disk', leader)
-  },
+  round: strikeLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
 }
 
 /** A fault of its disk ends a leader's process, which then starts again with what is on the disk. */
@@ -19,12 +15,7 @@ const stopped = (name: string, fault: Fault, words: string): Scenario => ({
   words,
   needs: [fault],
   compacts: true,
-  async round({ torture: nemesis, random, partitions, wait }) {
-    const leader = await nemesis.leader(random.between(0, partitions - 1))
-    await nemesis.strike(fault, leader)
-    await wait(500, 3000)
-    await nemesis.start(leader)
-  },
+  round: strikeLeader(fault, ({ wait }) => wait(500, 3000)),
 })
 
 export const diskFull: Scenario = stopped(

@@ -1,4 +1,4 @@
-import { shuffled } from './draw.ts'
+import { shuffled } from './steps.ts'
 import type { Scenario } from './scenario.ts'
 
 export const rollingRestart: Scenario = {
