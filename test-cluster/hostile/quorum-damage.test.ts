@@ -12,7 +12,7 @@ const untrusted = /cannot be trusted|No such file/
 
 let scene: Scene
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_280 })
+  scene = await Scene.open({ port: 28_400 })
   // The topics fill the quorum's log.
   for (let count = 0; count < 20; count++) await scene.createTopic(`topic-${count}`)
 })

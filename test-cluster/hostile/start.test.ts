@@ -39,29 +39,29 @@ function startWith(properties: Readonly<Record<string, string>>): Promise<Ended>
 }
 
 const unusable: readonly [what: string, properties: Record<string, string>, says: RegExp[]][] = [
-  ['a number that is none', { 'num.partitions': 'six' }, [/num\.partitions/, /six/]],
+  ['an invalid number', { 'num.partitions': 'six' }, [/num\.partitions/, /six/]],
   ['a number out of range', { 'num.partitions': '0' }, [/num\.partitions/, /at least 1|>= ?1/]],
   [
-    'a boolean that is none',
+    'an invalid boolean',
     { 'auto.create.topics.enable': 'yes please' },
     [/auto\.create\.topics\.enable/, /true|false/],
   ],
-  ['a listener that is none', { listeners: 'localhost' }, [/listeners/, /PLAINTEXT:\/\//]],
-  ['a port that is none', { listeners: 'PLAINTEXT://127.0.0.1:99999' }, [/listeners/, /99999/]],
+  ['an invalid listener', { listeners: 'localhost' }, [/listeners/, /PLAINTEXT:\/\//]],
+  ['an invalid port', { listeners: 'PLAINTEXT://127.0.0.1:99999' }, [/listeners/, /99999/]],
   [
-    'voters that are none',
+    'invalid voters',
     { 'controller.quorum.voters': 'one' },
     [/controller\.quorum\.voters/, /id@host:port/],
   ],
-  ['a node id that is none', { 'node.id': '-7' }, [/node\.id/, /-7/]],
+  ['an invalid node id', { 'node.id': '-7' }, [/node\.id/, /-7/]],
   ['two node ids', { 'node.id': '1', 'broker.id': '2' }, [/node\.id/, /broker\.id/]],
-  ['a role that is none', { 'process.roles': 'king' }, [/process\.roles/, /broker/]],
+  ['an invalid role', { 'process.roles': 'king' }, [/process\.roles/, /broker/]],
   [
     'a Java class',
     { 'authorizer.class.name': 'org.example.Authorizer' },
     [/authorizer\.class\.name/, /remove/],
   ],
-  ['a log level that is none', { 'log.level': 'loud' }, [/log\.level/, /info/]],
+  ['an invalid log level', { 'log.level': 'loud' }, [/log\.level/, /info/]],
 ]
 
 test.each(unusable)(

@@ -7,7 +7,7 @@ import { Scene } from './support/scene.ts'
 let scene: Scene
 let client: ClusterClient
 beforeAll(async () => {
-  scene = await Scene.open({ port: 28_320 })
+  scene = await Scene.open({ port: 28_440 })
   client = new ClusterClient({ bootstrapServers: scene.cluster.bootstrapServers })
 })
 afterEach(() => scene.expectHealthy())
@@ -47,18 +47,18 @@ test.each([
     { clusterId: 'x'.repeat(30_000) },
     errorCodes.INCONSISTENT_CLUSTER_ID,
   ],
-  ['a voter that is nowhere', { listeners: [] }, errorCodes.INVALID_REQUEST],
+  ['a voter without listeners', { listeners: [] }, errorCodes.INVALID_REQUEST],
   [
-    'a voter behind a name that is none',
+    'a voter with an invalid host name',
     { listeners: [{ ...place, host: '\u0000'.repeat(30_000) }] },
     errorCodes.INVALID_REQUEST,
   ],
   [
-    'a voter in a hundred thousand places',
+    'a voter with a hundred thousand listeners',
     { listeners: Array.from({ length: 100_000 }, (_, at) => ({ ...place, name: `L${at}` })) },
     errorCodes.REQUEST_TIMED_OUT,
   ],
-  ['no time', { timeoutMs: -(2 ** 31) }, errorCodes.REQUEST_TIMED_OUT],
+  ['a voter with a negative timeout', { timeoutMs: -(2 ** 31) }, errorCodes.REQUEST_TIMED_OUT],
 ])('to add %s ends in a clear error', async (_what, changes, errorCode) => {
   const before = await voters()
   const answer = await client.request(apis.addRaftVoter, { ...adding, ...changes })
@@ -67,7 +67,7 @@ test.each([
 })
 
 test.each([
-  ['nobody', { voterId: 9 }, errorCodes.VOTER_NOT_FOUND],
+  ['an unknown node', { voterId: 9 }, errorCodes.VOTER_NOT_FOUND],
   ['a negative node id', { voterId: -1 }, errorCodes.INVALID_REQUEST],
   ['a voter by another disk', { voterId: 2 }, errorCodes.VOTER_NOT_FOUND],
   ['a voter by no disk', { voterId: 2, voterDirectoryId: noDirectory }, errorCodes.VOTER_NOT_FOUND],
@@ -99,16 +99,14 @@ test('a thousand requests at once to remove all voters leave a quorum, and the o
   for (const { id, directory: voterDirectoryId } of before) {
     if ((await voters()).some(voter => voter.id === id)) continue
     const listeners = [{ ...place, host: '127.0.0.1', port: scene.cluster.node(id).ports.node }]
-    await expect
-      .poll(
-        async () => {
-          const request = { ...adding, voterId: id, voterDirectoryId, listeners }
-          const { errorCode } = await client.request(apis.addRaftVoter, request)
-          return errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
-        },
-        { timeout: 20_000 },
-      )
-      .toBe(true)
+    const request = { ...adding, voterId: id, voterDirectoryId, listeners }
+    const refusal = async (): Promise<string | null> => {
+      const { errorCode, errorMessage } = await client.request(apis.addRaftVoter, request)
+      const isVoter = errorCode === errorCodes.NONE || errorCode === errorCodes.DUPLICATE_VOTER
+      return isVoter ? null : (errorMessage ?? `error ${errorCode}`)
+    }
+    // The node is refused until it fetches from the present leader, which can take more than a second.
+    await expect.poll(refusal, { timeout: 20_000 }).toBeNull()
   }
   expect(await voters()).toEqual(before)
 })
