@@ -1,12 +1,19 @@
 import type { Offset } from '@trimaran/common'
-import { formatEpochs } from './checkpoints.ts'
 import type { LogConfig } from './config.ts'
-import type { LogContext } from './context.ts'
-import { epochsFileName, metadataFileName, parentOf } from './file-names.ts'
+import { formatEpochs } from './directory/checkpoints.ts'
+import type { LogContext } from './directory/context.ts'
+import { epochsFileName, metadataFileName, parentOf } from './directory/file-names.ts'
 import type { LeaderEpochs } from './leader-epochs.ts'
-import type { Segment } from './segment.ts'
-import type { Segments } from './segments.ts'
+import type { Segment } from './segment/segment.ts'
+import type { Segments } from './segment/segments.ts'
 import { SharedSync } from './shared-sync.ts'
+
+/** How much of a log is durable when it is opened or created. */
+export interface Durability {
+  readonly recoveryPoint: Offset
+  /** True if the log's directory and the identity in it may not be durable yet. */
+  readonly isNew: boolean
+}
 
 const noFlushes: readonly { end: Offset }[] = []
 
@@ -32,21 +39,14 @@ export class Flusher {
   /** Null until the first flush. */
   #flushes: SharedSync | null = null
 
-  constructor(options: {
-    readonly context: LogContext
-    readonly segments: Segments
-    readonly epochs: LeaderEpochs
-    readonly recoveryPoint: Offset
-    readonly logEndOffset: Offset
-    readonly isNew: boolean
-  }) {
-    this.#context = options.context
-    this.#segments = options.segments
-    this.#epochs = options.epochs
-    this.#recoveryPoint = options.recoveryPoint
-    this.#logEndOffset = options.logEndOffset
-    this.#isNew = options.isNew
-    this.#isDirectoryDirty = options.isNew
+  constructor(segments: Segments, epochs: LeaderEpochs, logEndOffset: Offset, durable: Durability) {
+    this.#context = segments.context
+    this.#segments = segments
+    this.#epochs = epochs
+    this.#recoveryPoint = durable.recoveryPoint
+    this.#logEndOffset = logEndOffset
+    this.#isNew = durable.isNew
+    this.#isDirectoryDirty = durable.isNew
   }
 
   /** Everything below is durable. */
@@ -119,7 +119,7 @@ export class Flusher {
     const { clock } = this.#context
     const startedMs = clock.monotonicMs()
     await segment.file.sync()
-    this.#context.flushed(clock.monotonicMs() - startedMs)
+    this.#context.events.flushed(clock.monotonicMs() - startedMs)
   }
 
   /** This is asked anew after each wait, because retention or truncation may have taken the segment meanwhile. */
@@ -175,7 +175,7 @@ export class Flusher {
     this.#isDirectoryDirty = false
     await Promise.all([
       this.#context.nameSyncs.run(() => this.#syncOwnNames(isNew)),
-      isNew && this.#context.syncNamesOfLogs(),
+      isNew && this.#context.namesOfLogs.request(),
     ])
   }
 

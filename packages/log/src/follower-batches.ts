@@ -1,8 +1,8 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { type BatchHeader, verifyBatchCrc } from '@trimaran/protocol'
-import { corrupt, plausibleHeader } from './batch-scan.ts'
-import { readMarker } from './control-batch.ts'
-import type { TransactionMarker } from './producer-state.ts'
+import type { TransactionMarker } from './producers/producer-state.ts'
+import { readMarker } from './producers/replay.ts'
+import { corrupt, plausibleHeader } from './segment/batch-scan.ts'
 
 export interface FollowerBatch {
   readonly header: BatchHeader
@@ -10,22 +10,21 @@ export interface FollowerBatch {
   readonly marker: TransactionMarker | null
 }
 
+interface Expected {
+  readonly path: string
+  readonly nextOffset: Offset
+  readonly latestEpoch: LeaderEpoch
+  /** The first batch may begin below `nextOffset`, if it reaches it. */
+  readonly startsAnywhereBefore: boolean
+}
+
 /**
- * Everything that is checked before a follower writes what its leader sent: whole batches, checksums, ascending offsets
+ * Checks what the leader sent before the follower writes it: whole batches, checksums, ascending offsets
  * that begin at or after the log's end, epochs that never go back. Offsets may be missing, because compaction took
  * them, perhaps long before the topic got its present cleanup policy.
  * @throws ClusterError CORRUPT
  */
-export function readFollowerBatches(
-  records: Uint8Array,
-  expected: {
-    readonly path: string
-    readonly nextOffset: Offset
-    readonly latestEpoch: LeaderEpoch
-    /** The first batch may begin below `nextOffset`, if it reaches it. */
-    readonly startsAnywhereBefore: boolean
-  },
-): FollowerBatch[] {
+export function readFollowerBatches(records: Uint8Array, expected: Expected): FollowerBatch[] {
   const batches: FollowerBatch[] = []
   let { nextOffset, latestEpoch } = expected
   let at = 0
@@ -47,15 +46,7 @@ export function readFollowerBatches(
 }
 
 /** Returns the header of the next batch, or what is wrong with it. */
-function nextBatch(
-  records: Uint8Array,
-  at: number,
-  expected: {
-    readonly nextOffset: Offset
-    readonly latestEpoch: LeaderEpoch
-    readonly startsAnywhereBefore: boolean
-  },
-): BatchHeader | string {
+function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
   const header = plausibleHeader(records, at, {
     nextOffset: at === 0 && expected.startsAnywhereBefore ? 0 : nextOffset,
@@ -67,4 +58,19 @@ function nextBatch(
     return `leader epoch ${header.partitionLeaderEpoch} after ${latestEpoch}`
   }
   return verifyBatchCrc(records, at, header.sizeBytes) ? header : 'checksum mismatch'
+}
+
+/** Groups the batches into as few writes as the segment size allows. */
+export function runsOf(batches: readonly FollowerBatch[], segmentBytes: number): FollowerBatch[][] {
+  const runs: FollowerBatch[][] = []
+  let sizeBytes = Infinity
+  for (const batch of batches) {
+    if (sizeBytes + batch.header.sizeBytes > segmentBytes) {
+      runs.push([])
+      sizeBytes = 0
+    }
+    runs.at(-1)?.push(batch)
+    sizeBytes += batch.header.sizeBytes
+  }
+  return runs
 }

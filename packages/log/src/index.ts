@@ -1,16 +1,12 @@
-export type { CheckpointEntry } from './checkpoints.ts'
+export type { CheckpointEntry } from './directory/checkpoints.ts'
 export { defaultLogConfig, type LogConfig } from './config.ts'
-export {
-  type DamageListener,
-  type DamagedLog,
-  LogDirectory,
-  type LogDirectoryOptions,
-  type NewLog,
-} from './log-directory.ts'
-export type { RecordPosition } from './lookups.ts'
-export type { PartitionLog } from './partition-log.ts'
-export type { ProducerEntry } from './producer-state.ts'
-export { decodeProducerSnapshot, type ProducerSnapshot } from './producer-snapshot.ts'
-export type { RecoveryReport } from './recovery-report.ts'
-export type { ColdRead, ReadLimits } from './segment.ts'
-export type { AppendResult, CompactionPass } from './append-result.ts'
+export { type DamageListener, type DamagedLog, LogDirectory } from './directory/log-directory.ts'
+export type { LogDirectoryOptions, NewLog } from './directory/context.ts'
+export type { RecordPosition } from './segment/lookups.ts'
+export type { AppendResult, PartitionLog } from './partition-log.ts'
+export type { ProducerEntry } from './producers/producer-state.ts'
+export { decodeProducerSnapshot, type ProducerSnapshot } from './producers/producer-snapshot.ts'
+export type { RecoveryReport } from './log-state.ts'
+export type { ColdRead } from './segment/file-pool.ts'
+export type { ReadLimits } from './segment/segment.ts'
+export type { CompactionPass } from './compaction/compaction.ts'

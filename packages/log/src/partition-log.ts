@@ -1,90 +1,97 @@
-import { assert, emptyBytes, type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
-import type { TopicId } from '@trimaran/common'
+import { assert, emptyBytes, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
+import {
+  type BatchHeader,
+  crc32c,
+  type ErrorCode,
+  errorCodes,
+  readBatchHeader,
+  stampAppendTime,
+  stampBatch,
+} from '@trimaran/protocol'
+import { type CompactionPass, planCompaction } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
-import type { LogContext } from './context.ts'
-import type { RecordPosition } from './lookups.ts'
-import { newStoredLog } from './new-log.ts'
-import type { ProducerEntry } from './producer-state.ts'
-import type { RecoveryReport } from './recovery-report.ts'
-import type { ColdRead, ReadLimits } from './segment.ts'
-import type { LogHome, LogIdentity } from './segments.ts'
-import type { AppendResult, CompactionPass } from './append-result.ts'
-import type { StoredLog } from './stored-log.ts'
+import { formatEpochs } from './directory/checkpoints.ts'
+import type { LogContext, NewLog } from './directory/context.ts'
+import { type FollowerBatch, readFollowerBatches, runsOf } from './follower-batches.ts'
+import { guarded, type LogState, newLogState, noFiles, type RecoveryReport } from './log-state.ts'
+import type { ProducerEntry, TransactionMarker } from './producers/producer-state.ts'
+import { applyBatch, readMarker } from './producers/replay.ts'
+import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
+import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
+import { removableCount } from './retention.ts'
+import { isRollDue, needsRoll } from './rolling.ts'
+import type { ColdRead } from './segment/file-pool.ts'
+import {
+  abortedBetween,
+  findMaxTimestamp,
+  findTimestamp,
+  type RecordPosition,
+} from './segment/lookups.ts'
+import type { ReadLimits } from './segment/segment.ts'
+import { TailCache } from './tail-cache.ts'
+import { cutAt, startOver } from './truncation.ts'
 
-const notKnown = { epoch: noEpoch, endOffset: -1 }
+/** What became of a batch that was to be appended. */
+export type AppendResult =
+  | {
+      readonly kind: 'appended' | 'duplicate'
+      readonly baseOffset: Offset
+      readonly lastOffset: Offset
+      /** −1 unless `message.timestamp.type` is LogAppendTime. */
+      readonly logAppendTimeMs: number
+    }
+  | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
+
+interface MarkedBatch {
+  readonly header: BatchHeader
+  readonly marker: TransactionMarker | null
+}
 
 /**
  * One replica of a partition: an append-only sequence of batches in segments. Synchronous, with a single owner; only
  * `flush` waits for the device. It knows neither which replica leads nor how far replication is.
  *
- * Most partitions are idle, so a log that never had a record is this object alone: it is empty, begins and ends at 0,
- * and has no directory, no file and no segment. The first record creates the StoredLog, which has all the rules.
+ * A broker has one for every replica, idle or not, so this object has few fields. The data is in log-state.ts.
  */
-export class PartitionLog implements LogIdentity {
+export class PartitionLog {
   readonly topicId: TopicId
   readonly topicName: string
   readonly partition: number
+  config: LogConfig
   readonly #context: LogContext
-  readonly #home: LogHome
-  #config: LogConfig
   #isClosed = false
-  /** Null while the log is empty and begins at 0. */
-  #stored: StoredLog | null
+  #state: LogState | typeof noFiles = noFiles
 
-  constructor(options: {
-    readonly context: LogContext
-    readonly home: LogHome
-    readonly log: LogIdentity
-    readonly config: LogConfig
-    /** Null if the log is not on the disk. */
-    readonly stored: StoredLog | null
-  }) {
-    const { log } = options
+  /** With `checkpoints` the log is opened from its files; without, it is a new one. */
+  constructor(context: LogContext, log: NewLog, checkpoints: LogCheckpoints | null) {
     this.topicId = log.topicId
     this.topicName = log.topicName
     this.partition = log.partition
-    this.#context = options.context
-    this.#home = options.home
-    this.#config = options.config
-    this.#stored = options.stored
+    this.config = log.config
+    this.#context = context
+    if (checkpoints !== null) this.#state = openLogState(context, this, checkpoints)
   }
 
-  /** Creates the StoredLog, which a log needs for a record or for a start other than 0. */
-  #store(): StoredLog {
-    if (this.#stored !== null) return this.#stored
+  /** Checks that the log may change, and gives it a state of its own if this is its first change. */
+  #writable(): LogState {
     if (this.#context.failed !== null) throw this.#context.failed
     assert(!this.#isClosed, 'a closed log takes no append')
-    this.#stored = newStoredLog({
-      context: this.#context,
-      home: this.#home,
-      directory: this.directory,
-      log: this,
-      config: this.#config,
-    })
-    return this.#stored
+    if (this.#state.segments === null) this.#state = newLogState(this.#context, this)
+    return this.#state
   }
 
   /** What opening had to repair; null after a clean stop. */
   get recovery(): RecoveryReport | null {
-    return this.#stored?.recovery ?? null
-  }
-
-  get config(): LogConfig {
-    return this.#config
-  }
-
-  set config(config: LogConfig) {
-    this.#config = config
-    if (this.#stored !== null) this.#stored.config = config
+    return this.#state.recovery
   }
 
   get directory(): string {
-    return this.#stored?.directory ?? this.#home.directoryOf(this)
+    return this.#state.segments?.directory ?? this.#context.directoryOf(this)
   }
 
   /** False until the log's directory is made, with the first record or a little later. */
   get isOnDisk(): boolean {
-    return this.#stored?.isOnDisk ?? false
+    return this.#state.segments?.isOnDisk ?? false
   }
 
   /**
@@ -92,12 +99,12 @@ export class PartitionLog implements LogIdentity {
    * a moment: they can be read, but must not be acknowledged.
    */
   get writtenEndOffset(): Offset {
-    return this.#stored?.writtenEndOffset ?? 0
+    return this.#state.written.end
   }
 
   /** Resolves when everything appended so far is in the files; null if it already is. */
   get unwritten(): Promise<void> | null {
-    return this.#stored?.unwritten ?? null
+    return this.#state.written.unwritten
   }
 
   /** True once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
@@ -106,48 +113,49 @@ export class PartitionLog implements LogIdentity {
   }
 
   get logStartOffset(): Offset {
-    return this.#stored?.logStartOffset ?? 0
+    return this.#state.logStartOffset
   }
 
   get logEndOffset(): Offset {
-    return this.#stored?.logEndOffset ?? 0
+    return this.#state.logEndOffset
   }
 
   /** Everything below this offset is durable. */
   get recoveryPoint(): Offset {
-    return this.#stored?.recoveryPoint ?? 0
+    return this.#state.flusher?.recoveryPoint ?? 0
   }
 
   /** −1: no epoch known. */
   get latestEpoch(): LeaderEpoch {
-    return this.#stored?.latestEpoch ?? noEpoch
+    return this.#state.epochs.latestEpoch
   }
 
   get sizeBytes(): number {
-    return this.#stored?.sizeBytes ?? 0
+    return this.#state.sizeBytes
   }
 
   get segmentCount(): number {
-    return this.#stored?.segmentCount ?? 0
+    return this.#state.segments?.all.length ?? 0
   }
 
   get producerCount(): number {
-    return this.#stored?.producerCount ?? 0
+    return this.#state.producers.count
   }
 
   /** What the log remembers of each producer, the longest silent one first. */
   producers(): Iterable<Readonly<ProducerEntry>> {
-    return this.#stored?.producers() ?? []
+    return this.#state.producers.entries()
   }
 
   /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
   get startsInsideSegment(): boolean {
-    return this.#stored?.startsInsideSegment ?? false
+    const { segments } = this.#state
+    return segments !== null && this.logStartOffset > segments.first.baseOffset
   }
 
   /** Everything below this offset has been compacted. */
   get firstDirtyOffset(): Offset {
-    return this.#stored?.firstDirtyOffset ?? 0
+    return this.#state.firstDirtyOffset
   }
 
   /**
@@ -156,7 +164,44 @@ export class PartitionLog implements LogIdentity {
    * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log takes no more appends.
    */
   appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch): AppendResult {
-    return this.#store().appendAsLeader(batch, leaderEpoch)
+    const state = this.#writable()
+    const unstamped = readBatchHeader(batch, 0)
+    assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
+    assert(
+      leaderEpoch >= this.latestEpoch,
+      `append in epoch ${leaderEpoch} after ${this.latestEpoch}`,
+    )
+    if (batch.length > this.config.segmentBytes) {
+      const errorMessage = `a batch of ${batch.length} bytes, the segment takes ${this.config.segmentBytes}`
+      return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
+    }
+    const marker = unstamped.isControl ? readMarker(batch) : null
+    if (unstamped.producerId >= 0) {
+      const verdict = state.producers.check(unstamped, marker)
+      if (verdict.kind === 'rejected') return verdict
+      if (verdict.kind === 'duplicate') {
+        const { lastOffset, offsetDelta, timestampMs } = verdict.batch
+        const logAppendTimeMs = this.config.timestampType === 'LogAppendTime' ? timestampMs : -1
+        const baseOffset = lastOffset - offsetDelta
+        return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
+      }
+    }
+    stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
+    let logAppendTimeMs = -1
+    if (this.config.timestampType === 'LogAppendTime') {
+      logAppendTimeMs = this.#context.clock.wallMs()
+      stampAppendTime(batch, 0, logAppendTimeMs)
+    }
+    const header = readBatchHeader(batch, 0)
+    this.#write(state, batch, [{ header, marker }])
+    state.tail ??= new TailCache(this.#context.tails)
+    state.tail.append(header.baseOffset, state.logEndOffset, batch)
+    return {
+      kind: 'appended',
+      baseOffset: header.baseOffset,
+      lastOffset: header.lastOffset,
+      logAppendTimeMs,
+    }
   }
 
   /**
@@ -164,7 +209,66 @@ export class PartitionLog implements LogIdentity {
    * @throws ClusterError CORRUPT if a checksum, an offset or an epoch is wrong; nothing was appended
    */
   appendAsFollower(records: Uint8Array): { firstOffset: Offset; endOffset: Offset } {
-    return this.#store().appendAsFollower(records)
+    const state = this.#writable()
+    const isEmpty = state.sizeBytes === 0
+    const batches = readFollowerBatches(records, {
+      path: this.directory,
+      nextOffset: state.logEndOffset,
+      latestEpoch: this.latestEpoch,
+      startsAnywhereBefore: isEmpty,
+    })
+    const first = batches[0]
+    if (first === undefined)
+      return { firstOffset: state.logEndOffset, endOffset: state.logEndOffset }
+    if (first.header.baseOffset < state.logEndOffset) {
+      // The emptied log starts inside a batch, but its segment must be named after the base offset of that batch.
+      const { logStartOffset } = state
+      this.truncateFullyAndStartAt(first.header.baseOffset)
+      state.logStartOffset = logStartOffset
+    }
+    for (const run of runsOf(batches, this.config.segmentBytes)) {
+      const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
+      this.#write(state, records.subarray(head.at, last.at + last.header.sizeBytes), run)
+    }
+    state.tail?.clear()
+    return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }
+  }
+
+  /** The only place where records get into a log. State changes after a successful write, and then nothing can fail. */
+  #write(state: LogState, bytes: Uint8Array, batches: readonly MarkedBatch[]): void {
+    const { header: last } = batches.at(-1) as MarkedBatch
+    let maxTimestampMs = -1
+    for (const { header } of batches)
+      maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs)
+    const nowWallMs = this.#context.clock.wallMs()
+    const incoming = {
+      sizeBytes: bytes.length,
+      lastOffset: last.lastOffset,
+      maxTimestampMs,
+      nowWallMs,
+    }
+    if (needsRoll(state.segments.active, this.config, incoming)) this.roll()
+    const segment = state.segments.active
+    // Loading may rebuild the indexes, and that may fail, so it comes before the write.
+    const indexes = state.segments.indexesOf(segment)
+    try {
+      segment.file.append([bytes], bytes.length)
+    } catch (error) {
+      throw this.#context.fail(error, segment.file.path)
+    }
+    segment.writtenAtWallMs = nowWallMs
+    for (const { header, marker } of batches) {
+      segment.note(header, this.config.indexIntervalBytes)
+      // As in recovery, offsets that are missing before a batch belong to the epoch of that batch.
+      if (header.partitionLeaderEpoch >= 0) {
+        state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset)
+      }
+      state.logEndOffset = header.lastOffset + 1
+      applyBatch(state.producers, header, marker, indexes)
+    }
+    state.sizeBytes += bytes.length
+    state.written.grewTo(state.logEndOffset, segment.file.unwritten)
+    state.flusher.grewTo(state.logEndOffset)
   }
 
   /**
@@ -173,23 +277,26 @@ export class PartitionLog implements LogIdentity {
    * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array {
-    if (this.#stored !== null) return this.#stored.read(offset, limits)
-    assert(offset === 0, 'read within the log')
-    return emptyBytes
+    const state = this.#state
+    assert(offset >= state.logStartOffset && offset <= state.logEndOffset, 'read within the log')
+    const isAtEnd = offset >= limits.endOffset || offset === state.logEndOffset
+    if (isAtEnd || state.segments === null) return emptyBytes
+    return state.tail?.read(offset, limits) ?? state.segments.read(offset, limits)
   }
 
   /** For a reader so far behind that its bytes may have left the page cache; null if they are taken to be in memory. */
   coldRead(offset: Offset, maxBytes: number): ColdRead | null {
-    return this.#stored?.coldRead(offset, maxBytes) ?? null
+    if (this.#isClosed || offset < this.logStartOffset || offset >= this.logEndOffset) return null
+    return this.#state.segments?.coldRead(offset, maxBytes) ?? null
   }
 
   /** See LeaderEpochs. */
   endOffsetForEpoch(epoch: LeaderEpoch): { epoch: LeaderEpoch; endOffset: Offset } {
-    return this.#stored?.endOffsetForEpoch(epoch) ?? notKnown
+    return this.#state.epochs.endOffset(epoch, this.logEndOffset)
   }
 
   leaderEpochAt(offset: Offset): LeaderEpoch {
-    return this.#stored?.leaderEpochAt(offset) ?? noEpoch
+    return this.#state.epochs.epochAt(offset)
   }
 
   /**
@@ -197,38 +304,56 @@ export class PartitionLog implements LogIdentity {
    * epochs that the logs diverge there.
    */
   truncateTo(offset: Offset): void {
-    this.#stored?.truncateTo(offset)
+    if (this.#state.segments === null) return
+    if (offset >= this.logEndOffset) {
+      // An epoch that begins at `offset` has no records here, and the leader may never have had it.
+      this.#state.epochs.truncateFromEnd(offset)
+      return
+    }
+    assert(offset >= this.logStartOffset, `truncation to ${offset} below the log's start`)
+    const state = this.#writable()
+    guarded(state, () => cutAt(state, offset))
   }
 
   /** Drops everything, because the leader's log begins after this one ends. */
   truncateFullyAndStartAt(offset: Offset): void {
-    this.#store().truncateFullyAndStartAt(offset)
+    const state = this.#writable()
+    guarded(state, () => startOver(state, offset))
   }
 
   /** First record at or after the timestamp; null if there is none. One batch is decoded. */
   offsetForTimestamp(timestampMs: number): RecordPosition | null {
-    return this.#stored?.offsetForTimestamp(timestampMs) ?? null
+    const { segments } = this.#state
+    return segments && findTimestamp(segments, { timestampMs, from: this.logStartOffset })
   }
 
   /** The record with the largest timestamp (KIP-734); null if there is none. */
   maxTimestamp(): RecordPosition | null {
-    return this.#stored?.maxTimestamp() ?? null
+    const { segments } = this.#state
+    return segments && findMaxTimestamp(segments, this.logStartOffset)
   }
 
   /** Consumers with read_committed may read the records below this offset. */
   lastStableOffset(highWatermark: Offset): Offset {
-    return this.#stored?.lastStableOffset(highWatermark) ?? highWatermark
+    const firstUnstable = this.#state.producers.firstUnstableOffset(highWatermark)
+    if (firstUnstable === null) return highWatermark
+    return Math.min(highWatermark, Math.max(firstUnstable, this.logStartOffset))
   }
 
   /** Aborted transactions that overlap [from, to). */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
-    return this.#stored?.abortedTransactions(from, to) ?? []
+    const { segments } = this.#state
+    return segments === null ? [] : abortedBetween(segments, from, to)
   }
 
   /** For DeleteRecords, or if the leader's log begins later. The caller keeps `to` at or below the high watermark. */
   incrementLogStartOffset(to: Offset): void {
-    if (this.#stored !== null) return this.#stored.incrementLogStartOffset(to)
-    assert(to <= 0, 'a log starts before its end')
+    const state = this.#state
+    assert(to <= state.logEndOffset, 'a log starts before its end')
+    if (state.segments === null || to <= state.logStartOffset) return
+    state.logStartOffset = to
+    state.epochs.truncateFromStart(to)
+    if (this.startsInsideSegment) this.#context.events.startMoved()
   }
 
   /**
@@ -236,7 +361,20 @@ export class PartitionLog implements LogIdentity {
    * expired active segment is rolled first. Also forgets expired producers. Returns the number of segments removed.
    */
   enforceRetention(highWatermark: Offset, nowWallMs: number): number {
-    return this.#stored?.enforceRetention(highWatermark, nowWallMs) ?? 0
+    const state = this.#state
+    if (state.segments === null) return 0
+    state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
+    if (this.#context.failed !== null) return 0
+    return guarded(state, () => {
+      const count = removableCount(state, highWatermark, nowWallMs)
+      if (count === 0) return 0
+      if (count === state.segments.all.length) this.roll()
+      state.compactionPass++
+      state.segments.removeOldest(count, this.config.fileDeleteDelayMs)
+      state.sizeBytes = state.segments.sizeBytes
+      this.incrementLogStartOffset(Math.max(state.logStartOffset, state.segments.first.baseOffset))
+      return count
+    })
   }
 
   /**
@@ -249,28 +387,44 @@ export class PartitionLog implements LogIdentity {
     highWatermark: Offset,
     nowWallMs: number,
     deletionsMayGo = true,
-    config = this.#config,
+    config = this.config,
   ): CompactionPass | null {
-    return this.#stored?.startCompaction(highWatermark, nowWallMs, deletionsMayGo, config) ?? null
+    const state = this.#state
+    if (state.segments === null) return null
+    if (!config.cleanupCompact || this.#context.failed !== null) return null
+    const stableOffset = this.lastStableOffset(highWatermark)
+    return planCompaction(state, { config, stableOffset, nowWallMs, deletionsMayGo })
   }
 
   rollIfDue(nowWallMs: number): void {
-    this.#stored?.rollIfDue(nowWallMs)
+    const { segments } = this.#state
+    if (segments === null || this.#context.failed !== null) return
+    if (isRollDue(segments.active, this.config, nowWallMs)) this.roll()
   }
 
   /** Seals the active segment and begins a new one at the log's end. Does nothing if the active one is empty. */
   roll(): void {
-    this.#stored?.roll()
+    const state = this.#state
+    if (state.segments === null || state.segments.active.isEmpty) return
+    guarded(state, () => {
+      const summary = state.segments.settle(state.segments.active)
+      const target = { directory: this.directory, offset: state.logEndOffset }
+      writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc: null })
+      state.segments.create(state.logEndOffset)
+      state.flusher.namesChanged()
+    })
+    // The sealed segment is made durable in the background. The context keeps a failure, which stops the next append.
+    state.flusher.flushTo(state.logEndOffset).catch(() => undefined)
   }
 
   /** True when `flush.messages` or `flush.ms` ask for a flush. */
   flushDue(nowMonotonicMs: number): boolean {
-    return this.#stored?.flushDue(nowMonotonicMs) ?? false
+    return this.#state.flusher?.isDue(this.config, nowMonotonicMs) ?? false
   }
 
   /** Resolves when everything appended before the call is durable. Calls during a flush share the next one. */
   flush(): Promise<void> {
-    if (this.#stored !== null) return this.#stored.flush()
+    if (this.#state.segments !== null) return this.#state.flusher.flush()
     const { failed } = this.#context
     // Without a record there is nothing to lose.
     return failed === null ? Promise.resolve() : Promise.reject(failed)
@@ -278,13 +432,34 @@ export class PartitionLog implements LogIdentity {
 
   /** Makes everything durable and writes the caches, so that the next opening reads next to nothing. */
   async close(): Promise<void> {
-    await this.#stored?.close()
-    this.#isClosed = true
+    const state = this.#state
+    if (this.#context.failed === null && !this.#isClosed) {
+      await this.flush()
+      if (state.segments !== null) guarded(state, () => writeCaches(state))
+    }
+    this.abandon()
   }
 
   /** Ends the use of the log and leaves its files as they are. */
   abandon(): void {
-    this.#stored?.abandon()
     this.#isClosed = true
+    const state = this.#state
+    if (state.segments === null) return
+    state.flusher.abandon()
+    state.tail?.clear()
+    state.segments.close()
   }
+}
+
+function writeCaches({ context, segments, epochs, producers, logEndOffset }: LogState): void {
+  const { active, directory } = segments
+  if (active.isEmpty) return
+  const summary = segments.settle(active)
+  const { disk } = context
+  // A snapshot at another offset than a segment's start served the last opening and is not needed again.
+  const bases = new Set(segments.all.map(segment => segment.baseOffset))
+  removeSnapshots(disk, directory, offset => !bases.has(offset) && offset !== logEndOffset)
+  // The flush in `close` has written the file of epochs.
+  const epochsCrc = crc32c(formatEpochs(epochs.starts))
+  writeSnapshot(disk, { directory, offset: logEndOffset }, producers, { summary, epochsCrc })
 }

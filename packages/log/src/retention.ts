@@ -1,42 +1,35 @@
 import type { Offset } from '@trimaran/common'
-import type { LogConfig } from './config.ts'
-import type { Segment } from './segment.ts'
-import type { Segments } from './segments.ts'
-
-export interface RetentionWindow {
-  readonly config: LogConfig
-  readonly nowWallMs: number
-  readonly highWatermark: Offset
-  readonly logStartOffset: Offset
-  readonly logEndOffset: Offset
-}
+import type { LogState } from './log-state.ts'
+import type { Segment } from './segment/segment.ts'
+import type { Segments } from './segment/segments.ts'
 
 /**
  * How many of the oldest segments may be removed, for their age, the log's size or the log's start. None of them
  * reaches past the high watermark. If it is all of them, the active one is to be rolled first.
  */
-export function removableCount(segments: Segments, window: RetentionWindow): number {
-  const { config, highWatermark } = window
+export function removableCount(state: LogState, highWatermark: Offset, nowWallMs: number): number {
+  const { segments } = state
+  const { config } = state.log
   let excessBytes =
     config.cleanupDelete && config.retentionBytes >= 0
       ? segments.sizeBytes - config.retentionBytes
       : 0
   let count = 0
   for (const segment of segments.all) {
-    const endOffset = segments.endOffset(count, window.logEndOffset)
+    const endOffset = segments.endOffset(count, state.logEndOffset)
     if (segment.isEmpty && segment === segments.active) break
     if (endOffset > highWatermark) break
     const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes
-    const isBelowStart = endOffset <= window.logStartOffset && segment !== segments.active
-    if (!isExcess && !isBelowStart && !isExpired(segments, segment, window)) break
+    const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active
+    if (!isExcess && !isBelowStart && !isExpired(segments, segment, nowWallMs)) break
     excessBytes -= segment.sizeBytes
     count++
   }
   return count
 }
 
-function isExpired(segments: Segments, segment: Segment, window: RetentionWindow): boolean {
-  const { config, nowWallMs } = window
+function isExpired(segments: Segments, segment: Segment, nowWallMs: number): boolean {
+  const { config } = segments.log
   if (!config.cleanupDelete || config.retentionMs < 0) return false
   const largestMs = segments.largestTimestampMs(segment)
   const sinceMs = largestMs >= 0 ? largestMs : segments.writtenAtMs(segment)

@@ -1,19 +1,19 @@
 import type { Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
-import type { Segment } from './segment.ts'
+import type { Segment } from './segment/segment.ts'
 
-export interface Incoming {
+interface Incoming {
   readonly sizeBytes: number
   readonly lastOffset: Offset
   readonly maxTimestampMs: number
   readonly nowWallMs: number
 }
 
-/** Why the next append needs a new segment; null if it does not. An empty segment is never rolled. */
-export function rollReason(segment: Segment, config: LogConfig, incoming: Incoming): string | null {
-  if (segment.isEmpty) return null
-  if (isTooOld(segment, config, incoming)) return 'time'
-  return segment.fullFor(incoming.lastOffset, incoming.sizeBytes, config)
+/** Whether the next append needs a new segment. An empty segment is never rolled. */
+export function needsRoll(segment: Segment, config: LogConfig, incoming: Incoming): boolean {
+  if (segment.isEmpty) return false
+  if (isTooOld(segment, config, incoming)) return true
+  return segment.isFullFor(incoming.lastOffset, incoming.sizeBytes, config)
 }
 
 /**

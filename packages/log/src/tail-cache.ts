@@ -1,4 +1,5 @@
-import { emptyBytes, passOn, type Offset } from '@trimaran/common'
+import { emptyBytes, type Offset, passOn } from '@trimaran/common'
+import type { ReadLimits } from './segment/segment.ts'
 
 /** Bytes of recent batches that a log keeps: twice what a producer has under way on one partition. */
 const usualBytesMax = 1024 * 1024
@@ -105,14 +106,7 @@ export class TailCache {
   }
 
   /** Null if the tail does not reach back to `offset`. The result is a view, unless it lies in several blocks. */
-  read(
-    offset: Offset,
-    limits: {
-      readonly maxBytes: number
-      readonly endOffset: Offset
-      readonly minOneBatch: boolean
-    },
-  ): Uint8Array | null {
+  read(offset: Offset, limits: ReadLimits): Uint8Array | null {
     const batches = this.#batches
     const first = batches[this.#first]
     if (first === undefined) return null
@@ -136,14 +130,7 @@ export class TailCache {
   }
 
   /** Index after the last batch that the limits allow, from the batch at `first` on. */
-  #endOf(
-    first: number,
-    limits: {
-      readonly maxBytes: number
-      readonly endOffset: Offset
-      readonly minOneBatch: boolean
-    },
-  ): number {
+  #endOf(first: number, limits: ReadLimits): number {
     let sizeBytes = 0
     let end = first
     for (; end < this.#batches.length; end++) {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { encodeProducerSnapshot } from '../src/producer-snapshot.ts'
-import { ProducerStates } from '../src/producer-state.ts'
+import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
+import { ProducerStates } from '../src/producers/producer-state.ts'
 import { Bench, topicId, topicName } from './support.ts'
 
 /**

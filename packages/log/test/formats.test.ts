@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest'
-import { formatEpochs, parseCleanShutdown, parseEpochs, parseOffsets } from '../src/checkpoints.ts'
-import * as names from '../src/file-names.ts'
+import {
+  formatEpochs,
+  parseCleanShutdown,
+  parseEpochs,
+  parseOffsets,
+} from '../src/directory/checkpoints.ts'
+import * as names from '../src/directory/file-names.ts'
 import { LeaderEpochs } from '../src/leader-epochs.ts'
 import { Bench, marker } from './support.ts'
 

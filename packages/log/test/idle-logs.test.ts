@@ -1,6 +1,6 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { birthsPerTurn } from '../src/births.ts'
+import { newLogsPerTurn } from '../src/segment/pending-files.ts'
 import { defaultLogConfig } from '../src/index.ts'
 import { type DiskOperation, SimDisk } from '../src/testing/index.ts'
 import { batch, Bench, settle, topicId, topicName } from './support.ts'
@@ -121,20 +121,20 @@ test('nothing is claimed before the names are durable, whoever asks while they a
 
 /** A log with one record that is not on the disk yet, because so many others got theirs in the same turn. */
 function lateLog(bench: Bench) {
-  const logs = createMany(bench, birthsPerTurn + 1)
+  const logs = createMany(bench, newLogsPerTurn + 1)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   return logs.at(-1) as (typeof logs)[number]
 }
 
 test('first records of many logs come to the disk a few a turn, in their order, and say when', async () => {
   const bench = new Bench()
-  const logs = createMany(bench, 3 * birthsPerTurn)
+  const logs = createMany(bench, 3 * newLogsPerTurn)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   const written = (): number => logs.filter(log => log.unwritten === null).length
-  expect(written()).toBe(birthsPerTurn)
-  expect(bench.disk.list('data')).toHaveLength(birthsPerTurn)
-  expect(logs.slice(0, birthsPerTurn).every(log => log.unwritten === null)).toBe(true)
+  expect(written()).toBe(newLogsPerTurn)
+  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
+  expect(logs.slice(0, newLogsPerTurn).every(log => log.unwritten === null)).toBe(true)
   const waits = logs.map(log => log.unwritten)
   expect(logs.map(log => log.logEndOffset)).toEqual(logs.map(() => 2))
   bench.clock.advance(0)
@@ -149,8 +149,8 @@ test('what is in memory alone dies with the process, and leaves nothing behind',
   const bench = new Bench()
   lateLog(bench)
   bench.kill('process')
-  expect([...bench.directory.logs()]).toHaveLength(birthsPerTurn)
-  expect(bench.disk.list('data')).toHaveLength(birthsPerTurn)
+  expect([...bench.directory.logs()]).toHaveLength(newLogsPerTurn)
+  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
 })
 
 test('whoever needs the file of a waiting log gets it at once', () => {
@@ -198,7 +198,7 @@ test('a waiting log that is deleted is not made, and nobody waits for it', async
   bench.directory.delete(log.topicId, log.partition)
   await Promise.all([flushed, written])
   bench.clock.advance(0)
-  expect(bench.disk.list('data')).toHaveLength(birthsPerTurn)
+  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
 })
 
 test('a waiting log that is emptied begins where it is told, and nobody waits for it', async () => {

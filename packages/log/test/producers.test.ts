@@ -1,8 +1,8 @@
 import { readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { decodeProducerSnapshot } from '../src/index.ts'
-import { encodeProducerSnapshot } from '../src/producer-snapshot.ts'
-import { producerCountMax, ProducerStates } from '../src/producer-state.ts'
+import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
+import { producerCountMax, ProducerStates } from '../src/producers/producer-state.ts'
 import { batch, type BatchOptions, Bench, marker } from './support.ts'
 
 const produce = (bench: Bench, options: BatchOptions) =>

@@ -325,7 +325,7 @@ export class ClusterNode {
       configFor: () => log,
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
-      ...(birthsPerTurn !== undefined && { birthsPerTurn }),
+      ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
       ...(openFileCountMax !== undefined && { openFileCountMax }),
     })
   }

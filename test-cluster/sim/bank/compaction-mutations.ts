@@ -3,10 +3,10 @@ import type { Edit, Mutation } from './mutation.ts'
 const at =
   (file: string) =>
   (find: string, replace: string): Edit => ({ file: `log/src/${file}`, find, replace })
-const log = at('stored-log.ts')
-const recovery = at('recovery.ts')
-const compaction = at('compaction.ts')
-const filter = at('compaction-filter.ts')
+const log = at('partition-log.ts')
+const recovery = at('recovery/recovery.ts')
+const compaction = at('compaction/compaction.ts')
+const filter = at('compaction/compaction-filter.ts')
 
 /** Compaction, and opening compacted logs. */
 export const compactionMutations = {

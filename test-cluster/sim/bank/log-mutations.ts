@@ -3,12 +3,13 @@ import type { Edit, Mutation } from './mutation.ts'
 const at =
   (file: string) =>
   (find: string, replace: string): Edit => ({ file: `log/src/${file}`, find, replace })
-const log = at('stored-log.ts')
+const log = at('partition-log.ts')
+const truncation = at('truncation.ts')
 const flusher = at('flusher.ts')
-const recovery = at('recovery.ts')
-const directory = at('log-directory.ts')
-const producers = at('producer-state.ts')
-const checkpoints = at('directory-checkpoints.ts')
+const recovery = at('recovery/recovery.ts')
+const directory = at('directory/log-directory.ts')
+const producers = at('producers/producer-state.ts')
+const checkpoints = at('directory/directory-checkpoints.ts')
 const retention = at('retention.ts')
 
 /** Segments, recovery, idempotence. */
@@ -17,11 +18,8 @@ export const logMutations = {
     row: 'B16',
     rule: 'a truncation leaves the leader epochs of what it cut (KAFKA-12153)',
     edits: [
-      log(
-        'this.#epochs.truncateFromEnd(endOffset)\n    this.#tail?.clear()',
-        'this.#tail?.clear()',
-      ),
-      log('      this.#epochs.truncateFromEnd(offset)\n', ''),
+      truncation('state.epochs.truncateFromEnd(endOffset)', ''),
+      log('      this.#state.epochs.truncateFromEnd(offset)\n', ''),
     ],
   },
   B22: {
@@ -66,8 +64,8 @@ export const logMutations = {
     row: 'B37',
     rule: 'producers’ state stays as it was when their batches are truncated (KAFKA-6003)',
     edits: [
-      log(
-        'if (!isUntouched) this.#producers = statesAt(this.#segments, endOffset)',
+      truncation(
+        'if (!isUntouched) state.producers = segments.producersAt(endOffset)',
         'void isUntouched',
       ),
     ],
@@ -114,7 +112,7 @@ export const logMutations = {
     rule: 'a truncation leaves the recovery point ahead of the log (KAFKA-10101)',
     edits: [
       flusher('this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)', ''),
-      log('this.#context.recoveryPointFell(this)', ''),
+      truncation('context.events.recoveryPointFell(state.log)', ''),
     ],
   },
   B72: {

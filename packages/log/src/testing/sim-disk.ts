@@ -1,18 +1,12 @@
-import { assert, ClusterError, type ClusterErrorCode } from '@trimaran/common'
-import type { LaterDisk, LaterFile, Random } from '@trimaran/common'
-import { SimDirectory, SimInode } from './sim-inode.ts'
-
-/**
- * How a machine stops:
- * - `process`: only the process dies; the page cache survives.
- * - `lose-all`: nothing survives that was not synced.
- * - `prefix`: of each file, unsynced writes up to some point survive.
- * - `subset`: any of them survive, as when pages are written back out of order.
- * - `torn`: as `prefix`, and the next write is cut in its middle, perhaps with zeros behind.
- * Names survive as an ordered prefix of what was done to them, as a journaling file system has it.
- */
-export type CrashMode = 'process' | 'lose-all' | 'prefix' | 'subset' | 'torn'
-export const crashModes: readonly CrashMode[] = ['process', 'lose-all', 'prefix', 'subset', 'torn']
+import {
+  assert,
+  ClusterError,
+  type ClusterErrorCode,
+  type LaterDisk,
+  type LaterFile,
+  type Random,
+} from '@trimaran/common'
+import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
 
 export type DiskOperation =
   | 'open'

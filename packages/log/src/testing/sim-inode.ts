@@ -1,12 +1,23 @@
 import type { Random } from '@trimaran/common'
-import type { CrashMode } from './sim-disk.ts'
+
+/**
+ * How a machine stops:
+ * - `process`: only the process dies; the page cache survives.
+ * - `lose-all`: nothing survives that was not synced.
+ * - `prefix`: of each file, unsynced writes up to some point survive.
+ * - `subset`: any of them survive, as when pages are written back out of order.
+ * - `torn`: as `prefix`, and the next write is cut in its middle, perhaps with zeros behind.
+ * Names survive as an ordered prefix of what was done to them, as a journaling file system has it.
+ */
+export type CrashMode = 'process' | 'lose-all' | 'prefix' | 'subset' | 'torn'
+export const crashModes: readonly CrashMode[] = ['process', 'lose-all', 'prefix', 'subset', 'torn']
 
 /** Disks write sectors whole. */
 const sectorBytes = 512
 /** First size of a file's buffers, which double from there. */
 const firstBytes = 1024
 const slabBytes = 64 * 1024
-const pieceMaxBytes = 4096
+const pieceBytesMax = 4096
 
 type Pending =
   | { readonly kind: 'write'; readonly at: number; readonly data: Uint8Array }
@@ -164,7 +175,7 @@ let slabUsedBytes = 0
 
 /** Memory for small reads comes from slabs: an array buffer of its own costs more than what is read into it. */
 function piece(sizeBytes: number): Uint8Array {
-  if (sizeBytes > pieceMaxBytes) return new Uint8Array(sizeBytes)
+  if (sizeBytes > pieceBytesMax) return new Uint8Array(sizeBytes)
   if (slabUsedBytes + sizeBytes > slabBytes) {
     slab = new ArrayBuffer(slabBytes)
     slabUsedBytes = 0

@@ -1,4 +1,4 @@
-import { emptyBytes, type Disk, type DiskFile } from '@trimaran/common'
+import { type Disk, type DiskFile, emptyBytes } from '@trimaran/common'
 
 /** A disk that keeps no bytes of segments, so that a benchmark of appends measures what the log itself does. */
 export function unwritten(disk: Disk): Disk {

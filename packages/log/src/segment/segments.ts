@@ -1,59 +1,47 @@
-import { assert, ClusterError, type DiskFile, emptyBytes } from '@trimaran/common'
-import { must, type Offset, type TopicId } from '@trimaran/common'
-import type { Births } from './births.ts'
-import type { LogConfig } from './config.ts'
-import type { LogContext } from './context.ts'
-import { PooledFile, type UnbornFile } from './file-pool.ts'
-import { cleanedSuffix, deletedSuffix, segmentFileKinds, segmentFileName } from './file-names.ts'
-import { swapSuffix } from './file-names.ts'
-import { ProducerStates } from './producer-state.ts'
-import { applyScanned, statesAt } from './replay.ts'
-import { type ColdRead, type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
-import { disclaimSegment, readSnapshot, writeSnapshot } from './snapshots.ts'
-import { contentCrc, emptyIndexes, indexBytes, loadIndexes } from './segment-indexes.ts'
-import { type SegmentIndexes, type SegmentSummary, writeIndexes } from './segment-indexes.ts'
+import { assert, ClusterError, emptyBytes, must, type Offset } from '@trimaran/common'
+import type { LogContext, LogOwner } from '../directory/context.ts'
+import {
+  cleanedSuffix,
+  deletedSuffix,
+  segmentFileKinds,
+  segmentFilePath,
+  swapSuffix,
+} from '../directory/file-names.ts'
+import { ProducerStates } from '../producers/producer-state.ts'
+import { applyScanned, replayProducers } from '../producers/replay.ts'
+import { disclaimSegment, readSnapshot, writeSnapshot } from '../producers/snapshots.ts'
+import { type ColdRead, PooledFile } from './file-pool.ts'
+import {
+  contentCrc,
+  emptyIndexes,
+  indexBytes,
+  loadIndexes,
+  type SegmentIndexes,
+  type SegmentSummary,
+  writeIndexes,
+} from './segment-indexes.ts'
+import { type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
 
 /** Readers of damaged records retry all the time, and one log line a minute tells as much. */
 const damageReportIntervalMs = 60_000
 
-/** What a log that has no directory yet needs of the data directory. */
-export interface LogHome {
-  directoryOf(log: LogIdentity): string
-  makeDirectory(path: string, log: LogIdentity): void
-}
-
-export interface LogIdentity {
-  readonly topicId: TopicId
-  readonly topicName: string
-  readonly partition: number
-}
-
 /** The segments of one log, oldest first. Invariant: never empty once opened; the last one is the active one. */
-export class Segments implements SegmentOwner, UnbornFile {
+export class Segments implements SegmentOwner {
   readonly directory: string
   readonly context: LogContext
-  readonly #settings: { readonly config: LogConfig }
-  readonly #log: LogIdentity
+  readonly log: LogOwner
   #list: Segment[] = []
-  /** Makes the log's directory; null once that is made. */
-  #home: LogHome | null = null
+  #isOnDisk = true
   #damageReportedMs = -Infinity
 
-  /** `settings`: shared with the log, which may change its config. */
-  constructor(options: {
-    readonly context: LogContext
-    readonly directory: string
-    readonly log: LogIdentity
-    readonly settings: { readonly config: LogConfig }
-  }) {
-    this.context = options.context
-    this.directory = options.directory
-    this.#log = options.log
-    this.#settings = options.settings
+  constructor(context: LogContext, log: LogOwner) {
+    this.context = context
+    this.directory = context.directoryOf(log)
+    this.log = log
   }
 
   get isOnDisk(): boolean {
-    return this.#home === null
+    return this.#isOnDisk
   }
 
   get unwritten(): Promise<void> | null {
@@ -81,60 +69,47 @@ export class Segments implements SegmentOwner, UnbornFile {
   /** Adds a segment that is on the disk. */
   adopt(baseOffset: Offset): Segment {
     const { files, disk } = this.context
-    return this.#push(
-      baseOffset,
-      PooledFile.openExisting(files, disk, Segment.path(this.directory, baseOffset)),
-    )
+    return this.#push(baseOffset, PooledFile.openExisting(files, disk, this.#pathOf(baseOffset)))
   }
 
   create(baseOffset: Offset): Segment {
     const { files, disk } = this.context
-    this.#bear()
-    const path = Segment.path(this.directory, baseOffset)
+    this.#ensureDirectory()
+    const path = this.#pathOf(baseOffset)
     const segment = this.#push(baseOffset, PooledFile.create(files, disk, path))
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     return segment
   }
 
   /** Adds the first segment of a new log. Its directory and file are made when it is used. */
-  createUnborn(home: LogHome): Segment {
-    this.#home = home
-    return this.#push(0, PooledFile.unborn(this.context.files, this))
+  createPending(): void {
+    const { context, directory } = this
+    const path = this.#pathOf(0)
+    this.#isOnDisk = false
+    const file = PooledFile.pending(context.files, path, {
+      queue: context.pendingFiles,
+      open: () => {
+        this.#ensureDirectory()
+        return context.disk.open(path, { create: true })
+      },
+      fail: error => context.fail(error, directory),
+    })
+    this.#push(0, file)
   }
 
-  // These members are the UnbornFile of `createUnborn`.
-
-  get births(): Births {
-    return this.context.births
+  #ensureDirectory(): void {
+    if (!this.#isOnDisk) this.context.events.directoryNeeded(this.directory, this.log)
+    this.#isOnDisk = true
   }
 
-  get path(): string {
-    return Segment.path(this.directory, 0)
-  }
-
-  make(): DiskFile {
-    this.#bear()
-    return this.context.disk.open(this.path, { create: true })
-  }
-
-  fail(error: unknown): ClusterError {
-    return this.context.fail(error, this.directory)
-  }
-
-  #bear(): void {
-    this.#home?.makeDirectory(this.directory, this.#log)
-    this.#home = null
+  #pathOf(baseOffset: Offset): string {
+    return segmentFilePath(this.directory, baseOffset, 'log')
   }
 
   #push(baseOffset: Offset, file: PooledFile): Segment {
     const last = this.#list.at(-1)
     assert(last === undefined || last.baseOffset < baseOffset, 'segments are added at the end')
-    const segment = new Segment({
-      baseOffset,
-      file,
-      owner: this,
-      openedAtWallMs: this.context.clock.wallMs(),
-    })
+    const segment = new Segment(baseOffset, file, this, this.context.clock.wallMs())
     // An array that has never grown takes less memory, and most logs have just one segment.
     if (last === undefined) this.#list = [segment]
     else this.#list.push(segment)
@@ -162,6 +137,10 @@ export class Segments implements SegmentOwner, UnbornFile {
     return this.#list[number + 1]?.baseOffset ?? logEndOffset
   }
 
+  producersAt(offset: Offset): ProducerStates {
+    return replayProducers(this.context.disk, this.directory, this.#list, offset)
+  }
+
   indexesOf(segment: Segment): SegmentIndexes {
     const indexes = segment.indexes ?? this.#load(segment)
     this.context.indexes.used(segment, indexBytes(indexes))
@@ -169,22 +148,21 @@ export class Segments implements SegmentOwner, UnbornFile {
   }
 
   #load(segment: Segment): SegmentIndexes {
-    if (segment.file.isUnborn) return this.reset(segment)
-    const summary = this.summaryOf(segment)
+    if (segment.file.isPending) return this.reset(segment)
+    const summary = this.#summaryOf(segment)
     if (summary !== null && summary.sizeBytes === segment.sizeBytes) {
       const loaded = loadIndexes(this.context.disk, this.directory, summary)
       if (loaded !== null) {
         segment.indexes = loaded
         segment.restoreNotes(summary)
-        segment.summary = summary
         return loaded
       }
     }
-    return this.rebuild(segment)
+    return this.#rebuild(segment)
   }
 
   /** The summary in memory, or else the one in the snapshot at the segment's end. */
-  summaryOf(segment: Segment): SegmentSummary | null {
+  #summaryOf(segment: Segment): SegmentSummary | null {
     if (segment.summary !== null) return segment.summary
     const next = this.#list[this.#list.indexOf(segment) + 1]
     if (next === undefined) return null
@@ -200,10 +178,9 @@ export class Segments implements SegmentOwner, UnbornFile {
   }
 
   /** Reads the headers in the log file. Aborted transactions also need the producer state at the segment's start. */
-  rebuild(segment: Segment): SegmentIndexes {
-    const states = statesAt(this, segment.baseOffset)
-    const intervalBytes =
-      segment.summary?.indexIntervalBytes ?? this.#settings.config.indexIntervalBytes
+  #rebuild(segment: Segment): SegmentIndexes {
+    const states = this.producersAt(segment.baseOffset)
+    const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes
     const indexes = this.reset(segment)
     segment.scan({ from: 0 }, batch => {
       segment.note(batch.header, intervalBytes)
@@ -224,7 +201,7 @@ export class Segments implements SegmentOwner, UnbornFile {
     const { disk } = this.context
     const offset = this.endOffset(this.#list.indexOf(segment), 0)
     const kept = readSnapshot(disk, this.directory, offset)
-    const states = kept === null ? (statesAtEnd ?? statesAt(this, offset)) : new ProducerStates()
+    const states = kept === null ? (statesAtEnd ?? this.producersAt(offset)) : new ProducerStates()
     if (kept !== null) states.restore(kept.entries, kept.undetermined, offset)
     const vouched = { summary: this.settle(segment), epochsCrc: kept?.epochsCrc ?? null }
     writeSnapshot(disk, { directory: this.directory, offset }, states, vouched)
@@ -239,7 +216,7 @@ export class Segments implements SegmentOwner, UnbornFile {
 
   /** The largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
   largestTimestampMs(segment: Segment): number {
-    this.knowNotes(segment)
+    this.#knowNotes(segment)
     return segment.maxTimestampMs
   }
 
@@ -250,15 +227,14 @@ export class Segments implements SegmentOwner, UnbornFile {
     return segment.writtenAtWallMs
   }
 
-  knowNotes(segment: Segment): void {
+  #knowNotes(segment: Segment): void {
     if (segment.notesKnown) return
-    const summary = this.summaryOf(segment)
+    const summary = this.#summaryOf(segment)
     if (summary === null || summary.sizeBytes !== segment.sizeBytes) {
       this.indexesOf(segment)
       return
     }
     segment.restoreNotes(summary)
-    segment.summary = summary
   }
 
   /** Brings the index files up to date and returns the summary that they match. */
@@ -266,7 +242,7 @@ export class Segments implements SegmentOwner, UnbornFile {
     const known = segment.summary
     if (known !== null && (segment.indexes === null || !isDirty(segment.indexes))) return known
     const indexes = segment.indexes ?? this.indexesOf(segment)
-    segment.file.ensureMade()
+    segment.file.ensureCreated()
     segment.noteTime()
     writeIndexes(this.context.disk, indexes)
     const summary = {
@@ -275,7 +251,7 @@ export class Segments implements SegmentOwner, UnbornFile {
       maxTimestampMs: segment.maxTimestampMs,
       offsetOfMaxTimestamp: segment.offsetOfMaxTimestamp,
       bytesSinceIndexEntry: segment.bytesSinceIndexEntry,
-      indexIntervalBytes: this.#settings.config.indexIntervalBytes,
+      indexIntervalBytes: this.log.config.indexIntervalBytes,
       offsetsCrc: contentCrc(indexes.offsets),
       timesCrc: contentCrc(indexes.times),
       abortedCrc: contentCrc(indexes.aborted),
@@ -288,9 +264,9 @@ export class Segments implements SegmentOwner, UnbornFile {
   detached(sources: readonly Segment[]): Segment {
     const { files, disk, clock } = this.context
     const { baseOffset } = must(sources[0], 'a group has a segment')
-    const path = `${Segment.path(this.directory, baseOffset)}${cleanedSuffix}`
+    const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
-    const segment = new Segment({ baseOffset, file, owner: this, openedAtWallMs: clock.wallMs() })
+    const segment = new Segment(baseOffset, file, this, clock.wallMs())
     segment.writtenAtWallMs = Math.max(...sources.map(source => this.writtenAtMs(source)))
     segment.isDetached = true
     segment.indexes = emptyIndexes(this.directory, baseOffset)
@@ -313,18 +289,18 @@ export class Segments implements SegmentOwner, UnbornFile {
     const { disk } = this.context
     const number = this.#list.indexOf(must(sources[0], 'a group has a segment'))
     disclaimSegment(disk, this.directory, this.endOffset(number + sources.length - 1, 0))
-    const path = Segment.path(this.directory, cleaned.baseOffset)
+    const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.syncDirectory(this.directory)
     const paths: string[] = []
     for (const source of sources) this.#retire(source, paths, source === sources[0])
     disk.rename(`${path}${swapSuffix}`, path)
-    cleaned.file.renamed(path)
+    cleaned.file.path = path
     disk.syncDirectory(this.directory)
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
     this.#rewriteSummary(cleaned, null)
-    this.#retired(paths, delayMs)
+    this.context.removeLater(paths, delayMs)
   }
 
   /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
@@ -335,35 +311,31 @@ export class Segments implements SegmentOwner, UnbornFile {
       this.#retire(segment, paths)
       this.#list.shift()
     }
-    this.#retired(paths, delayMs)
+    this.context.removeLater(paths, delayMs)
   }
 
   /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Durable when it returns. */
   removeFrom(number: number, delayMs: number): void {
     const paths: string[] = []
     while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths)
-    this.#retired(paths, delayMs)
+    this.context.removeLater(paths, delayMs)
     if (paths.length > 0) this.context.disk.syncDirectory(this.directory)
   }
 
   #retire(segment: Segment, paths: string[], keepSnapshot = false): void {
     const { disk, indexes } = this.context
     indexes.forget(segment)
-    if (segment.file.isUnborn) return segment.file.close()
+    if (segment.file.isPending) return segment.file.close()
     for (const kind of segmentFileKinds) {
-      const path = `${this.directory}/${segmentFileName(segment.baseOffset, kind)}`
+      const path = segmentFilePath(this.directory, segment.baseOffset, kind)
       if (kind !== 'log' && !disk.exists(path)) continue
       if (kind === 'snapshot' && keepSnapshot) continue
       const retired = `${path}${deletedSuffix}`
       disk.rename(path, retired)
-      if (kind === 'log') segment.file.renamed(retired)
+      if (kind === 'log') segment.file.path = retired
       paths.push(retired)
     }
     segment.file.close()
-  }
-
-  #retired(paths: readonly string[], delayMs: number): void {
-    if (paths.length > 0) this.context.removeLater(paths, delayMs)
   }
 
   /** See PartitionLog.read. Damage is reported here, because the reader gets no more than an error code. */
@@ -396,7 +368,7 @@ export class Segments implements SegmentOwner, UnbornFile {
   }
 
   #reportDamage(err: ClusterError): void {
-    this.context.damaged(this.#log, err)
+    this.context.events.damaged(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return
     this.#damageReportedMs = nowMs

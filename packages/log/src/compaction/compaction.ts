@@ -1,112 +1,111 @@
-import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { Offset } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
-import { corrupt } from './batch-scan.ts'
-import { AbortedData, closingBatch, filterBatch } from './compaction-filter.ts'
-import { type FilterRules, NewestByKey, recordsOf } from './compaction-filter.ts'
-import type { LogConfig } from './config.ts'
-import type { ProducerStates } from './producer-state.ts'
-import { relativeOffsetMax, type Segment } from './segment.ts'
-import type { Segments } from './segments.ts'
-import { abortedAt, appendAborted } from './transaction-index.ts'
+import type { LogConfig } from '../config.ts'
+import { guarded, type LogState } from '../log-state.ts'
+import { corrupt } from '../segment/batch-scan.ts'
+import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
+import type { Segments } from '../segment/segments.ts'
+import { abortedAt, appendAborted } from '../segment/transaction-index.ts'
+import {
+  AbortedData,
+  closingBatch,
+  filterBatch,
+  type FilterRules,
+  NewestByKey,
+  recordsOf,
+} from './compaction-filter.ts'
 
 /** Log bytes that one step reads. At some 100 MB/s of decoding it holds the event loop for ten milliseconds. */
 const stepBytesMax = 1024 * 1024
 
-export interface CompactionLimits {
+export interface CompactionPass {
+  /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
+  step(): boolean
+}
+
+interface CompactionLimits {
+  readonly config: LogConfig
   /** Only records below this offset are compacted: they are replicated, and every transaction there is decided. */
   readonly stableOffset: Offset
-  /** Everything below was compacted by an earlier pass. */
-  readonly firstDirtyOffset: Offset
   readonly nowWallMs: number
   /** True if every replica has the tombstones and markers, so that old ones may go. */
   readonly deletionsMayGo: boolean
 }
 
-/** Sealed segments that may be compacted, and where their dirty part begins; null if it is not worth a pass. */
-export function compactable(
-  segments: Segments,
-  config: LogConfig,
-  limits: CompactionLimits,
-): { readonly count: number; readonly dirtyFrom: Offset; readonly endOffset: Offset } | null {
+/** Plans a pass over the sealed segments that may be compacted. Returns null if it would gain too little. */
+export function planCompaction(state: LogState, limits: CompactionLimits): CompactionPass | null {
+  const { segments } = state
+  const { config } = limits
   let count = 0
   let cleanBytes = 0
   let dirtyBytes = 0
-  let endOffset = segments.first.baseOffset
   let isOverdue = false
-  const dirtyFrom = Math.max(limits.firstDirtyOffset, segments.first.baseOffset)
+  const dirtyFrom = Math.max(state.firstDirtyOffset, segments.first.baseOffset)
   while (count < segments.all.length - 1) {
     const segment = segments.at(count)
     const end = segments.endOffset(count, Infinity)
     if (end > limits.stableOffset) break
-    if (isTooYoung(segments, segment, config, limits.nowWallMs)) break
+    if (isTooYoung(segments, segment, limits)) break
     if (end <= dirtyFrom) cleanBytes += segment.sizeBytes
     else {
       dirtyBytes += segment.sizeBytes
-      isOverdue ||= isTooOld(segment, config, limits.nowWallMs)
+      isOverdue ||= isTooOld(segment, limits)
     }
-    endOffset = end
     count++
   }
   if (dirtyBytes === 0) return null
   const isWorthIt = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
   if (!isWorthIt && !isOverdue) return null
-  return { count, dirtyFrom, endOffset }
+  return new Compaction(state, limits, count, dirtyFrom)
 }
 
 function isTooYoung(
   segments: Segments,
   segment: Segment,
-  config: LogConfig,
-  nowWallMs: number,
+  { config, nowWallMs }: CompactionLimits,
 ): boolean {
   if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false
   return segments.largestTimestampMs(segment) > nowWallMs - config.minCompactionLagMs
 }
 
-function isTooOld(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
+function isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): boolean {
   if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false
   const firstMs = segment.firstTimestampMs()
   return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs
-}
-
-export interface CompactionOptions {
-  readonly segments: Segments
-  readonly config: LogConfig
-  readonly producers: ProducerStates
-  readonly leaderEpochAt: (offset: Offset) => LeaderEpoch
-  readonly limits: CompactionLimits
-  /** False once the log was cut or shortened since the pass began: what the pass has read may be gone. */
-  readonly isCurrent: () => boolean
-  /** Puts a segment that is ready and durable in the place of others. */
-  readonly replace: (sources: readonly Segment[], cleaned: Segment) => void
-  readonly done: (endOffset: Offset) => void
 }
 
 /**
  * One pass over a log. It notes the newest offset of each key in the dirty part, then copies the segments without
  * superseded records, in groups that make one segment each. Offsets stay. Short steps keep the event loop free.
  */
-export class Compaction {
-  readonly #options: CompactionOptions
+class Compaction implements CompactionPass {
+  readonly #state: LogState
+  readonly #limits: CompactionLimits
+  readonly #number: number
   readonly #steps: Generator<void, void>
 
-  constructor(
-    options: CompactionOptions,
-    plan: { readonly count: number; readonly dirtyFrom: Offset },
-  ) {
-    this.#options = options
-    this.#steps = this.#run(plan.count, plan.dirtyFrom)
+  constructor(state: LogState, limits: CompactionLimits, count: number, dirtyFrom: Offset) {
+    this.#state = state
+    this.#limits = limits
+    this.#number = ++state.compactionPass
+    this.#steps = this.#run(count, dirtyFrom, state.sizeBytes)
   }
 
-  /** True while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean {
-    if (this.#options.isCurrent()) return this.#steps.next().done !== true
-    this.#steps.return()
-    return false
+    const { compactionPass, log, context } = this.#state
+    // If the log was cut or shortened since the pass began, what the pass has read may be gone.
+    const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null
+    return guarded(this.#state, () => {
+      if (isCurrent) return this.#steps.next().done !== true
+      this.#steps.return()
+      return false
+    })
   }
 
-  *#run(count: number, dirtyFrom: Offset): Generator<void, void> {
-    const { segments, config, producers, leaderEpochAt, limits } = this.#options
+  *#run(count: number, dirtyFrom: Offset, bytesBefore: number): Generator<void, void> {
+    const state = this.#state
+    const { segments, producers, epochs } = state
+    const { config, nowWallMs, deletionsMayGo } = this.#limits
     const sources = segments.all.slice(0, count)
     const aborted = new AbortedData()
     for (const segment of segments.all.slice()) {
@@ -120,9 +119,9 @@ export class Compaction {
       newest,
       aborted,
       producers,
-      leaderEpochAt,
-      nowWallMs: limits.nowWallMs,
-      deletionsMayGo: limits.deletionsMayGo,
+      epochs,
+      nowWallMs,
+      deletionsMayGo,
       deleteRetentionMs: config.deleteRetentionMs,
       withData: new Set(),
     }
@@ -131,10 +130,35 @@ export class Compaction {
     const groups = groupsOf(sources.slice(0, noted), { ends, segmentBytes: config.segmentBytes })
     for (const group of groups) {
       copied += group.length
-      this.#options.replace(group, yield* this.#copy(group, ends[copied - 1] as Offset, rules))
+      this.#replace(group, yield* this.#copy(group, ends[copied - 1] as Offset, rules))
       yield
     }
-    this.#options.done(ends[noted - 1] as Offset)
+    state.firstDirtyOffset = ends[noted - 1] as Offset
+    state.context.logEvent('debug', 'log compacted', {
+      directory: segments.directory,
+      endOffset: state.firstDirtyOffset,
+      removedBytes: bytesBefore - state.sizeBytes,
+    })
+  }
+
+  /** Puts a segment that is ready and durable in the place of its sources. */
+  #replace(sources: readonly Segment[], cleaned: Segment): void {
+    const state = this.#state
+    const { segments } = state
+    // During the replacement no snapshot vouches for the sources: one that lost its end in a power loss would pass for
+    // one that compaction has shortened. So they must be durable, which they nearly always are already.
+    const last = segments.all.indexOf(sources.at(-1) as Segment)
+    if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
+      for (const source of sources) source.file.syncNow()
+    }
+    segments.replace(sources, cleaned, state.log.config.fileDeleteDelayMs)
+    state.tail?.clear()
+    state.sizeBytes = segments.sizeBytes
+    state.context.logEvent('trace', 'segment compacted', {
+      directory: segments.directory,
+      baseOffset: cleaned.baseOffset,
+      replacedCount: sources.length,
+    })
   }
 
   /** Notes the keys and returns how many segments that covers. A full map ends the pass at the end of a segment. */
@@ -143,7 +167,7 @@ export class Compaction {
     dirtyFrom: Offset,
     into: { readonly newest: NewestByKey; readonly aborted: AbortedData },
   ): Generator<void, number> {
-    const { segments } = this.#options
+    const { segments } = this.#state
     for (const [number, segment] of sources.entries()) {
       if (segments.endOffset(number, Infinity) <= dirtyFrom) continue
       if (number > 0 && into.newest.isFull) return number
@@ -163,7 +187,8 @@ export class Compaction {
     endOffset: Offset,
     rules: FilterRules,
   ): Generator<void, Segment> {
-    const { segments, config, leaderEpochAt } = this.#options
+    const { segments, epochs } = this.#state
+    const { config } = this.#limits
     const cleaned = segments.detached(group)
     let nextOffset = cleaned.baseOffset
     let lastTimestampMs = -1
@@ -194,7 +219,7 @@ export class Compaction {
       }
       if (nextOffset < endOffset) {
         const lastOffset = endOffset - 1
-        append([closingBatch(lastOffset, leaderEpochAt(lastOffset), lastTimestampMs)])
+        append([closingBatch(lastOffset, epochs.epochAt(lastOffset), lastTimestampMs)])
       }
       cleaned.file.syncNow()
       isWhole = true

@@ -1,5 +1,5 @@
 import type { Disk, Offset } from '@trimaran/common'
-import { parseSegmentFileName, segmentFileName } from './file-names.ts'
+import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
@@ -9,7 +9,7 @@ import {
 import { ProducerStates } from './producer-state.ts'
 
 function pathOf(directory: string, offset: Offset): string {
-  return `${directory}/${segmentFileName(offset, 'snapshot')}`
+  return segmentFilePath(directory, offset, 'snapshot')
 }
 
 /** null: none there, or damaged. */
@@ -58,21 +58,13 @@ export function snapshotOffsets(disk: Disk, directory: string): Offset[] {
   return offsets.reverse()
 }
 
-/**
- * Removes snapshots durably, so that no power loss brings back one of a history that was cut off. Returns how many
- * there were.
- */
+/** Removes snapshots durably, so that no power loss brings back one of a history that was cut off. */
 export function removeSnapshots(
   disk: Disk,
   directory: string,
   isUnwanted: (offset: Offset) => boolean,
-): number {
-  let removedCount = 0
-  for (const offset of snapshotOffsets(disk, directory)) {
-    if (!isUnwanted(offset)) continue
-    disk.removeFile(pathOf(directory, offset))
-    removedCount++
-  }
-  if (removedCount > 0) disk.syncDirectory(directory)
-  return removedCount
+): void {
+  const unwanted = snapshotOffsets(disk, directory).filter(isUnwanted)
+  for (const offset of unwanted) disk.removeFile(pathOf(directory, offset))
+  if (unwanted.length > 0) disk.syncDirectory(directory)
 }

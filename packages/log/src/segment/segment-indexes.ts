@@ -1,6 +1,6 @@
 import type { Disk, Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
-import { segmentFileName, type SegmentFileKind } from './file-names.ts'
+import { type SegmentFileKind, segmentFilePath } from '../directory/file-names.ts'
 import { IndexEntries } from './index-entries.ts'
 import { offsetEntryBytes } from './offset-index.ts'
 import { timeEntryBytes } from './time-index.ts'
@@ -30,13 +30,9 @@ export interface SegmentSummary {
   readonly abortedCrc: number
 }
 
-function pathOf(directory: string, baseOffset: Offset, kind: SegmentFileKind): string {
-  return `${directory}/${segmentFileName(baseOffset, kind)}`
-}
-
 export function emptyIndexes(directory: string, baseOffset: Offset): SegmentIndexes {
   const empty = (kind: SegmentFileKind, entryBytes: number): IndexEntries =>
-    IndexEntries.empty(pathOf(directory, baseOffset, kind), entryBytes, {
+    IndexEntries.empty(segmentFilePath(directory, baseOffset, kind), entryBytes, {
       isWrittenEmpty: kind !== 'txnindex',
     })
   return {
@@ -53,7 +49,7 @@ export function loadIndexes(
   summary: SegmentSummary,
 ): SegmentIndexes | null {
   const load = (kind: SegmentFileKind, entryBytes: number, crc: number): IndexEntries | null => {
-    const path = pathOf(directory, summary.baseOffset, kind)
+    const path = segmentFilePath(directory, summary.baseOffset, kind)
     const bytes = disk.exists(path) ? disk.readFile(path) : new Uint8Array(0)
     return crc32c(bytes, 0, bytes.length) === crc
       ? IndexEntries.fromFile(path, entryBytes, bytes)

@@ -1,9 +1,9 @@
 import { ClusterError } from '@trimaran/common'
 import {
-  DECOMPRESSED_BYTES_MAX,
-  type DecodedRecord,
-  ProtocolError,
   decodeBatch,
+  type DecodedRecord,
+  DECOMPRESSED_BYTES_MAX,
+  ProtocolError,
   readBatchHeader,
 } from '@trimaran/protocol'
 

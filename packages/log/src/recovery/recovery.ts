@@ -1,26 +1,24 @@
-import { ClusterError, type Disk, type Offset, type TopicId } from '@trimaran/common'
-import { positionOfBatchAfter, scanBatches } from './batch-scan.ts'
-import type { LogConfig } from './config.ts'
-import type { LogContext } from './context.ts'
+import { ClusterError, type Disk, type Offset } from '@trimaran/common'
+import type { LogConfig } from '../config.ts'
+import type { LogContext, LogOwner } from '../directory/context.ts'
+import {
+  cleanedSuffix,
+  deletedSuffix,
+  parseSegmentFileName,
+  swapSuffix,
+} from '../directory/file-names.ts'
+import type { LeaderEpochs } from '../leader-epochs.ts'
+import { type LogState, logStateOf, type RecoveryReport } from '../log-state.ts'
+import type { ProducerStates } from '../producers/producer-state.ts'
+import { applyScanned } from '../producers/replay.ts'
+import { disclaimSegment, readSnapshot, removeSnapshots } from '../producers/snapshots.ts'
+import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
+import type { Segment } from '../segment/segment.ts'
+import { Segments } from '../segment/segments.ts'
 import { loadEpochs } from './epoch-recovery.ts'
-import { cleanedSuffix, deletedSuffix, parseSegmentFileName, swapSuffix } from './file-names.ts'
-import type { LeaderEpochs } from './leader-epochs.ts'
-import type { ProducerStates } from './producer-state.ts'
-import { applyScanned, statesAt } from './replay.ts'
-import type { RecoveryReport } from './recovery-report.ts'
-import type { Segment } from './segment.ts'
-import { Segments } from './segments.ts'
-import { StoredLog } from './stored-log.ts'
-import { disclaimSegment, readSnapshot, removeSnapshots } from './snapshots.ts'
 
-export interface OpenLogOptions {
-  readonly context: LogContext
-  readonly directory: string
-  readonly topicId: TopicId
-  readonly topicName: string
-  readonly partition: number
-  readonly config: LogConfig
-  /** From the directory's checkpoints; 0 where there is none. */
+/** What the checkpoints of the data directory say about one log. An offset that they lack is 0. */
+export interface LogCheckpoints {
   readonly recoveryPoint: Offset
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
@@ -29,22 +27,30 @@ export interface OpenLogOptions {
   readonly isClean: boolean
 }
 
+interface OpenLogOptions extends LogCheckpoints {
+  readonly context: LogContext
+  readonly directory: string
+  readonly config: LogConfig
+}
+
 /**
  * Opens one partition's log. After a clean stop the snapshot at the log's end vouches for the active segment, and
  * nothing is scanned. Otherwise every batch from the segment of the recovery point on is checked; a torn tail is cut.
  * @throws ClusterError CORRUPT if bytes are bad that were durable or replicated: cutting there would lose records that
  * were acknowledged. DISK_FAILED if the disk fails.
  */
-export function openStoredLog(options: OpenLogOptions): StoredLog {
-  const settings = { config: options.config }
-  const { context, directory, topicId, topicName, partition } = options
-  const log = { topicId, topicName, partition }
-  const segments = new Segments({ context, directory, log, settings })
+export function openLogState(
+  context: LogContext,
+  log: LogOwner,
+  checkpoints: LogCheckpoints,
+): LogState {
+  const segments = new Segments(context, log)
+  const options = { ...checkpoints, context, directory: segments.directory, config: log.config }
   adoptFiles(segments, options)
   const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint)
   const opened = isRestored ? restoreRest(segments, options) : recoverTail(segments, options)
   let { logEndOffset, producers } = opened
-  const { epochs } = opened
+  const { epochs, report: recovery } = opened
   const logStartOffset = startOf(segments, options)
   if (logStartOffset > logEndOffset) {
     // The records after the log's start are lost, and those that are left had been deleted.
@@ -52,28 +58,18 @@ export function openStoredLog(options: OpenLogOptions): StoredLog {
     segments.create(logStartOffset)
     logEndOffset = logStartOffset
     epochs.clear()
-    producers = statesAt(segments, logEndOffset)
+    producers = segments.producersAt(logEndOffset)
   }
   epochs.truncateFromEnd(logEndOffset)
   epochs.truncateFromStart(logStartOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
-  return new StoredLog({
-    context: options.context,
-    topicName: options.topicName,
-    partition: options.partition,
-    settings,
-    segments,
-    epochs,
-    producers,
-    logStartOffset,
-    logEndOffset,
-    recoveryPoint: Math.min(options.recoveryPoint, logEndOffset),
-    firstDirtyOffset: Math.min(options.firstDirtyOffset, logEndOffset),
-    recovery: isRestored ? null : opened.report,
+  const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
+  return logStateOf(
+    { segments, epochs, producers, logStartOffset, logEndOffset, firstDirtyOffset, recovery },
     // A process that was killed may have left names that no sync made durable.
-    isNew: !options.isClean,
-  })
+    { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
+  )
 }
 
 interface Opened {
@@ -105,7 +101,7 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
       disk.removeFile(`${directory}/${name}`)
     }
   }
-  if (leftovers.length > 0) options.context.removeLater(leftovers, 0)
+  options.context.removeLater(leftovers, 0)
   for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base)
   if (bases.size === 0) segments.create(options.logStartOffset)
 }
@@ -152,7 +148,6 @@ function restoreActive(segments: Segments, logEndOffset: Offset): boolean {
   if (summary === null || summary.baseOffset !== active.baseOffset) return false
   if (summary.sizeBytes !== active.sizeBytes) return false
   active.restoreNotes(summary)
-  active.summary = summary
   return true
 }
 
@@ -164,7 +159,7 @@ function restoreRest(segments: Segments, options: OpenLogOptions): Opened {
   const logStartOffset = startOf(segments, options)
   return {
     logEndOffset,
-    producers: statesAt(segments, logEndOffset),
+    producers: segments.producersAt(logEndOffset),
     epochs: loadEpochs(segments, {
       from: segments.all.length,
       vouchedAt: logEndOffset,
@@ -188,7 +183,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   const logStartOffset = startOf(segments, options)
   const epochs = loadEpochs(segments, { from, vouchedAt: null, logStartOffset })
   epochs.truncateFromEnd(start.baseOffset)
-  const producers = statesAt(segments, start.baseOffset)
+  const producers = segments.producersAt(start.baseOffset)
   let nextOffset = start.baseOffset
   let scannedBytes = 0
   let damage: Damage | null = null

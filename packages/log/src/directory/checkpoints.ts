@@ -1,5 +1,5 @@
 import type { Offset } from '@trimaran/common'
-import type { EpochStart } from './leader-epochs.ts'
+import type { EpochStart } from '../leader-epochs.ts'
 
 /**
  * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,

@@ -53,11 +53,9 @@ export function findMaxTimestamp(segments: Segments, from: Offset): RecordPositi
  * start, or in a batch whose records were compacted away; then all headers from `from` on are looked at.
  */
 function largestTimestampFrom(segment: Segment, from: Offset): number {
-  let largestMs = -1
-  segment.scan({ from: segment.positionOf(segment.offsetOfMaxTimestamp) }, ({ header }) => {
-    if (header.baseOffset >= from && header.recordCount > 0) largestMs = header.maxTimestampMs
-    return false
-  })
+  const header = segment.headerAt(segment.positionOf(segment.offsetOfMaxTimestamp))
+  const isThere = header !== null && header.baseOffset >= from && header.recordCount > 0
+  let largestMs = isThere ? header.maxTimestampMs : -1
   if (largestMs >= 0) return largestMs
   segment.scan({ from: segment.positionOf(from) }, batch => {
     largestMs = Math.max(largestMs, largestTimestampIn(batch, from))

@@ -1,50 +1,34 @@
-import { assert, type BrokerEpoch, ByPartition, ClusterError, type Clock } from '@trimaran/common'
-import type { Disk, VolumeSize } from '@trimaran/common'
-import { type LogEvent, noEpoch, type Offset, partitionKey, type TopicId } from '@trimaran/common'
+import {
+  assert,
+  type BrokerEpoch,
+  ByPartition,
+  ClusterError,
+  type Disk,
+  noEpoch,
+  type Offset,
+  partitionKey,
+  type TopicId,
+  type VolumeSize,
+} from '@trimaran/common'
+import { PartitionLog } from '../partition-log.ts'
+import type { LogCheckpoints } from '../recovery/recovery.ts'
+import {
+  bytesOf,
+  type CheckpointEntry,
+  formatCleanShutdown,
+  parseCleanShutdown,
+  textOf,
+} from './checkpoints.ts'
+import { LogContext, type LogDirectoryOptions, type LogIdentity, type NewLog } from './context.ts'
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
-import { bytesOf, type CheckpointEntry, textOf } from './checkpoints.ts'
-import { formatCleanShutdown, parseCleanShutdown } from './checkpoints.ts'
-import { birthsPerTurn } from './births.ts'
-import type { LogConfig } from './config.ts'
-import { DirectoryContext, openFileCountMax, warmBytes } from './directory-context.ts'
-import * as names from './file-names.ts'
-import { parentOf } from './file-names.ts'
-import { PartitionLog } from './partition-log.ts'
 import { forgetLifeIfPossible, readLife, writeLife } from './life-marker.ts'
-import { openStoredLog } from './recovery.ts'
-import type { LogHome, LogIdentity } from './segments.ts'
-import type { StoredLog } from './stored-log.ts'
-
-export interface LogDirectoryOptions {
-  readonly disk: Disk
-  readonly directory: string
-  readonly clock: Clock
-  readonly logEvent: LogEvent
-  readonly configFor: (topicName: string) => LogConfig
-  readonly openFileCountMax?: number
-  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
-  readonly birthsPerTurn?: number
-  /** See LogContext. A simulation sets it low in order to meet cold reads. */
-  readonly warmBytes?: number
-  /** Told how long each fsync of a segment took. */
-  readonly flushed?: (elapsedMs: number) => void
-}
-
-export interface NewLog {
-  readonly topicId: TopicId
-  readonly topicName: string
-  readonly partition: number
-  readonly config: LogConfig
-}
+import * as names from './file-names.ts'
 
 /** Called when a read of an open log has met damage. */
 export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
 /** A log that could not be opened, because its stored bytes are damaged. `setAside` makes room for a new copy. */
-export interface DamagedLog {
-  readonly topicId: TopicId
-  readonly topicName: string
-  readonly partition: number
+export interface DamagedLog extends LogIdentity {
   readonly directory: string
   readonly error: ClusterError
 }
@@ -71,15 +55,9 @@ export class LogDirectory {
   }
   #previousBrokerEpoch: BrokerEpoch
   readonly #disk: Disk
-  readonly #context: DirectoryContext
+  readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
   readonly #logs = new ByPartition<PartitionLog>()
-  /** Shared by all new logs. */
-  readonly #home: LogHome = {
-    directoryOf: ({ topicName, partition }) =>
-      this.#path(names.partitionDirectoryName(topicName, partition)),
-    makeDirectory: (path, log) => this.#makeDirectory(path, log),
-  }
   readonly #damaged = new Map<string, DamagedLog>()
   #isStartCheckpointDue = false
   #onDamage: DamageListener = () => {}
@@ -89,20 +67,14 @@ export class LogDirectory {
     this.#disk = disk
     this.directory = directory
     this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent)
-    this.#context = new DirectoryContext({
-      disk,
-      directory,
-      clock: options.clock,
-      logEvent: options.logEvent,
-      openFileCountMax: options.openFileCountMax ?? openFileCountMax,
-      birthsPerTurn: options.birthsPerTurn ?? birthsPerTurn,
-      warmBytes: options.warmBytes ?? warmBytes,
+    this.#context = new LogContext(options, {
+      directoryNeeded: (path, log) => this.#makeDirectory(path, log),
       damaged: ({ topicId, partition }, error) => {
         if (this.log(topicId, partition) !== undefined) this.#onDamage(topicId, partition, error)
       },
       recoveryPointFell: log => this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values()),
       startMoved: () => this.#startMoved(),
-      flushed: options.flushed,
+      flushed: options.flushed ?? (() => {}),
     })
     makeDurable(disk, directory)
     const brokerEpoch = takeMarker(disk, directory)
@@ -182,14 +154,8 @@ export class LogDirectory {
     return this.#add(log, null)
   }
 
-  #add(log: NewLog, stored: StoredLog | null): PartitionLog {
-    const added = new PartitionLog({
-      context: this.#context,
-      home: this.#home,
-      log,
-      config: log.config,
-      stored,
-    })
+  #add(log: NewLog, checkpoints: LogCheckpoints | null): PartitionLog {
+    const added = new PartitionLog(this.#context, log, checkpoints)
     this.#logs.set(log.topicId, log.partition, added)
     return added
   }
@@ -210,10 +176,7 @@ export class LogDirectory {
     if (log === undefined) return
     const retired = this.#removeLog(log, 'delete')
     if (retired === null) return
-    const { clock } = this.#context
-    this.#context.later(clock.monotonicMs() + log.config.fileDeleteDelayMs, () =>
-      this.#context.removeDirectory(retired),
-    )
+    this.#context.later(log.config.fileDeleteDelayMs, () => this.#context.removeDirectory(retired))
   }
 
   /** Logs that the metadata does not know are renamed aside and never served. Returns where they are now. */
@@ -260,7 +223,7 @@ export class LogDirectory {
   #startMoved(): void {
     if (this.#isStartCheckpointDue) return
     this.#isStartCheckpointDue = true
-    this.#context.later(this.#context.clock.monotonicMs() + startCheckpointDelayMs, () => {
+    this.#context.later(startCheckpointDelayMs, () => {
       this.#isStartCheckpointDue = false
       if (this.failed !== null) return
       try {
@@ -310,7 +273,8 @@ export class LogDirectory {
       return
     }
     try {
-      this.#openLog(path, log)
+      const checkpoints = { ...this.#checkpoints.offsetsOf(log), isClean: this.wasCleanShutdown }
+      this.#checkpoints.clampHighWatermark(this.#add(log, checkpoints))
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
       const damaged = { ...parsed, topicId, directory: path, error }
@@ -340,21 +304,6 @@ export class LogDirectory {
     if (!hasRecords) this.#context.removeDirectory(retired)
   }
 
-  #openLog(path: string, log: NewLog): void {
-    const { topicName, partition } = log
-    const opened = openStoredLog({
-      ...log,
-      context: this.#context,
-      directory: path,
-      recoveryPoint: this.#checkpoints.recoveryPoint(topicName, partition),
-      logStartOffset: this.#checkpoints.logStartOffset(topicName, partition),
-      highWatermark: this.#checkpoints.highWatermark(topicName, partition),
-      firstDirtyOffset: this.#checkpoints.firstDirtyOffset(topicName, partition),
-      isClean: this.wasCleanShutdown,
-    })
-    this.#checkpoints.clampHighWatermark(this.#add(log, opened))
-  }
-
   /** Returns the new path of the log's directory, null if the log was never on the disk. */
   #removeLog(log: PartitionLog, suffix: 'delete' | 'stray'): string | null {
     this.#logs.delete(log.topicId, log.partition)
@@ -364,11 +313,7 @@ export class LogDirectory {
     return this.#failing(log.directory, () => this.#retire(log.directory, log, suffix))
   }
 
-  #retire(
-    path: string,
-    log: { readonly topicId: TopicId; readonly topicName: string; readonly partition: number },
-    suffix: 'delete' | 'stray',
-  ): string {
+  #retire(path: string, log: LogIdentity, suffix: 'delete' | 'stray'): string {
     let retired: string
     let attempt = 0
     do {
@@ -399,7 +344,7 @@ export class LogDirectory {
 /** Creates the data directory and its missing parents, durably, so that a power loss cannot take it as a whole. */
 function makeDurable(disk: Disk, directory: string): void {
   const isThere = disk.exists(directory)
-  const parent = parentOf(directory)
+  const parent = names.parentOf(directory)
   if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
   disk.makeDirectory(directory)
   if (!isThere) disk.syncDirectory(parent)

@@ -1,6 +1,5 @@
-import { assert, ClusterError, type Disk, type DiskFile } from '@trimaran/common'
-import type { Births } from './births.ts'
-import type { ColdRead } from './segment.ts'
+import { assert, type Disk, type DiskFile } from '@trimaran/common'
+import { type FileCreation, PendingFile } from './pending-files.ts'
 
 /**
  * The open files of one data directory. When there are too many, the least recently used one is closed, so that
@@ -30,9 +29,7 @@ export class FilePool {
       return handle
     }
     handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes })
-    this.#open.set(file, handle)
-    this.#newest = file
-    if (this.#open.size > this.#openCountMax) this.#closeOldest()
+    this.adopt(file, handle)
     return handle
   }
 
@@ -61,19 +58,11 @@ export class FilePool {
   }
 }
 
-/** A file that is yet to be created, under a name that is free. */
-export interface UnbornFile {
-  readonly path: string
-  readonly births: Births
-  make(): DiskFile
-  /** See LogContext. */
-  fail(error: unknown): ClusterError
-}
-
-/** What was appended to an unborn file and is in memory only. */
-interface Unwritten {
-  readonly parts: Uint8Array[]
-  readonly written: PromiseWithResolvers<void>
+/** `load` reads the bytes off the event loop, so that the next `read` need not wait. `release` frees them. */
+export interface ColdRead {
+  readonly sizeBytes: number
+  readonly load: () => Promise<void>
+  readonly release: () => void
 }
 
 /** Bytes that one reader has loaded off the event loop for its next read. */
@@ -87,12 +76,11 @@ const nothingLoaded: readonly LoadedBytes[] = []
 export class PooledFile {
   readonly #pool: FilePool
   /** Null once the file exists. It is created at its first use, or perhaps a little later if that is an append. */
-  #unborn: UnbornFile | null = null
-  #unwritten: Unwritten | null = null
+  #pending: PendingFile | null = null
   /** Resolves when the last append is in the file; null if it was there at once. */
   #written: Promise<void> | null = null
-  /** Null until the file is created. */
-  #path: string | null
+  /** The owner sets this after it has renamed the file. */
+  path: string
   #sizeBytes: number
   #closeWhenIdle = false
   /** Syncs and reads off the event loop that have not ended. */
@@ -101,9 +89,9 @@ export class PooledFile {
   #cuts = 0
   #loaded = nothingLoaded
 
-  private constructor(pool: FilePool, path: string | null, sizeBytes: number) {
+  private constructor(pool: FilePool, path: string, sizeBytes: number) {
     this.#pool = pool
-    this.#path = path
+    this.path = path
     this.#sizeBytes = sizeBytes
   }
 
@@ -123,77 +111,35 @@ export class PooledFile {
     return file
   }
 
-  static unborn(pool: FilePool, unborn: UnbornFile): PooledFile {
-    const file = new PooledFile(pool, null, 0)
-    file.#unborn = unborn
+  static pending(pool: FilePool, path: string, creation: FileCreation): PooledFile {
+    const file = new PooledFile(pool, path, 0)
+    file.#pending = new PendingFile(creation, (handle, parts) => {
+      pool.adopt(file, handle)
+      if (parts.length > 0) handle.append(parts)
+      file.#pending = null
+      file.#written = handle.written ?? null
+      return file.#written
+    })
     return file
   }
 
   /** Resolves when everything appended is in the file, or the file is closed. Null if it is in the file already. */
   get unwritten(): Promise<void> | null {
-    return this.#unwritten?.written.promise ?? this.#written
+    return this.#pending?.written ?? this.#written
   }
 
-  /** Creates an unborn file, with everything that was appended to it. */
-  ensureMade(): void {
-    if (this.#unborn !== null) void this.#handle
+  /** Creates a pending file, with everything that was appended to it. */
+  ensureCreated(): void {
+    this.#pending?.create()
   }
 
-  get isUnborn(): boolean {
-    return this.#unborn !== null
-  }
-
-  get path(): string {
-    return this.#path ?? this.#unborn?.path ?? ''
+  get isPending(): boolean {
+    return this.#pending !== null
   }
 
   get #handle(): DiskFile {
-    if (this.#unborn !== null) {
-      const unborn = this.#unborn
-      unborn.births.now(() => this.#bear(unborn))
-    }
+    this.ensureCreated()
     return this.#pool.handle(this)
-  }
-
-  #bear(unborn: UnbornFile): void {
-    const unwritten = this.#unwritten
-    unborn.births.forget(this, this.#sizeBytes)
-    try {
-      const handle = unborn.make()
-      this.#path = unborn.path
-      this.#pool.adopt(this, handle)
-      if (unwritten !== null) handle.append(unwritten.parts)
-      this.#unborn = null
-      this.#unwritten = null
-      this.#written = handle.written ?? null
-      unwritten?.written.resolve(this.#written ?? undefined)
-    } catch (error) {
-      // The directory has failed, so it takes no further append.
-      const failure = unborn.fail(error)
-      unwritten?.written.reject(failure)
-      throw failure
-    }
-  }
-
-  /** Keeps an append in memory if the file is to be created in a later turn; false if it is to be created now. */
-  #waits(unborn: UnbornFile, parts: readonly Uint8Array[], sizeBytes: number): boolean {
-    const { births } = unborn
-    if (!births.mustWait(sizeBytes)) return false
-    this.#unwritten ??= newUnwritten()
-    // The parts are copied, because their buffers would keep whole requests in memory.
-    for (const part of parts) this.#unwritten.parts.push(new Uint8Array(part))
-    this.#sizeBytes += sizeBytes
-    births.wait(this, sizeBytes, () => this.#bearLater(unborn))
-    return true
-  }
-
-  /** Only those that wait for `unwritten` can be told of a failure. */
-  #bearLater(unborn: UnbornFile): void {
-    try {
-      this.#bear(unborn)
-    } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
-    }
   }
 
   get sizeBytes(): number {
@@ -201,10 +147,11 @@ export class PooledFile {
   }
 
   append(parts: readonly Uint8Array[], sizeBytes: number): void {
-    if (this.#unborn !== null && this.#waits(this.#unborn, parts, sizeBytes)) return
-    const handle = this.#handle
-    handle.append(parts)
-    this.#written = handle.written ?? null
+    if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
+      const handle = this.#handle
+      handle.append(parts)
+      this.#written = handle.written ?? null
+    }
     this.#sizeBytes += sizeBytes
   }
 
@@ -275,23 +222,9 @@ export class PooledFile {
     this.#handle.syncNow()
   }
 
-  renamed(path: string): void {
-    this.#path = path
-  }
-
   close(): void {
-    if (this.#unborn !== null) {
-      this.#unborn.births.forget(this, this.#sizeBytes)
-      this.#unwritten?.written.resolve()
-    }
+    this.#pending?.cancel()
     if (this.callsUnderWay > 0) this.#closeWhenIdle = true
     else this.#pool.close(this)
   }
-}
-
-function newUnwritten(): Unwritten {
-  const written = Promise.withResolvers<void>()
-  // Nothing may be waiting for the promise when it rejects.
-  written.promise.catch(() => undefined)
-  return { parts: [], written }
 }

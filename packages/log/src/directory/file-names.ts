@@ -30,6 +30,10 @@ export function segmentFileName(baseOffset: Offset, kind: SegmentFileKind): stri
   return `${String(baseOffset).padStart(20, '0')}.${kind}`
 }
 
+export function segmentFilePath(directory: string, offset: Offset, kind: SegmentFileKind): string {
+  return `${directory}/${segmentFileName(offset, kind)}`
+}
+
 const segmentFilePattern = /^(\d{20})\.(log|index|timeindex|txnindex|snapshot)$/
 
 /** Null if this is no segment file. No broker has ever written offsets past 2^53. */

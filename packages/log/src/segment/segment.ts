@@ -1,24 +1,31 @@
 import { emptyBytes, type Offset } from '@trimaran/common'
 import {
-  type BatchHeader,
-  batchBaseOffset,
-  batchSizeBytes,
   BATCH_OVERHEAD,
+  batchBaseOffset,
+  type BatchHeader,
+  batchSizeBytes,
   int32At,
   int64At,
   MAGIC,
   MAGIC_AT,
   verifyBatchCrc,
 } from '@trimaran/protocol'
+import type { LogConfig } from '../config.ts'
 import { corrupt, scanBatches, type ScannedBatch } from './batch-scan.ts'
-import type { LogConfig } from './config.ts'
 import type { PooledFile } from './file-pool.ts'
-import { segmentFileName } from './file-names.ts'
-import { appendOffsetEntry, floorPosition, offsetEntryBytes } from './offset-index.ts'
-import { truncateOffsetIndex } from './offset-index.ts'
+import {
+  appendOffsetEntry,
+  floorPosition,
+  offsetEntryBytes,
+  truncateOffsetIndex,
+} from './offset-index.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
-import { appendTimeEntry, lastOffsetOlderThan, timeEntryBytes } from './time-index.ts'
-import { truncateTimeIndex } from './time-index.ts'
+import {
+  appendTimeEntry,
+  lastOffsetOlderThan,
+  timeEntryBytes,
+  truncateTimeIndex,
+} from './time-index.ts'
 import { truncateAborted } from './transaction-index.ts'
 
 /** Relative offsets are int32. */
@@ -26,6 +33,8 @@ export const relativeOffsetMax = 2 ** 31 - 1
 /** Remembered positions where readers stopped, so that a sequential reader needs no index. */
 const readHintsMax = 4
 const lastOffsetDeltaAt = 23
+/** Bytes read beyond `maxBytes`: room for the index interval before the offset, and for the header of a batch. */
+const headerSlackBytes = 8 * 1024
 
 interface ReadHint {
   readonly offset: Offset
@@ -39,13 +48,6 @@ export interface ReadLimits {
   readonly endOffset: Offset
   /** The first batch is returned even if it is larger than `maxBytes`. */
   readonly minOneBatch: boolean
-}
-
-/** `load` reads the bytes off the event loop, so that the next `read` need not wait. `release` frees them. */
-export interface ColdRead {
-  readonly sizeBytes: number
-  readonly load: () => Promise<void>
-  readonly release: () => void
 }
 
 /** The log's list of segments, which knows how to load, rebuild and write indexes. */
@@ -81,22 +83,13 @@ export class Segment {
   #notesKnown = true
   #hints: readonly ReadHint[] = noHints
 
-  constructor(options: {
-    readonly baseOffset: Offset
-    readonly file: PooledFile
-    readonly owner: SegmentOwner
-    readonly openedAtWallMs: number
-  }) {
-    this.baseOffset = options.baseOffset
-    this.file = options.file
-    this.#owner = options.owner
-    this.openedAtWallMs = options.openedAtWallMs
-    this.wasThere = options.file.sizeBytes > 0
+  constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number) {
+    this.baseOffset = baseOffset
+    this.file = file
+    this.#owner = owner
+    this.openedAtWallMs = openedAtWallMs
+    this.wasThere = file.sizeBytes > 0
     this.#notesKnown = !this.wasThere
-  }
-
-  static path(directory: string, baseOffset: Offset): string {
-    return `${directory}/${segmentFileName(baseOffset, 'log')}`
   }
 
   get sizeBytes(): number {
@@ -125,16 +118,14 @@ export class Segment {
     return this.#firstTimestampMs
   }
 
-  /** Why a batch cannot go into this segment any more, apart from time; null if it can. */
-  fullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): string | null {
-    if (this.isEmpty) return null
-    if (this.sizeBytes + sizeBytes > limits.segmentBytes) return 'size'
-    if (lastOffset - this.baseOffset > relativeOffsetMax) return 'relative offset'
+  /** Whether the file, its relative offsets or one of its indexes has no room for a batch. */
+  isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean {
+    if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true
+    if (lastOffset - this.baseOffset > relativeOffsetMax) return true
     const { offsets, times } = this.#owner.indexesOf(this)
-    if ((offsets.count + 1) * offsetEntryBytes > limits.segmentIndexBytes) return 'index'
+    if ((offsets.count + 1) * offsetEntryBytes > limits.segmentIndexBytes) return true
     // One entry is kept free for the final one.
-    if ((times.count + 2) * timeEntryBytes > limits.segmentIndexBytes) return 'time index'
-    return null
+    return (times.count + 2) * timeEntryBytes > limits.segmentIndexBytes
   }
 
   /** Indexes a batch that has been written. This changes memory only, so it cannot fail once the data is in place. */
@@ -179,16 +170,13 @@ export class Segment {
   }
 
   /** Takes over what a verified summary says, so that the segment need not be scanned. */
-  restoreNotes(notes: {
-    readonly maxTimestampMs: number
-    readonly offsetOfMaxTimestamp: Offset
-    readonly bytesSinceIndexEntry: number
-  }): void {
+  restoreNotes(summary: SegmentSummary): void {
     this.#notesKnown = true
+    this.summary = summary
     this.#notedBytes = this.sizeBytes
-    this.#bytesSinceIndexEntry = notes.bytesSinceIndexEntry
-    this.maxTimestampMs = notes.maxTimestampMs
-    this.offsetOfMaxTimestamp = notes.offsetOfMaxTimestamp
+    this.#bytesSinceIndexEntry = summary.bytesSinceIndexEntry
+    this.maxTimestampMs = summary.maxTimestampMs
+    this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp
   }
 
   get bytesSinceIndexEntry(): number {
@@ -198,7 +186,7 @@ export class Segment {
   /** Writes the indexes to their files and frees them. */
   unload(): void {
     if (this.indexes === null || this.isDetached) return
-    if (!this.file.isUnborn || !this.isEmpty) this.#owner.settle(this)
+    if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this)
     this.indexes = null
   }
 
@@ -349,6 +337,16 @@ export class Segment {
     return found
   }
 
+  /** The header of the batch at `position`; null at the file's end. */
+  headerAt(position: number): BatchHeader | null {
+    let header: BatchHeader | null = null
+    this.scan({ from: position }, batch => {
+      header = batch.header
+      return false
+    })
+    return header
+  }
+
   /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
   scan(range: { readonly from: number }, visit: (batch: ScannedBatch) => boolean): number {
     const result = scanBatches(
@@ -365,7 +363,6 @@ export class Segment {
     const indexes = this.#owner.indexesOf(this)
     let endOffset = this.baseOffset
     const from = floorBefore(indexes, position)
-    let lastIndexed = 0
     this.scan({ from }, batch => {
       if (batch.position >= position) return false
       endOffset = batch.header.lastOffset + 1
@@ -376,12 +373,8 @@ export class Segment {
     truncateOffsetIndex(indexes.offsets, position)
     truncateTimeIndex(indexes.times, endOffset - this.baseOffset)
     truncateAborted(indexes.aborted, endOffset)
-    const { offsets } = indexes
-    if (offsets.count > 0) {
-      lastIndexed = int32At(offsets.bytes, (offsets.count - 1) * offsetEntryBytes + 4)
-    }
     this.#notedBytes = position
-    this.#bytesSinceIndexEntry = position - lastIndexed
+    this.#bytesSinceIndexEntry = position - from
     this.#hints = noHints
     this.#restoreMaxTimestamp(indexes)
     if (position === 0) this.#firstTimestampMs = null
@@ -404,9 +397,6 @@ export class Segment {
     })
   }
 }
-
-/** Bytes read beyond `maxBytes`: room for the index interval before the offset, and for the header of a batch. */
-const headerSlackBytes = 8 * 1024
 
 function lastOffsetAt(bytes: Uint8Array, at: number): Offset {
   return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt)

@@ -9,14 +9,14 @@ import {
   setInt64,
   uint32At,
 } from '@trimaran/protocol'
+import type { SegmentSummary } from '../segment/segment-indexes.ts'
 import {
   batchesKeptMax,
   type ProducedBatch,
-  type ProducerEntry,
   producerCountMax,
+  type ProducerEntry,
   type ProducerStates,
 } from './producer-state.ts'
-import type { SegmentSummary } from './segment-indexes.ts'
 
 /**
  * A `.snapshot` file: producer state as of the offset in its name. First Kafka's own format (version 1):

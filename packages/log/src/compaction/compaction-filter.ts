@@ -1,8 +1,9 @@
 import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import { type BatchHeader, type DecodedRecord, encodeBatch } from '@trimaran/protocol'
-import type { ProducerStates } from './producer-state.ts'
-import { storedRecords } from './stored-records.ts'
-import type { AbortedTransaction } from './transaction-index.ts'
+import type { LeaderEpochs } from '../leader-epochs.ts'
+import type { ProducerStates } from '../producers/producer-state.ts'
+import { storedRecords } from '../segment/stored-records.ts'
+import type { AbortedTransaction } from '../segment/transaction-index.ts'
 
 /** Distinct keys of one pass; the rest is left to the next. 500,000 × ~100 B = 50 MB while a pass runs. */
 const keyCountMax = 500_000
@@ -67,7 +68,7 @@ export interface FilterRules {
   readonly newest: NewestByKey
   readonly aborted: AbortedData
   readonly producers: ProducerStates
-  readonly leaderEpochAt: (offset: Offset) => LeaderEpoch
+  readonly epochs: LeaderEpochs
   readonly nowWallMs: number
   readonly deletionsMayGo: boolean
   readonly deleteRetentionMs: number
@@ -135,7 +136,7 @@ function endOfEpoch(
   { lastOffset, partitionLeaderEpoch, maxTimestampMs }: BatchHeader,
   rules: FilterRules,
 ): Uint8Array | null {
-  const isLast = rules.leaderEpochAt(lastOffset + 1) !== partitionLeaderEpoch
+  const isLast = rules.epochs.epochAt(lastOffset + 1) !== partitionLeaderEpoch
   return isLast ? closingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null
 }
 

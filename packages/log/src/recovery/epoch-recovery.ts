@@ -1,11 +1,10 @@
 import { noEpoch, type Offset } from '@trimaran/common'
 import { type BatchHeader, crc32c } from '@trimaran/protocol'
-import { parseEpochs } from './checkpoints.ts'
-import { epochsFileName } from './file-names.ts'
-import { LeaderEpochs } from './leader-epochs.ts'
-import type { Segment } from './segment.ts'
-import type { Segments } from './segments.ts'
-import { readSnapshot } from './snapshots.ts'
+import { parseEpochs } from '../directory/checkpoints.ts'
+import { epochsFileName } from '../directory/file-names.ts'
+import { LeaderEpochs } from '../leader-epochs.ts'
+import { readSnapshot } from '../producers/snapshots.ts'
+import type { Segments } from '../segment/segments.ts'
 
 interface EpochRange {
   /** Number of the first segment that recovery scans anyway. Only the epochs of the segments before it are needed. */
@@ -66,7 +65,7 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
   }
   for (const segment of segments.all.slice(0, from)) {
     if (head !== undefined && segment.baseOffset < head.startOffset) continue
-    const first = firstHeader(segment)
+    const first = segment.headerAt(0)
     if (first === null || first.partitionLeaderEpoch === noEpoch) continue
     if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false
   }
@@ -77,12 +76,7 @@ function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
   const number = segments.floor(offset)
   if (number < 0) return null
   const segment = segments.at(number)
-  let header: BatchHeader | null = null
-  segment.scan({ from: segment.positionOf(offset) }, batch => {
-    header = batch.header
-    return false
-  })
-  return header
+  return segment.headerAt(segment.positionOf(offset))
 }
 
 /**
@@ -95,7 +89,7 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   let nextOffset: Offset | null = null
   for (let number = 0; number < count; number++) {
     const next = segments.all[number + 1]
-    const endEpoch = next === undefined ? null : firstHeader(next)?.partitionLeaderEpoch
+    const endEpoch = next === undefined ? null : next.headerAt(0)?.partitionLeaderEpoch
     segments.at(number).scan({ from: 0 }, ({ header }) => {
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset)
@@ -105,13 +99,4 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
     })
   }
   return epochs
-}
-
-function firstHeader(segment: Segment): BatchHeader | null {
-  let first: BatchHeader | null = null
-  segment.scan({ from: 0 }, ({ header }) => {
-    first = header
-    return false
-  })
-  return first
 }

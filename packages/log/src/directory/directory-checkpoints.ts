@@ -1,13 +1,14 @@
 import type { Disk, LogEvent, Offset } from '@trimaran/common'
+import type { PartitionLog } from '../partition-log.ts'
+import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type CheckpointEntry, formatOffsets, parseOffsets } from './checkpoints.ts'
-import type { RecoveryPointOf } from './context.ts'
+import type { LogIdentity, LogOwner } from './context.ts'
 import {
   firstDirtyOffsetsFileName,
   highWatermarksFileName,
   logStartOffsetsFileName,
   recoveryPointsFileName,
 } from './file-names.ts'
-import type { PartitionLog } from './partition-log.ts'
 
 /** One checkpoint file with an offset per partition, and its content in memory. */
 class OffsetsFile {
@@ -17,7 +18,7 @@ class OffsetsFile {
   #offsets = new Map<string, Offset>()
   #isDirty = false
   /** Partitions that are forgotten here, but that the file may still name. */
-  readonly #ghosts = new Set<string>()
+  readonly #deletedKeys = new Set<string>()
 
   constructor(disk: Disk, path: string, logEvent: LogEvent) {
     this.#disk = disk
@@ -48,7 +49,7 @@ class OffsetsFile {
   delete(topicName: string, partition: number): void {
     const key = keyOf(topicName, partition)
     if (!this.#offsets.delete(key)) return
-    this.#ghosts.add(key)
+    this.#deletedKeys.add(key)
     this.#isDirty = true
   }
 
@@ -56,13 +57,13 @@ class OffsetsFile {
     if (!this.#isDirty) return
     this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()))
     this.#isDirty = false
-    this.#ghosts.clear()
+    this.#deletedKeys.clear()
   }
 
   /** Removes a partition from the file, durably. Returns whether the file has named it until now. */
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
-    const isNamed = this.#ghosts.has(keyOf(topicName, partition))
+    const isNamed = this.#deletedKeys.has(keyOf(topicName, partition))
     if (isNamed) this.write()
     return isNamed
   }
@@ -96,20 +97,17 @@ export class DirectoryCheckpoints {
     this.#firstDirtyOffsets = file(firstDirtyOffsetsFileName)
   }
 
-  recoveryPoint(topicName: string, partition: number): Offset {
-    return this.#recoveryPoints.get(topicName, partition)
-  }
-
-  logStartOffset(topicName: string, partition: number): Offset {
-    return this.#logStartOffsets.get(topicName, partition)
+  offsetsOf({ topicName, partition }: LogIdentity): Omit<LogCheckpoints, 'isClean'> {
+    return {
+      recoveryPoint: this.#recoveryPoints.get(topicName, partition),
+      logStartOffset: this.#logStartOffsets.get(topicName, partition),
+      highWatermark: this.#highWatermarks.get(topicName, partition),
+      firstDirtyOffset: this.#firstDirtyOffsets.get(topicName, partition),
+    }
   }
 
   highWatermark(topicName: string, partition: number): Offset {
     return this.#highWatermarks.get(topicName, partition)
-  }
-
-  firstDirtyOffset(topicName: string, partition: number): Offset {
-    return this.#firstDirtyOffsets.get(topicName, partition)
   }
 
   clampHighWatermark(log: PartitionLog): void {
@@ -155,13 +153,11 @@ export class DirectoryCheckpoints {
     else this.#logStartOffsets.delete(topicName, partition)
   }
 
-  lowerRecoveryPoint(log: RecoveryPointOf, logs: Iterable<PartitionLog>): void {
-    const { topicName, partition } = log
-    const isTrue =
-      this.recoveryPoint(topicName, partition) <= log.recoveryPoint &&
-      this.firstDirtyOffset(topicName, partition) <= log.firstDirtyOffset
-    if (isTrue) return
-    this.writeOffsets(logs)
+  /** Recovery trusts the checkpoints of both offsets, so neither may stay ahead of a log that was truncated. */
+  lowerRecoveryPoint(log: LogOwner, logs: Iterable<PartitionLog>): void {
+    const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
+    const isAhead = recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset
+    if (isAhead) this.writeOffsets(logs)
   }
 
   /**

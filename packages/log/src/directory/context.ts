@@ -1,0 +1,186 @@
+import {
+  type Clock,
+  ClusterError,
+  type Disk,
+  type LogEvent,
+  type Offset,
+  Slots,
+  type TopicId,
+} from '@trimaran/common'
+import type { LogConfig } from '../config.ts'
+import { FilePool } from '../segment/file-pool.ts'
+import { newLogsPerTurn, PendingFiles } from '../segment/pending-files.ts'
+import { LoadedIndexes } from '../segment/segment-indexes.ts'
+import type { Segment } from '../segment/segment.ts'
+import { SharedSync } from '../shared-sync.ts'
+import { TailBudget } from '../tail-cache.ts'
+import { parentOf, partitionDirectoryName } from './file-names.ts'
+
+/** Open segment files of one directory: half of the 1,024 descriptors that small systems grant a process. */
+const openFileCountMax = 512
+/** The newest bytes of a log that are taken to be in the page cache: a second of one log at full speed. */
+const warmBytes = 64 * 1024 * 1024
+/** Indexes in memory. The offset index of a full 1 GiB segment takes 2 MiB, with an entry every 4 KiB. */
+const indexBytesMax = 64 * 1024 * 1024
+/** Recently appended batches in memory: 64 logs with tails of 1 MiB, or fewer if some are read from further back. */
+const tailBytesMax = 64 * 1024 * 1024
+/** A quarter of a node's threads for the file system: each may wait a second for the device. */
+const nameSyncsAtOnce = 4
+
+export interface LogDirectoryOptions {
+  readonly disk: Disk
+  readonly directory: string
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly configFor: (topicName: string) => LogConfig
+  readonly openFileCountMax?: number
+  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
+  readonly newLogsPerTurn?: number
+  /** See LogContext. A simulation sets it low in order to meet cold reads. */
+  readonly warmBytes?: number
+  /** Told how long each fsync of a segment took. */
+  readonly flushed?: (elapsedMs: number) => void
+}
+
+export interface LogIdentity {
+  readonly topicId: TopicId
+  readonly topicName: string
+  readonly partition: number
+}
+
+export interface NewLog extends LogIdentity {
+  readonly config: LogConfig
+}
+
+/** What the parts of a log see of their PartitionLog. The values change, so the parts keep no copies. */
+export interface LogOwner extends NewLog {
+  readonly isClosed: boolean
+  readonly recoveryPoint: Offset
+  readonly firstDirtyOffset: Offset
+}
+
+/** What a log reports to its LogDirectory. */
+interface DirectoryEvents {
+  /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
+  directoryNeeded(path: string, log: LogIdentity): void
+  /** A read has met damaged bytes in the log. */
+  damaged(log: LogIdentity, error: ClusterError): void
+  /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
+  recoveryPointFell(log: LogOwner): void
+  /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
+  startMoved(): void
+  /** An fsync of a segment took this long. */
+  flushed(elapsedMs: number): void
+}
+
+/** What all logs of one data directory share: its ports, its budgets and its health. */
+export class LogContext {
+  readonly disk: Disk
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly events: DirectoryEvents
+  /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
+  readonly warmBytes: number
+  readonly files: FilePool
+  readonly pendingFiles: PendingFiles
+  readonly tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(delayMs, work))
+  readonly indexes = new LoadedIndexes<Segment>(indexBytesMax, segment => this.#unload(segment))
+  /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
+  readonly nameSyncs = new Slots(nameSyncsAtOnce)
+  /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
+  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryLater(this.#directory))
+  readonly #directory: string
+  readonly #waiting = new Set<() => void>()
+  #trashCount = 0
+  #failed: ClusterError | null = null
+
+  constructor(options: LogDirectoryOptions, events: DirectoryEvents) {
+    this.disk = options.disk
+    this.clock = options.clock
+    this.logEvent = options.logEvent
+    this.events = events
+    this.warmBytes = options.warmBytes ?? warmBytes
+    this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax)
+    this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? newLogsPerTurn)
+    this.#directory = options.directory
+  }
+
+  directoryOf({ topicName, partition }: LogIdentity): string {
+    return `${this.#directory}/${partitionDirectoryName(topicName, partition)}`
+  }
+
+  /** The first failed write or fsync sets this. No log of the directory takes an append after that. */
+  get failed(): ClusterError | null {
+    return this.#failed
+  }
+
+  /** After a failed write nothing is known about what the disk holds, so the first failure is kept for good. */
+  fail(error: unknown, path: string): ClusterError {
+    if (this.#failed !== null) return this.#failed
+    const isOperational = error instanceof ClusterError
+    if (!isOperational) throw error
+    this.#failed = error
+    this.logEvent('error', 'log directory failed', { path, code: error.code, err: error })
+    return error
+  }
+
+  #unload(segment: Segment): void {
+    try {
+      segment.unload()
+    } catch (error) {
+      this.fail(error, segment.file.path)
+    }
+  }
+
+  /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
+  removeLater(paths: readonly string[], delayMs: number): void {
+    if (paths.length > 0) this.later(delayMs, () => this.#remove(paths))
+  }
+
+  /** Calls `work` after the delay, unless `stop` is called before. */
+  later(delayMs: number, work: () => void): void {
+    const cancel = this.clock.wakeAt(this.clock.monotonicMs() + delayMs, () => {
+      this.#waiting.delete(cancel)
+      work()
+    })
+    this.#waiting.add(cancel)
+  }
+
+  /** Moves the files into a directory that the disk removes off the event loop. Some may be gone with their log. */
+  #remove(paths: readonly string[]): void {
+    try {
+      const present = paths.filter(path => this.disk.exists(path))
+      const first = present[0]
+      if (first === undefined) return
+      const trash = this.#trashName(parentOf(first))
+      this.disk.makeDirectory(trash)
+      for (const path of present) {
+        this.disk.rename(path, `${trash}/${path.slice(path.lastIndexOf('/') + 1)}`)
+      }
+      this.removeDirectory(trash)
+    } catch (error) {
+      this.fail(error, paths[0] ?? '')
+    }
+  }
+
+  #trashName(directory: string): string {
+    let name: string
+    do name = `${directory}.segments${this.#trashCount++}-delete`
+    while (this.disk.exists(name))
+    return name
+  }
+
+  /** What cannot be removed now is removed at the next start. */
+  removeDirectory(path: string): void {
+    this.disk.removeDirectory(path).catch((error: unknown) => {
+      this.logEvent('warn', 'directory not removed', { path, err: error })
+    })
+  }
+
+  /** Cancels everything that waits. Renamed files are found and removed at the next start. */
+  stop(): void {
+    this.pendingFiles.stop()
+    for (const cancel of this.#waiting) cancel()
+    this.#waiting.clear()
+  }
+}

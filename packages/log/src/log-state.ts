@@ -1,0 +1,107 @@
+import { ClusterError, type Offset } from '@trimaran/common'
+import type { LogContext, LogOwner } from './directory/context.ts'
+import { type Durability, Flusher } from './flusher.ts'
+import { LeaderEpochs } from './leader-epochs.ts'
+import { ProducerStates } from './producers/producer-state.ts'
+import { Segments } from './segment/segments.ts'
+import type { TailCache } from './tail-cache.ts'
+import { WrittenEnd } from './written-end.ts'
+
+/** What opening a log after an unclean stop found and did. */
+export interface RecoveryReport {
+  readonly scannedBytes: number
+  /** Bytes of the torn tail that were cut off. */
+  readonly truncatedBytes: number
+  /** What was wrong with them; null if nothing was. */
+  readonly problem: string | null
+  readonly logEndOffset: Offset
+  /** True if the log ends below its checkpointed high watermark, so that this replica has lost replicated records. */
+  readonly lostBelowHighWatermark: boolean
+}
+
+/** What recovery has found on the disk, or what a new log begins with. */
+interface LogContent {
+  readonly segments: Segments
+  readonly epochs: LeaderEpochs
+  producers: ProducerStates
+  logStartOffset: Offset
+  logEndOffset: Offset
+  firstDirtyOffset: Offset
+  readonly recovery: RecoveryReport | null
+}
+
+/**
+ * The data of a PartitionLog that has segments. Truncation, rolling, retention and compaction work on it.
+ *
+ * Invariant: `logStartOffset` ≤ `logEndOffset`, and the recovery point ≤ `logEndOffset`. Only truncation.ts lowers the end.
+ */
+export interface LogState extends LogContent {
+  readonly context: LogContext
+  readonly log: LogOwner
+  readonly flusher: Flusher
+  readonly written: WrittenEnd
+  /** Null until something is appended as a leader. */
+  tail: TailCache | null
+  sizeBytes: number
+  /** Number of the latest compaction pass. Truncation and retention increase it too, which ends a pass under way. */
+  compactionPass: number
+}
+
+/**
+ * The state of every log that never had a record. Most partitions are idle, so they share this one object and have no
+ * directory, no file and no segment. A log leaves it through `newLogState`.
+ */
+export const noFiles = Object.freeze({
+  segments: null,
+  epochs: new LeaderEpochs([], false),
+  producers: new ProducerStates(),
+  logStartOffset: 0,
+  logEndOffset: 0,
+  firstDirtyOffset: 0,
+  recovery: null,
+  flusher: null,
+  written: new WrittenEnd(0),
+  sizeBytes: 0,
+})
+
+/** Prepares a log for its first record. The append creates its file, at once or a little later (pending-files.ts). */
+export function newLogState(context: LogContext, log: LogOwner): LogState {
+  const segments = new Segments(context, log)
+  segments.createPending()
+  const epochs = new LeaderEpochs([], false)
+  const content = { ...noFiles, segments, epochs, producers: new ProducerStates() }
+  return logStateOf(content, { recoveryPoint: 0, isNew: true })
+}
+
+export function logStateOf(content: LogContent, durability: Durability): LogState {
+  const { segments, epochs, logEndOffset } = content
+  // Every field is named, so that new and recovered logs have one shape in V8.
+  return {
+    context: segments.context,
+    log: segments.log,
+    segments,
+    epochs,
+    producers: content.producers,
+    logStartOffset: content.logStartOffset,
+    logEndOffset,
+    firstDirtyOffset: content.firstDirtyOffset,
+    recovery: content.recovery,
+    flusher: new Flusher(segments, epochs, logEndOffset, durability),
+    written: new WrittenEnd(logEndOffset),
+    tail: null,
+    sizeBytes: segments.sizeBytes,
+    compactionPass: 0,
+  }
+}
+
+/** Runs work on the log's files. A disk error fails the whole directory; damaged bytes concern only this log. */
+export function guarded<T>(state: LogState, work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    if (error instanceof ClusterError && error.code !== 'CORRUPT') {
+      throw state.context.fail(error, state.segments.directory)
+    }
+    throw error
+  }
+}

@@ -1,0 +1,82 @@
+import type { Disk, Offset } from '@trimaran/common'
+import { type BatchHeader, decodeBatch, int16At, int32At } from '@trimaran/protocol'
+import type { ScannedBatch } from '../segment/batch-scan.ts'
+import type { SegmentIndexes } from '../segment/segment-indexes.ts'
+import type { Segment } from '../segment/segment.ts'
+import { appendAborted } from '../segment/transaction-index.ts'
+import { ProducerStates, type TransactionMarker } from './producer-state.ts'
+import { readSnapshot, snapshotOffsets } from './snapshots.ts'
+
+const abortType = 0
+const commitType = 1
+/** A marker is one record of a few bytes; anything larger is not one. */
+const markerBytesMax = 1024
+
+/** Reads one whole control batch. Null if it is not the marker of a transaction. */
+export function readMarker(batch: Uint8Array): TransactionMarker | null {
+  const record = decodeBatch(batch, 0, { maxDecompressedBytes: markerBytesMax }).records[0]
+  if (record === undefined || record.key === null || record.key.length < 4) return null
+  const type = int16At(record.key, 2)
+  if (type !== abortType && type !== commitType) return null
+  if (record.value === null || record.value.length < 6) return null
+  return { committed: type === commitType, coordinatorEpoch: int32At(record.value, 2) }
+}
+
+/** Applies one batch of the log to the producer state and, if given, to the index of aborted transactions. */
+export function applyBatch(
+  states: ProducerStates,
+  header: BatchHeader,
+  marker: TransactionMarker | null,
+  indexes: SegmentIndexes | null,
+): void {
+  if (header.producerId < 0 || (header.isControl && marker === null)) return
+  const decided = states.apply(header, marker)
+  if (decided === null || decided.committed || indexes === null) return
+  appendAborted(indexes.aborted, {
+    producerId: decided.producerId,
+    firstOffset: decided.firstOffset,
+    lastOffset: decided.lastOffset,
+    lastStableOffset: states.firstOpenOffset() ?? decided.lastOffset + 1,
+  })
+}
+
+export function applyScanned(
+  states: ProducerStates,
+  batch: ScannedBatch,
+  indexes: SegmentIndexes | null,
+): void {
+  const marker = batch.header.isControl ? readMarker(batch.bytes()) : null
+  applyBatch(states, batch.header, marker, indexes)
+}
+
+/** The producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
+export function replayProducers(
+  disk: Disk,
+  directory: string,
+  segments: readonly Segment[],
+  endOffset: Offset,
+): ProducerStates {
+  const states = new ProducerStates()
+  const logFrom = Math.min(segments[0]?.baseOffset ?? endOffset, endOffset)
+  let from = logFrom
+  for (const offset of snapshotOffsets(disk, directory)) {
+    if (offset > endOffset) continue
+    if (offset < logFrom) break
+    const snapshot = readSnapshot(disk, directory, offset)
+    if (snapshot === null) continue
+    states.restore(snapshot.entries, snapshot.undetermined, offset)
+    from = offset
+    break
+  }
+  if (from >= endOffset) return states
+  const first = segments.findLastIndex(segment => segment.baseOffset <= from)
+  for (const segment of segments.slice(first)) {
+    if (segment.baseOffset >= endOffset) break
+    segment.scan({ from: 0 }, batch => {
+      if (batch.header.baseOffset >= endOffset) return false
+      if (batch.header.lastOffset >= from) applyScanned(states, batch, null)
+      return true
+    })
+  }
+  return states
+}
