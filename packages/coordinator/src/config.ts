@@ -4,7 +4,7 @@ import type { TopicId } from '@trimaran/common'
 export interface GroupConfig {
   /** The id of the topic that has this name at the moment; undefined if there is none. */
   readonly topicIdOf: (topic: string) => TopicId | undefined
-  /** offsets.topic.num.partitions: as the topic was created, since the owner of a group depends on it. */
+  /** offsets.topic.num.partitions: the count that the topic was created with, which places every group. */
   readonly offsetsPartitionCount: () => number
   /** group.min.session.timeout.ms (6000) */
   readonly minSessionTimeoutMs: number
@@ -28,34 +28,34 @@ export interface GroupConfig {
 
 /**
  * How long a member that has no id yet may be parked in a JoinGroup. It cannot send heartbeats, so this is how a client
- * that went away is noticed; five minutes as with Kafka.
+ * that went away is noticed. Kafka also allows five minutes.
  */
 export const newMemberJoinTimeoutMs = 5 * 60_000
 
 /**
- * Members that were given an id (KIP-394) and have not used it yet. Each costs about 200 bytes until its session
+ * Bounds the ids that were given out (KIP-394) and are not used yet. Each costs about 200 bytes until its session
  * timeout (at most 30 minutes), so one group cannot be made to hold more than 2 MB of them. The bound is that high
  * because all members of a large group may start in the same second, and a refusal is fatal to them.
  */
-export const maxPendingMembers = 10_000
+export const pendingMembersMax = 10_000
 
-/** Clients offer one protocol per assignor; five is much. 64 × a name and a slice is below 10 kB per member. */
-export const maxProtocolsPerMember = 64
+/** Clients offer one protocol per assignor; few have five. The entries of 64 take less than 10 kB per member. */
+export const protocolsPerMemberMax = 64
 
-/** All protocols of one member; more would not fit into the record of its group (max.message.bytes is 1 MiB). */
-export const maxMemberMetadataBytes = 1 << 20
+/** Bounds all protocols of one member. More would not fit into its group's record (max.message.bytes is 1 MiB). */
+export const memberMetadataBytesMax = 1 << 20
 
 /**
  * Strings are stored with a 16-bit length: 32,767 bytes, of which a UTF-16 unit takes at most three, less the 37 of the
  * generated part of a member id. Compact strings of newer requests may be longer than what can be stored.
  */
-export const maxStoredStringLength = 10_900
+export const storedStringLengthMax = 10_900
 
 /** `group.instance.id` has the form of a topic name. */
-export const maxInstanceIdLength = 249
+export const instanceIdLengthMax = 249
 
 /**
- * Offset commits of one partition that the log has not decided on. About 1 kB each, so 10 MB while replicas are missing;
- * with replication taking 5 ms it is two million commits a second.
+ * Bounds the offset commits of one partition that wait for replication. Each takes about 1 kB, which makes 10 MB while
+ * replicas are missing. If replication takes 5 ms, the bound allows two million commits a second.
  */
-export const maxPendingCommits = 10_000
+export const pendingCommitsMax = 10_000

@@ -1,11 +1,11 @@
 import type { Clock, LeaderEpoch, LogEvent, Random } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { maxStoredStringLength } from './config.ts'
-import type { GroupConfig } from './config.ts'
+import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { coordinatorError } from './group/host.ts'
 import { join, joinRequestError, takePending } from './group/join.ts'
+import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
 import {
   admitCommit,
@@ -56,6 +56,8 @@ export interface GroupOffsets {
   /** By topic and partition. */
   readonly offsets: StoredGroup['offsets']
 }
+
+type Operate<R> = (shard: Shard, group: ClassicGroup, reply: Reply<R>) => void
 
 /**
  * Coordinates all groups whose partition of `__consumer_offsets` this broker leads: finds the shard, checks what needs
@@ -120,7 +122,7 @@ export class GroupCoordinator {
   }
 
   /** NONE if the group can be served here and now. */
-  #unavailable(shard: Shard | undefined): number {
+  #availabilityOf(shard: Shard | undefined): number {
     return shard?.availability ?? errorCodes.NOT_COORDINATOR
   }
 
@@ -128,8 +130,8 @@ export class GroupCoordinator {
   #inGroup<R>(
     groupId: string,
     refused: (errorCode: number) => R,
-    operate: (shard: Shard, group: ClassicGroup, reply: (response: R) => void) => void,
-    needsQuiet = false,
+    operate: Operate<R>,
+    waitsForCommits = false,
   ): Promise<R> {
     return new Promise(resolve => {
       const shard = this.#shardOf(groupId)
@@ -137,11 +139,11 @@ export class GroupCoordinator {
         resolve(refused(errorCodes.NOT_COORDINATOR))
         return
       }
-      shard.enqueue(groupId, group => ({
-        needsQuiet,
-        run: () => operate(shard, group, resolve),
+      shard.enqueue(groupId, {
+        waitsForCommits,
+        run: group => operate(shard, group, resolve),
         refuse: errorCode => resolve(refused(errorCode)),
-      }))
+      })
     })
   }
 
@@ -212,7 +214,7 @@ export class GroupCoordinator {
 
   fetchOffsets(request: FetchOffsetsRequest): FetchOffsetsResponse {
     const shard = this.#shardOf(request.groupId)
-    const errorCode = this.#unavailable(shard)
+    const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return { errorCode, topics: [] }
     const isUnstable = (topic: string, partition: number) =>
       shard.isUnstable(request.groupId, topic, partition)
@@ -223,7 +225,7 @@ export class GroupCoordinator {
 
   describeGroup(groupId: string): DescribeGroupResponse {
     const shard = this.#shardOf(groupId)
-    const errorCode = this.#unavailable(shard)
+    const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return groupError(groupId, errorCode)
     const group = shard.peek(groupId)
     if (!group.isVacant) return describeGroup(group)
@@ -256,11 +258,7 @@ export class GroupCoordinator {
   deleteGroup(groupId: string): Promise<{ readonly errorCode: number }> {
     if (isTooLong(groupId)) return Promise.resolve({ errorCode: errorCodes.INVALID_GROUP_ID })
     const refused = (errorCode: number) => ({ errorCode })
-    const operate = (
-      shard: Shard,
-      group: ClassicGroup,
-      reply: (response: { errorCode: number }) => void,
-    ) => {
+    const operate: Operate<{ errorCode: number }> = (shard, group, reply) => {
       if (group.isVacant) {
         reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
       } else if (group.state !== 'Empty') {
@@ -282,11 +280,7 @@ export class GroupCoordinator {
     const refused = (errorCode: number): DeleteOffsetsResponse => ({ errorCode, topics: [] })
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(refused(errorCode))
-    const operate = (
-      shard: Shard,
-      group: ClassicGroup,
-      reply: (response: DeleteOffsetsResponse) => void,
-    ) => {
+    const operate: Operate<DeleteOffsetsResponse> = (shard, group, reply) => {
       const decision = deleteOffsetsDecision(group, request)
       if (decision.errorCode !== errorCodes.NONE || decision.records.length === 0) {
         reply({ errorCode: decision.errorCode, topics: decision.topics })
@@ -317,7 +311,7 @@ export class GroupCoordinator {
     }
   }
 
-  /** Gauges for metrics and for people. */
+  /** Counts groups and partitions for the metrics. */
   status(): {
     readonly groupsByState: Readonly<Record<GroupState, number>>
     readonly loadingPartitions: number
@@ -345,4 +339,4 @@ function groupIdError(groupId: string): number {
   return groupId === '' || isTooLong(groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE
 }
 
-const isTooLong = (groupId: string): boolean => groupId.length > maxStoredStringLength
+const isTooLong = (groupId: string): boolean => groupId.length > storedStringLengthMax

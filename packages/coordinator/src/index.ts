@@ -1,5 +1,5 @@
 export { partitionFor } from './partition-for.ts'
-export * from './config.ts'
+export type { GroupConfig } from './config.ts'
 export * from './group-coordinator.ts'
 export * from './offsets-log.ts'
 export * from './requests.ts'

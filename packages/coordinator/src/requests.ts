@@ -56,7 +56,7 @@ export interface SyncGroupRequest {
   /** Null before v5; then it is not checked. */
   readonly protocolType: string | null
   readonly protocolName: string | null
-  /** Only those of the leader count. */
+  /** Only the assignments that the leader sends count. */
   readonly assignments: readonly { readonly memberId: string; readonly assignment: Uint8Array }[]
 }
 export interface SyncGroupResponse {
@@ -135,7 +135,7 @@ export interface FetchOffsetsResponse {
     readonly name: string
     readonly partitions: readonly {
       readonly partition: number
-      /** −1: none. */
+      /** −1 if no offset is committed. */
       readonly offset: Offset
       readonly leaderEpoch: LeaderEpoch
       readonly metadata: string
@@ -163,7 +163,7 @@ export interface DescribeGroupResponse {
 }
 
 export interface ListGroupsRequest {
-  /** Empty for all. The comparison ignores case. */
+  /** An empty filter passes all groups. The comparison ignores case. */
   readonly statesFilter: readonly string[]
   readonly typesFilter: readonly string[]
 }

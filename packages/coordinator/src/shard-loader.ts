@@ -1,35 +1,33 @@
 import type { Clock, LeaderEpoch, Offset } from '@trimaran/common'
 import { decodeBatch, forEachBatch, ProtocolError, verifyBatchCrc } from '@trimaran/protocol'
-import { decodeGroupRecord } from './group/records.ts'
-import type { GroupRecord } from './group/records.ts'
+import type { GroupConfig } from './config.ts'
+import { decodeGroupRecord, type GroupRecord } from './group/records.ts'
 import type { StoredGroups } from './group/stored-groups.ts'
 import type { OffsetsLog } from './offsets-log.ts'
 
-/** First and longest wait for a high watermark that is still to come. */
+/** While the high watermark is behind, the loader polls it with pauses that double between these bounds. */
 const firstPauseMs = 2
-const longestPauseMs = 100
+const pauseMsMax = 100
 
-/** Bound for compressed batches of other writers: 100 times what the topic accepts. */
-const maxDecompressedBytes = 100 << 20
+/** Other software may have stored compressed batches. They may unpack to 100 times what the topic accepts. */
+const unpackedBytesMax = 100 << 20
 
 export type LoadResult =
   | { readonly kind: 'loaded'; readonly records: number; readonly skipped: number }
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'corrupt'; readonly offset: Offset; readonly reason: string }
 
-/**
- * Loads the groups and offsets of a partition of `__consumer_offsets` by replaying its records.
- *
- * A load ends at the log end offset of its beginning. The log of a new leader has every acknowledged record, but its
- * high watermark may be behind. So the loader waits until the high watermark has reached that end, and replays nothing
- * above it.
- */
+export interface LoadOptions {
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+  readonly clock: Clock
+  readonly config: GroupConfig
+  readonly log: OffsetsLog
+}
+
+/** Replays the committed records of a partition of `__consumer_offsets`. The head of shard.ts says where it stops. */
 export class ShardLoader {
-  readonly #clock: Clock
-  readonly #log: OffsetsLog
-  readonly #partition: number
-  readonly #leaderEpoch: LeaderEpoch
-  readonly #bufferBytes: number
+  readonly #options: LoadOptions
   readonly #stored: StoredGroups
   /** Offsets of undecided transactions by producer (KIP-98). Data of other brokers may hold some. */
   readonly openTransactions: Map<number, GroupRecord[]> = new Map()
@@ -38,20 +36,9 @@ export class ShardLoader {
   #cancelled = false
   #endPause: (() => void) | null = null
 
-  constructor(options: {
-    readonly clock: Clock
-    readonly log: OffsetsLog
-    readonly partition: number
-    readonly leaderEpoch: LeaderEpoch
-    readonly bufferBytes: number
-    readonly stored: StoredGroups
-  }) {
-    this.#clock = options.clock
-    this.#log = options.log
-    this.#partition = options.partition
-    this.#leaderEpoch = options.leaderEpoch
-    this.#bufferBytes = options.bufferBytes
-    this.#stored = options.stored
+  constructor(options: LoadOptions, stored: StoredGroups) {
+    this.#options = options
+    this.#stored = stored
   }
 
   cancel(): void {
@@ -60,18 +47,19 @@ export class ShardLoader {
   }
 
   async load(): Promise<LoadResult> {
+    const { log, partition, leaderEpoch, config } = this.#options
     let next: Offset = -1
     let end: Offset = -1
     let pauseMs = firstPauseMs
     while (!this.#cancelled) {
-      const bounds = this.#log.bounds(this.#partition, this.#leaderEpoch)
+      const bounds = log.bounds(partition, leaderEpoch)
       if (bounds !== null) {
         if (end < 0) end = bounds.logEndOffset
         next = Math.max(next, bounds.logStartOffset)
         if (next >= end) return this.#loaded()
         const batches =
           next < bounds.highWatermark
-            ? await this.#log.read(this.#partition, next, this.#bufferBytes)
+            ? await log.read(partition, next, config.offsetsLoadBufferBytes)
             : null
         if (batches !== null && batches.length > 0) {
           try {
@@ -89,7 +77,7 @@ export class ShardLoader {
         if (batches !== null && bounds.highWatermark >= end) return this.#loaded()
       }
       await this.#pause(pauseMs)
-      pauseMs = Math.min(2 * pauseMs, longestPauseMs)
+      pauseMs = Math.min(2 * pauseMs, pauseMsMax)
     }
     return { kind: 'cancelled' }
   }
@@ -99,8 +87,9 @@ export class ShardLoader {
   }
 
   #pause(ms: number): Promise<void> {
+    const { clock } = this.#options
     return new Promise(resolve => {
-      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + ms, () => {
+      const cancel = clock.wakeAt(clock.monotonicMs() + ms, () => {
         this.#endPause = null
         resolve()
       })
@@ -120,7 +109,7 @@ export class ShardLoader {
         throw new ProtocolError(`batch at offset ${header.baseOffset} has a wrong checksum`)
       }
       next = header.lastOffset + 1
-      const { records } = decodeBatch(batches, at, { maxDecompressedBytes })
+      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
       if (header.isControl) {
         this.#endTransaction(header.producerId, records[0]?.key ?? null)
         return

@@ -1,3 +1,18 @@
+/**
+ * A shard holds the groups of one partition of `__consumer_offsets` while this broker leads that partition.
+ *
+ * 1. How a write takes effect. An operation runs in the mailbox of its group and decides on records, which the shard
+ *    appends to the log. When the high watermark has passed them, the shard replays them into `stored`, in the order of
+ *    the log, and only then answers the request. So reads see committed offsets and generations only. A write that
+ *    changes the group blocks its mailbox until then; an offset commit does not. If the log takes longer than
+ *    `offsets.commit.timeout.ms`, the write is stalled: its requests get an error, but its records still count if they
+ *    are committed later.
+ *
+ * 2. What a load waits for. A new leader has every acknowledged record, but its high watermark may be behind. So the
+ *    shard notes the log end offset when it begins to load, and serves no group until the high watermark has reached
+ *    that offset and everything below is replayed (shard-loader.ts). When the leadership ends, or the outcome of an
+ *    append is unknown, the shard drops everything, and the next shard loads it from the log.
+ */
 import {
   assert,
   type Clock,
@@ -8,49 +23,49 @@ import {
   TimerQueue,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type GroupConfig, maxPendingCommits } from './config.ts'
+import { type GroupConfig, pendingCommitsMax } from './config.ts'
 import { ClassicGroup } from './group/group.ts'
 import type { GroupHost, WriteOutcome } from './group/host.ts'
 import { expiredRecords, topicTombstones } from './group/offsets.ts'
 import {
-  onJoinDeadline,
-  onSyncDeadline,
   armSession,
   joinError,
+  onJoinDeadline,
+  onSyncDeadline,
   syncError,
 } from './group/rebalance.ts'
 import { encodeGroupRecords, type GroupRecord } from './group/records.ts'
 import { restoreGroup } from './group/restore.ts'
 import { StoredGroups } from './group/stored-groups.ts'
 import type { AppendOutcome, OffsetsLog } from './offsets-log.ts'
-import { ShardLoader } from './shard-loader.ts'
+import { type LoadOptions, ShardLoader } from './shard-loader.ts'
 
 /**
  * Records per batch of a write that may be split. The key of a tombstone has a group id, a topic name of at most 249
  * bytes and 8 bytes more. 1000 of them with usual names are below 300 kB, and max.message.bytes is 1 MiB.
  */
-const maxRecordsPerBatch = 1000
+const recordsPerBatchMax = 1000
 
 /** Pause before the offsets of a deleted topic are deleted again if the log refused that. */
 const tombstoneRetryMs = 1000
 
 /** Something to do in a group when its turn comes. */
-export interface Operation {
-  run(): void
+interface Operation {
+  run(group: ClassicGroup): void
   /**
    * Called instead of `run` if the group cannot be served. Null if the operation must run in any case, as a deadline
    * must.
    */
   readonly refuse: ((errorCode: number) => void) | null
   /** The operation waits until no offset commit of the group is on its way into the log. */
-  readonly needsQuiet?: boolean
+  readonly waitsForCommits?: boolean
 }
 
 /**
  * A group and its mailbox: operations run one at a time and in order, and none runs while the log decides on the last
  * write.
  */
-interface Slot {
+interface Mailbox {
   readonly group: ClassicGroup
   readonly queue: Operation[]
   isWriting: boolean
@@ -70,24 +85,13 @@ interface PendingAppend {
   stall(errorCode: number): void
 }
 
-export interface ShardOptions {
-  readonly partition: number
-  readonly leaderEpoch: LeaderEpoch
-  readonly clock: Clock
+interface ShardOptions extends LoadOptions {
   readonly random: Random
-  readonly config: GroupConfig
-  readonly log: OffsetsLog
   readonly logEvent: LogEvent
   /** Leadership was lost during an append, so the state in memory may differ from the log. */
   readonly onLost: () => void
 }
 
-/**
- * The groups of one partition of `__consumer_offsets`, while this broker leads it.
- *
- * A change is decided, appended to the log, replayed when it is committed, and then answered. When the leadership ends
- * the shard drops everything, and the next leader loads it from the log (`ShardLoader`).
- */
 export class Shard implements GroupHost {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
@@ -100,12 +104,12 @@ export class Shard implements GroupHost {
   readonly #log: OffsetsLog
   readonly #onLost: () => void
   readonly #loader: ShardLoader
-  readonly #slots = new Map<string, Slot>()
+  readonly #mailboxes = new Map<string, Mailbox>()
   /** Appends that the log has not decided on, in the order of the log. They are answered in that order. */
   readonly #pending: PendingAppend[] = []
   readonly #stallTimer: Timer
   readonly #retentionTimer: Timer
-  readonly #topicsDeletedMeanwhile = new Set<string>()
+  readonly #topicsDeletedDuringLoad = new Set<string>()
   #phase: 'loading' | 'active' | 'failed' | 'closed' = 'loading'
 
   constructor(options: ShardOptions) {
@@ -120,14 +124,7 @@ export class Shard implements GroupHost {
     this.#onLost = options.onLost
     this.#stallTimer = new Timer(() => this.#onStallDeadline())
     this.#retentionTimer = new Timer(() => this.#onRetentionCheck())
-    this.#loader = new ShardLoader({
-      clock: options.clock,
-      log: options.log,
-      partition: options.partition,
-      leaderEpoch: options.leaderEpoch,
-      bufferBytes: options.config.offsetsLoadBufferBytes,
-      stored: this.stored,
-    })
+    this.#loader = new ShardLoader(options, this.stored)
   }
 
   /** NONE, or the error code that every request gets. */
@@ -154,7 +151,7 @@ export class Shard implements GroupHost {
       case 'cancelled':
         break
       case 'corrupt':
-        // Responses from half of the offsets would make consumers start over, so there are none.
+        // The shard serves nothing, because consumers whose offsets were not loaded would start over.
         this.#phase = 'failed'
         this.logEvent('error', 'group coordinator cannot load its partition', {
           ...fields,
@@ -186,43 +183,41 @@ export class Shard implements GroupHost {
     this.#loader.cancel()
     this.timers.stop()
     for (const pending of this.#pending.splice(0)) pending.settle(errorCodes.NOT_COORDINATOR)
-    for (const slot of this.#slots.values()) {
-      answerParked(slot.group, errorCodes.NOT_COORDINATOR)
-      for (const operation of slot.queue.splice(0)) operation.refuse?.(errorCodes.NOT_COORDINATOR)
-      slot.group.transitionTo('Dead')
+    for (const mailbox of this.#mailboxes.values()) {
+      answerParked(mailbox.group, errorCodes.NOT_COORDINATOR)
+      for (const operation of mailbox.queue.splice(0))
+        operation.refuse?.(errorCodes.NOT_COORDINATOR)
+      mailbox.group.transitionTo('Dead')
     }
-    this.#slots.clear()
+    this.#mailboxes.clear()
   }
 
   // Groups and their mailboxes
 
   /** Runs the operation in its group when its turn comes; at once if nothing is ahead of it. */
-  enqueue(groupId: string, operation: Operation | ((group: ClassicGroup) => Operation)): void {
+  enqueue(groupId: string, operation: Operation): void {
     if (this.availability !== errorCodes.NONE) {
-      const refused =
-        typeof operation === 'function' ? operation(this.#newSlot(groupId).group) : operation
-      refused.refuse?.(this.availability)
+      operation.refuse?.(this.availability)
       return
     }
-    const slot = this.#slotOf(groupId)
-    const due = typeof operation === 'function' ? operation(slot.group) : operation
-    if (slot.isStalled && due.refuse !== null) {
-      due.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    const mailbox = this.#mailboxOf(groupId)
+    if (mailbox.isStalled && operation.refuse !== null) {
+      operation.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    slot.queue.push(due)
-    this.#pump(slot)
+    mailbox.queue.push(operation)
+    this.#pump(mailbox)
   }
 
   /** The group as it is at this moment. The caller must neither change nor keep it. */
   peek(groupId: string): ClassicGroup {
-    return (this.#slots.get(groupId) ?? this.#newSlot(groupId)).group
+    return (this.#mailboxes.get(groupId) ?? this.#newMailbox(groupId)).group
   }
 
   *groups(): Generator<ClassicGroup> {
-    for (const { group } of this.#slots.values()) yield group
+    for (const { group } of this.#mailboxes.values()) yield group
     for (const groupId of this.stored.groupIds()) {
-      if (!this.#slots.has(groupId)) yield this.#newSlot(groupId).group
+      if (!this.#mailboxes.has(groupId)) yield this.#newMailbox(groupId).group
     }
   }
 
@@ -242,17 +237,17 @@ export class Shard implements GroupHost {
     return false
   }
 
-  #slotOf(groupId: string): Slot {
-    let slot = this.#slots.get(groupId)
-    if (slot === undefined) {
-      slot = this.#newSlot(groupId)
-      this.#slots.set(groupId, slot)
+  #mailboxOf(groupId: string): Mailbox {
+    let mailbox = this.#mailboxes.get(groupId)
+    if (mailbox === undefined) {
+      mailbox = this.#newMailbox(groupId)
+      this.#mailboxes.set(groupId, mailbox)
     }
-    return slot
+    return mailbox
   }
 
-  /** An empty group needs no slot between two operations, because everything about it is in `stored`. */
-  #newSlot(groupId: string): Slot {
+  /** An empty group needs no mailbox between two operations, because everything about it is in `stored`. */
+  #newMailbox(groupId: string): Mailbox {
     const group: ClassicGroup = new ClassicGroup(groupId, {
       stored: this.stored,
       joinTimer: this.#timer(groupId, () => onJoinDeadline(this, group)),
@@ -269,23 +264,27 @@ export class Shard implements GroupHost {
     }
   }
 
-  #pump(slot: Slot): void {
-    if (slot.isPumping || this.#phase !== 'active') return
-    slot.isPumping = true
-    for (let head = slot.queue[0]; head !== undefined && !slot.isWriting; head = slot.queue[0]) {
-      if (head.needsQuiet === true && slot.commitsInFlight > 0) break
-      slot.queue.shift()
-      head.run()
+  #pump(mailbox: Mailbox): void {
+    if (mailbox.isPumping || this.#phase !== 'active') return
+    mailbox.isPumping = true
+    for (
+      let head = mailbox.queue[0];
+      head !== undefined && !mailbox.isWriting;
+      head = mailbox.queue[0]
+    ) {
+      if (head.waitsForCommits === true && mailbox.commitsInFlight > 0) break
+      mailbox.queue.shift()
+      head.run(mailbox.group)
     }
-    slot.isPumping = false
-    this.#prune(slot)
+    mailbox.isPumping = false
+    this.#prune(mailbox)
   }
 
-  #prune(slot: Slot): void {
-    const { group } = slot
-    const isIdle = !slot.isWriting && slot.commitsInFlight === 0 && slot.queue.length === 0
+  #prune(mailbox: Mailbox): void {
+    const { group } = mailbox
+    const isIdle = !mailbox.isWriting && mailbox.commitsInFlight === 0 && mailbox.queue.length === 0
     if (isIdle && group.state === 'Empty' && group.size === 0 && group.pendingMembers.size === 0) {
-      this.#slots.delete(group.groupId)
+      this.#mailboxes.delete(group.groupId)
     }
   }
 
@@ -311,37 +310,37 @@ export class Shard implements GroupHost {
   }
 
   write(group: ClassicGroup, records: readonly GroupRecord[], outcome: WriteOutcome): void {
-    const slot = this.#slots.get(group.groupId)
-    if (slot === undefined || this.#phase === 'closed') {
+    const mailbox = this.#mailboxes.get(group.groupId)
+    if (mailbox === undefined || this.#phase === 'closed') {
       outcome.settled(errorCodes.NOT_COORDINATOR)
       return
     }
-    assert(!slot.isWriting, `group ${group.groupId} writes one thing at a time`)
-    slot.isWriting = true
-    let batchesLeft = Math.ceil(records.length / maxRecordsPerBatch)
+    assert(!mailbox.isWriting, `group ${group.groupId} writes one thing at a time`)
+    mailbox.isWriting = true
+    let batchesLeft = Math.ceil(records.length / recordsPerBatchMax)
     let firstError: number = errorCodes.NONE
     const settle = (errorCode: number) => {
       if (firstError === errorCodes.NONE) firstError = errorCode
       if (--batchesLeft > 0) return
-      slot.isWriting = false
-      slot.isStalled = false
+      mailbox.isWriting = false
+      mailbox.isStalled = false
       outcome.settled(firstError)
-      this.#pump(slot)
+      this.#pump(mailbox)
     }
     const stall = (errorCode: number) => {
-      slot.isStalled = true
+      mailbox.isStalled = true
       outcome.stalled?.(errorCode)
-      this.#refuseAll(slot, errorCode)
+      this.#refuseAll(mailbox, errorCode)
     }
-    for (let from = 0; from < records.length; from += maxRecordsPerBatch) {
-      this.#append(records.slice(from, from + maxRecordsPerBatch), { settle, stall })
+    for (let from = 0; from < records.length; from += recordsPerBatchMax) {
+      this.#append(records.slice(from, from + recordsPerBatchMax), { settle, stall })
     }
   }
 
   afterWrite(group: ClassicGroup, settled: (errorCode: number) => void): void {
-    const slot = this.#slots.get(group.groupId)
-    if (slot === undefined || !slot.isWriting) settled(errorCodes.NONE)
-    else slot.queue.unshift({ run: () => settled(errorCodes.NONE), refuse: settled })
+    const mailbox = this.#mailboxes.get(group.groupId)
+    if (mailbox === undefined || !mailbox.isWriting) settled(errorCodes.NONE)
+    else mailbox.queue.unshift({ run: () => settled(errorCodes.NONE), refuse: settled })
   }
 
   /** Writes offset commits. Any number may be under way at once, since none depends on another. */
@@ -350,17 +349,17 @@ export class Shard implements GroupHost {
     records: readonly GroupRecord[],
     settled: (errorCode: number) => void,
   ): void {
-    if (this.#pending.length >= maxPendingCommits) {
+    if (this.#pending.length >= pendingCommitsMax) {
       settled(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    const slot = this.#slotOf(group.groupId)
-    slot.commitsInFlight++
+    const mailbox = this.#mailboxOf(group.groupId)
+    mailbox.commitsInFlight++
     this.#append(records, {
       settle: errorCode => {
-        slot.commitsInFlight--
+        mailbox.commitsInFlight--
         settled(errorCode)
-        this.#pump(slot)
+        this.#pump(mailbox)
       },
       stall: settled,
     })
@@ -370,10 +369,7 @@ export class Shard implements GroupHost {
 
   #append(
     records: readonly GroupRecord[],
-    handlers: {
-      readonly settle: (errorCode: number) => void
-      readonly stall: (errorCode: number) => void
-    },
+    handlers: Pick<PendingAppend, 'settle' | 'stall'>,
   ): void {
     const nowMs = this.#clock.monotonicMs()
     const timeoutMs = this.config.offsetsCommitTimeoutMs
@@ -434,17 +430,17 @@ export class Shard implements GroupHost {
     }
   }
 
-  #refuseAll(slot: Slot, errorCode: number): void {
-    for (const member of slot.group.members()) {
+  #refuseAll(mailbox: Mailbox, errorCode: number): void {
+    for (const member of mailbox.group.members()) {
       if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member)
     }
-    answerParked(slot.group, errorCode)
+    answerParked(mailbox.group, errorCode)
     const kept: Operation[] = []
-    for (const operation of slot.queue.splice(0)) {
+    for (const operation of mailbox.queue.splice(0)) {
       if (operation.refuse === null) kept.push(operation)
       else operation.refuse(errorCode)
     }
-    for (const operation of kept) slot.queue.push(operation)
+    for (const operation of kept) mailbox.queue.push(operation)
   }
 
   // Upkeep
@@ -453,53 +449,56 @@ export class Shard implements GroupHost {
     for (const groupId of this.stored.groupIds()) {
       const metadata = this.stored.get(groupId).metadata
       if (metadata !== null && metadata.members.length > 0)
-        restoreGroup(this, this.#slotOf(groupId).group, metadata)
+        restoreGroup(this, this.#mailboxOf(groupId).group, metadata)
     }
-    for (const topic of this.#topicsDeletedMeanwhile) this.topicDeleted(topic)
-    this.#topicsDeletedMeanwhile.clear()
+    for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic)
+    this.#topicsDeletedDuringLoad.clear()
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
   }
 
   topicDeleted(topic: string): void {
-    if (this.#phase === 'loading') this.#topicsDeletedMeanwhile.add(topic)
+    if (this.#phase === 'loading') this.#topicsDeletedDuringLoad.add(topic)
     if (this.#phase !== 'active') return
     for (const groupId of this.stored.groupIds()) {
-      if (this.stored.get(groupId).offsets.has(topic)) this.#endTopic(groupId, topic)
+      if (this.stored.get(groupId).offsets.has(topic)) this.#deleteTopicOffsets(groupId, topic)
     }
   }
 
-  #endTopic(groupId: string, topic: string): void {
-    this.enqueue(groupId, group => ({
-      needsQuiet: true,
+  #deleteTopicOffsets(groupId: string, topic: string): void {
+    this.enqueue(groupId, {
+      waitsForCommits: true,
       refuse: null,
-      run: () => {
-        const idOfNow = this.config.topicIdOf(topic)
-        const records = topicTombstones(groupId, group.stored, { name: topic, idOfNow })
+      run: group => {
+        const currentId = this.config.topicIdOf(topic)
+        const records = topicTombstones(groupId, group.stored, { name: topic, currentId })
         if (records.length === 0) return
         const settled = (errorCode: number) => {
           if (errorCode === errorCodes.NONE) return
-          this.timers.arm(new Timer(() => this.#endTopic(groupId, topic)), tombstoneRetryMs)
+          this.timers.arm(
+            new Timer(() => this.#deleteTopicOffsets(groupId, topic)),
+            tombstoneRetryMs,
+          )
         }
         this.write(group, records, { settled })
       },
-    }))
+    })
   }
 
   #onRetentionCheck(): void {
     this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
     const retentionMs = this.config.offsetsRetentionMs
     for (const groupId of this.stored.groupIds()) {
-      this.enqueue(groupId, group => ({
-        needsQuiet: true,
+      this.enqueue(groupId, {
+        waitsForCommits: true,
         refuse: null,
-        run: () => {
+        run: group => {
           const records = expiredRecords(group, { nowMs: this.#clock.wallMs(), retentionMs })
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // The next check finds again whatever the log refuses.
           this.write(group, records, { settled: () => {} })
         },
-      }))
+      })
     }
   }
 }

@@ -1,8 +1,8 @@
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { encodeGroupRecords } from '../src/group/records.ts'
-import { committing, joining, joinWithId, stableGroup, syncing, text } from './requests.ts'
-import { World } from './world.ts'
+import { commitCode, committing, joining, offsetRecord, syncing, text } from './requests.ts'
+import { joinWithId, stableGroup, World } from './world.ts'
 
 const topics = [{ name: 'orders', partitions: [0] }]
 const request = { groupId: 'g', topics, requireStable: true }
@@ -25,7 +25,7 @@ test("a broker that does not lead the group's partition answers NOT_COORDINATOR"
     (await coordinator.syncGroup(syncing())).errorCode,
     (await coordinator.heartbeat(beat)).errorCode,
     (await coordinator.leaveGroup({ groupId: 'g', members })).errorCode,
-    (await coordinator.commitOffsets(committing(1))).topics[0]?.partitions[0]?.errorCode,
+    commitCode(await coordinator.commitOffsets(committing(1))),
     coordinator.fetchOffsets(request).errorCode,
     coordinator.describeGroup('g').errorCode,
     (await coordinator.deleteGroup('g')).errorCode,
@@ -33,14 +33,14 @@ test("a broker that does not lead the group's partition answers NOT_COORDINATOR"
   ]
   expect(codes).toEqual(codes.map(() => NOT_COORDINATOR))
   expect(coordinator.listGroups({ statesFilter: [], typesFilter: [] })).toEqual({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     groups: [],
   })
 })
 
 test('while the partition is being loaded only heartbeats are answered', async () => {
   const world = await new World({ nodes: 2 }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
+  await world.commit(1)
   world.elect(1, { knownTo: 0 })
   const { COORDINATOR_LOAD_IN_PROGRESS } = errorCodes
   const { coordinator } = world
@@ -49,7 +49,7 @@ test('while the partition is being loaded only heartbeats are answered', async (
   const codes = [
     (await coordinator.joinGroup(joining())).errorCode,
     (await coordinator.syncGroup(syncing())).errorCode,
-    (await coordinator.commitOffsets(committing(1))).topics[0]?.partitions[0]?.errorCode,
+    commitCode(await coordinator.commitOffsets(committing(1))),
     coordinator.fetchOffsets(request).errorCode,
     coordinator.describeGroup('g').errorCode,
     (await coordinator.deleteGroup('g')).errorCode,
@@ -57,19 +57,19 @@ test('while the partition is being loaded only heartbeats are answered', async (
   ]
   expect(codes).toEqual(codes.map(() => COORDINATOR_LOAD_IN_PROGRESS))
   expect(await coordinator.heartbeat(beat)).toEqual({ errorCode: errorCodes.NONE })
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(200)
   expect(fetched(world)).toBe(1)
 })
 
 test('a new coordinator waits for its high watermark: an acknowledged offset is above what it knows at first', async () => {
   const world = await new World({ nodes: 2 }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
-  await world.wait(world.coordinator.commitOffsets(committing(2)))
+  await world.commit(1)
+  await world.commit(2)
   world.elect(1, { knownTo: 1 })
   await world.clock.run(500)
   expect(fetched(world)).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(200)
   expect(fetched(world)).toBe(2)
 })
@@ -81,11 +81,8 @@ test('a stable group survives the death of its coordinator: members go on with t
   world.elect(1)
   await world.clock.run(200)
   for (const memberId of memberIds) {
-    const beat = { groupId: 'g', generationId, memberId, groupInstanceId: null }
-    expect(await world.wait(world.coordinator.heartbeat(beat))).toEqual({ errorCode: 0 })
-    const synced = await world.wait(
-      world.coordinator.syncGroup(syncing({ generationId, memberId })),
-    )
+    expect(await world.heartbeat({ generationId, memberId })).toBe(errorCodes.NONE)
+    const synced = await world.sync({ generationId, memberId })
     expect(synced.assignment).toEqual(text(`part ${memberIds.indexOf(memberId)}`))
   }
   expect(world.coordinator.describeGroup('g')).toEqual(before)
@@ -96,7 +93,7 @@ test('members that do not come back after a fail-over lose their sessions', asyn
   await stableGroup(world, 2)
   world.elect(1)
   await world.clock.run(11_000)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('Empty')
+  expect(world.groupState).toBe('Empty')
 })
 
 test('a coordinator that dies between generation and assignment: the next one asks the members to join again', async () => {
@@ -104,21 +101,16 @@ test('a coordinator that dies between generation and assignment: the next one as
   const first = await joinWithId(world)
   const second = await joinWithId(world)
   const { generationId } = await world.wait(first.joined)
-  const parked = world.coordinator.syncGroup(syncing({ generationId, memberId: second.memberId }))
+  const parked = world.sendSync({ generationId, memberId: second.memberId })
   world.elect(1)
   expect(await world.wait(parked)).toMatchObject({ errorCode: errorCodes.NOT_COORDINATOR })
   await world.clock.run(200)
-  const beat = { groupId: 'g', generationId, memberId: first.memberId, groupInstanceId: null }
-  expect(await world.wait(world.coordinator.heartbeat(beat))).toEqual({
-    errorCode: errorCodes.REBALANCE_IN_PROGRESS,
-  })
-  const stale = await world.wait(
-    world.coordinator.syncGroup(syncing({ generationId, memberId: first.memberId })),
+  expect(await world.heartbeat({ generationId, memberId: first.memberId })).toBe(
+    errorCodes.REBALANCE_IN_PROGRESS,
   )
+  const stale = await world.sync({ generationId, memberId: first.memberId })
   expect(stale.errorCode).toBe(errorCodes.REBALANCE_IN_PROGRESS)
-  const again = [first, second].map(({ memberId }) =>
-    world.coordinator.joinGroup(joining({ memberId })),
-  )
+  const again = [first, second].map(({ memberId }) => world.sendJoin({ memberId }))
   const responses = await world.wait(Promise.all(again))
   expect(responses.map(response => response.generationId)).toEqual([
     generationId + 1,
@@ -126,7 +118,7 @@ test('a coordinator that dies between generation and assignment: the next one as
   ])
 })
 
-test('whoever waits when leadership goes hears NOT_COORDINATOR', async () => {
+test('requests that wait when the leadership moves get NOT_COORDINATOR', async () => {
   const world = await new World({ nodes: 2 }).start()
   await stableGroup(world, 1)
   const { joined } = await joinWithId(world)
@@ -135,10 +127,8 @@ test('whoever waits when leadership goes hears NOT_COORDINATOR', async () => {
   const committed = world.coordinator.commitOffsets(committing(1, { groupId: 'h' }))
   world.elect(1, { keepTo: 0 })
   expect(await world.wait(joined)).toMatchObject({ errorCode: errorCodes.NOT_COORDINATOR })
-  expect((await world.wait(committed)).topics[0]?.partitions[0]?.errorCode).toBe(
-    errorCodes.NOT_COORDINATOR,
-  )
-  world.log.replicate(0)
+  expect(commitCode(await world.wait(committed))).toBe(errorCodes.NOT_COORDINATOR)
+  world.log.replicate()
   await world.clock.run(200)
   expect(world.coordinator.describeGroup('h').errorCode).toBe(errorCodes.GROUP_ID_NOT_FOUND)
 })
@@ -147,30 +137,28 @@ test('a coordinator that loses an append and keeps the partition loads it again'
   const world = await new World().start()
   world.log.faults.delayMs = () => null
   const committed = world.coordinator.commitOffsets(committing(1))
-  for (const waiting of world.log.partition(0).waiting.splice(0)) waiting.settle({ kind: 'lost' })
-  expect((await world.wait(committed)).topics[0]?.partitions[0]?.errorCode).toBe(
-    errorCodes.NOT_COORDINATOR,
-  )
+  for (const waiting of world.log.waiting.splice(0)) waiting.settle({ kind: 'lost' })
+  expect(commitCode(await world.wait(committed))).toBe(errorCodes.NOT_COORDINATOR)
   expect(fetched(world)).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(200)
   expect(fetched(world)).toBe(1)
 })
 
-test('news of an election that is older than what is known is ignored', async () => {
+test('an election whose leader epoch is not newer than the known one is ignored', async () => {
   const world = await new World().start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
-  world.coordinator.elected(0, world.log.partition(0).epoch - 1)
-  world.coordinator.elected(0, world.log.partition(0).epoch)
+  await world.commit(1)
+  world.coordinator.elected(0, world.log.epoch - 1)
+  world.coordinator.elected(0, world.log.epoch)
   expect(fetched(world)).toBe(1)
 })
 
-test('leader, follower, leader again: everything is loaded anew', async () => {
+test('a broker that leads again after following loads everything anew', async () => {
   const world = await new World({ nodes: 2 }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
+  await world.commit(1)
   world.elect(1)
   await world.clock.run(200)
-  await world.wait(world.coordinator.commitOffsets(committing(2)))
+  await world.commit(2)
   world.elect(0)
   await world.clock.run(200)
   expect(fetched(world)).toBe(2)
@@ -178,11 +166,11 @@ test('leader, follower, leader again: everything is loaded anew', async () => {
 
 test('a fail-over during the load ends that load', async () => {
   const world = await new World({ nodes: 2 }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
+  await world.commit(1)
   world.elect(1, { knownTo: 0 })
   await world.clock.run(50)
   world.elect(0)
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(500)
   expect(fetched(world)).toBe(1)
   expect(world.coordinators[1]?.status()).toMatchObject({ partitions: 0, loadingPartitions: 0 })
@@ -190,19 +178,10 @@ test('a fail-over during the load ends that load', async () => {
 
 test('a compacted log with gaps, also at its end, and batches larger than the buffer is loaded', async () => {
   const world = new World({ config: { offsetsLoadBufferBytes: 100 } })
-  const offsetRecord = (partition: number, metadata: string) => ({
-    kind: 'offset' as const,
-    groupId: 'g',
-    topic: 'orders',
-    partition,
-    value: { offset: 5, leaderEpoch: -1, metadata, commitTimestampMs: 1, expireTimestampMs: -1 },
-  })
-  world.log.put(0, encodeGroupRecords([offsetRecord(0, 'x'.repeat(4000))], 1), 10)
-  world.log.put(0, encodeGroupRecords([offsetRecord(1, '')], 1), 500)
-  world.log
-    .partition(0)
-    .batches.push({ baseOffset: 900, endOffset: 1000, bytes: new Uint8Array(0) })
-  world.log.partition(0).highWatermark = 1000
+  world.log.put(encodeGroupRecords([offsetRecord(0, 5, 'x'.repeat(4000))], 1), 10)
+  world.log.put(encodeGroupRecords([offsetRecord(1, 5, '')], 1), 500)
+  world.log.batches.push({ baseOffset: 900, endOffset: 1000, bytes: new Uint8Array(0) })
+  world.log.highWatermark = 1000
   world.elect(0)
   await world.clock.run(1000)
   const all = world.coordinator.fetchOffsets({ ...request, topics: null })
@@ -214,12 +193,12 @@ test('a partition that cannot be read is not served, and a later election tries 
   const batch = encodeBatch({
     records: [{ key: new Uint8Array([0, 1, 0, 99]), value: null, timestampMs: 1 }],
   })
-  world.log.put(0, batch)
-  world.log.replicate(0)
+  world.log.put(batch)
+  world.log.replicate()
   await world.start()
   expect(fetched(world)).toBe(errorCodes.NOT_COORDINATOR)
   expect(world.events.some(event => event.level === 'error')).toBe(true)
-  world.log.partition(0).batches = []
+  world.log.batches = []
   world.elect(0)
   await world.clock.run(200)
   expect(fetched(world)).toBe(-1)
@@ -227,10 +206,10 @@ test('a partition that cannot be read is not served, and a later election tries 
 
 test('a topic that is deleted during the load loses its offsets after it', async () => {
   const world = await new World({ nodes: 2 }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
+  await world.commit(1)
   world.elect(1, { knownTo: 0 })
   world.coordinator.topicDeleted('orders')
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(500)
   expect(fetched(world)).toBe(-1)
 })
@@ -238,7 +217,7 @@ test('a topic that is deleted during the load loses its offsets after it', async
 test('what was committed for a deleted topic does not count for another one of its name', async () => {
   const ids = new Map([['orders', 'AAAAAAAAAAAAAAAAAAAAAQ']])
   const world = await new World({ nodes: 2, config: { topicIdOf: name => ids.get(name) } }).start()
-  await world.wait(world.coordinator.commitOffsets(committing(1)))
+  await world.commit(1)
   expect(fetched(world)).toBe(1)
   // The groups had no coordinator while the topic was deleted and created anew.
   ids.set('orders', 'AAAAAAAAAAAAAAAAAAAAAg')
@@ -247,7 +226,7 @@ test('what was committed for a deleted topic does not count for another one of i
   expect(fetched(world)).toBe(-1)
   const all = { groupId: 'g', topics: null, requireStable: false }
   expect(world.coordinator.fetchOffsets(all).topics).toEqual([])
-  await world.wait(world.coordinator.commitOffsets(committing(2, { partition: 1 })))
+  await world.commit(2, { partition: 1 })
   world.coordinator.topicDeleted('orders')
   await world.clock.run(500)
   expect(world.coordinator.fetchOffsets(all).topics).toMatchObject([
@@ -259,8 +238,8 @@ test('a group that is larger than allowed when it is loaded has to rebalance', a
   const world = await new World().start()
   await stableGroup(world, 3)
   const smaller = new World({ config: { maxSize: 2 } })
-  for (const { bytes } of world.log.partition(0).batches) smaller.log.put(0, bytes)
-  smaller.log.replicate(0)
+  for (const { bytes } of world.log.batches) smaller.log.put(bytes)
+  smaller.log.replicate()
   await smaller.start()
   expect(smaller.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
 })
@@ -294,8 +273,8 @@ test('a stored group that has a member twice is not served', async () => {
     currentStateTimestampMs: 1,
     members: [member, member],
   }
-  world.log.put(0, encodeGroupRecords([{ kind: 'group', groupId: 'g', value }], 1))
-  world.log.replicate(0)
+  world.log.put(encodeGroupRecords([{ kind: 'group', groupId: 'g', value }], 1))
+  world.log.replicate()
   await world.start()
   expect(fetched(world)).toBe(errorCodes.NOT_COORDINATOR)
 })

@@ -1,21 +1,19 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { joining, joinWithId, stableGroup, subscription, syncing, text } from './requests.ts'
-import { World } from './world.ts'
+import { beating, subscription, text } from './requests.ts'
+import { joinWithId, stableGroup, World } from './world.ts'
 
 const range = { name: 'range', metadata: subscription('a') }
 const sticky = { name: 'sticky', metadata: subscription('b') }
 
 test('a member without an id is given one and joins with it', async () => {
   const world = await new World().start()
-  const first = await world.wait(world.coordinator.joinGroup(joining()))
+  const first = await world.join()
   expect(first.errorCode).toBe(errorCodes.MEMBER_ID_REQUIRED)
   expect(first.memberId).toMatch(
     /^client-[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/,
   )
-  const joined = await world.wait(
-    world.coordinator.joinGroup(joining({ memberId: first.memberId })),
-  )
+  const joined = await world.join({ memberId: first.memberId })
   expect(joined).toMatchObject({
     errorCode: errorCodes.NONE,
     generationId: 1,
@@ -28,19 +26,17 @@ test('a member without an id is given one and joins with it', async () => {
 
 test('a client of JoinGroup v3 and older is taken in one step', async () => {
   const world = await new World().start()
-  const joined = await world.wait(
-    world.coordinator.joinGroup(joining({ requireKnownMemberId: false })),
-  )
+  const joined = await world.join({ requireKnownMemberId: false })
   expect(joined).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
 
-test('an id that nobody gave out, or whose time is over, is unknown', async () => {
+test('a member id that was never given out, or has expired, is unknown', async () => {
   const world = await new World().start()
-  const guessed = await world.wait(world.coordinator.joinGroup(joining({ memberId: 'guessed' })))
+  const guessed = await world.join({ memberId: 'guessed' })
   expect(guessed.errorCode).toBe(errorCodes.UNKNOWN_MEMBER_ID)
-  const { memberId } = await world.wait(world.coordinator.joinGroup(joining()))
+  const { memberId } = await world.join()
   await world.clock.run(10_001)
-  const late = await world.wait(world.coordinator.joinGroup(joining({ memberId })))
+  const late = await world.join({ memberId })
   expect(late.errorCode).toBe(errorCodes.UNKNOWN_MEMBER_ID)
   expect(world.coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
 })
@@ -93,7 +89,7 @@ test.each([
   ],
 ])('JoinGroup with %s is refused', async (_what, change, errorCode) => {
   const world = await new World().start()
-  const response = await world.wait(world.coordinator.joinGroup(joining(change)))
+  const response = await world.join(change)
   expect(response.errorCode).toBe(errorCode)
   expect(world.coordinator.status().groupsByState.Empty).toBe(0)
 })
@@ -110,11 +106,9 @@ test.each([
 test('a member that shares no protocol with the others, or is of another type, is refused', async () => {
   const world = await new World().start()
   await stableGroup(world, 1, { protocols: [range] })
-  const other = await world.wait(world.coordinator.joinGroup(joining({ protocols: [sticky] })))
+  const other = await world.join({ protocols: [sticky] })
   expect(other.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
-  const connect = await world.wait(
-    world.coordinator.joinGroup(joining({ protocolType: 'connect', protocols: [range] })),
-  )
+  const connect = await world.join({ protocolType: 'connect', protocols: [range] })
   expect(connect.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
 })
 
@@ -143,10 +137,10 @@ test('the first rebalance waits while members keep coming, but not beyond the re
   members.push(await joinWithId(world, { rebalanceTimeoutMs: 7000 }))
   await world.clock.run(2000)
   members.push(await joinWithId(world, { rebalanceTimeoutMs: 7000 }))
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
   await world.clock.run(2500)
   members.push(await joinWithId(world, { rebalanceTimeoutMs: 7000 }))
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
   await world.clock.run(550)
   const responses = await world.wait(Promise.all(members.map(member => member.joined)))
   expect(responses.map(response => response.generationId)).toEqual([1, 1, 1, 1])
@@ -154,15 +148,13 @@ test('the first rebalance waits while members keep coming, but not beyond the re
 
 test('a second member makes the first one join again; both are in the next generation', async () => {
   const world = await new World().start()
-  const { memberIds } = await stableGroup(world, 1)
-  const [first = ''] = memberIds
+  const { memberId: first } = await stableGroup(world, 1)
   const second = await joinWithId(world)
   await world.clock.run(10)
-  const beat = { groupId: 'g', generationId: 1, memberId: first, groupInstanceId: null }
-  expect(await world.wait(world.coordinator.heartbeat(beat))).toEqual({
-    errorCode: errorCodes.REBALANCE_IN_PROGRESS,
-  })
-  const again = world.coordinator.joinGroup(joining({ memberId: first }))
+  expect(await world.heartbeat({ generationId: 1, memberId: first })).toBe(
+    errorCodes.REBALANCE_IN_PROGRESS,
+  )
+  const again = world.sendJoin({ memberId: first })
   const [leader, follower] = await world.wait(Promise.all([again, second.joined]))
   expect(leader).toMatchObject({ generationId: 2, leader: first })
   expect(follower).toMatchObject({ generationId: 2, leader: first, members: [] })
@@ -176,28 +168,22 @@ test('members that do not join in time are dropped, and the group goes on withou
     rebalanceTimeoutMs: 20_000,
   })
   const [first = '', second = ''] = memberIds
-  const again = world.coordinator.joinGroup(joining({ memberId: first, sessionTimeoutMs: 60_000 }))
+  const again = world.sendJoin({ memberId: first, sessionTimeoutMs: 60_000 })
   await world.clock.run(19_000)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
   expect(await world.wait(again)).toMatchObject({ errorCode: errorCodes.NONE, generationId: 2 })
-  const late = await world.wait(world.coordinator.joinGroup(joining({ memberId: second })))
+  const late = await world.join({ memberId: second })
   expect(late.errorCode).toBe(errorCodes.UNKNOWN_MEMBER_ID)
 })
 
 test('a member whose session expires leaves a stable group to the others', async () => {
   const world = await new World().start()
-  const { memberIds } = await stableGroup(world, 2)
-  const [first = ''] = memberIds
+  const { memberId: first } = await stableGroup(world, 2)
   for (let beat = 0; beat < 4; beat++) {
     await world.clock.run(3000)
-    void world.coordinator.heartbeat({
-      groupId: 'g',
-      generationId: 1,
-      memberId: first,
-      groupInstanceId: null,
-    })
+    void world.coordinator.heartbeat(beating({ generationId: 1, memberId: first }))
   }
-  const joined = await world.wait(world.coordinator.joinGroup(joining({ memberId: first })))
+  const joined = await world.join({ memberId: first })
   expect(joined).toMatchObject({ generationId: 2, leader: first })
   expect(joined.members).toHaveLength(1)
 })
@@ -208,12 +194,10 @@ test('a client that vanishes between JoinGroup and SyncGroup does not hold the o
   const follower = await joinWithId(world, { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 15_000 })
   const { generationId } = await world.wait(follower.joined)
   expect((await leader.joined).leader).toBe(leader.memberId)
-  const sync = world.coordinator.syncGroup(syncing({ generationId, memberId: follower.memberId }))
+  const sync = world.sendSync({ generationId, memberId: follower.memberId })
   await world.clock.run(14_000)
   expect(await world.wait(sync)).toMatchObject({ errorCode: errorCodes.REBALANCE_IN_PROGRESS })
-  const again = await world.wait(
-    world.coordinator.joinGroup(joining({ memberId: follower.memberId })),
-  )
+  const again = await world.join({ memberId: follower.memberId })
   expect(again).toMatchObject({ generationId: generationId + 1, leader: follower.memberId })
 })
 
@@ -221,44 +205,43 @@ test('a JoinGroup that is repeated because its answer got lost changes nothing',
   const world = await new World().start()
   const { memberId, joined } = await joinWithId(world)
   const answer = await world.wait(joined)
-  expect(await world.wait(world.coordinator.joinGroup(joining({ memberId })))).toEqual(answer)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('CompletingRebalance')
+  expect(await world.join({ memberId })).toEqual(answer)
+  expect(world.groupState).toBe('CompletingRebalance')
 })
 
 test('in a stable group a follower that joins again unchanged gets its generation, a leader a new one', async () => {
   const world = await new World().start()
   const { memberIds, generationId, leader } = await stableGroup(world, 2)
   const follower = memberIds.find(memberId => memberId !== leader) ?? ''
-  const unchanged = await world.wait(world.coordinator.joinGroup(joining({ memberId: follower })))
+  const unchanged = await world.join({ memberId: follower })
   expect(unchanged).toMatchObject({ generationId, leader, members: [] })
-  void world.coordinator.joinGroup(joining({ memberId: leader }))
+  void world.sendJoin({ memberId: leader })
   await world.clock.run(10)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
 })
 
 test('a follower with changed metadata brings about a rebalance', async () => {
   const world = await new World().start()
   const { memberIds, leader } = await stableGroup(world, 2)
   const follower = memberIds.find(memberId => memberId !== leader) ?? ''
-  void world.coordinator.joinGroup(joining({ memberId: follower, protocols: [range] }))
+  void world.sendJoin({ memberId: follower, protocols: [range] })
   await world.clock.run(10)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
 })
 
-test('a full group takes nobody in', async () => {
+test('a full group refuses new members', async () => {
   const world = await new World({ config: { maxSize: 2 } }).start()
   await stableGroup(world, 2)
-  const third = await world.wait(world.coordinator.joinGroup(joining()))
+  const third = await world.join()
   expect(third).toMatchObject({ errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, memberId: '' })
 })
 
 test('of too many members that join at once, some are turned away and the rest get a generation', async () => {
   const world = await new World({ config: { maxSize: 2, initialRebalanceDelayMs: 1000 } }).start()
   const members = []
-  for (let each = 0; each < 4; each++)
-    members.push(await world.wait(world.coordinator.joinGroup(joining())))
+  for (let each = 0; each < 4; each++) members.push(await world.join())
   const responses = await world.wait(
-    Promise.all(members.map(({ memberId }) => world.coordinator.joinGroup(joining({ memberId })))),
+    Promise.all(members.map(({ memberId }) => world.sendJoin({ memberId }))),
   )
   const { NONE, GROUP_MAX_SIZE_REACHED } = errorCodes
   const codes = responses.map(response => response.errorCode)
@@ -269,7 +252,7 @@ test('ids that are asked for and not used are bounded', async () => {
   const world = await new World().start()
   const codes = new Map<number, number>()
   for (let each = 0; each < 10_001; each++) {
-    const { errorCode } = await world.coordinator.joinGroup(joining())
+    const { errorCode } = await world.sendJoin()
     codes.set(errorCode, (codes.get(errorCode) ?? 0) + 1)
   }
   expect(Object.fromEntries(codes)).toEqual({
@@ -284,44 +267,39 @@ test('a new member that is parked for five minutes is told to begin anew', async
   await stableGroup(world, 1, slow)
   const { joined } = await joinWithId(world, slow)
   await world.clock.run(299_000)
-  expect(world.coordinator.describeGroup('g').groupState).toBe('PreparingRebalance')
+  expect(world.groupState).toBe('PreparingRebalance')
   expect(await world.wait(joined, 2000)).toMatchObject({ errorCode: errorCodes.UNKNOWN_MEMBER_ID })
 })
 
-test('nobody hears of a generation that the log refused', async () => {
+test('no member learns of a generation that the log refused', async () => {
   const world = await new World().start()
-  const { memberId } = await world.wait(world.coordinator.joinGroup(joining()))
+  const { memberId } = await world.join()
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
-  const refused = await world.wait(world.coordinator.joinGroup(joining({ memberId })))
+  const refused = await world.join({ memberId })
   expect(refused).toMatchObject({
     errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE,
     generationId: -1,
   })
-  world.log.faults.refuse = () => 0
-  const joined = await world.wait(world.coordinator.joinGroup(joining({ memberId })))
+  world.log.faults.refuse = () => errorCodes.NONE
+  const joined = await world.join({ memberId })
   expect(joined).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
 
-test('nobody is kept waiting for a log that does not decide; the generation begins when it does', async () => {
+test('requests time out while the record of a generation is not committed, and the generation begins once it is', async () => {
   const world = await new World().start()
-  const { memberId } = await world.wait(world.coordinator.joinGroup(joining()))
+  const { memberId } = await world.join()
   world.log.faults.delayMs = () => null
-  const joined = world.coordinator.joinGroup(joining({ memberId }))
-  const beat = world.coordinator.heartbeat({
-    groupId: 'g',
-    generationId: 0,
-    memberId,
-    groupInstanceId: null,
-  })
+  const joined = world.sendJoin({ memberId })
+  const beat = world.coordinator.heartbeat(beating({ generationId: 0, memberId }))
   await world.clock.run(5001)
   expect(await world.wait(joined)).toMatchObject({
     errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE,
   })
   expect(await world.wait(beat)).toEqual({ errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE })
-  const meanwhile = await world.wait(world.coordinator.joinGroup(joining({ memberId })))
+  const meanwhile = await world.join({ memberId })
   expect(meanwhile.errorCode).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(1)
-  const again = await world.wait(world.coordinator.joinGroup(joining({ memberId })))
+  const again = await world.join({ memberId })
   expect(again).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1, leader: memberId })
 })

@@ -13,7 +13,7 @@ const rebalanceTimeoutMs = 8000
 /**
  * What must hold (ids as in docs/invariants.md), noted by the clients and checked at once:
  * G1 one owner per partition and generation · G2 a generation has one leader and never comes again · G3 only the
- * current generation commits · G4 no acknowledged offset is lost or goes back · G6 nobody is stuck · G8 one live member
+ * current generation commits · G4 no acknowledged offset is lost or goes back · G6 no member hangs · G8 one live member
  * per instance · G9 the log says what the coordinator says.
  */
 class History {
@@ -37,7 +37,7 @@ class History {
     const key = `${generationId}/${partition}`
     const owner = this.#owners.get(key)
     if (owner !== undefined && owner !== client)
-      this.wrong.push(`G1: ${key} is of ${owner} and ${client}`)
+      this.wrong.push(`G1: ${key} is owned by ${owner} and ${client}`)
     this.#owners.set(key, client)
   }
 }
@@ -211,7 +211,7 @@ function checkOffsets(world: World, history: History, when: string): void {
 function checkLog(world: World, history: History): StoredGroups {
   const stored = new StoredGroups()
   let generation = 0
-  for (const record of world.log.records(0)) {
+  for (const record of world.log.records()) {
     stored.replay(record)
     if (record.kind === 'group') {
       const next = record.value?.generation ?? 0
@@ -246,7 +246,7 @@ async function life(
     return faults.chance(1, 2) ? null : faults.between(100, 7000)
   }
   world.log.faults.refuse = () =>
-    !isHealed && faults.chance(1, 60) ? errorCodes.NOT_ENOUGH_REPLICAS : 0
+    !isHealed && faults.chance(1, 60) ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.NONE
   await world.start()
   const history = new History()
   const clients: Client[] = []
@@ -271,17 +271,17 @@ async function life(
     else if (dice === 3) random.pick(living).isAlive = false
     else if (dice === 4) void random.pick(living).leave()
     else if (dice <= 6) {
-      const { highWatermark } = world.log.partition(0)
-      const keepTo = random.between(highWatermark, world.log.endOffset(0))
+      const { highWatermark } = world.log
+      const keepTo = random.between(highWatermark, world.log.endOffset())
       world.elect(random.between(0, 2), { keepTo, knownTo: random.between(0, highWatermark) })
     }
     await world.clock.run(random.between(50, 3000))
-    if (random.chance(2, 3)) world.log.replicate(0)
+    if (random.chance(2, 3)) world.log.replicate()
     await settled()
     checkOffsets(world, history, `step ${step}`)
   }
   isHealed = true
-  world.log.replicate(0)
+  world.log.replicate()
   await world.clock.run(4 * (sessionTimeoutMs + rebalanceTimeoutMs) + 30_000)
   const living = clients.filter(client => client.isAlive)
   const described = world.coordinator.describeGroup('g')
@@ -335,7 +335,7 @@ function checkReplay(world: World, history: History, stored: StoredGroups): void
 
 const seeds = 150
 
-test(`groups keep their promises through crashes, partings and fail-overs (${seeds} seeds)`, async () => {
+test(`groups keep their promises through crashes, leaving members and fail-overs (${seeds} seeds)`, async () => {
   let generations = 0
   let commits = 0
   for (let seed = 1; seed <= seeds; seed++) {

@@ -1,7 +1,11 @@
 import { decodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { decodeGroupRecord, encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
-import type { GroupRecord } from '../src/group/records.ts'
+import {
+  decodeGroupRecord,
+  encodeGroupRecord,
+  encodeGroupRecords,
+  type GroupRecord,
+} from '../src/group/records.ts'
 import { javaHashCode, partitionFor } from '../src/partition-for.ts'
 import { text } from './requests.ts'
 

@@ -1,11 +1,12 @@
 import { encodeConsumerSubscription } from '@trimaran/protocol'
+import type { GroupRecord } from '../src/group/records.ts'
 import type {
   CommitOffsetsRequest,
+  CommitOffsetsResponse,
+  HeartbeatRequest,
   JoinGroupRequest,
-  JoinGroupResponse,
   SyncGroupRequest,
 } from '../src/index.ts'
-import type { World } from './world.ts'
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
 
@@ -59,58 +60,22 @@ export const committing = (
   }
 }
 
-/** Joins with an id, as clients since v4 do: two requests. */
-export async function joinWithId(
-  world: World,
-  change: Partial<JoinGroupRequest> = {},
-): Promise<{
-  readonly memberId: string
-  readonly joined: Promise<JoinGroupResponse>
-}> {
-  const { memberId } = await world.wait(world.coordinator.joinGroup(joining(change)))
-  return { memberId, joined: world.coordinator.joinGroup(joining({ ...change, memberId })) }
-}
+export const beating = (change: Partial<HeartbeatRequest>): HeartbeatRequest => ({
+  groupId: 'g',
+  generationId: 1,
+  memberId: '',
+  groupInstanceId: null,
+  ...change,
+})
 
-/** A stable group of `count` dynamic members; each is assigned its index as a text. */
-export async function stableGroup(
-  world: World,
-  count: number,
-  change: Partial<JoinGroupRequest> = {},
-): Promise<{
-  readonly memberIds: string[]
-  readonly generationId: number
-  readonly leader: string
-}> {
-  const memberIds: string[] = []
-  for (let each = 0; each < count; each++) {
-    memberIds.push((await world.wait(world.coordinator.joinGroup(joining(change)))).memberId)
-  }
-  const responses = await world.wait(
-    Promise.all(
-      memberIds.map(memberId => world.coordinator.joinGroup(joining({ ...change, memberId }))),
-    ),
-  )
-  const { generationId, leader } = responses[0] as JoinGroupResponse
-  await world.wait(
-    Promise.all(
-      memberIds.map(memberId =>
-        world.coordinator.syncGroup(
-          syncing({
-            groupId: change.groupId ?? 'g',
-            protocolType: change.protocolType ?? 'consumer',
-            generationId,
-            memberId,
-            assignments:
-              memberId === leader
-                ? memberIds.map((each, index) => ({
-                    memberId: each,
-                    assignment: text(`part ${index}`),
-                  }))
-                : [],
-          }),
-        ),
-      ),
-    ),
-  )
-  return { memberIds, generationId, leader }
-}
+/** The error code of the first partition. */
+export const commitCode = ({ topics }: CommitOffsetsResponse) => topics[0]?.partitions[0]?.errorCode
+
+/** The record of an offset that group `g` has committed for `orders`. */
+export const offsetRecord = (partition: number, offset: number, metadata = ''): GroupRecord => ({
+  kind: 'offset',
+  groupId: 'g',
+  topic: 'orders',
+  partition,
+  value: { offset, leaderEpoch: -1, metadata, commitTimestampMs: 1, expireTimestampMs: -1 },
+})

@@ -1,102 +1,81 @@
-import { must, Prng } from '@trimaran/common'
-import type { LogEvent } from '@trimaran/common'
-import { SimClock, settled } from '@trimaran/common/testing/sim-clock'
-import { decodeBatch, forEachBatch, stampBatch } from '@trimaran/protocol'
-import { GroupCoordinator } from '../src/index.ts'
-import type { AppendOutcome, GroupConfig, LogBounds, OffsetsLog } from '../src/index.ts'
-import { decodeGroupRecord } from '../src/group/records.ts'
-import type { GroupRecord } from '../src/group/records.ts'
+import { concatBytes, type LogEvent, must, Prng } from '@trimaran/common'
+import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import { decodeBatch, errorCodes, forEachBatch, stampBatch } from '@trimaran/protocol'
+import { decodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
+import {
+  type AppendOutcome,
+  type GroupConfig,
+  GroupCoordinator,
+  type HeartbeatRequest,
+  type JoinGroupRequest,
+  type JoinGroupResponse,
+  type LeaveGroupRequest,
+  type LogBounds,
+  type OffsetsLog,
+  type SyncGroupRequest,
+} from '../src/index.ts'
+import { beating, commitCode, committing, joining, syncing, text } from './requests.ts'
 
-interface SimPartition {
-  batches: { readonly baseOffset: number; readonly endOffset: number; readonly bytes: Uint8Array }[]
-  logStartOffset: number
-  /** The high watermark of the leader. That of a new leader may be behind what is committed. */
-  highWatermark: number
-  committed: number
-  leader: number
-  epoch: number
-  waiting: {
-    readonly endOffset: number
-    readonly baseOffset: number
-    readonly settle: (outcome: AppendOutcome) => void
-  }[]
-}
+const messageBytesMax = 1 << 20
 
-export interface Faults {
+interface Faults {
   /** Replication of a batch takes this long; null: it hangs until `replicate`. */
   delayMs: () => number | null
-  /** A Kafka error code that appends are refused with; 0: none. */
+  /** A Kafka error code that refuses an append, or NONE to accept it. */
   refuse: () => number
 }
 
-/** The partitions of `__consumer_offsets`, replicated to all nodes, led by one. */
-export class SimLog {
+/** One partition of `__consumer_offsets`, replicated to all nodes and led by one. */
+class SimLog {
   readonly clock: SimClock
-  readonly faults: Faults = { delayMs: () => 0, refuse: () => 0 }
-  readonly partitions: SimPartition[]
-  readonly maxMessageBytes = 1 << 20
+  readonly faults: Faults = { delayMs: () => 0, refuse: () => errorCodes.NONE }
+  batches: { baseOffset: number; endOffset: number; bytes: Uint8Array }[] = []
+  waiting: { baseOffset: number; endOffset: number; settle: (outcome: AppendOutcome) => void }[] =
+    []
+  /** The high watermark of the leader. That of a new leader may be behind what is committed. */
+  highWatermark = 0
+  committed = 0
+  leader = -1
+  epoch = 0
 
-  constructor(clock: SimClock, partitionCount: number) {
+  constructor(clock: SimClock) {
     this.clock = clock
-    this.partitions = Array.from({ length: partitionCount }, () => ({
-      batches: [],
-      logStartOffset: 0,
-      highWatermark: 0,
-      committed: 0,
-      leader: -1,
-      epoch: 0,
-      waiting: [],
-    }))
   }
 
-  partition(index: number): SimPartition {
-    return must(this.partitions[index], 'a partition')
-  }
-
-  endOffset(index: number): number {
-    const { batches, logStartOffset } = this.partition(index)
-    return batches.at(-1)?.endOffset ?? logStartOffset
+  endOffset(): number {
+    return this.batches.at(-1)?.endOffset ?? 0
   }
 
   /** All in-sync replicas have everything now. */
-  replicate(index: number): void {
-    this.advance(index, this.endOffset(index))
+  replicate(): void {
+    this.advance(this.endOffset())
   }
 
-  advance(index: number, highWatermark: number): void {
-    const partition = this.partition(index)
-    partition.highWatermark = Math.max(
-      partition.highWatermark,
-      Math.min(highWatermark, this.endOffset(index)),
-    )
-    partition.committed = Math.max(partition.committed, partition.highWatermark)
-    const due = partition.waiting.filter(each => each.endOffset <= partition.highWatermark)
-    partition.waiting = partition.waiting.filter(each => each.endOffset > partition.highWatermark)
+  advance(highWatermark: number): void {
+    this.highWatermark = Math.max(this.highWatermark, Math.min(highWatermark, this.endOffset()))
+    this.committed = Math.max(this.committed, this.highWatermark)
+    const due = this.waiting.filter(each => each.endOffset <= this.highWatermark)
+    this.waiting = this.waiting.filter(each => each.endOffset > this.highWatermark)
     for (const { baseOffset, settle: done } of due) done({ kind: 'committed', baseOffset })
   }
 
   /** Another node leads, with at least what is committed and at most what is in the log. */
   lead(
-    index: number,
     node: number,
     options: { readonly keepTo?: number; readonly knownTo?: number } = {},
   ): number {
-    const partition = this.partition(index)
-    const keepTo = Math.max(options.keepTo ?? this.endOffset(index), partition.committed)
-    partition.batches = partition.batches.filter(batch => batch.endOffset <= keepTo)
-    partition.highWatermark = Math.min(
-      options.knownTo ?? partition.highWatermark,
-      partition.highWatermark,
-    )
-    partition.leader = node
-    partition.epoch++
-    for (const { settle: done } of partition.waiting.splice(0)) done({ kind: 'lost' })
-    return partition.epoch
+    const keepTo = Math.max(options.keepTo ?? this.endOffset(), this.committed)
+    this.batches = this.batches.filter(batch => batch.endOffset <= keepTo)
+    this.highWatermark = Math.min(options.knownTo ?? this.highWatermark, this.highWatermark)
+    this.leader = node
+    this.epoch++
+    for (const { settle: done } of this.waiting.splice(0)) done({ kind: 'lost' })
+    return this.epoch
   }
 
-  records(index: number): GroupRecord[] {
+  records(): GroupRecord[] {
     const records: GroupRecord[] = []
-    for (const { bytes } of this.partition(index).batches) {
+    for (const { bytes } of this.batches) {
       forEachBatch(bytes, (_header, at) => {
         for (const { key, value } of decodeBatch(bytes, at).records) {
           const record = key === null ? null : decodeGroupRecord(key, value)
@@ -107,69 +86,58 @@ export class SimLog {
     return records
   }
 
-  put(index: number, bytes: Uint8Array, baseOffset: number = this.endOffset(index)): void {
-    stampBatch(bytes, 0, baseOffset, this.partition(index).epoch)
+  put(bytes: Uint8Array, baseOffset: number = this.endOffset()): void {
+    stampBatch(bytes, 0, baseOffset, this.epoch)
     forEachBatch(bytes, header => {
-      this.partition(index).batches.push({ baseOffset, endOffset: header.lastOffset + 1, bytes })
+      this.batches.push({ baseOffset, endOffset: header.lastOffset + 1, bytes })
     })
   }
 
   of(node: number): OffsetsLog {
     return {
-      append: (index, epoch, batch) => this.#append(node, index, epoch, batch),
-      read: async (index, from, maxBytes) => this.#read(node, index, from, maxBytes),
-      bounds: (index, epoch) => this.#bounds(node, index, epoch),
+      append: (_partition, epoch, batch) => this.#append(node, epoch, batch),
+      read: async (_partition, from, maxBytes) => this.#read(node, from, maxBytes),
+      bounds: (_partition, epoch) => this.#bounds(node, epoch),
     }
   }
 
-  #append(node: number, index: number, epoch: number, batch: Uint8Array): Promise<AppendOutcome> {
-    const partition = this.partition(index)
-    if (partition.leader !== node || partition.epoch !== epoch)
-      return Promise.resolve({ kind: 'lost' })
-    const errorCode = batch.length > this.maxMessageBytes ? 10 : this.faults.refuse()
-    if (errorCode !== 0) return Promise.resolve({ kind: 'refused', errorCode })
-    const baseOffset = this.endOffset(index)
-    this.put(index, batch, baseOffset)
-    const endOffset = this.endOffset(index)
+  #append(node: number, epoch: number, batch: Uint8Array): Promise<AppendOutcome> {
+    if (this.leader !== node || this.epoch !== epoch) return Promise.resolve({ kind: 'lost' })
+    const errorCode =
+      batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.refuse()
+    if (errorCode !== errorCodes.NONE) return Promise.resolve({ kind: 'refused', errorCode })
+    const baseOffset = this.endOffset()
+    this.put(batch, baseOffset)
+    const endOffset = this.endOffset()
     const delayMs = this.faults.delayMs()
     if (delayMs !== null) {
       this.clock.wakeAt(this.clock.monotonicMs() + delayMs, () => {
-        if (partition.epoch === epoch) this.advance(index, endOffset)
+        if (this.epoch === epoch) this.advance(endOffset)
       })
     }
-    return new Promise(resolve =>
-      partition.waiting.push({ baseOffset, endOffset, settle: resolve }),
-    )
+    return new Promise(resolve => this.waiting.push({ baseOffset, endOffset, settle: resolve }))
   }
 
-  #read(node: number, index: number, from: number, maxBytes: number): Uint8Array | null {
-    const partition = this.partition(index)
-    if (partition.leader !== node) return null
+  #read(node: number, from: number, maxBytes: number): Uint8Array | null {
+    if (this.leader !== node) return null
     const parts: Uint8Array[] = []
     let size = 0
-    for (const { endOffset, bytes } of partition.batches) {
-      if (endOffset <= from || endOffset > partition.highWatermark) continue
+    for (const { endOffset, bytes } of this.batches) {
+      if (endOffset <= from || endOffset > this.highWatermark) continue
       if (parts.length > 0 && size + bytes.length > maxBytes) break
       parts.push(bytes)
       size += bytes.length
     }
-    const joined = new Uint8Array(size)
-    let at = 0
-    for (const part of parts) {
-      joined.set(part, at)
-      at += part.length
-    }
-    return joined
+    return concatBytes(parts)
   }
 
-  #bounds(node: number, index: number, epoch: number): LogBounds | null {
-    const { leader, epoch: current, logStartOffset, highWatermark } = this.partition(index)
-    if (leader !== node || epoch !== current) return null
-    return { logStartOffset, highWatermark, logEndOffset: this.endOffset(index) }
+  #bounds(node: number, epoch: number): LogBounds | null {
+    if (this.leader !== node || this.epoch !== epoch) return null
+    return { logStartOffset: 0, highWatermark: this.highWatermark, logEndOffset: this.endOffset() }
   }
 }
 
-export const testConfig: GroupConfig = {
+const testConfig: GroupConfig = {
   topicIdOf: () => undefined,
   offsetsPartitionCount: () => 1,
   minSessionTimeoutMs: 6000,
@@ -183,7 +151,7 @@ export const testConfig: GroupConfig = {
   offsetsLoadBufferBytes: 4096,
 }
 
-/** One partition, some nodes; node 0 leads at first. */
+/** The coordinators of some nodes share one partition. Node 0 leads it at first. */
 export class World {
   readonly clock = new SimClock()
   readonly log: SimLog
@@ -199,7 +167,7 @@ export class World {
       readonly config?: Partial<GroupConfig>
     } = {},
   ) {
-    this.log = new SimLog(this.clock, 1)
+    this.log = new SimLog(this.clock)
     const logEvent: LogEvent = (level, phrase, fields) =>
       void this.events.push({ level, phrase, fields })
     this.coordinators = Array.from(
@@ -220,7 +188,7 @@ export class World {
   }
 
   elect(node: number, options: { readonly keepTo?: number; readonly knownTo?: number } = {}): void {
-    const epoch = this.log.lead(0, node, options)
+    const epoch = this.log.lead(node, options)
     const old = this.leader
     this.leader = node
     if (old !== node) this.coordinators[old]?.resigned(0)
@@ -233,6 +201,49 @@ export class World {
     return this
   }
 
+  /** The state of group `g`. */
+  get groupState(): string {
+    return this.coordinator.describeGroup('g').groupState
+  }
+
+  // A method that begins with `send` lets no time pass. The others run the clock until the response is there.
+
+  sendJoin(change: Partial<JoinGroupRequest> = {}) {
+    return this.coordinator.joinGroup(joining(change))
+  }
+
+  sendSync(change: Partial<SyncGroupRequest>) {
+    return this.coordinator.syncGroup(syncing(change))
+  }
+
+  join(change: Partial<JoinGroupRequest> = {}) {
+    return this.wait(this.sendJoin(change))
+  }
+
+  sync(change: Partial<SyncGroupRequest>) {
+    return this.wait(this.sendSync(change))
+  }
+
+  /** Returns the error code. */
+  async heartbeat(change: Partial<HeartbeatRequest>) {
+    return (await this.wait(this.coordinator.heartbeat(beating(change)))).errorCode
+  }
+
+  /** Returns the error code of the first partition. */
+  async commit(...request: Parameters<typeof committing>) {
+    return commitCode(await this.wait(this.coordinator.commitOffsets(committing(...request))))
+  }
+
+  leave(leaving: readonly Partial<LeaveGroupRequest['members'][number]>[], groupId = 'g') {
+    const members = leaving.map(member => ({
+      memberId: '',
+      groupInstanceId: null,
+      reason: null,
+      ...member,
+    }))
+    return this.wait(this.coordinator.leaveGroup({ groupId, members }))
+  }
+
   /** Runs time until the promise settles. */
   async wait<T>(promise: Promise<T>, maxMs = 600_000): Promise<T> {
     let outcome: { readonly value: T } | undefined
@@ -242,4 +253,43 @@ export class World {
       await this.clock.run(5)
     return must(outcome, 'an answer in time').value
   }
+}
+
+/** Joins with an id, as clients since v4 do: two requests. */
+export async function joinWithId(world: World, change: Partial<JoinGroupRequest> = {}) {
+  const { memberId } = await world.join(change)
+  return { memberId, joined: world.sendJoin({ ...change, memberId }) }
+}
+
+/** Forms a stable group of dynamic members, each assigned its index as a text. `memberId` is the first of them. */
+export async function stableGroup(
+  world: World,
+  count: number,
+  change: Partial<JoinGroupRequest> = {},
+) {
+  const memberIds: string[] = []
+  for (let each = 0; each < count; each++) {
+    memberIds.push((await world.join(change)).memberId)
+  }
+  const responses = await world.wait(
+    Promise.all(memberIds.map(memberId => world.sendJoin({ ...change, memberId }))),
+  )
+  const { generationId, leader } = responses[0] as JoinGroupResponse
+  const { groupId = 'g', protocolType = 'consumer' } = change
+  const parts = memberIds.map((memberId, at) => ({ memberId, assignment: text(`part ${at}`) }))
+  const syncs = memberIds.map(memberId => {
+    const assignments = memberId === leader ? parts : []
+    return world.sendSync({ groupId, protocolType, generationId, memberId, assignments })
+  })
+  await world.wait(Promise.all(syncs))
+  return { memberIds, memberId: must(memberIds[0], 'a member'), generationId, leader }
+}
+
+/** Two members have their generation, and neither has sent SyncGroup. */
+export async function joinedPair() {
+  const world = await new World({ config: { initialRebalanceDelayMs: 100 } }).start()
+  const leader = await joinWithId(world)
+  const follower = await joinWithId(world)
+  const { generationId } = await world.wait(leader.joined)
+  return { world, leader, follower, generationId }
 }

@@ -37,7 +37,7 @@ export const groupMutations = {
   },
   B42: {
     row: 'B42',
-    rule: 'who leaves between JoinGroup and SyncGroup keeps the others waiting (KAFKA-12890)',
+    rule: 'a member that leaves between JoinGroup and SyncGroup keeps the others waiting (KAFKA-12890)',
     edits: [
       rebalance(
         `    case 'Stable':
@@ -57,7 +57,7 @@ export const groupMutations = {
   },
   B44: {
     row: 'B44',
-    rule: 'a broker that leads no longer goes on as coordinator (KAFKA-9235)',
+    rule: 'a broker that has lost the leadership goes on as coordinator (KAFKA-9235)',
     edits: [
       groups(
         'if (topicName === consumerOffsetsTopic) this.coordinator.resigned(partition)',
@@ -92,8 +92,8 @@ export const groupMutations = {
     rule: 'members of earlier generations commit offsets',
     edits: [
       offsets(
-        'const errorCode = group.checkGeneration(request)\n  if (errorCode !== errorCodes.NONE) return errorCode\n  // It knows',
-        'return errorCodes.NONE\n  // It knows',
+        'const errorCode = group.checkGeneration(request)\n  if (errorCode !== errorCodes.NONE) return errorCode\n  // This generation',
+        'return errorCodes.NONE\n  // This generation',
       ),
     ],
   },

@@ -4,7 +4,7 @@ import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } fro
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
-/** What tools see of a group. */
+// These functions build the responses of DescribeGroups and ListGroups.
 
 export function describeGroup(group: ClassicGroup): DescribeGroupResponse {
   // The protocol is not settled before the group is stable. Until then members keep their last assignment.
@@ -41,7 +41,7 @@ export const groupError = (
   members: [],
 })
 
-export const classicType = 'classic'
+const classicType = 'classic'
 
 export function listed(group: ClassicGroup): ListGroupsResponse['groups'][number] {
   return {

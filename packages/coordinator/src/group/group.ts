@@ -23,9 +23,9 @@ export class ClassicGroup {
   readonly pendingMembers: Map<string, Timer> = new Map()
   /** Members of the current generation that have not asked for their assignment yet. */
   readonly pendingSync: Set<string> = new Set()
-  /** In PreparingRebalance: when to stop waiting for members. */
+  /** Ends the wait for members in PreparingRebalance. */
   readonly joinTimer: Timer
-  /** Since CompletingRebalance: when to stop waiting for SyncGroup. */
+  /** Ends the wait for SyncGroup requests, which begins with CompletingRebalance. */
   readonly syncTimer: Timer
   protocolType: string | null = null
   leaderId: string | null = null
@@ -52,7 +52,7 @@ export class ClassicGroup {
     return this.#stored.get(this.groupId)
   }
 
-  /** 0 if there was none yet. */
+  /** The number is 0 before the first generation. */
   get generation(): number {
     return this.stored.metadata?.generation ?? 0
   }
@@ -108,12 +108,12 @@ export class ClassicGroup {
   }
 
   add(member: Member): void {
-    assert(!this.#members.has(member.memberId), `member ${member.memberId} is there`)
+    assert(!this.#members.has(member.memberId), `member ${member.memberId} joins twice`)
     if (member.groupInstanceId !== null) {
-      // G8: at most one live member per instance.
+      // An instance has at most one live member (docs/invariants.md, G8).
       assert(
         !this.#memberIdByInstance.has(member.groupInstanceId),
-        `instance ${member.groupInstanceId} is there`,
+        `instance ${member.groupInstanceId} joins twice`,
       )
       this.#memberIdByInstance.set(member.groupInstanceId, member.memberId)
     }

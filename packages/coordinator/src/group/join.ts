@@ -1,19 +1,24 @@
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {
-  maxInstanceIdLength,
-  maxMemberMetadataBytes,
-  maxPendingMembers,
-  maxProtocolsPerMember,
-  maxStoredStringLength,
+  instanceIdLengthMax,
+  memberMetadataBytesMax,
   newMemberJoinTimeoutMs,
+  pendingMembersMax,
+  protocolsPerMemberMax,
+  storedStringLengthMax,
 } from '../config.ts'
 import type { JoinGroupRequest, JoinGroupResponse } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError } from './host.ts'
-import type { GroupHost } from './host.ts'
-import { memberOf, offersSame, ownProtocols, rebalanceTimeoutOf } from './member.ts'
-import type { Member, Reply } from './member.ts'
+import { coordinatorError, type GroupHost } from './host.ts'
+import {
+  type Member,
+  memberOf,
+  offersSame,
+  ownProtocols,
+  rebalanceTimeoutOf,
+  type Reply,
+} from './member.ts'
 import {
   armSession,
   generationRecord,
@@ -43,21 +48,27 @@ export function joinRequestError(
   }
   let metadataBytes = 0
   for (const protocol of protocols) metadataBytes += protocol.metadata.length
-  if (protocols.length > maxProtocolsPerMember || metadataBytes > maxMemberMetadataBytes) {
+  if (protocols.length > protocolsPerMemberMax || metadataBytes > memberMetadataBytesMax) {
     return errorCodes.INVALID_REQUEST
   }
   // The subscription is not checked, because the group's leader reads it. Kafka does not check it either.
   return isStorable(request) ? errorCodes.NONE : errorCodes.INVALID_REQUEST
 }
 
-/** Whether every name in it fits into the record of the group. */
+/** Whether every name in the request fits into the record of the group. */
 function isStorable(request: JoinGroupRequest): boolean {
   const { clientId, clientHost, groupInstanceId, protocolType, protocols } = request
   const names = [clientId, clientHost, protocolType, ...protocols.map(protocol => protocol.name)]
   return (
-    (groupInstanceId?.length ?? 0) <= maxInstanceIdLength &&
-    names.every(name => name.length <= maxStoredStringLength)
+    (groupInstanceId?.length ?? 0) <= instanceIdLengthMax &&
+    names.every(name => name.length <= storedStringLengthMax)
   )
+}
+
+/** A JoinGroup request on its way through the cases below. */
+interface Joining {
+  readonly request: JoinGroupRequest
+  readonly reply: Reply<JoinGroupResponse>
 }
 
 export function join(
@@ -67,17 +78,18 @@ export function join(
   reply: Reply<JoinGroupResponse>,
 ): void {
   const { memberId } = request
+  const joining = { request, reply }
   if (!hasRoomFor(host, group, memberId)) {
     reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ''))
     turnAway(host, group, memberId)
   } else if (!group.supports(request.protocolType, request.protocols)) {
     reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, memberId))
   } else if (memberId === '') {
-    joinNew(host, group, request, reply)
+    joinNew(host, group, joining)
   } else if (request.groupInstanceId === null && takePending(host, group, memberId)) {
-    addMember(host, group, request, { memberId, reply, learnsMemberId: false })
+    addMember(host, group, joining, memberId)
   } else {
-    joinExisting(host, group, request, reply)
+    joinExisting(host, group, joining)
   }
 }
 
@@ -91,7 +103,7 @@ function turnAway(host: GroupHost, group: ClassicGroup, memberId: string): void 
   else if (takePending(host, group, memberId)) maybeCompleteJoin(host, group)
 }
 
-/** Returns whether the member id was given out and has not joined yet. It is used from now on. */
+/** Returns whether the member id was given out and has not joined yet. It stops being pending. */
 export function takePending(host: GroupHost, group: ClassicGroup, memberId: string): boolean {
   const timer = group.pendingMembers.get(memberId)
   if (timer === undefined) return false
@@ -117,22 +129,18 @@ function hasRoomFor(host: GroupHost, group: ClassicGroup, memberId: string): boo
   }
 }
 
-function joinNew(
-  host: GroupHost,
-  group: ClassicGroup,
-  request: JoinGroupRequest,
-  reply: Reply<JoinGroupResponse>,
-): void {
+function joinNew(host: GroupHost, group: ClassicGroup, joining: Joining): void {
+  const { request, reply } = joining
   const memberId = newMemberId(host, request)
   if (request.groupInstanceId !== null) {
     const oldMemberId = group.staticMemberId(request.groupInstanceId)
     if (oldMemberId === undefined) {
-      addMember(host, group, request, { memberId, reply, learnsMemberId: true })
+      addMember(host, group, joining, memberId)
     } else {
-      rejoinStatic(host, group, request, { oldMemberId, memberId, reply })
+      rejoinStatic(host, group, joining, { oldMemberId, memberId })
     }
   } else if (request.requireKnownMemberId) {
-    if (group.pendingMembers.size >= maxPendingMembers) {
+    if (group.pendingMembers.size >= pendingMembersMax) {
       reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ''))
       return
     }
@@ -141,14 +149,14 @@ function joinNew(
     host.timers.arm(timer, request.sessionTimeoutMs)
     reply(joinError(errorCodes.MEMBER_ID_REQUIRED, memberId))
   } else {
-    addMember(host, group, request, { memberId, reply, learnsMemberId: true })
+    addMember(host, group, joining, memberId)
   }
 }
 
 /** Tools show member ids, so an id begins with the name of the instance or client. A random UUID follows. */
 function newMemberId(host: GroupHost, request: JoinGroupRequest): string {
   const bytes = host.random.bytes(16)
-  // A version 4 UUID (RFC 9562), as Java's.
+  // These bits make it a version 4 UUID (RFC 9562), like those of Java.
   bytes[6] = ((bytes[6] ?? 0) & 0x0f) | 0x40
   bytes[8] = ((bytes[8] ?? 0) & 0x3f) | 0x80
   const hex = [...bytes].map(byte => byte.toString(16).padStart(2, '0')).join('')
@@ -166,20 +174,11 @@ function newSession(host: GroupHost, group: ClassicGroup, memberId: string): Mem
   return host.timer(group, () => onSessionDeadline(host, group, memberId))
 }
 
-function addMember(
-  host: GroupHost,
-  group: ClassicGroup,
-  request: JoinGroupRequest,
-  joining: {
-    readonly memberId: string
-    readonly reply: Reply<JoinGroupResponse>
-    readonly learnsMemberId: boolean
-  },
-): void {
-  const { memberId, reply, learnsMemberId } = joining
+function addMember(host: GroupHost, group: ClassicGroup, joining: Joining, memberId: string): void {
+  const { request, reply } = joining
   const member = memberOf(request, memberId, newSession(host, group, memberId))
   member.isNew = true
-  member.parkedJoin = { reply, learnsMemberId }
+  member.parkedJoin = { reply, learnsMemberId: request.memberId === '' }
   if (group.size === 0) group.protocolType = request.protocolType
   group.add(member)
   if (group.initialDelayLeftMs !== null) group.joinedDuringDelay = true
@@ -188,12 +187,8 @@ function addMember(
   maybePrepareRebalance(host, group, `member ${memberId} joins (client's reason: ${reason})`)
 }
 
-function joinExisting(
-  host: GroupHost,
-  group: ClassicGroup,
-  request: JoinGroupRequest,
-  reply: Reply<JoinGroupResponse>,
-): void {
+function joinExisting(host: GroupHost, group: ClassicGroup, joining: Joining): void {
+  const { request, reply } = joining
   const { memberId } = request
   const errorCode = group.checkMember(memberId, request.groupInstanceId)
   if (errorCode !== errorCodes.NONE) {
@@ -203,7 +198,7 @@ function joinExisting(
   const member = group.mustMember(memberId)
   switch (group.state) {
     case 'PreparingRebalance':
-      update(group, member, { request, reply })
+      parkAgain(group, member, joining)
       maybeCompleteJoin(host, group)
       break
     case 'CompletingRebalance':
@@ -211,14 +206,14 @@ function joinExisting(
         // The first response was lost on its way.
         reply(joinResponse(group, member))
       } else {
-        update(group, member, { request, reply })
+        parkAgain(group, member, joining)
         prepareRebalance(host, group, `member ${memberId} changes its metadata`)
       }
       break
     case 'Stable':
       if (group.leaderId === memberId || !offersSame(member, request.protocols)) {
         // A leader that joins again wants a rebalance, because it saw a change of the topics.
-        update(group, member, { request, reply })
+        parkAgain(group, member, joining)
         prepareRebalance(host, group, `member ${memberId} joins again`)
       } else {
         reply(joinResponse(group, member))
@@ -233,12 +228,7 @@ function joinExisting(
   }
 }
 
-function update(
-  group: ClassicGroup,
-  member: Member,
-  joining: { readonly request: JoinGroupRequest; readonly reply: Reply<JoinGroupResponse> },
-): void {
-  const { request, reply } = joining
+function parkAgain(group: ClassicGroup, member: Member, { request, reply }: Joining): void {
   const earlier = group.takeParkedJoin(member)
   earlier?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId))
   group.setProtocols(member, ownProtocols(request))
@@ -254,21 +244,17 @@ function update(
 function rejoinStatic(
   host: GroupHost,
   group: ClassicGroup,
-  request: JoinGroupRequest,
-  joining: {
-    readonly oldMemberId: string
-    readonly memberId: string
-    readonly reply: Reply<JoinGroupResponse>
-  },
+  joining: Joining,
+  { oldMemberId, memberId }: { readonly oldMemberId: string; readonly memberId: string },
 ): void {
-  const { oldMemberId, memberId, reply } = joining
+  const { request, reply } = joining
   const successor = memberOf(request, memberId, newSession(host, group, memberId))
   successor.assignment = group.mustMember(oldMemberId).assignment
   if (
     group.state === 'Stable' &&
     group.selectProtocol({ memberId: oldMemberId, by: successor }) === group.protocolName
   ) {
-    takeOverAssignment(host, group, { request, oldMemberId, successor, reply })
+    takeOverAssignment(host, group, joining, { oldMemberId, successor })
     return
   }
   assert(group.state !== 'Empty', 'an empty group has no static member')
@@ -282,14 +268,9 @@ function rejoinStatic(
 function takeOverAssignment(
   host: GroupHost,
   group: ClassicGroup,
-  joining: {
-    readonly request: JoinGroupRequest
-    readonly oldMemberId: string
-    readonly successor: Member
-    readonly reply: Reply<JoinGroupResponse>
-  },
+  { request, reply }: Joining,
+  { oldMemberId, successor }: { readonly oldMemberId: string; readonly successor: Member },
 ): void {
-  const { request, oldMemberId, successor, reply } = joining
   const oldLeaderId = group.leaderId ?? ''
   const isLeader = oldLeaderId === oldMemberId
   const members = [...group.members()].map(each =>

@@ -8,8 +8,7 @@ import type {
   SyncGroupResponse,
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError } from './host.ts'
-import type { GroupHost } from './host.ts'
+import { coordinatorError, type GroupHost } from './host.ts'
 import { takePending } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {
@@ -23,7 +22,7 @@ import {
   syncError,
 } from './rebalance.ts'
 
-/** What follows a join: SyncGroup, Heartbeat, LeaveGroup. */
+// These functions handle the requests that follow a join: SyncGroup, Heartbeat and LeaveGroup.
 
 export function sync(
   host: GroupHost,

@@ -1,7 +1,6 @@
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { maxStoredStringLength } from '../config.ts'
-import type { GroupConfig } from '../config.ts'
+import { type GroupConfig, storedStringLengthMax } from '../config.ts'
 import type {
   CommitOffsetsRequest,
   DeleteOffsetsRequest,
@@ -12,11 +11,11 @@ import type {
 import type { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
 import { armSession } from './rebalance.ts'
-import type { GroupRecord } from './records.ts'
-import type { CommittedOffset, StoredGroup } from './stored-groups.ts'
+import type { CommittedOffset, GroupRecord } from './records.ts'
+import type { StoredGroup } from './stored-groups.ts'
 import { subscribedTopics } from './subscription.ts'
 
-/** Committed offsets: which requests may set them, what is stored, and when it expires. */
+// These functions decide which requests may commit offsets, what is stored, and when it expires.
 
 /** NONE if the sender may commit for the group as it is; keeps its session alive. */
 export function admitCommit(
@@ -37,7 +36,7 @@ export function admitCommit(
     return errorCodes.UNKNOWN_MEMBER_ID
   const errorCode = group.checkGeneration(request)
   if (errorCode !== errorCodes.NONE) return errorCode
-  // It knows of a generation whose assignment is not made yet: it cannot own what it commits.
+  // This generation has no assignment yet, so the member cannot own the partitions that it commits.
   if (group.state === 'CompletingRebalance') return errorCodes.REBALANCE_IN_PROGRESS
   armSession(host, group.mustMember(memberId))
   return errorCodes.NONE
@@ -50,12 +49,12 @@ export function commitRecords(
   nowMs: number,
 ): { readonly records: readonly GroupRecord[]; readonly topics: readonly TopicErrors[] } {
   const records: GroupRecord[] = []
-  const maxMetadataLength = Math.min(config.offsetMetadataMaxBytes, maxStoredStringLength)
+  const metadataLengthMax = Math.min(config.offsetMetadataMaxBytes, storedStringLengthMax)
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
       // Kafka counts characters, not bytes.
-      if (metadata !== null && metadata.length > maxMetadataLength) {
+      if (metadata !== null && metadata.length > metadataLengthMax) {
         return { partition, errorCode: errorCodes.OFFSET_METADATA_TOO_LARGE }
       }
       const topicId = config.topicIdOf(name)
@@ -74,7 +73,7 @@ export function commitRecords(
   return { records, topics }
 }
 
-/** The same error for every partition. */
+/** Gives every partition the same error. */
 export const failedCommit = (
   request: CommitOffsetsRequest,
   errorCode: number,
@@ -98,7 +97,7 @@ export function commitError(appendError: number): number {
 const noOffset = { offset: -1, leaderEpoch: -1, metadata: '' } as const
 
 /** An offset of a deleted topic does not count for a new topic of the same name. */
-const isOfAnother = (offset: CommittedOffset, topicId: TopicId | undefined): boolean =>
+const isForOtherTopic = (offset: CommittedOffset, topicId: TopicId | undefined): boolean =>
   offset.topicId !== undefined && topicId !== undefined && offset.topicId !== topicId
 
 export function fetchOffsets(
@@ -114,14 +113,14 @@ export function fetchOffsets(
       return { partition, ...noOffset, errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT as number }
     }
     const committed = stored.offsets.get(topic)?.get(partition)
-    const isNone = committed === undefined || isOfAnother(committed, topics.idOf(topic))
+    const isNone = committed === undefined || isForOtherTopic(committed, topics.idOf(topic))
     const { offset, leaderEpoch, metadata } = isNone ? noOffset : committed
     return { partition, offset, leaderEpoch, metadata, errorCode: errorCodes.NONE as number }
   }
   if (request.topics === null) {
     return [...stored.offsets].flatMap(([name, partitions]) => {
-      const idOfNow = topics.idOf(name)
-      const current = [...partitions].filter(([, offset]) => !isOfAnother(offset, idOfNow))
+      const currentId = topics.idOf(name)
+      const current = [...partitions].filter(([, offset]) => !isForOtherTopic(offset, currentId))
       if (current.length === 0) return []
       return [{ name, partitions: current.map(([partition]) => answer(name, partition)) }]
     })
@@ -132,11 +131,7 @@ export function fetchOffsets(
   }))
 }
 
-export const offsetTombstone = (
-  groupId: string,
-  topic: string,
-  partition: number,
-): GroupRecord => ({
+const offsetTombstone = (groupId: string, topic: string, partition: number): GroupRecord => ({
   kind: 'offset',
   groupId,
   topic,
@@ -159,11 +154,11 @@ export function groupTombstones(groupId: string, stored: StoredGroup): GroupReco
 export function topicTombstones(
   groupId: string,
   stored: StoredGroup,
-  topic: { readonly name: string; readonly idOfNow: TopicId | undefined },
+  topic: { readonly name: string; readonly currentId: TopicId | undefined },
 ): GroupRecord[] {
   const records: GroupRecord[] = []
   for (const [partition, { topicId }] of stored.offsets.get(topic.name) ?? []) {
-    if (topicId === undefined || topicId !== topic.idOfNow)
+    if (topicId === undefined || topicId !== topic.currentId)
       records.push(offsetTombstone(groupId, topic.name, partition))
   }
   return records

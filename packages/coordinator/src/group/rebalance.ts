@@ -2,10 +2,8 @@ import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError } from './host.ts'
-import type { GroupHost } from './host.ts'
-import { metadataFor, recordOf } from './member.ts'
-import type { Member } from './member.ts'
+import { coordinatorError, type GroupHost } from './host.ts'
+import { type Member, metadataFor, recordOf } from './member.ts'
 import type { GroupRecord } from './records.ts'
 
 /**
@@ -223,7 +221,7 @@ export function armSession(host: GroupHost, member: Member): void {
 }
 
 /** Answers all parked JoinGroup requests, and drops members that were never told their id and so cannot come back. */
-export function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): void {
+function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     const join = group.takeParkedJoin(member)
     if (join === null) continue

@@ -1,20 +1,19 @@
-import { type Offset, zeroUuid } from '@trimaran/common'
+import { type LeaderEpoch, type Offset, type TopicId, zeroUuid } from '@trimaran/common'
 import {
-  type Encodable,
-  ProtocolError,
   codecOf,
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,
   decodeOffsetCommitValue,
+  type Encodable,
   encodeBatch,
   encodeGroupMetadataKey,
   encodeGroupMetadataValue,
   encodeOffsetCommitKey,
   encodeOffsetCommitValue,
   offsetCommitValue,
+  ProtocolError,
   Writer,
 } from '@trimaran/protocol'
-import type { CommittedOffset } from './stored-groups.ts'
 
 /** One record of `__consumer_offsets`. A null value is a tombstone. */
 export type GroupRecord =
@@ -26,6 +25,21 @@ export type GroupRecord =
       readonly value: CommittedOffset | null
     }
   | { readonly kind: 'group'; readonly groupId: string; readonly value: GroupMetadata | null }
+
+export interface CommittedOffset {
+  readonly offset: Offset
+  /** −1 if the client named no epoch. */
+  readonly leaderEpoch: LeaderEpoch
+  readonly metadata: string
+  readonly commitTimestampMs: number
+  /** −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
+  readonly expireTimestampMs: number
+  /**
+   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Absent in old
+   * records.
+   */
+  readonly topicId?: TopicId
+}
 
 export interface GroupMetadata {
   readonly protocolType: string

@@ -7,7 +7,7 @@ export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' 
  * - Empty: no members; perhaps offsets.
  * - PreparingRebalance: waits for members to join.
  * - CompletingRebalance: the generation has begun; waits for the leader's assignment.
- * - Stable: everyone has an assignment.
+ * - Stable: every member has an assignment.
  * - Dead: unloaded or removed; nothing is answered from it.
  */
 export const legalPreviousStates: Readonly<Record<GroupState, ReadonlySet<GroupState>>> =

@@ -1,24 +1,8 @@
-import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
-import type { GroupMetadata, GroupRecord } from './records.ts'
-
-export interface CommittedOffset {
-  readonly offset: Offset
-  /** −1: not known. */
-  readonly leaderEpoch: LeaderEpoch
-  readonly metadata: string
-  readonly commitTimestampMs: number
-  /** −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
-  readonly expireTimestampMs: number
-  /**
-   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Absent in old
-   * records.
-   */
-  readonly topicId?: TopicId
-}
+import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 
 export interface StoredGroup {
   readonly metadata: GroupMetadata | null
-  /** Topic → partition → offset; no empty maps. */
+  /** Maps topic → partition → offset. No inner map is empty. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>
 }
 
