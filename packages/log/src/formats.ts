@@ -1,4 +1,4 @@
-/** For tools that look at a data directory without opening its logs: how the files are named, and what is in them. */
+/** These parsers serve tools that look at the files of a data directory without opening its logs. */
 export { plausibleHeader, positionOfBatchAfter } from './segment/batch-scan.ts'
 export { parseEpochs, parseOffsets } from './directory/checkpoints.ts'
 export {

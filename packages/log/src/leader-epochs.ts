@@ -5,10 +5,10 @@ export interface EpochStart {
   readonly startOffset: Offset
 }
 
-/** Epochs per log. An entry per leader change: at one a minute this lasts a month, and the oldest goes first. */
+/** A log keeps this many epochs and drops the oldest. At one leader change a minute they cover a month. */
 const epochCountMax = 50_000
 
-/** Shared by the many logs without records; never written to. */
+/** All logs without epochs share this array, so nothing may write to it. */
 const noStarts: EpochStart[] = []
 
 /**

@@ -33,7 +33,7 @@ interface LogContent {
 /**
  * The data of a PartitionLog that has segments. Truncation, rolling, retention and compaction work on it.
  *
- * Invariant: `logStartOffset` ≤ `logEndOffset`, and the recovery point ≤ `logEndOffset`. Only truncation.ts lowers the end.
+ * Invariant: the start and the recovery point are at or below `logEndOffset`, which only truncation.ts lowers.
  */
 export interface LogState extends LogContent {
   readonly context: LogContext

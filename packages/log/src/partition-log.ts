@@ -31,7 +31,7 @@ import type { ReadLimits } from './segment/segment.ts'
 import { TailCache } from './tail-cache.ts'
 import { cutAt, startOver } from './truncation.ts'
 
-/** What became of a batch that was to be appended. */
+/** The outcome of `appendAsLeader`. */
 export type AppendResult =
   | {
       readonly kind: 'appended' | 'duplicate'
@@ -125,7 +125,7 @@ export class PartitionLog {
     return this.#state.flusher?.recoveryPoint ?? 0
   }
 
-  /** −1: no epoch known. */
+  /** −1 if the log knows no epoch. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.epochs.latestEpoch
   }
@@ -172,7 +172,7 @@ export class PartitionLog {
       `append in epoch ${leaderEpoch} after ${this.latestEpoch}`,
     )
     if (batch.length > this.config.segmentBytes) {
-      const errorMessage = `a batch of ${batch.length} bytes, the segment takes ${this.config.segmentBytes}`
+      const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`
       return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
     }
     const marker = unstamped.isControl ? readMarker(batch) : null
@@ -284,13 +284,13 @@ export class PartitionLog {
     return state.tail?.read(offset, limits) ?? state.segments.read(offset, limits)
   }
 
-  /** For a reader so far behind that its bytes may have left the page cache; null if they are taken to be in memory. */
+  /** Prepares a read of bytes that may have left the page cache. Returns null if they are taken to be in memory. */
   coldRead(offset: Offset, maxBytes: number): ColdRead | null {
     if (this.#isClosed || offset < this.logStartOffset || offset >= this.logEndOffset) return null
     return this.#state.segments?.coldRead(offset, maxBytes) ?? null
   }
 
-  /** See LeaderEpochs. */
+  /** Returns the largest known epoch up to `epoch`, and where it ends. LeaderEpochs has the edge cases. */
   endOffsetForEpoch(epoch: LeaderEpoch): { epoch: LeaderEpoch; endOffset: Offset } {
     return this.#state.epochs.endOffset(epoch, this.logEndOffset)
   }
@@ -346,7 +346,7 @@ export class PartitionLog {
     return segments === null ? [] : abortedBetween(segments, from, to)
   }
 
-  /** For DeleteRecords, or if the leader's log begins later. The caller keeps `to` at or below the high watermark. */
+  /** Follows DeleteRecords or the leader's log start. The caller keeps `to` at or below the high watermark. */
   incrementLogStartOffset(to: Offset): void {
     const state = this.#state
     assert(to <= state.logEndOffset, 'a log starts before its end')

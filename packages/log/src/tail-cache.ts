@@ -5,7 +5,7 @@ import type { ReadLimits } from './segment/segment.ts'
 const usualBytesMax = 1024 * 1024
 /**
  * Bytes that a log keeps while readers are further behind. With several producers and batches of a megabyte followers
- * are that far back, and reading the file, with its checksums, took a tenth of their leader's time.
+ * are that far back, and reading the file, with its checksums, would cost their leader much time.
  */
 const widenedBytesMax = 16 * 1024 * 1024
 /** A log that gets no new records for this long keeps no more than usual again. */

@@ -1,35 +1,27 @@
-import { expect, test } from 'vitest'
 import { must, type Offset } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { readBatchHeader } from '@trimaran/protocol'
-import { batch, Bench, settle } from './support.ts'
+import { expect, test } from 'vitest'
+import { batch, Bench } from './support.ts'
 
 const limits = { maxBytes: 10_000, endOffset: Infinity, minOneBatch: true }
 
 /** A log in segments of four batches, with nothing in memory. Its last eight batches count as warm. */
 async function filled(batches = 100): Promise<Bench> {
   const bench = new Bench({ config: { segmentBytes: 500 }, warmBytes: 1000 })
-  for (let count = 0; count < batches; count++) bench.append({ valueBytes: 50 })
+  bench.appendMany(batches, { valueBytes: 50 })
   await bench.restart()
   return bench
 }
 
-function countReads(bench: Bench): () => number {
-  let count = 0
-  bench.disk.fault = operation => {
-    if (operation === 'read') count++
-    return null
-  }
-  return () => count
-}
-
 const firstOffset = (bytes: Uint8Array): Offset => readBatchHeader(bytes, 0).baseOffset
 
-test('what was loaded is read without the disk, until it is released', async () => {
+test('loaded bytes are read without the disk until they are released', async () => {
   const bench = await filled()
   bench.log.read(0, limits)
   const cold = must(bench.log.coldRead(0, limits.maxBytes), 'the start of the log is cold')
   await cold.load()
-  const reads = countReads(bench)
+  const reads = bench.count('read')
   const bytes = bench.log.read(0, limits)
   expect(firstOffset(bytes)).toBe(0)
   expect(bytes.length).toBeGreaterThan(400)
@@ -39,24 +31,24 @@ test('what was loaded is read without the disk, until it is released', async () 
   expect(reads()).toBe(1)
 })
 
-test('two readers of a segment have what each has loaded', async () => {
+test('each reader of a segment keeps its own loaded bytes', async () => {
   const bench = await filled()
   const cold = [0, 2, 0].map(offset => must(bench.log.coldRead(offset, 200), `${offset} is cold`))
   for (const { load } of cold) await load()
   must(cold[2], 'a third reader').release()
-  const reads = countReads(bench)
+  const reads = bench.count('read')
   expect(firstOffset(bench.log.read(0, { ...limits, maxBytes: 200 }))).toBe(0)
   expect(firstOffset(bench.log.read(2, { ...limits, maxBytes: 200 }))).toBe(2)
   expect(reads()).toBe(0)
 })
 
-test('what is released while it is loaded is not kept', async () => {
+test('bytes that are released during their load are not kept', async () => {
   const bench = await filled()
   const cold = must(bench.log.coldRead(0, limits.maxBytes), 'the start of the log is cold')
   const loading = cold.load()
   cold.release()
   await loading
-  const reads = countReads(bench)
+  const reads = bench.count('read')
   bench.log.read(0, limits)
   expect(reads()).toBe(1)
 })
@@ -68,7 +60,7 @@ test('a reader that goes on where it stopped finds each piece loaded', async () 
     const cold = bench.log.coldRead(offset, 700)
     if (cold === null) break
     await cold.load()
-    const reads = countReads(bench)
+    const reads = bench.count('read')
     const bytes = bench.log.read(offset, { ...limits, maxBytes: 700 })
     expect(reads()).toBe(0)
     expect(firstOffset(bytes)).toBe(offset)
@@ -80,7 +72,7 @@ test('a reader that goes on where it stopped finds each piece loaded', async () 
   expect(offset).toBeLessThan(100)
 })
 
-test('the end of the log, what is no more and what is not yet need no loading', async () => {
+test('the end of the log, deleted offsets and future offsets need no loading', async () => {
   const bench = await filled()
   expect(bench.log.coldRead(95, 10_000)).toBe(null)
   expect(bench.log.coldRead(100, 10_000)).toBe(null)
@@ -93,7 +85,7 @@ test('the end of the log, what is no more and what is not yet need no loading', 
 
 test('bytes that were cut off while they were loaded are never read', async () => {
   const bench = new Bench({ warmBytes: 0 })
-  for (let count = 0; count < 20; count++) bench.append({ value: 'old' })
+  bench.appendMany(20, { value: 'old' })
   const cold = must(bench.log.coldRead(10, limits.maxBytes), 'everything is cold')
   const loading = cold.load()
   bench.log.truncateTo(10)
@@ -101,7 +93,7 @@ test('bytes that were cut off while they were loaded are never read', async () =
   for (let baseOffset = 10; baseOffset < 20; baseOffset++)
     bench.log.appendAsFollower(batch({ value: 'new', baseOffset, leaderEpoch: 1 }))
   await loading
-  await settle()
+  await settled()
   const bytes = bench.log.read(10, limits)
   expect(Buffer.from(bytes).includes('old')).toBe(false)
   expect(Buffer.from(bytes).includes('new')).toBe(true)

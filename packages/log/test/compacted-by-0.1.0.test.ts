@@ -1,20 +1,15 @@
 import { expect, test } from 'vitest'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
 import { ProducerStates } from '../src/producers/producer-state.ts'
-import { Bench, topicId, topicName } from './support.ts'
+import { type Bench, tenBatches, topicId, topicName } from './support.ts'
 
 /**
  * Release 0.1.0 compacted without closing batches, so a segment may end before the next one begins. Here the first
  * segment of two has lost its last four batches, to compaction or to a loss of power.
  */
 function shortened(): Bench {
-  const bench = new Bench()
-  for (let number = 0; number < 10; number++) {
-    if (number === 5) bench.log.roll()
-    bench.append({ valueBytes: 32 })
-  }
-  const path = `${bench.logDirectory}/${'0'.repeat(20)}.log`
-  bench.disk.damage(path, content => content.subarray(0, 100))
+  const bench = tenBatches()
+  bench.disk.damage(bench.path(), content => content.subarray(0, 100))
   return bench
 }
 
@@ -30,7 +25,7 @@ function snapshotSays(bench: Bench, segment: { baseOffset: number; sizeBytes: nu
     abortedCrc: 1,
   }
   const bytes = encodeProducerSnapshot(new ProducerStates(), { summary, epochsCrc: null })
-  bench.disk.writeFileAtomic(`${bench.logDirectory}/${'5'.padStart(20, '0')}.snapshot`, bytes)
+  bench.disk.writeFileAtomic(bench.path(5, 'snapshot'), bytes)
 }
 
 const intact: [string, (bench: Bench) => void][] = [
@@ -50,7 +45,7 @@ const intact: [string, (bench: Bench) => void][] = [
 test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange) => {
   const bench = shortened()
   arrange(bench)
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 10 }])
+  bench.checkpointHighWatermark(10)
   bench.kill('process')
   expect([...bench.directory.damaged()]).toEqual([])
   expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 10 })
@@ -60,7 +55,7 @@ test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange)
 test('a segment that lost its end is damaged, compacted topic or not', () => {
   const bench = shortened()
   bench.config = { ...bench.config, cleanupCompact: true }
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 10 }])
+  bench.checkpointHighWatermark(10)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   expect([...bench.directory.damaged()]).toHaveLength(1)

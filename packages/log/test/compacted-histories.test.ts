@@ -4,7 +4,7 @@ import { decodeBatch, type DecodedRecord, encodeBatch, forEachBatch } from '@tri
 import { expect, test } from 'vitest'
 import type { PartitionLog } from '../src/index.ts'
 import { crashModes } from '../src/testing/index.ts'
-import { Bench } from './support.ts'
+import { Bench, firstFailure } from './support.ts'
 
 const startMs = 1_700_000_000_000
 const centuryMs = 3e12
@@ -251,23 +251,6 @@ class History {
   }
 }
 
-const seeds = Number(process.env['SEEDS'] ?? 20)
-const firstSeed = Number(process.env['SEED'] ?? 1)
-
-/** null, or the story that led to the first difference. */
-async function firstFailure(): Promise<string | null> {
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const history = new History(seed)
-    try {
-      for (let step = 0; step < 80; step++) await history.step()
-    } catch (error) {
-      const cause = error instanceof Error ? error.stack : String(error)
-      return [`seed ${seed}`, ...history.trace.slice(-25), cause].join('\n')
-    }
-  }
-  return null
-}
-
-test('whatever happens to a compacted log, readers, new replicas and producers find what they must', async () => {
-  expect(await firstFailure()).toBe(null)
+test('in random histories a compacted log keeps the newest record of each key, can be copied, and recognizes retries', async () => {
+  expect(await firstFailure({ seeds: 20, steps: 80 }, seed => new History(seed))).toBe(null)
 })

@@ -1,4 +1,5 @@
 import { Prng } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import {
   BATCH_OVERHEAD,
   decodeBatch,
@@ -8,7 +9,15 @@ import {
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { SimDisk } from '../src/testing/index.ts'
-import { Bench, marker, settle, topicId } from './support.ts'
+import {
+  type BatchOptions,
+  Bench,
+  crashAt,
+  errorWith,
+  headersIn,
+  marker,
+  topicId,
+} from './support.ts'
 
 const startMs = 1_700_000_000_000
 const config = {
@@ -33,12 +42,10 @@ const put = (key: string | null, value: string | null): Put => ({ key, value })
 function append(
   bench: Bench,
   puts: readonly Put[],
-  producer: {
-    producerId?: number
-    baseSequence?: number
-    isTransactional?: boolean
-    timestampMs?: number
-  } = {},
+  producer: Pick<
+    BatchOptions,
+    'producerId' | 'baseSequence' | 'isTransactional' | 'timestampMs'
+  > = {},
 ): number {
   const bytes = encodeBatch({
     records: puts.map(({ key, value }) => ({
@@ -51,9 +58,7 @@ function append(
     baseSequence: producer.baseSequence ?? -1,
     isTransactional: producer.isTransactional ?? false,
   })
-  const result = bench.log.appendAsLeader(bytes, Math.max(0, bench.log.latestEpoch))
-  if (result.kind === 'rejected') throw new Error(result.errorMessage)
-  return result.baseOffset
+  return bench.appendBytes(bytes, Math.max(0, bench.log.latestEpoch))
 }
 
 function compact(
@@ -65,6 +70,12 @@ function compact(
   if (pass === null) return false
   while (pass.step());
   return true
+}
+
+function removeSnapshots(bench: Bench): void {
+  for (const name of bench.disk.list(bench.logDirectory)) {
+    if (name.endsWith('.snapshot')) bench.disk.removeFile(`${bench.logDirectory}/${name}`)
+  }
 }
 
 interface Stored {
@@ -180,13 +191,8 @@ test('data of aborted transactions goes at once, markers when their data is gone
   bench.log.roll()
   compact(bench)
   expect(brief(bench)).toBe('0:a=1 2:c=committed 5:e=1')
-  const markers = (): number[] => {
-    const offsets: number[] = []
-    forEachBatch(bench.readAll(), header => {
-      if (header.isControl) offsets.push(header.baseOffset)
-    })
-    return offsets
-  }
+  const markers = () =>
+    headersIn(bench.readAll()).flatMap(header => (header.isControl ? [header.baseOffset] : []))
   expect(markers()).toEqual([3, 4])
   append(bench, [put('z', '1')])
   bench.log.roll()
@@ -211,9 +217,7 @@ test('the last batches of a producer stay, if need be without records, so that a
   bench.log.roll()
   compact(bench)
   expect(brief(bench)).toBe('6:a=2')
-  for (const name of bench.disk.list(bench.logDirectory)) {
-    if (name.endsWith('.snapshot')) bench.disk.removeFile(`${bench.logDirectory}/${name}`)
-  }
+  removeSnapshots(bench)
   bench.kill('process')
   for (let sequence = 1; sequence < 6; sequence++) {
     const again = { producerId: 9, baseSequence: sequence }
@@ -229,9 +233,7 @@ test('an idle producer is remembered from when it wrote last, though compaction 
   append(bench, [put('a', '2')])
   bench.log.roll()
   compact(bench)
-  for (const name of bench.disk.list(bench.logDirectory)) {
-    if (name.endsWith('.snapshot')) bench.disk.removeFile(`${bench.logDirectory}/${name}`)
-  }
+  removeSnapshots(bench)
   bench.kill('process')
   expect(append(bench, [put('a', '1')], { producerId: 9, baseSequence: 0 })).toBe(0)
   // No record has the timestamp of the emptied batch, so the search does not find it.
@@ -252,7 +254,7 @@ test('a segment ends where the next one begins, whatever compaction takes from i
   expect(brief(bench)).toBe('0:a=1')
 })
 
-test('a leader epoch ends where it ended, whatever compaction takes from it, and so it does for who copies the log', () => {
+test('a leader epoch ends where it ended, whatever compaction takes from it, also on a follower that copies the log', () => {
   const bench = new Bench({ config })
   for (const epoch of [0, 1, 3]) {
     for (const value of ['1', '2']) {
@@ -276,7 +278,7 @@ test('a leader epoch ends where it ended, whatever compaction takes from it, and
   expect(endsOf(bench)).toEqual(ends)
 })
 
-test('small remains are put together into one segment', () => {
+test('small compacted segments are merged into one', () => {
   const bench = new Bench({ config })
   for (let number = 0; number < 60; number++) append(bench, [put('a', `${number}`)])
   const before = bench.log.segmentCount
@@ -325,7 +327,7 @@ test('with max.compaction.lag.ms a record is compacted in time, however little t
   expect(brief(bench)).not.toContain('0:0=x')
 })
 
-test('a pass that the log has overtaken ends without a trace', async () => {
+test('a pass ends and leaves no file if its log is truncated or deleted', async () => {
   const overtaken: ((bench: Bench) => void)[] = [
     bench => bench.log.truncateTo(bench.log.logEndOffset - 1),
     bench => bench.log.truncateFullyAndStartAt(500),
@@ -341,7 +343,7 @@ test('a pass that the log has overtaken ends without a trace', async () => {
     const names = bench.disk.list(bench.logDirectory)
     expect(names.filter(name => name.endsWith('.cleaned'))).toEqual([])
     expect(bench.directory.failed).toBe(null)
-    await settle()
+    await settled()
   }
 })
 
@@ -366,8 +368,6 @@ test('a compacted log reopens as it was, and its follower copies the gaps', asyn
   expect(brief(bench)).toBe(expected)
 })
 
-class Stop extends Error {}
-
 test('a crash at any operation of a pass loses no newest record and leaves a log that compacts again', async () => {
   const life = async (stopAt: number, mode: 'process' | 'lose-all'): Promise<boolean> => {
     const disk = new SimDisk({ random: new Prng(stopAt) })
@@ -379,20 +379,7 @@ test('a crash at any operation of a pass loses no newest record and leaves a log
     const newest = new Map(
       stored(bench).map(({ key, value, offset }) => [key, `${offset}=${value}`]),
     )
-    let operations = 0
-    let isDead = false
-    disk.fault = () => {
-      isDead ||= operations++ === stopAt
-      if (isDead) throw new Stop()
-      return null
-    }
-    try {
-      compact(bench)
-    } catch (error) {
-      if (!(error instanceof Stop)) throw error
-    }
-    disk.crash(mode)
-    disk.fault = () => null
+    const isDead = await crashAt(disk, { stopAt, mode }, () => compact(bench))
     const after = new Bench({ disk, config: brokersPolicy })
     after.log.config = bench.config
     after.config = bench.config
@@ -464,7 +451,7 @@ test.each(['no lz4', 'offsets of other batches'] as const)(
     bench.log.appendAsLeader(bytes, 0)
     for (let at = 0; at < 12; at++) append(bench, [put(`b${at}`, 'x'.repeat(60))])
     const end = bench.log.logEndOffset
-    expect(() => compact(bench)).toThrow(expect.objectContaining({ code: 'CORRUPT' }))
+    expect(() => compact(bench)).toThrow(errorWith('CORRUPT'))
     expect([bench.log.logStartOffset, bench.log.logEndOffset]).toEqual([0, end])
   },
 )
@@ -476,13 +463,12 @@ test('damage is not copied with a checksum that makes it look whole', async () =
   bench.log.roll()
   append(bench, [put('c', 'four')])
   await bench.restart()
-  const path = `${bench.logDirectory}/00000000000000000000.log`
-  bench.disk.damage(path, content => content.with(80, (content[80] ?? 0) ^ 1))
+  bench.disk.damage(bench.path(), content => content.with(80, (content[80] ?? 0) ^ 1))
   expect(() => compact(bench)).toThrow('checksum mismatch')
   expect(() => bench.readAll()).toThrow('checksum mismatch')
 })
 
-test('compaction makes no log younger: what retention lets go goes when it would have gone', async () => {
+test('compaction does not change when retention deletes a segment', async () => {
   const hourMs = 3_600_000
   for (const timestampMs of [startMs, -1]) {
     const both = { ...config, cleanupDelete: true, retentionMs: hourMs }

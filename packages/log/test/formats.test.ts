@@ -5,9 +5,9 @@ import {
   parseEpochs,
   parseOffsets,
 } from '../src/directory/checkpoints.ts'
-import * as names from '../src/directory/file-names.ts'
 import { LeaderEpochs } from '../src/leader-epochs.ts'
 import { Bench, marker } from './support.ts'
+import * as names from '../src/directory/file-names.ts'
 
 const hex = (bench: Bench, name: string): string =>
   Buffer.from(bench.disk.content(`${bench.logDirectory}/${name}`)).toString('hex')
@@ -118,7 +118,7 @@ test('epochs are cut with the log at either end', () => {
   ])
 })
 
-test('checkpoints are believed whole or not at all', () => {
+test('a checkpoint with any damage is ignored as a whole', () => {
   expect(parseOffsets(bytesOf('0\n2\na 0 5\nb-c 1 7\n'))).toEqual([
     { topicName: 'a', partition: 0, offset: 5 },
     { topicName: 'b-c', partition: 1, offset: 7 },

@@ -1,23 +1,23 @@
 /* oxlint-disable vitest/no-standalone-expect -- the driver is a class, and all of it runs within the one test */
 import { equalBytes, type Offset, Prng } from '@trimaran/common'
-import { readBatchHeader } from '@trimaran/protocol'
+import { type BatchHeader, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { type CrashMode, crashModes } from '../src/testing/index.ts'
-import { batch, Bench, marker, settle } from './support.ts'
+import { batch, Bench, firstFailure, marker, rejected } from './support.ts'
 
 /** The log as an array of batches: what it must always look like from outside. */
-interface ModelBatch {
+interface ModelBatch extends BatchHeader {
   readonly bytes: Uint8Array
-  readonly baseOffset: Offset
   readonly endOffset: Offset
-  readonly epoch: number
-  readonly maxTimestampMs: number
-  readonly producerId: number
-  readonly baseSequence: number
-  readonly lastSequence: number
-  readonly isTransactional: boolean
-  readonly isControl: boolean
   readonly aborts: boolean
+}
+
+interface Transaction {
+  producerId: number
+  first: Offset
+  /** Null while the transaction is open. */
+  markerOffset: Offset | null
+  aborted: boolean
 }
 
 class Model {
@@ -27,20 +27,8 @@ class Model {
 
   push(bytes: Uint8Array, aborts = false): void {
     const header = readBatchHeader(bytes, 0)
-    this.batches.push({
-      bytes: bytes.slice(),
-      baseOffset: header.baseOffset,
-      endOffset: header.lastOffset + 1,
-      epoch: header.partitionLeaderEpoch,
-      maxTimestampMs: header.maxTimestampMs,
-      producerId: header.producerId,
-      baseSequence: header.baseSequence,
-      lastSequence: header.lastSequence,
-      isTransactional: header.isTransactional,
-      isControl: header.isControl,
-      aborts,
-    })
     this.endOffset = header.lastOffset + 1
+    this.batches.push({ ...header, bytes: bytes.slice(), endOffset: this.endOffset, aborts })
   }
 
   cut(offset: Offset): void {
@@ -48,19 +36,8 @@ class Model {
     this.endOffset = this.batches.at(-1)?.endOffset ?? offset
   }
 
-  /** Transactions in order, open ones with markerOffset null. */
-  transactions(): {
-    producerId: number
-    first: Offset
-    markerOffset: Offset | null
-    aborted: boolean
-  }[] {
-    const all: {
-      producerId: number
-      first: Offset
-      markerOffset: Offset | null
-      aborted: boolean
-    }[] = []
+  transactions(): Transaction[] {
+    const all: Transaction[] = []
     for (const one of this.batches) {
       const open = all.find(txn => txn.producerId === one.producerId && txn.markerOffset === null)
       if (one.isControl) {
@@ -174,10 +151,9 @@ class Fuzz {
     }
     const next = { producerId: last.producerId, producerEpoch: 0, count: prng.between(1, 4) }
     const gap = batch({ ...next, baseSequence: newest.lastSequence + 7 })
-    expect(this.bench.log.appendAsLeader(gap, this.epoch)).toMatchObject({
-      kind: 'rejected',
-      errorCode: 45,
-    })
+    expect(this.bench.log.appendAsLeader(gap, this.epoch)).toMatchObject(
+      rejected('OUT_OF_ORDER_SEQUENCE_NUMBER'),
+    )
     this.append(batch({ ...next, baseSequence: newest.lastSequence + 1 }))
   }
 
@@ -344,8 +320,8 @@ class Fuzz {
 
   checkEpochs(): void {
     const { model } = this
-    for (const epoch of new Set(model.batches.map(one => one.epoch))) {
-      const later = model.batches.find(one => one.epoch > epoch)
+    for (const epoch of new Set(model.batches.map(one => one.partitionLeaderEpoch))) {
+      const later = model.batches.find(one => one.partitionLeaderEpoch > epoch)
       const answer = this.bench.log.endOffsetForEpoch(epoch)
       expect(answer).toEqual({ epoch, endOffset: later?.baseOffset ?? model.endOffset })
     }
@@ -393,25 +369,6 @@ function recordsOf(one: ModelBatch): { offset: Offset; timestampMs: number }[] {
   }))
 }
 
-const seeds = Number(process.env['SEEDS'] ?? 200)
-const firstSeed = Number(process.env['SEED'] ?? 1)
-
-/** null, or the story that led to the first difference. */
-async function firstFailure(): Promise<string | null> {
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-    const fuzz = new Fuzz(seed)
-    try {
-      for (let step = 0; step < 60; step++) await fuzz.step()
-      await settle()
-    } catch (error) {
-      const events = fuzz.bench.events.slice(-4).map(event => JSON.stringify(event))
-      const cause = error instanceof Error ? error.stack : String(error)
-      return [`seed ${seed}`, ...fuzz.trace.slice(-25), ...events, cause].join('\n')
-    }
-  }
-  return null
-}
-
-test('a log behaves as an array of batches through hundreds of lives of appends, cuts, crashes and restarts', async () => {
-  expect(await firstFailure()).toBe(null)
+test('a log behaves as an array of batches through hundreds of random histories of appends, cuts, crashes and restarts', async () => {
+  expect(await firstFailure({ seeds: 200, steps: 60 }, seed => new Fuzz(seed))).toBe(null)
 })

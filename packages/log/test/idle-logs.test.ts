@@ -1,9 +1,10 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { newLogsPerTurn } from '../src/segment/pending-files.ts'
 import { defaultLogConfig } from '../src/index.ts'
+import { newLogsPerTurn } from '../src/segment/pending-files.ts'
 import { type DiskOperation, SimDisk } from '../src/testing/index.ts'
-import { batch, Bench, settle, topicId, topicName } from './support.ts'
+import { batch, Bench, topicId, topicName } from './support.ts'
 
 const logCount = 1_000
 
@@ -54,7 +55,7 @@ test('a log comes to the disk with its first record, and is durable with its fir
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logEndOffset: 1, latestEpoch: 4 })
 })
 
-test('an empty log that is to begin later is on the disk before it says so', () => {
+test('a new start offset of an empty log is durable at once', () => {
   const bench = new Bench()
   bench.log.truncateFullyAndStartAt(70)
   bench.kill('lose-all')
@@ -82,7 +83,7 @@ test('the directory of an earlier topic makes way when the first record comes', 
 })
 
 test('the first flushes of a thousand logs share the sync of their common directory', async () => {
-  const bench = new Bench({ disk: new SimDisk({ random: new Prng(1) }) })
+  const bench = new Bench()
   const logs = createMany(bench)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   bench.clock.advance(0)
@@ -93,7 +94,7 @@ test('the first flushes of a thousand logs share the sync of their common direct
   expect([...bench.directory.logs()]).toHaveLength(logCount)
 })
 
-test('nothing is claimed before the names are durable, whoever asks while they are being synced', async () => {
+test('no flush raises the recovery point before the names of the files are durable', async () => {
   const syncs: (() => void)[] = []
   const disk = new SimDisk({ random: new Prng(1), afterSync: complete => syncs.push(complete) })
   const bench = new Bench({ disk })
@@ -101,19 +102,19 @@ test('nothing is claimed before the names are durable, whoever asks while they a
   const { log } = bench
   void log.flush()
   log.roll()
-  await settle()
+  await settled()
   const names = syncs.splice(0)
   expect(names).toHaveLength(3)
   for (const complete of names.slice(0, 2)) complete()
-  await settle()
+  await settled()
   expect(syncs).toHaveLength(0)
   expect(log.recoveryPoint).toBe(0)
   names[2]?.()
   for (let round = 0; round < 5; round++) {
-    await settle()
+    await settled()
     for (const complete of syncs.splice(0)) complete()
   }
-  await settle()
+  await settled()
   expect(log.recoveryPoint).toBe(1)
   bench.kill('lose-all')
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logEndOffset: 1 })
@@ -126,7 +127,7 @@ function lateLog(bench: Bench) {
   return logs.at(-1) as (typeof logs)[number]
 }
 
-test('first records of many logs come to the disk a few a turn, in their order, and say when', async () => {
+test('new logs get their files in order, a few per turn, and `unwritten` resolves then', async () => {
   const bench = new Bench()
   const logs = createMany(bench, 3 * newLogsPerTurn)
   for (const log of logs) log.appendAsLeader(batch(), 0)
@@ -145,7 +146,7 @@ test('first records of many logs come to the disk a few a turn, in their order, 
   expect(reopened.map(log => log.logEndOffset)).toEqual(logs.map(() => 2))
 })
 
-test('what is in memory alone dies with the process, and leaves nothing behind', () => {
+test('a log that waits for its file leaves nothing on the disk when the process dies', () => {
   const bench = new Bench()
   lateLog(bench)
   bench.kill('process')
@@ -153,12 +154,13 @@ test('what is in memory alone dies with the process, and leaves nothing behind',
   expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
 })
 
-test('whoever needs the file of a waiting log gets it at once', () => {
+test('a read, a roll or a truncation creates the file of a waiting log at once', () => {
   const uses: Record<string, (log: ReturnType<typeof lateLog>) => void> = {
-    read: log =>
-      expect(
-        log.read(0, { maxBytes: 1e6, endOffset: 1, minOneBatch: true }).length,
-      ).toBeGreaterThan(0),
+    read: log => {
+      // An append as a follower clears the tail, so that the read needs the file.
+      log.appendAsFollower(batch({ baseOffset: 1, leaderEpoch: 0 }))
+      expect(log.read(0, { maxBytes: 1e6, endOffset: 1, minOneBatch: true })).not.toHaveLength(0)
+    },
     roll: log => log.roll(),
     truncate: log => {
       log.appendAsLeader(batch(), 0)
@@ -168,9 +170,7 @@ test('whoever needs the file of a waiting log gets it at once', () => {
   for (const [name, use] of Object.entries(uses)) {
     const bench = new Bench()
     const log = lateLog(bench)
-    if (name === 'read') log.appendAsFollower(batch({ baseOffset: 1, leaderEpoch: 0 }))
-    else use(log)
-    if (name === 'read') use(log)
+    use(log)
     expect([name, log.isOnDisk]).toEqual([name, true])
     bench.kill('process')
     const key = [log.topicId, log.partition] as const
@@ -182,7 +182,7 @@ test('a flush of a waiting log waits for its turn and then makes it durable', as
   const bench = new Bench()
   const log = lateLog(bench)
   const flushed = log.flush()
-  await settle()
+  await settled()
   expect(log).toMatchObject({ recoveryPoint: 0, isOnDisk: false })
   bench.clock.advance(0)
   await flushed
@@ -191,7 +191,7 @@ test('a flush of a waiting log waits for its turn and then makes it durable', as
   expect(bench.directory.log(log.topicId, log.partition)?.logEndOffset).toBe(1)
 })
 
-test('a waiting log that is deleted is not made, and nobody waits for it', async () => {
+test('a waiting log that is deleted is not made, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const [flushed, written] = [log.flush(), log.unwritten]
@@ -201,7 +201,7 @@ test('a waiting log that is deleted is not made, and nobody waits for it', async
   expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
 })
 
-test('a waiting log that is emptied begins where it is told, and nobody waits for it', async () => {
+test('a waiting log that is emptied begins where it is told, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const written = log.unwritten
@@ -214,7 +214,7 @@ test('a waiting log that is emptied begins where it is told, and nobody waits fo
   expect(reopened).toMatchObject({ logStartOffset: 9, logEndOffset: 9 })
 })
 
-test('a waiting log that cannot be made fails who waits for it, and the directory', async () => {
+test('a waiting log that cannot be created rejects `unwritten` and fails the directory', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const written = log.unwritten
@@ -275,4 +275,12 @@ test('a directory that failed refuses the first record of a log, and its flush',
   expect(() => idle?.appendAsLeader(batch(), 0)).toThrow(bench.directory.failed!)
   expect(() => idle?.truncateFullyAndStartAt(5)).toThrow(bench.directory.failed!)
   await expect(idle?.flush()).rejects.toBe(bench.directory.failed)
+})
+
+test('logs without a record share their state, and the first record of one changes no other', () => {
+  const bench = new Bench()
+  const [, idle] = createMany(bench, 2)
+  bench.append({ producerId: 1, producerEpoch: 0, baseSequence: 0 }, 3)
+  const empty = { logEndOffset: 0, writtenEndOffset: 0, latestEpoch: -1, producerCount: 0 }
+  expect(idle).toMatchObject(empty)
 })

@@ -1,8 +1,8 @@
-import { Prng, type Uuid } from '@trimaran/common'
+import type { Uuid } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { defaultLogConfig } from '../src/index.ts'
-import { SimDisk } from '../src/testing/index.ts'
-import { batch, Bench, settle, topicId, topicName } from './support.ts'
+import { batch, Bench, errorWith, topicId, topicName } from './support.ts'
 
 const otherId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg'
 const create = (bench: Bench, name: string, partition: number, id: Uuid = otherId) =>
@@ -29,7 +29,7 @@ test('the files of a directory are those of Kafka', async () => {
   const bench = new Bench({ config: { indexIntervalBytes: 0 } })
   bench.append({ count: 3 }, 2)
   bench.append({ count: 2 }, 4)
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 3 }])
+  bench.checkpointHighWatermark(3)
   bench.log.incrementLogStartOffset(1)
   await bench.directory.close({ brokerEpoch: 1 })
   expect(bench.disk.list(bench.logDirectory)).toEqual([
@@ -73,9 +73,9 @@ test('a deleted log frees its name at once and its bytes after the delay', () =>
 
 test('a new topic of an old name inherits nothing from the checkpoints, not even through a crash', async () => {
   const bench = new Bench()
-  for (let number = 0; number < 4; number++) bench.append()
+  bench.appendMany(4)
   bench.log.incrementLogStartOffset(3)
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 4 }])
+  bench.checkpointHighWatermark(4)
   await bench.log.flush()
   bench.directory.checkpointRecoveryPoints()
   bench.directory.delete(topicId, 0)
@@ -103,7 +103,7 @@ test('deleting a log while it is flushed harms nothing', async () => {
   expect(bench.directory.failed).toBe(null)
 })
 
-test('logs that nobody knows are set aside and never served', () => {
+test('logs that the metadata does not know are set aside and never served', () => {
   const bench = new Bench()
   bench.append()
   create(bench, 'other', 1).appendAsLeader(batch(), 0)
@@ -130,7 +130,7 @@ test('an empty directory, left by a power loss, is removed', async () => {
   const bench = new Bench()
   bench.disk.makeDirectory('data/orders-0')
   bench.kill('process')
-  await settle()
+  await settled()
   expect(bench.disk.list('data')).toEqual([])
 })
 
@@ -148,14 +148,12 @@ test('after a failed write no log of the directory takes an append, and the dire
   bench.append()
   const other = create(bench, 'other', 0)
   bench.disk.fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)
-  expect(() => bench.append()).toThrow(expect.objectContaining({ code: 'DISK_FAILED' }))
+  expect(() => bench.append()).toThrow(errorWith('DISK_FAILED'))
   bench.disk.fault = () => null
   expect(bench.directory.failed).toMatchObject({ code: 'DISK_FAILED' })
-  expect(() => bench.append()).toThrow(expect.objectContaining({ code: 'DISK_FAILED' }))
-  expect(() => other.appendAsLeader(batch(), 0)).toThrow(
-    expect.objectContaining({ code: 'DISK_FAILED' }),
-  )
-  expect(() => create(bench, 'third', 1)).toThrow(expect.objectContaining({ code: 'DISK_FAILED' }))
+  expect(() => bench.append()).toThrow(errorWith('DISK_FAILED'))
+  expect(() => other.appendAsLeader(batch(), 0)).toThrow(errorWith('DISK_FAILED'))
+  expect(() => create(bench, 'third', 1)).toThrow(errorWith('DISK_FAILED'))
   expect(bench.log.logEndOffset).toBe(1)
   expect(bench.readAll().length).toBeGreaterThan(0)
   expect(bench.events.at(-1)).toMatchObject({ level: 'error', phrase: 'log directory failed' })
@@ -165,9 +163,7 @@ test('a full disk leaves a torn tail that the next start cuts', () => {
   const bench = new Bench()
   bench.append()
   bench.disk.capacityBytes = 300
-  expect(() => bench.append({ valueBytes: 500 })).toThrow(
-    expect.objectContaining({ code: 'DISK_FULL' }),
-  )
+  expect(() => bench.append({ valueBytes: 500 })).toThrow(errorWith('DISK_FULL'))
   expect(bench.directory.failed).toMatchObject({ code: 'DISK_FULL' })
   bench.disk.capacityBytes = Infinity
   bench.kill('process')
@@ -205,8 +201,7 @@ test('a killed broker has lost nothing as long as its machine runs on', async ()
   bench.kill('process')
   expect(previous()).toBe(-1)
   bench.directory.beginLife(90)
-  const path = `${bench.logDirectory}/${'0'.repeat(20)}.log`
-  bench.disk.damage(path, content => content.subarray(0, content.length - 1))
+  bench.disk.damage(bench.path(), content => content.subarray(0, content.length - 1))
   bench.kill('process')
   // What was cut off may have been acknowledged.
   expect(previous()).toBe(-1)
@@ -230,30 +225,26 @@ test('a failed write behind a roll stops the next append', async () => {
   bench.append()
   bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
   bench.log.roll()
-  await settle()
+  await settled()
   expect(bench.directory.failed).toMatchObject({ code: 'DISK_FAILED' })
-  expect(() => bench.append()).toThrow(expect.objectContaining({ code: 'DISK_FAILED' }))
+  expect(() => bench.append()).toThrow(errorWith('DISK_FAILED'))
 })
 
 test('checkpoints are written only when something has moved', async () => {
   const bench = new Bench()
   bench.append()
   await bench.log.flush()
-  let writes = 0
-  bench.disk.fault = operation => {
-    if (operation === 'writeFileAtomic') writes++
-    return null
-  }
+  const writes = bench.count('writeFileAtomic')
   bench.directory.checkpointRecoveryPoints()
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 1 }])
-  expect(writes).toBe(2)
+  bench.checkpointHighWatermark(1)
+  expect(writes()).toBe(2)
   bench.directory.checkpointRecoveryPoints()
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 1 }])
-  expect(writes).toBe(2)
+  bench.checkpointHighWatermark(1)
+  expect(writes()).toBe(2)
 })
 
 test('idle logs hold no open files, and a thousand busy ones no more than the bound', async () => {
-  const bench = new Bench({ disk: new SimDisk({ random: new Prng(1) }) })
+  const bench = new Bench()
   const openPaths = new Set<object>()
   const opened = bench.disk.open.bind(bench.disk)
   let most = 0
@@ -283,7 +274,7 @@ test('idle logs hold no open files, and a thousand busy ones no more than the bo
 
 test('deleted records stay deleted when the process is killed a second later', () => {
   const bench = new Bench()
-  for (let number = 0; number < 4; number++) bench.append()
+  bench.appendMany(4)
   bench.log.incrementLogStartOffset(2)
   bench.clock.advance(500)
   bench.log.incrementLogStartOffset(3)

@@ -1,28 +1,10 @@
-import { collectGarbage } from '../../common/test/collect-garbage.ts'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, renewCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batch, Bench, settle } from './support.ts'
+import { collectGarbage } from '../../common/test/collect-garbage.ts'
+import { batch, Bench, headersIn, rejected } from './support.ts'
 
-const readAt = (
-  bench: Bench,
-  offset: number,
-  limits: { maxBytes?: number; endOffset?: number; minOneBatch?: boolean } = {},
-) =>
-  bench.log.read(offset, {
-    maxBytes: limits.maxBytes ?? 100_000,
-    endOffset: limits.endOffset ?? bench.log.logEndOffset,
-    minOneBatch: limits.minOneBatch ?? false,
-  })
-
-const offsetsIn = (bytes: Uint8Array): number[] => {
-  const offsets: number[] = []
-  for (let at = 0; at < bytes.length;) {
-    const header = readBatchHeader(bytes, at)
-    offsets.push(header.baseOffset)
-    at += header.sizeBytes
-  }
-  return offsets
-}
+const offsetsIn = (bytes: Uint8Array) => headersIn(bytes).map(header => header.baseOffset)
 
 test('a leader gives each batch the next offset and its epoch, in place', () => {
   const bench = new Bench()
@@ -36,16 +18,14 @@ test('a leader gives each batch the next offset and its epoch, in place', () => 
   expect(bench.log.appendAsLeader(bytes, 5)).toMatchObject({ baseOffset: 2, lastOffset: 4 })
   expect(readBatchHeader(bytes, 0)).toMatchObject({ baseOffset: 2, partitionLeaderEpoch: 5 })
   expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 5, latestEpoch: 5 })
-  expect(bench.log.sizeBytes).toBe(
-    bench.disk.content(`${bench.logDirectory}/00000000000000000000.log`).length,
-  )
+  expect(bench.log.sizeBytes).toBe(bench.disk.content(bench.path()).length)
 })
 
 test('a topic with append time gets the clock of the leader, and a checksum that fits', () => {
   const bench = new Bench({ config: { timestampType: 'LogAppendTime' } })
   const result = bench.log.appendAsLeader(batch({ count: 2, timestampMs: 5 }), 0)
   expect(result).toMatchObject({ logAppendTimeMs: 1_700_000_000_000 })
-  const header = readBatchHeader(readAt(bench, 0), 0)
+  const header = readBatchHeader(bench.read(0), 0)
   expect(header).toMatchObject({
     timestampType: 'logAppendTime',
     maxTimestampMs: 1_700_000_000_000,
@@ -55,10 +35,9 @@ test('a topic with append time gets the clock of the leader, and a checksum that
 
 test('a batch larger than a segment is refused, and nothing is appended', () => {
   const bench = new Bench({ config: { segmentBytes: 200 } })
-  expect(bench.log.appendAsLeader(batch({ valueBytes: 500 }), 0)).toMatchObject({
-    kind: 'rejected',
-    errorCode: 18,
-  })
+  expect(bench.log.appendAsLeader(batch({ valueBytes: 500 }), 0)).toMatchObject(
+    rejected('RECORD_LIST_TOO_LARGE'),
+  )
   expect(bench.log.logEndOffset).toBe(0)
 })
 
@@ -70,69 +49,54 @@ test('an append in an epoch that has passed is a broken invariant', () => {
 
 test('a read begins with the batch that holds the offset and ends before the bound', () => {
   const bench = new Bench()
-  for (let number = 0; number < 4; number++) bench.append({ count: 3 })
-  expect(offsetsIn(readAt(bench, 4))).toEqual([3, 6, 9])
-  expect(offsetsIn(readAt(bench, 0, { endOffset: 9 }))).toEqual([0, 3, 6])
-  expect(offsetsIn(readAt(bench, 0, { endOffset: 8 }))).toEqual([0, 3])
-  expect(readAt(bench, 9, { endOffset: 9 })).toHaveLength(0)
-  expect(readAt(bench, 12)).toHaveLength(0)
-  expect(() => readAt(bench, 13)).toThrow('read within the log')
+  bench.appendMany(4, { count: 3 })
+  expect(offsetsIn(bench.read(4))).toEqual([3, 6, 9])
+  expect(offsetsIn(bench.read(0, { endOffset: 9 }))).toEqual([0, 3, 6])
+  expect(offsetsIn(bench.read(0, { endOffset: 8 }))).toEqual([0, 3])
+  expect(bench.read(9, { endOffset: 9 })).toHaveLength(0)
+  expect(bench.read(12)).toHaveLength(0)
+  expect(() => bench.read(13)).toThrow('read within the log')
 })
 
 test('a read returns a first batch larger than the limit only when asked to', () => {
   const bench = new Bench()
   bench.append({ valueBytes: 500 })
-  expect(readAt(bench, 0, { maxBytes: 100 })).toHaveLength(0)
-  expect(offsetsIn(readAt(bench, 0, { maxBytes: 100, minOneBatch: true }))).toEqual([0])
-  expect(readAt(bench, 0, { maxBytes: 100, minOneBatch: true, endOffset: 0 })).toHaveLength(0)
+  expect(bench.read(0, { maxBytes: 100 })).toHaveLength(0)
+  expect(offsetsIn(bench.read(0, { maxBytes: 100, minOneBatch: true }))).toEqual([0])
+  expect(bench.read(0, { maxBytes: 100, minOneBatch: true, endOffset: 0 })).toHaveLength(0)
 })
 
 test('reads at the end are answered from memory, and equal what the file holds', () => {
   const bench = new Bench()
   for (let number = 0; number < 20; number++) bench.append({ valueBytes: number * 10 })
-  const fromMemory = readAt(bench, 5)
-  let reads = 0
-  bench.disk.fault = operation => {
-    if (operation === 'read') reads++
-    return null
-  }
-  expect(readAt(bench, 5)).toEqual(fromMemory)
-  expect(reads).toBe(0)
+  const fromMemory = bench.read(5)
+  const reads = bench.count('read')
+  expect(bench.read(5)).toEqual(fromMemory)
+  expect(reads()).toBe(0)
   bench.kill('process')
-  expect(Buffer.compare(readAt(bench, 5), fromMemory)).toBe(0)
-  expect(reads).toBeGreaterThan(0)
+  expect(Buffer.compare(bench.read(5), fromMemory)).toBe(0)
+  expect(reads()).toBeGreaterThan(0)
 })
-
-const countReads = (bench: Bench): (() => number) => {
-  let reads = 0
-  bench.disk.fault = operation => {
-    if (operation === 'read') reads++
-    return null
-  }
-  return () => reads
-}
 
 test('a tail that is full lets the oldest batches go to the file', () => {
   const bench = new Bench()
-  for (let number = 0; number < 80; number++) bench.append({ valueBytes: 20_000 })
-  const reads = countReads(bench)
-  expect(offsetsIn(readAt(bench, 79))).toEqual([79])
-  expect(offsetsIn(readAt(bench, 40, { maxBytes: 50_000 }))).toEqual([40, 41])
+  bench.appendMany(80, { valueBytes: 20_000 })
+  const reads = bench.count('read')
+  expect(offsetsIn(bench.read(79))).toEqual([79])
+  expect(offsetsIn(bench.read(40, { maxBytes: 50_000 }))).toEqual([40, 41])
   expect(reads()).toBe(0)
-  expect(offsetsIn(readAt(bench, 0, { maxBytes: 50_000 }))).toEqual([0, 1])
+  expect(offsetsIn(bench.read(0, { maxBytes: 50_000 }))).toEqual([0, 1])
   expect(reads()).toBeGreaterThan(0)
 })
 
 test('a tail reaches as far back as it is read, until the log is quiet', () => {
   const bench = new Bench()
-  const fill = (count: number): void => {
-    for (let number = 0; number < count; number++) bench.append({ valueBytes: 100_000 })
-  }
+  const fill = (count: number) => bench.appendMany(count, { valueBytes: 100_000 })
   fill(60)
-  const reads = countReads(bench)
+  const reads = bench.count('read')
   const readsBehind = (count: number): number => {
     const before = reads()
-    readAt(bench, bench.log.logEndOffset - count, { maxBytes: 150_000 })
+    bench.read(bench.log.logEndOffset - count, { maxBytes: 150_000 })
     return reads() - before
   }
   expect(readsBehind(40), 'four megabytes behind').toBeGreaterThan(0)
@@ -146,14 +110,14 @@ test('a tail reaches as far back as it is read, until the log is quiet', () => {
 
 test('the tail holds nothing of a batch that is gone', async () => {
   const bench = new Bench()
-  for (let number = 0; number < 30; number++) bench.append({ valueBytes: 20_000 })
-  const block = (() => new WeakRef(readAt(bench, 15).buffer))()
-  for (let number = 0; number < 50; number++) bench.append({ valueBytes: 20_000 })
+  bench.appendMany(30, { valueBytes: 20_000 })
+  const block = (() => new WeakRef(bench.read(15).buffer))()
+  bench.appendMany(50, { valueBytes: 20_000 })
   await collectGarbage()
   expect(block.deref()).toBeUndefined()
 })
 
-test('any batches from the tail are one read after another as the file has them', () => {
+test('reads from the tail return the appended bytes, whatever the sizes of the batches', () => {
   const bench = new Bench()
   const sizes = [1, 900, 70_000, 10, 200_000, 300_000, 5, 140_000, 40, 40_000, 255_000, 7]
   const appended: Buffer[] = []
@@ -162,11 +126,11 @@ test('any batches from the tail are one read after another as the file has them'
     bench.log.appendAsLeader(bytes, 1)
     appended.push(Buffer.from(bytes))
   }
-  const reads = countReads(bench)
+  const reads = bench.count('read')
   for (const maxBytes of [1, 1000, 100_000, 1_000_000]) {
     let offset = 55
     while (offset < 60) {
-      const bytes = readAt(bench, offset, { maxBytes, minOneBatch: true })
+      const bytes = bench.read(offset, { maxBytes, minOneBatch: true })
       const offsets = offsetsIn(bytes)
       expect(offsets[0]).toBe(offset)
       expect(Buffer.concat(appended.slice(offset, offset + offsets.length)).equals(bytes)).toBe(
@@ -181,46 +145,42 @@ test('any batches from the tail are one read after another as the file has them'
 test('a view from the tail stays as it was while batches follow', () => {
   const bench = new Bench()
   bench.append({ valueBytes: 500 })
-  const view = readAt(bench, 0)
+  const view = bench.read(0)
   const before = Buffer.from(view)
-  for (let number = 0; number < 100; number++) bench.append({ valueBytes: 50_000 })
+  bench.appendMany(100, { valueBytes: 50_000 })
   expect(before.equals(view)).toBe(true)
 })
 
-test('a thousand tiny batches in the tail are no more than a thousand', () => {
+test('the tail keeps about a thousand batches at most, however small they are', () => {
   const bench = new Bench()
-  for (let number = 0; number < 1100; number++) bench.append()
-  const reads = countReads(bench)
-  expect(offsetsIn(readAt(bench, 1099))).toEqual([1099])
-  expect(offsetsIn(readAt(bench, 100, { maxBytes: 200 }))[0]).toBe(100)
+  bench.appendMany(1100)
+  const reads = bench.count('read')
+  expect(offsetsIn(bench.read(1099))).toEqual([1099])
+  expect(offsetsIn(bench.read(100, { maxBytes: 200 }))[0]).toBe(100)
   expect(reads()).toBe(0)
-  expect(offsetsIn(readAt(bench, 50, { maxBytes: 200 }))[0]).toBe(50)
+  expect(offsetsIn(bench.read(50, { maxBytes: 200 }))[0]).toBe(50)
   expect(reads()).toBeGreaterThan(0)
 })
 
 test('a sequential reader needs one read of the file for each answer', () => {
   const bench = new Bench({ config: { indexIntervalBytes: 100 } })
-  for (let number = 0; number < 200; number++) bench.append({ valueBytes: 100 })
+  bench.appendMany(200, { valueBytes: 100 })
   bench.kill('process')
-  let reads = 0
-  readAt(bench, 0, { maxBytes: 2000 })
-  bench.disk.fault = operation => {
-    if (operation === 'read') reads++
-    return null
-  }
+  bench.read(0, { maxBytes: 2000 })
+  const reads = bench.count('read')
   let offset = 0
   let answers = 0
   while (offset < 150) {
-    const bytes = readAt(bench, offset, { maxBytes: 2000 })
+    const bytes = bench.read(offset, { maxBytes: 2000 })
     offset = (offsetsIn(bytes).at(-1) as number) + 1
     answers++
   }
-  expect(reads).toBe(answers)
+  expect(reads()).toBe(answers)
 })
 
 test('a segment is rolled before it would grow too large', () => {
   const bench = new Bench({ config: { segmentBytes: 300 } })
-  for (let number = 0; number < 5; number++) bench.append({ valueBytes: 60 })
+  bench.appendMany(5, { valueBytes: 60 })
   const sizes = bench.disk
     .list(bench.logDirectory)
     .filter(name => name.endsWith('.log'))
@@ -233,15 +193,12 @@ test('a segment is rolled before it would grow too large', () => {
 })
 
 test('a segment is rolled by the time its records span, the jitter taken off', () => {
-  for (const [segmentJitterMs, rollsBy] of [
-    [0, 1001],
-    [900, 1001],
-  ] as const) {
+  for (const segmentJitterMs of [0, 900]) {
     const bench = new Bench({ config: { segmentMs: 1000, segmentJitterMs } })
     bench.append({ timestampMs: 5000 })
     bench.append({ timestampMs: 5000 })
     expect(bench.log.segmentCount).toBe(1)
-    bench.append({ timestampMs: 5000 + rollsBy })
+    bench.append({ timestampMs: 6001 })
     expect(bench.log.segmentCount).toBe(2)
   }
   const jittered = new Bench({ config: { segmentMs: 1000, segmentJitterMs: 1000 } })
@@ -259,7 +216,7 @@ test('a segment is rolled when its index is full', () => {
   for (let number = 0; number < 12; number++) bench.append({ timestampMs: 1000 + number })
   expect(bench.log.segmentCount).toBeGreaterThan(2)
   bench.kill('process')
-  expect(offsetsIn(readAt(bench, 0)).length).toBeLessThan(12)
+  expect(offsetsIn(bench.read(0)).length).toBeLessThan(12)
   expect(bench.readAll().length).toBe(bench.log.sizeBytes)
 })
 
@@ -300,7 +257,7 @@ test('a follower emptied to start inside a batch takes that batch whole', () => 
   bench.log.truncateFullyAndStartAt(12)
   bench.log.appendAsFollower(batch({ count: 5, baseOffset: 10, leaderEpoch: 1 }))
   expect(bench.log).toMatchObject({ logStartOffset: 12, logEndOffset: 15 })
-  expect(offsetsIn(readAt(bench, 12))).toEqual([10])
+  expect(offsetsIn(bench.read(12))).toEqual([10])
   bench.directory.checkpointRecoveryPoints()
   bench.kill('process')
   expect(bench.log).toMatchObject({ logStartOffset: 12, logEndOffset: 15 })
@@ -331,7 +288,7 @@ test('truncation to the end of an emptied log drops the epoch of the records tha
 
 test('truncation never goes below the start of the log', () => {
   const bench = new Bench()
-  for (let number = 0; number < 5; number++) bench.append({ count: 2 })
+  bench.appendMany(5, { count: 2 })
   bench.log.incrementLogStartOffset(5)
   expect(() => bench.log.truncateTo(4)).toThrow('below the log')
   bench.log.truncateTo(5)
@@ -342,11 +299,7 @@ test('truncation never goes below the start of the log', () => {
 test('flush makes what was there durable, and callers that come meanwhile share the next one', async () => {
   const bench = new Bench()
   bench.append()
-  let syncs = 0
-  bench.disk.fault = operation => {
-    if (operation === 'sync') syncs++
-    return null
-  }
+  const syncs = bench.count('sync')
   const first = bench.log.flush()
   bench.append()
   const others = [bench.log.flush(), bench.log.flush(), bench.log.flush()]
@@ -356,13 +309,13 @@ test('flush makes what was there durable, and callers that come meanwhile share 
   await Promise.all(others)
   expect(bench.log.recoveryPoint).toBe(2)
   // Each flush took one sync, and the identity in the new directory another.
-  expect(syncs).toBe(3)
+  expect(syncs()).toBe(3)
   await bench.log.flush()
   bench.kill('lose-all')
   expect(bench.log.logEndOffset).toBe(2)
 })
 
-test('how long each fsync of a segment takes is told, and a flush of nothing takes none', async () => {
+test('the duration of each fsync is reported, and a flush without new records makes no fsync', async () => {
   const bench = new Bench()
   bench.append()
   bench.disk.fault = operation => {
@@ -376,7 +329,7 @@ test('how long each fsync of a segment takes is told, and a flush of nothing tak
 
 test('a truncation while a flush is under way bounds what the flush has made durable', async () => {
   const bench = new Bench()
-  for (let number = 0; number < 4; number++) bench.append()
+  bench.appendMany(4)
   const flushed = bench.log.flush()
   bench.log.truncateTo(2)
   bench.append({}, 1)
@@ -399,11 +352,11 @@ test('a flush is due after so many messages or so much time', async () => {
   expect(due()).toBe(true)
 })
 
-test('what is sealed is flushed in the background', async () => {
+test('a sealed segment is flushed in the background', async () => {
   const bench = new Bench()
   bench.append()
   bench.log.roll()
-  await settle()
+  await settled()
   expect(bench.log.recoveryPoint).toBe(1)
 })
 
@@ -436,7 +389,7 @@ test('the largest timestamp is that of a record that is there, not of one below 
   expect(largestFrom(10)).toBe(null)
 })
 
-test('a batch that cannot be unpacked answers for a timestamp with its own', () => {
+test('a search by timestamp uses the header of a batch that cannot be unpacked', () => {
   const bench = new Bench()
   bench.append({ timestampMs: 100 })
   const broken = encodeBatch({
@@ -451,17 +404,16 @@ test('a batch that cannot be unpacked answers for a timestamp with its own', () 
   expect(bench.log.offsetForTimestamp(250)).toMatchObject({ offset: 2 })
 })
 
-test('a bit that flipped on the disk is never given out: what is good before it is, and then an error', async () => {
+test('a read returns the good batches before a damaged one, and the next read fails', async () => {
   const bench = new Bench()
-  for (let number = 0; number < 4; number++) bench.append({ valueBytes: 32 })
+  bench.appendMany(4, { valueBytes: 32 })
   await bench.restart()
-  const path = `${bench.logDirectory}/00000000000000000000.log`
-  bench.disk.damage(path, content => content.with(280, (content[280] ?? 0) ^ 4))
-  expect(offsetsIn(readAt(bench, 0))).toEqual([0, 1])
+  bench.disk.damage(bench.path(), content => content.with(280, (content[280] ?? 0) ^ 4))
+  expect(offsetsIn(bench.read(0))).toEqual([0, 1])
   for (const limits of [{}, { maxBytes: 1, minOneBatch: true }]) {
-    expect(() => readAt(bench, 2, limits)).toThrow('checksum mismatch')
+    expect(() => bench.read(2, limits)).toThrow('checksum mismatch')
   }
-  expect(offsetsIn(readAt(bench, 3))).toEqual([3])
+  expect(offsetsIn(bench.read(3))).toEqual([3])
   const told = bench.events.filter(({ phrase }) => phrase === 'damaged records are not served')
   expect(told).toHaveLength(1)
 })

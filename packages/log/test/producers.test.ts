@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { decodeProducerSnapshot } from '../src/index.ts'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
 import { producerCountMax, ProducerStates } from '../src/producers/producer-state.ts'
-import { batch, type BatchOptions, Bench, marker } from './support.ts'
+import { batch, type BatchOptions, Bench, errorWith, marker, rejected } from './support.ts'
 
 const produce = (bench: Bench, options: BatchOptions) =>
   bench.log.appendAsLeader(
@@ -11,8 +11,8 @@ const produce = (bench: Bench, options: BatchOptions) =>
     bench.log.latestEpoch + 1,
   )
 
-const outOfOrder = { kind: 'rejected', errorCode: 45 }
-const oldEpoch = { kind: 'rejected', errorCode: 47 }
+const outOfOrder = rejected('OUT_OF_ORDER_SEQUENCE_NUMBER')
+const oldEpoch = rejected('INVALID_PRODUCER_EPOCH')
 
 test('a retry of one of the last five batches is answered with its first offset, an older one is out of order', () => {
   const bench = new Bench()
@@ -76,9 +76,7 @@ test('a write that failed leaves no trace in the producer state', () => {
   const bench = new Bench()
   produce(bench, { baseSequence: 0 })
   bench.disk.capacityBytes = 1
-  expect(() => produce(bench, { baseSequence: 1 })).toThrow(
-    expect.objectContaining({ code: 'DISK_FULL' }),
-  )
+  expect(() => produce(bench, { baseSequence: 1 })).toThrow(errorWith('DISK_FULL'))
   bench.disk.capacityBytes = Infinity
   bench.kill('process')
   expect(produce(bench, { baseSequence: 2 })).toMatchObject(outOfOrder)
@@ -136,7 +134,7 @@ test('silent producers are forgotten in time, those with an open transaction are
 })
 
 test.each(['process', 'clean stop', null] as const)(
-  'a retry of records dated long ago is known: after a look at who has expired, and %s',
+  'a retry of records dated long ago is recognized after a check for expired producers (restart: %s)',
   async end => {
     const bench = new Bench({ config: { retentionMs: -1 } })
     const old = { baseSequence: 0, timestampMs: 1_000_000_000_000 }
@@ -180,7 +178,7 @@ test('the number of producers is bounded: the longest silent one gives way', () 
 test('a producer in a transaction cannot write outside of it', () => {
   const bench = new Bench()
   produce(bench, { baseSequence: 0, isTransactional: true })
-  expect(produce(bench, { baseSequence: 1 })).toMatchObject({ kind: 'rejected', errorCode: 48 })
+  expect(produce(bench, { baseSequence: 1 })).toMatchObject(rejected('INVALID_TXN_STATE'))
 })
 
 test('a marker of an old coordinator or an old producer epoch is refused', () => {
@@ -193,7 +191,7 @@ test('a marker of an old coordinator or an old producer epoch is refused', () =>
     )
   expect(mark(0, 5)).toMatchObject(oldEpoch)
   expect(mark(1, 5)).toMatchObject({ kind: 'appended' })
-  expect(mark(1, 4)).toMatchObject({ kind: 'rejected', errorCode: 52 })
+  expect(mark(1, 4)).toMatchObject(rejected('TRANSACTION_COORDINATOR_FENCED'))
   expect(mark(2, 5)).toMatchObject({ kind: 'appended' })
 })
 

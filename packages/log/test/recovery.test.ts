@@ -1,23 +1,17 @@
 import { Prng } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { crashModes, SimDisk } from '../src/testing/index.ts'
-import { batch, Bench, marker, settle, topicId, topicName } from './support.ts'
-
-const logFile = (bench: Bench, baseOffset = 0): string =>
-  `${bench.logDirectory}/${String(baseOffset).padStart(20, '0')}.log`
-
-/** Ten batches of 100 bytes, five of them in a sealed segment. */
-function tenBatches(bench: Bench): void {
-  for (let number = 0; number < 10; number++) {
-    if (number === 5) bench.log.roll()
-    bench.append({ valueBytes: 32 })
-  }
-  expect(bench.disk.content(logFile(bench)).length).toBe(500)
-}
-
-function highWatermark(bench: Bench, offset: number): void {
-  bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset }])
-}
+import {
+  batch,
+  Bench,
+  crashAt,
+  errorWith,
+  marker,
+  tenBatches,
+  topicId,
+  topicName,
+} from './support.ts'
 
 const tails: [string, (content: Uint8Array) => Uint8Array][] = [
   ['cut', content => content.subarray(0, 450)],
@@ -29,9 +23,8 @@ const tails: [string, (content: Uint8Array) => Uint8Array][] = [
 ]
 for (const [what, change] of tails) {
   test(`a torn tail (${what}) is cut to the last good batch and reported`, () => {
-    const bench = new Bench()
-    tenBatches(bench)
-    bench.disk.damage(logFile(bench, 5), change)
+    const bench = tenBatches()
+    bench.disk.damage(bench.path(5), change)
     bench.kill('process')
     expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 9 })
     expect(bench.log.recovery).toMatchObject({ logEndOffset: 9, lostBelowHighWatermark: false })
@@ -47,47 +40,44 @@ for (const [what, change] of tails) {
 }
 
 test('a torn tail below the high watermark is cut, too, but the report says what it means', () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  highWatermark(bench, 10)
-  bench.disk.damage(logFile(bench, 5), content => content.subarray(0, 450))
+  const bench = tenBatches()
+  bench.checkpointHighWatermark(10)
+  bench.disk.damage(bench.path(5), content => content.subarray(0, 450))
   bench.kill('process')
   expect(bench.log.recovery).toMatchObject({ logEndOffset: 9, lostBelowHighWatermark: true })
   expect(bench.directory.highWatermark(topicName, 0)).toBe(9)
 })
 
 test('damage below the high watermark with good batches after it is not cut away: the log is not served', () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  highWatermark(bench, 8)
-  bench.disk.flip(logFile(bench, 5), (200 + 70) * 8)
+  const bench = tenBatches()
+  bench.checkpointHighWatermark(8)
+  bench.disk.flip(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   const [damaged] = bench.directory.damaged()
   expect(damaged).toMatchObject({ topicName, partition: 0, error: { code: 'CORRUPT' } })
   expect(damaged?.error.message).toContain('offset 7')
   const create = () => bench.log
-  expect(create).toThrow(expect.objectContaining({ code: 'CORRUPT' }))
-  expect(bench.disk.content(logFile(bench, 5)).length).toBe(500)
+  expect(create).toThrow(errorWith('CORRUPT'))
+  expect(bench.disk.content(bench.path(5)).length).toBe(500)
   bench.directory.setAside(topicId, 0)
   expect(create()).toMatchObject({ logStartOffset: 0, logEndOffset: 0 })
   expect(bench.disk.list('data')).toContain(`orders-0.${topicId}-stray`)
   expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
 })
 
-test('damage that a read meets is told to who listens, and the open log can be set aside', () => {
-  const bench = new Bench()
-  tenBatches(bench)
+test('damage that a read meets is reported to the listener, and the open log can be set aside', () => {
+  const bench = tenBatches()
   bench.kill('process')
   const told: unknown[] = []
   bench.directory.onDamage((...damage) => told.push(damage))
-  bench.disk.flip(logFile(bench, 5), (200 + 70) * 8)
+  bench.disk.flip(bench.path(5), (200 + 70) * 8)
   const read = (): unknown => bench.log.read(7, { maxBytes: 1e6, endOffset: 10, minOneBatch: true })
   for (const at of [1, 2]) {
-    expect(read).toThrow(expect.objectContaining({ code: 'CORRUPT' }))
+    expect(read).toThrow(errorWith('CORRUPT'))
     expect(told.length).toBe(at)
   }
-  const error = expect.objectContaining({ code: 'CORRUPT' })
+  const error = errorWith('CORRUPT')
   expect(told.at(-1)).toEqual([topicId, 0, error])
   bench.directory.setAside(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
@@ -96,19 +86,17 @@ test('damage that a read meets is told to who listens, and the open log can be s
 })
 
 test('damage above the high watermark is cut with everything after it', () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  highWatermark(bench, 7)
-  bench.disk.flip(logFile(bench, 5), (200 + 70) * 8)
+  const bench = tenBatches()
+  bench.checkpointHighWatermark(7)
+  bench.disk.flip(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.log.logEndOffset).toBe(7)
   expect(bench.log.recovery).toMatchObject({ truncatedBytes: 300, problem: 'checksum mismatch' })
 })
 
 test('damage in a segment takes the segments after it along, if none of it was replicated', () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  bench.disk.flip(logFile(bench), (200 + 70) * 8)
+  const bench = tenBatches()
+  bench.disk.flip(bench.path(), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.log).toMatchObject({ logEndOffset: 2, segmentCount: 1 })
   expect(bench.log.recovery).toMatchObject({ truncatedBytes: 800 })
@@ -116,19 +104,17 @@ test('damage in a segment takes the segments after it along, if none of it was r
 })
 
 test('what was durable is never cut, torn or not', async () => {
-  const bench = new Bench()
-  tenBatches(bench)
+  const bench = tenBatches()
   await bench.log.flush()
   bench.directory.checkpointRecoveryPoints()
-  bench.disk.damage(logFile(bench, 5), content => content.with(480, 0xee))
+  bench.disk.damage(bench.path(5), content => content.with(480, 0xee))
   bench.kill('process')
   expect([...bench.directory.damaged()]).toHaveLength(1)
 })
 
 test('recovery begins with the segment of the recovery point', async () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  await settle()
+  const bench = tenBatches()
+  await settled()
   expect(bench.log.recoveryPoint).toBe(5)
   bench.directory.checkpointRecoveryPoints()
   bench.kill('process')
@@ -137,11 +123,10 @@ test('recovery begins with the segment of the recovery point', async () => {
   expect(bench.log.logEndOffset).toBe(10)
 })
 
-test('a clean stop whose data is not what it was is no clean stop', async () => {
-  const bench = new Bench()
-  tenBatches(bench)
+test('a log whose files changed after a clean stop is recovered', async () => {
+  const bench = tenBatches()
   await bench.directory.close({ brokerEpoch: 1 })
-  bench.disk.damage(logFile(bench, 5), content => content.subarray(0, 450))
+  bench.disk.damage(bench.path(5), content => content.subarray(0, 450))
   bench.disk.damage(`data/recovery-point-offset-checkpoint`, () =>
     Buffer.from('0\n1\norders 0 5\n'),
   )
@@ -155,17 +140,16 @@ test('an epoch that goes back inside the log is damage', () => {
   bench.append({ valueBytes: 32 }, 3)
   bench.append({ valueBytes: 32 }, 3)
   // The checksum does not cover the epoch.
-  bench.disk.damage(logFile(bench), content => content.with(115, 2))
+  bench.disk.damage(bench.path(), content => content.with(115, 2))
   bench.kill('process')
   expect(bench.log.logEndOffset).toBe(1)
   expect(bench.log.recovery?.problem).toBe('leader epoch went back')
 })
 
 test('segments that overlap are a damaged log', async () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  const content = bench.disk.content(logFile(bench, 5))
-  bench.disk.writeFileAtomic(logFile(bench, 3), content)
+  const bench = tenBatches()
+  const content = bench.disk.content(bench.path(5))
+  bench.disk.writeFileAtomic(bench.path(3), content)
   bench.kill('process')
   expect([...bench.directory.damaged()][0]?.error.message).toContain('overlaps')
 })
@@ -187,7 +171,7 @@ test('a segment missing in the middle is noticed when the one before it is used'
     'the segment at 2',
   )
   expect(() => bench.log.read(1, { maxBytes: 1000, endOffset: 6, minOneBatch: true })).toThrow(
-    expect.objectContaining({ code: 'CORRUPT' }),
+    errorWith('CORRUPT'),
   )
   expect(bench.directory.failed).toBe(null)
 })
@@ -265,7 +249,7 @@ for (const kind of cacheKinds) {
   test(`no damage to ${kind} files changes what a client sees, after a clean stop or a kill`, async () => {
     const original = eventfulLog()
     const before = original.disk
-    await settle()
+    await settled()
     const expected = visible(new Bench({ disk: before.clone(), config: original.config }))
     expect(expected).toMatchObject({
       retries: ['rejected', 'rejected', 5, 6, 10, 11, 12],
@@ -311,8 +295,7 @@ const checkpointDamages: [string, string][] = [
 ]
 for (const name of checkpointFiles) {
   test(`a damaged ${name} does not keep the log from opening whole`, async () => {
-    const original = new Bench()
-    tenBatches(original)
+    const original = tenBatches()
     await original.directory.close({ brokerEpoch: 1 })
     for (const [what, text] of checkpointDamages) {
       const disk = original.disk.clone(new Prng(1))
@@ -329,9 +312,8 @@ for (const name of checkpointFiles) {
 }
 
 test('checkpoints ahead of the log are brought back into it', async () => {
-  const bench = new Bench()
-  tenBatches(bench)
-  await settle()
+  const bench = tenBatches()
+  await settled()
   for (const name of ['recovery-point-offset-checkpoint', 'replication-offset-checkpoint']) {
     bench.disk.writeFileAtomic(`data/${name}`, Buffer.from('0\n1\norders 0 99\n'))
   }
@@ -343,10 +325,8 @@ test('checkpoints ahead of the log are brought back into it', async () => {
   expect(bench.log).toMatchObject({ logStartOffset: 99, logEndOffset: 99 })
 })
 
-class Stop extends Error {}
-
-/** The life of a process with every kind of change to the disk. Offsets below `seen.flushed` were flushed. */
-async function scenario(bench: Bench, seen: { flushed: number; ends: number[] }): Promise<void> {
+/** Makes every kind of change to the disk. Offsets below `seen.flushed` were flushed. */
+async function scenario(bench: Bench, seen: { flushed: number }): Promise<void> {
   const flush = async () => {
     await bench.log.flush()
     seen.flushed = bench.log.recoveryPoint
@@ -369,7 +349,7 @@ async function scenario(bench: Bench, seen: { flushed: number; ends: number[] })
   bench.log.incrementLogStartOffset(3)
   bench.log.enforceRetention(3, bench.clock.wallMs())
   bench.clock.advance(100_000)
-  await settle()
+  await settled()
   bench.append({}, 3)
   await bench.directory.close({ brokerEpoch: 1 })
   seen.flushed = 5
@@ -378,23 +358,8 @@ async function scenario(bench: Bench, seen: { flushed: number; ends: number[] })
 test('a crash at any operation of the disk leaves a log that opens, holds what was flushed and stays as it is', async () => {
   const count = async (stopAt: number, mode: (typeof crashModes)[number]): Promise<boolean> => {
     const disk = new SimDisk({ random: new Prng(stopAt) })
-    let operations = 0
-    let isDead = false
-    disk.fault = () => {
-      isDead ||= operations++ === stopAt
-      if (isDead) throw new Stop()
-      return null
-    }
-    const seen = { flushed: 0, ends: [] }
-    try {
-      const bench = new Bench({ disk })
-      await scenario(bench, seen)
-    } catch (error) {
-      if (!(error instanceof Stop)) throw error
-    }
-    await settle()
-    disk.crash(mode)
-    disk.fault = () => null
+    const seen = { flushed: 0 }
+    const isDead = await crashAt(disk, { stopAt, mode }, () => scenario(new Bench({ disk }), seen))
     const after = new Bench({ disk })
     expect([mode, stopAt, ...after.directory.damaged()]).toEqual([mode, stopAt])
     const { log } = after
@@ -417,15 +382,14 @@ test('a crash at any operation of the disk leaves a log that opens, holds what w
 })
 
 test('stored bytes that make no sense are refused when read, and the log goes on', () => {
-  const bench = new Bench({ config: { indexIntervalBytes: 0 } })
-  tenBatches(bench)
+  const bench = tenBatches({ config: { indexIntervalBytes: 0 } })
   bench.kill('process')
   const readAt = (offset: number) => () =>
     bench.log.read(offset, { maxBytes: 1000, endOffset: 10, minOneBatch: true })
-  bench.disk.damage(logFile(bench), content => content.with(208, 0x7f))
-  expect(readAt(2)).toThrow(expect.objectContaining({ code: 'CORRUPT' }))
-  bench.disk.damage(logFile(bench), content => content.with(216, 9))
-  expect(readAt(2)).toThrow(expect.objectContaining({ code: 'CORRUPT' }))
+  bench.disk.damage(bench.path(), content => content.with(208, 0x7f))
+  expect(readAt(2)).toThrow(errorWith('CORRUPT'))
+  bench.disk.damage(bench.path(), content => content.with(216, 9))
+  expect(readAt(2)).toThrow(errorWith('CORRUPT'))
   expect(readAt(5)()).toHaveLength(500)
   expect(bench.append()).toBe(10)
 })
@@ -439,14 +403,10 @@ test('a clean start reads no records to know the epochs, also where compaction h
     }
     await bench.directory.close({ brokerEpoch: 7 })
     bench.disk.crash('process')
-    let reads = 0
-    bench.disk.fault = operation => {
-      if (operation === 'read') reads++
-      return null
-    }
+    const reads = bench.count('read')
     bench.open()
     expect(bench.log.latestEpoch).toBe(3)
-    return reads
+    return reads()
   }
   expect((await readsOfCleanStart(500)) - (await readsOfCleanStart(0))).toBeLessThan(8)
 })

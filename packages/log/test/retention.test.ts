@@ -1,10 +1,12 @@
 import type { Disk } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { Bench, settle } from './support.ts'
+import type { LogConfig } from '../src/index.ts'
+import { Bench } from './support.ts'
 
 const startMs = 1_700_000_000_000
 /** Five segments of two batches, a minute apart, 94 bytes a batch. */
-function fiveSegments(config: Parameters<typeof makeBench>[0] = {}): Bench {
+function fiveSegments(config: Partial<LogConfig> = {}): Bench {
   const bench = makeBench(config)
   for (let number = 0; number < 10; number++) {
     if (number > 0 && number % 2 === 0) bench.log.roll()
@@ -13,12 +15,8 @@ function fiveSegments(config: Parameters<typeof makeBench>[0] = {}): Bench {
   expect(bench.log).toMatchObject({ segmentCount: 5, sizeBytes: 940 })
   return bench
 }
-const makeBench = (config: {
-  retentionMs?: number
-  retentionBytes?: number
-  cleanupDelete?: boolean
-  segmentMs?: number
-}) => new Bench({ config: { retentionMs: -1, ...config } })
+const makeBench = (config: Partial<LogConfig>) =>
+  new Bench({ config: { retentionMs: -1, ...config } })
 
 test('segments go when their newest record is too old, oldest first', () => {
   const bench = fiveSegments({ retentionMs: 60_000 })
@@ -28,13 +26,13 @@ test('segments go when their newest record is too old, oldest first', () => {
   expect(bench.log).toMatchObject({ logStartOffset: 6, segmentCount: 2, sizeBytes: 376 })
 })
 
-test('segments go while the log without them is still as large as it may be', () => {
+test('segments go while the log without them is still at least retention.bytes large', () => {
   const bench = fiveSegments({ retentionBytes: 500 })
   expect(bench.log.enforceRetention(10, startMs)).toBe(2)
   expect(bench.log).toMatchObject({ logStartOffset: 4, sizeBytes: 564 })
 })
 
-test('with retention.bytes=0 nothing stays, the newest segment neither', () => {
+test('with retention.bytes=0 even the newest segment is deleted', () => {
   const bench = fiveSegments({ retentionBytes: 0 })
   expect(bench.log.enforceRetention(10, startMs)).toBe(5)
   expect(bench.log).toMatchObject({ logStartOffset: 10, logEndOffset: 10, sizeBytes: 0 })
@@ -68,7 +66,7 @@ test('an expired active segment is rolled first, and the end of the log stays', 
   })
   expect(bench.log.enforceRetention(10, startMs * 2)).toBe(0)
   expect(bench.append()).toBe(10)
-  await settle()
+  await settled()
   bench.kill('process')
   expect(bench.log).toMatchObject({ logStartOffset: 10, logEndOffset: 11 })
 })
@@ -124,7 +122,7 @@ test('records without a timestamp are as old as their last write, also after a r
   expect(expire()).toBe(1)
 })
 
-test('records of last year fill segments like any others, however often somebody looks', async () => {
+test('records of last year fill segments like any others, however often the roll is checked', async () => {
   const bench = makeBench({ segmentMs: 3_600_000 })
   const append = () => bench.append({ timestampMs: startMs - 365 * 86_400_000 })
   for (let minutes = 0; minutes <= 60; minutes += 5) {

@@ -1,8 +1,7 @@
 /** When bits flip in a log after a clean stop, nothing is scanned. Readers must get an error, never other records. */
-import { expect, test } from 'vitest'
-import { ClusterError } from '@trimaran/common'
-import type { Offset } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import { batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
 import { Bench } from './support.ts'
 
 const batches = 9
@@ -43,11 +42,10 @@ function readOn(bench: Bench, from: Offset, maxBytes: number): Offset {
 /** The checksum covers neither the base offset nor the leader epoch. */
 const isChecked = (byte: number): boolean => (byte >= 8 && byte < 12) || byte >= 16
 
-test.each([0, 1, 2, 7, 8])('whatever bit of batch %i turns, a reader is told so', async number => {
+test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async number => {
   const bench = await filled()
   const segmentBase = number - (number % 3)
-  const name = String(segmentBase * recordsPerBatch).padStart(20, '0')
-  const path = `${bench.logDirectory}/${name}.log`
+  const path = bench.path(segmentBase * recordsPerBatch)
   const sizeBytes = batchSizeBytes(bench.disk.content(path), 0)
   const damagedAt = number * recordsPerBatch
   const unnoticed: string[] = []
@@ -67,11 +65,10 @@ test.each([0, 1, 2, 7, 8])('whatever bit of batch %i turns, a reader is told so'
   expect(readOn(bench, 0, 1)).toBe(-1)
 })
 
-test('a damaged batch keeps nothing out that is appended behind it, so that its replica comes into the ISR and is fetched anew', async () => {
+test('a damaged batch does not block later appends, so that its replica can join the ISR and be fetched anew', async () => {
   const bench = await filled()
-  const name = String(6 * recordsPerBatch).padStart(20, '0')
   const lengthAt = 8
-  bench.disk.flip(`${bench.logDirectory}/${name}.log`, lengthAt * 8 + 5)
+  bench.disk.flip(bench.path(6 * recordsPerBatch), lengthAt * 8 + 5)
   expect(bench.append({ count: recordsPerBatch, valueBytes: 3 })).toBe(end)
   bench.log.rollIfDue(bench.clock.wallMs())
 })

@@ -1,6 +1,7 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { diskSuite, SimDisk } from '../src/testing/index.ts'
+import { errorWith } from './support.ts'
 
 const make = (seed = 1): SimDisk => new SimDisk({ random: new Prng(seed) })
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
@@ -72,9 +73,7 @@ test('a full disk takes what fits and says so', () => {
   const disk = make()
   disk.capacityBytes = 3
   const file = disk.open('a', { create: true })
-  expect(() => file.append([bytes(1, 2, 3, 4, 5)])).toThrow(
-    expect.objectContaining({ code: 'DISK_FULL' }),
-  )
+  expect(() => file.append([bytes(1, 2, 3, 4, 5)])).toThrow(errorWith('DISK_FULL'))
   expect(disk.readFile('a')).toEqual(bytes(1, 2, 3))
 })
 
@@ -117,8 +116,8 @@ test('handles die with their process', () => {
 
 test.each([
   ['is gone with the power', false, []],
-  ['unless the cache was written back', true, [1]],
-] as const)('what a failed sync was about %s', async (_name, isWrittenBack, left) => {
+  ['stays if the cache was written back', true, [1]],
+] as const)('the data of a failed sync %s', async (_name, isWrittenBack, left) => {
   const disk = make()
   const file = disk.open('a', { create: true })
   disk.syncDirectory('.')

@@ -1,8 +1,22 @@
-import { type Offset, Prng } from '@trimaran/common'
-import { encodeBatch, setInt16, setInt32 } from '@trimaran/protocol'
-import { defaultLogConfig, type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
-import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { SimDisk } from '../src/testing/index.ts'
+import { type ClusterErrorCode, must, type Offset, Prng } from '@trimaran/common'
+import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import {
+  type BatchHeader,
+  encodeBatch,
+  errorCodes,
+  forEachBatch,
+  setInt16,
+  setInt32,
+} from '@trimaran/protocol'
+import { expect } from 'vitest'
+import {
+  defaultLogConfig,
+  type LogConfig,
+  LogDirectory,
+  type PartitionLog,
+  type ReadLimits,
+} from '../src/index.ts'
+import { type CrashMode, type DiskOperation, SimDisk } from '../src/testing/index.ts'
 
 export const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 export const topicName = 'orders'
@@ -58,7 +72,14 @@ export function marker(options: {
   })
 }
 
-/** A data directory with one log, through the lives of its process. */
+interface BenchOptions {
+  config?: Partial<LogConfig>
+  seed?: number
+  disk?: SimDisk
+  warmBytes?: number
+}
+
+/** A data directory with one log, whose process can be stopped, killed and started again. */
 export class Bench {
   disk: SimDisk
   clock: SimClock = new SimClock()
@@ -68,14 +89,7 @@ export class Bench {
   readonly warmBytes: number | undefined
   directory!: LogDirectory
 
-  constructor(
-    options: {
-      config?: Partial<LogConfig>
-      seed?: number
-      disk?: SimDisk
-      warmBytes?: number
-    } = {},
-  ) {
+  constructor(options: BenchOptions = {}) {
     this.warmBytes = options.warmBytes
     this.disk = options.disk ?? new SimDisk({ random: new Prng(options.seed ?? 1) })
     this.config = { ...defaultLogConfig, ...options.config }
@@ -107,46 +121,129 @@ export class Bench {
   }
 
   /** Stops cleanly and starts again. The power may fail in between. */
-  async restart(mode: Parameters<SimDisk['crash']>[0] = 'process'): Promise<void> {
+  async restart(mode: CrashMode = 'process'): Promise<void> {
     await this.directory.close({ brokerEpoch: 7 })
+    this.kill(mode)
+  }
+
+  kill(mode: CrashMode): void {
     this.disk.crash(mode)
     this.open()
   }
 
-  kill(mode: Parameters<SimDisk['crash']>[0]): void {
-    this.disk.crash(mode)
-    this.open()
+  path(baseOffset = 0, kind = 'log'): string {
+    return `${this.logDirectory}/${String(baseOffset).padStart(20, '0')}.${kind}`
+  }
+
+  checkpointHighWatermark(offset: Offset): void {
+    this.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset }])
+  }
+
+  /** Counts one kind of disk operation from now on. */
+  count(counted: DiskOperation): () => number {
+    let count = 0
+    this.disk.fault = operation => {
+      if (operation === counted) count++
+      return null
+    }
+    return () => count
   }
 
   append(options: BatchOptions = {}, leaderEpoch = 0): Offset {
-    const result = this.log.appendAsLeader(batch(options), leaderEpoch)
+    return this.appendBytes(batch(options), leaderEpoch)
+  }
+
+  appendMany(count: number, options: BatchOptions = {}): void {
+    for (let number = 0; number < count; number++) this.append(options)
+  }
+
+  appendBytes(bytes: Uint8Array, leaderEpoch: number): Offset {
+    const result = this.log.appendAsLeader(bytes, leaderEpoch)
     if (result.kind === 'rejected') throw new Error(result.errorMessage)
     return result.baseOffset
   }
 
-  readAll(log: PartitionLog = this.log): Uint8Array {
+  read(offset: Offset, limits: Partial<ReadLimits> = {}): Uint8Array {
+    const endOffset = this.log.logEndOffset
+    return this.log.read(offset, { maxBytes: 100_000, endOffset, minOneBatch: false, ...limits })
+  }
+
+  readAll(): Uint8Array {
     const parts: Uint8Array[] = []
-    let offset = log.logStartOffset
-    while (offset < log.logEndOffset) {
-      const bytes = log.read(offset, {
-        maxBytes: 1_000_000,
-        endOffset: log.logEndOffset,
-        minOneBatch: true,
-      })
-      if (bytes.length === 0) throw new Error(`nothing to read at ${offset}`)
+    let offset = this.log.logStartOffset
+    while (offset < this.log.logEndOffset) {
+      const bytes = this.read(offset, { maxBytes: 1_000_000, minOneBatch: true })
       parts.push(bytes)
-      const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-      let at = 0
-      while (at < bytes.length) {
-        offset = Number(view.getBigInt64(at)) + view.getInt32(at + 23) + 1
-        at += view.getInt32(at + 8) + 12
-      }
+      offset = must(headersIn(bytes).at(-1), `there is a batch at ${offset}`).lastOffset + 1
     }
     return Buffer.concat(parts)
   }
 }
 
-/** Lets the callbacks of resolved promises run. */
-export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 50; turn++) await Promise.resolve()
+/** Makes a log with ten batches of 100 bytes, five of them in a sealed segment. */
+export function tenBatches(options: BenchOptions = {}): Bench {
+  const bench = new Bench(options)
+  bench.appendMany(5, { valueBytes: 32 })
+  bench.log.roll()
+  bench.appendMany(5, { valueBytes: 32 })
+  expect(bench.disk.content(bench.path()).length).toBe(500)
+  return bench
+}
+
+export function headersIn(bytes: Uint8Array): BatchHeader[] {
+  const headers: BatchHeader[] = []
+  expect(forEachBatch(bytes, header => headers.push(header))).toBe(bytes.length)
+  return headers
+}
+
+export const errorWith = (code: ClusterErrorCode) => expect.objectContaining({ code })
+
+export const rejected = (name: keyof typeof errorCodes) => ({
+  kind: 'rejected',
+  errorCode: errorCodes[name],
+})
+
+class Stop extends Error {}
+
+/** Runs `work` up to its disk operation number `stopAt`, then crashes. Returns false if the work ended before. */
+export async function crashAt(
+  disk: SimDisk,
+  { stopAt, mode }: { stopAt: number; mode: CrashMode },
+  work: () => unknown,
+): Promise<boolean> {
+  let operations = 0
+  disk.fault = () => {
+    if (operations++ >= stopAt) throw new Stop()
+    return null
+  }
+  try {
+    await work()
+  } catch (error) {
+    if (!(error instanceof Stop)) throw error
+  }
+  await settled()
+  disk.crash(mode)
+  disk.fault = () => null
+  return operations > stopAt
+}
+
+/** Runs random histories, and returns the last steps of the first that fails. SEED and SEEDS choose other seeds. */
+export async function firstFailure(
+  counts: { seeds: number; steps: number },
+  begin: (seed: number) => { bench: Bench; trace: string[]; step(): Promise<void> },
+): Promise<string | null> {
+  const seeds = Number(process.env['SEEDS'] ?? counts.seeds)
+  const firstSeed = Number(process.env['SEED'] ?? 1)
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+    const history = begin(seed)
+    try {
+      for (let step = 0; step < counts.steps; step++) await history.step()
+      await settled()
+    } catch (error) {
+      const events = history.bench.events.slice(-4).map(event => JSON.stringify(event))
+      const cause = error instanceof Error ? error.stack : String(error)
+      return [`seed ${seed}`, ...history.trace.slice(-25), ...events, cause].join('\n')
+    }
+  }
+  return null
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { batch, Bench, marker } from './support.ts'
+import { batch, Bench, marker, rejected } from './support.ts'
 
 const begin = (bench: Bench, producerId: number, baseSequence = 0): number => {
   const bytes = batch({ producerId, producerEpoch: 0, baseSequence, isTransactional: true })
@@ -77,7 +77,7 @@ test('aborted transactions are found wherever they overlap what is read, across 
   check()
 })
 
-test('many decided transactions above the high watermark cost a bounded memory and never show too much', () => {
+test('many decided transactions above the high watermark take bounded memory and never become stable early', () => {
   const bench = new Bench()
   for (let number = 0; number < 1100; number++) {
     begin(bench, number)
@@ -106,5 +106,5 @@ test('a coordinator writes for a producer without sequence numbers, and its tran
     'appended',
   ])
   expect(bench.log.lastStableOffset(3)).toBe(0)
-  expect(write(2)).toMatchObject({ kind: 'rejected', errorCode: 47 })
+  expect(write(2)).toMatchObject(rejected('INVALID_PRODUCER_EPOCH'))
 })

@@ -42,7 +42,7 @@ export const compactionMutations = {
   },
   swapForgotten: {
     row: null,
-    rule: 'a compacted segment that a crash kept from its name is not looked for',
+    rule: 'recovery ignores a compacted segment that a crash has left as a .swap file',
     edits: [
       recovery('completeSwap(disk, directory, name)\n  }\n  const names', '{}\n  }\n  const names'),
     ],

@@ -120,7 +120,7 @@ export const logMutations = {
     rule: 'what a deleted topic has left is there when one of its name is created again (KAFKA-12257)',
     edits: [
       directory(
-        'return this.#failing(log.directory, () => this.#retire(log.directory, log, suffix))',
+        'return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix))',
         'return null',
       ),
       directory("if (this.#disk.exists(path)) this.#retire(path, log, 'stray')", ''),

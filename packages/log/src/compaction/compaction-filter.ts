@@ -5,9 +5,9 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { storedRecords } from '../segment/stored-records.ts'
 import type { AbortedTransaction } from '../segment/transaction-index.ts'
 
-/** Distinct keys of one pass; the rest is left to the next. 500,000 × ~100 B = 50 MB while a pass runs. */
+/** A pass notes this many keys and leaves the rest to the next. 500,000 × ~100 B = 50 MB while a pass runs. */
 const keyCountMax = 500_000
-/** Bytes of these keys, a limit for keys much longer than usual. */
+/** Bounds the memory of a pass if keys are much longer than usual. */
 const keyBytesMax = 64 * 1024 * 1024
 
 /** The newest offset of each key in the dirty part of the log. It holds whole keys, because hashes could collide. */
@@ -56,7 +56,7 @@ export class AbortedData {
 }
 
 /**
- * Most that a stored batch may unpack to. Its leader accepted it within 32 times `max.message.bytes`, but that setting
+ * A stored batch may unpack to this size. Its leader accepted it within 32 times `max.message.bytes`, but that setting
  * may have been much larger then.
  */
 const unpackedBytesMax = 1024 ** 3

@@ -3,7 +3,7 @@ import type { EpochStart } from '../leader-epochs.ts'
 
 /**
  * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,
- * through `writeFileAtomic`, and a damaged one is not believed at all.
+ * through `writeFileAtomic`, and a damaged one is ignored as a whole.
  */
 export interface CheckpointEntry {
   readonly topicName: string
@@ -42,7 +42,7 @@ export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
   return format(lines)
 }
 
-/** Null if the file is damaged. To know nothing is always safe for a checkpoint. */
+/** Null if the file is damaged. It is always safe to go without a checkpoint. */
 export function parseOffsets(bytes: Uint8Array): CheckpointEntry[] | null {
   const lines = linesOf(bytes)
   if (lines === null) return null
@@ -82,7 +82,7 @@ export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
   return bytesOf(JSON.stringify({ version: 0, brokerEpoch }))
 }
 
-/** null: not a marker. −1: a marker without an epoch, as old brokers wrote (an empty file). */
+/** Returns null if this is no marker, and −1 for one without an epoch, such as the empty file of old brokers. */
 export function parseCleanShutdown(bytes: Uint8Array): number | null {
   if (bytes.length === 0) return -1
   try {

@@ -24,7 +24,7 @@ const warmBytes = 64 * 1024 * 1024
 const indexBytesMax = 64 * 1024 * 1024
 /** Recently appended batches in memory: 64 logs with tails of 1 MiB, or fewer if some are read from further back. */
 const tailBytesMax = 64 * 1024 * 1024
-/** A quarter of a node's threads for the file system: each may wait a second for the device. */
+/** Syncs of names get a quarter of a node's file system threads, because each may wait a second for the device. */
 const nameSyncsAtOnce = 4
 
 export interface LogDirectoryOptions {
@@ -38,7 +38,7 @@ export interface LogDirectoryOptions {
   readonly newLogsPerTurn?: number
   /** See LogContext. A simulation sets it low in order to meet cold reads. */
   readonly warmBytes?: number
-  /** Told how long each fsync of a segment took. */
+  /** Receives the duration of each fsync of a segment. */
   readonly flushed?: (elapsedMs: number) => void
 }
 

@@ -14,7 +14,7 @@ import {
 class OffsetsFile {
   readonly #disk: Disk
   readonly #path: string
-  /** By "topic partition", as in the file. */
+  /** The keys are "topic partition", as in the file. */
   #offsets = new Map<string, Offset>()
   #isDirty = false
   /** Partitions that are forgotten here, but that the file may still name. */
@@ -26,7 +26,7 @@ class OffsetsFile {
     if (!disk.exists(path)) return
     const entries = parseOffsets(disk.readFile(path))
     if (entries === null) {
-      // To know nothing is always safe: it leads to a longer scan, a later high watermark, an earlier start.
+      // This is safe: recovery scans more, and the high watermark and the log start begin lower.
       logEvent('warn', 'checkpoint unreadable', { path })
       return
     }

@@ -6,10 +6,10 @@ export const metadataFileName = 'partition.metadata'
 export const recoveryPointsFileName = 'recovery-point-offset-checkpoint'
 export const highWatermarksFileName = 'replication-offset-checkpoint'
 export const logStartOffsetsFileName = 'log-start-offset-checkpoint'
-/** Where the next pass of compaction goes on. */
+/** This file says where the next pass of compaction goes on. */
 export const firstDirtyOffsetsFileName = 'cleaner-offset-checkpoint'
 export const cleanShutdownFileName = '.kafka_cleanshutdown'
-/** Which broker epoch writes here, and into which page cache: see life-marker.ts. */
+/** This file says which broker epoch writes here, and into which page cache: see life-marker.ts. */
 export const lifeFileName = '.trimaran_life'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
@@ -25,7 +25,7 @@ export const segmentFileKinds: readonly SegmentFileKind[] = [
   'log',
 ]
 
-/** Twenty digits, so that names sort as offsets do. */
+/** A name has twenty digits, so that names sort as offsets do. */
 export function segmentFileName(baseOffset: Offset, kind: SegmentFileKind): string {
   return `${String(baseOffset).padStart(20, '0')}.${kind}`
 }

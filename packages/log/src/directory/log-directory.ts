@@ -82,7 +82,7 @@ export class LogDirectory {
     this.#previousBrokerEpoch = brokerEpoch ?? readLife(disk, directory) ?? noEpoch
   }
 
-  /** The volume that holds this directory; null: its size cannot be told. */
+  /** The volume that holds this directory; null if the disk cannot tell its size. */
   async volume(): Promise<VolumeSize | null> {
     return (await this.#disk.volume?.()) ?? null
   }
@@ -117,7 +117,7 @@ export class LogDirectory {
 
   /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
   beginLife(brokerEpoch: BrokerEpoch): void {
-    this.#failing(this.directory, () => writeLife(this.#disk, this.directory, brokerEpoch))
+    this.#guarded(this.directory, () => writeLife(this.#disk, this.directory, brokerEpoch))
   }
 
   /** Call it after a failed write, because the page cache may then differ from the device. */
@@ -200,7 +200,7 @@ export class LogDirectory {
     const key = partitionKey(topicId, partition)
     const damaged = this.#damaged.get(key)
     if (damaged === undefined) return
-    this.#failing(damaged.directory, () => this.#retire(damaged.directory, damaged, 'stray'))
+    this.#guarded(damaged.directory, () => this.#retire(damaged.directory, damaged, 'stray'))
     this.#damaged.delete(key)
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
@@ -212,12 +212,12 @@ export class LogDirectory {
 
   /** Partitions that `entries` does not name keep their checkpoints. */
   checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void {
-    this.#failing(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
+    this.#guarded(this.directory, () => this.#checkpoints.writeHighWatermarks(entries))
   }
 
   /** Writes the checkpoints of recovery points, log start offsets and compaction, if any of them has changed. */
   checkpointRecoveryPoints(): void {
-    this.#failing(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
+    this.#guarded(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()))
   }
 
   #startMoved(): void {
@@ -266,7 +266,7 @@ export class LogDirectory {
     const parsed = names.parsePartitionDirectoryName(name)
     if (parsed === null) return
     const topicId = this.#topicIdIn(path)
-    if (topicId === null) return this.#withoutIdentity(path, parsed)
+    if (topicId === null) return this.#retireUnidentified(path, parsed)
     const log = { ...parsed, topicId, config: options.configFor(parsed.topicName) }
     if (this.log(topicId, parsed.partition) !== undefined) {
       this.#retire(path, log, 'stray')
@@ -289,8 +289,8 @@ export class LogDirectory {
     return names.parsePartitionMetadata(textOf(this.#disk.readFile(metadata)))
   }
 
-  /** Without records it is left from a creation that power loss cut short; with records it is kept for an operator. */
-  #withoutIdentity(path: string, parsed: { topicName: string; partition: number }): void {
+  /** A directory without a topic id is kept for an operator if it has records. Otherwise a crash left it half made. */
+  #retireUnidentified(path: string, parsed: { topicName: string; partition: number }): void {
     if (isFile(this.#disk, path)) return
     const hasRecords = this.#disk.list(path).some(name => {
       if (!name.endsWith('.log')) return false
@@ -310,7 +310,7 @@ export class LogDirectory {
     log.abandon()
     this.#checkpoints.forget(log.topicName, log.partition)
     if (!log.isOnDisk) return null
-    return this.#failing(log.directory, () => this.#retire(log.directory, log, suffix))
+    return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix))
   }
 
   #retire(path: string, log: LogIdentity, suffix: 'delete' | 'stray'): string {
@@ -332,7 +332,7 @@ export class LogDirectory {
     return `${this.directory}/${name}`
   }
 
-  #failing<T>(path: string, work: () => T): T {
+  #guarded<T>(path: string, work: () => T): T {
     try {
       return work()
     } catch (error) {
@@ -360,7 +360,7 @@ function takeMarker(disk: Disk, directory: string): BrokerEpoch | null {
   return brokerEpoch
 }
 
-/** A disk opens files only. */
+/** The Disk port has no call that tells this, but it fails to open anything else than a file. */
 function isFile(disk: Disk, path: string): boolean {
   try {
     disk.open(path).close()

@@ -3,7 +3,7 @@ import { type BatchHeader, type ErrorCode, errorCodes } from '@trimaran/protocol
 
 /** Batches per producer whose retry is answered with the original offset; clients have at most five in flight. */
 export const batchesKeptMax = 5
-/** Producers per partition; the longest silent one gives way. 50,000 × ~400 B = 20 MB at worst. */
+/** Beyond this count a partition forgets its longest silent producer. 50,000 × ~400 B = 20 MB at worst. */
 export const producerCountMax = 50_000
 /** Transactions whose marker may still be truncated. More of them are merged, which only delays their visibility. */
 const undeterminedMax = 1000
@@ -14,7 +14,7 @@ const silenceMs = 5 * 60_000
 export interface ProducedBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
-  /** Offsets of the batch less one. */
+  /** The last offset of the batch minus its base offset. */
   readonly offsetDelta: number
   readonly timestampMs: number
 }
@@ -33,7 +33,7 @@ export interface ProducerEntry {
   batches: ProducedBatch[]
 }
 
-/** What an end-transaction marker says (KIP-98); null in `MarkedBatch` for data. */
+/** The content of the marker that ends a transaction (KIP-98). */
 export interface TransactionMarker {
   readonly committed: boolean
   readonly coordinatorEpoch: number
@@ -53,7 +53,7 @@ export type ProducerVerdict =
   | { readonly kind: 'duplicate'; readonly batch: ProducedBatch }
   | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
 
-/** Shared by the many partitions without producers, which then cost nothing; never written to. */
+/** All partitions without producers share these collections, so nothing may write to them. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
 const noneUndetermined: { readonly firstOffset: Offset; readonly lastOffset: Offset }[] = []
@@ -312,7 +312,7 @@ function checkMarker(
   if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
     return rejected(
       errorCodes.TRANSACTION_COORDINATOR_FENCED,
-      `marker of coordinator epoch ${marker.coordinatorEpoch}, ${entry.coordinatorEpoch} was here before`,
+      `the marker has coordinator epoch ${marker.coordinatorEpoch}, but the log has seen epoch ${entry.coordinatorEpoch}`,
     )
   }
   return next

@@ -12,7 +12,7 @@ function pathOf(directory: string, offset: Offset): string {
   return segmentFilePath(directory, offset, 'snapshot')
 }
 
-/** null: none there, or damaged. */
+/** Returns null if the snapshot is missing or damaged. */
 export function readSnapshot(
   disk: Disk,
   directory: string,
@@ -22,7 +22,7 @@ export function readSnapshot(
   return disk.exists(path) ? decodeProducerSnapshot(disk.readFile(path)) : null
 }
 
-/** No sync: a snapshot that power loss takes is rebuilt, and one that it tears fails its checksum. */
+/** The file is not synced: a lost snapshot is rebuilt, and a torn one fails its checksum. */
 export function writeSnapshot(
   disk: Disk,
   target: { readonly directory: string; readonly offset: Offset },

@@ -298,7 +298,7 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
       `${file.path} at byte ${damage.position} (offset ${damage.offset}): ${damage.problem}; ${why}`,
     )
   }
-  if (damage.offset < options.recoveryPoint) refuse('it was durable before')
+  if (damage.offset < options.recoveryPoint) refuse('the damage lies below the recovery point')
   const hasLater =
     later.some(other => !other.isEmpty) ||
     positionOfBatchAfter(file, {
@@ -307,7 +307,7 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
       minOffset: damage.offset,
     }) !== null
   if (hasLater && damage.offset < options.highWatermark) {
-    refuse('good batches follow, and it was replicated')
+    refuse('good batches follow, and the damage lies below the high watermark')
   }
   const cutBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position

@@ -8,7 +8,7 @@ import { type FileCreation, PendingFile } from './pending-files.ts'
 export class FilePool {
   readonly #disk: Disk
   readonly #openCountMax: number
-  /** In order of use; Map keeps insertion order, so re-inserting moves a file to the young end. */
+  /** The least recently used file comes first: a Map keeps insertion order, and each use inserts the file anew. */
   readonly #open = new Map<PooledFile, DiskFile>()
   #newest: PooledFile | null = null
 
@@ -85,7 +85,7 @@ export class PooledFile {
   #closeWhenIdle = false
   /** Syncs and reads off the event loop that have not ended. */
   callsUnderWay = 0
-  /** Number of truncations. Bytes that were loaded before one may no longer be those of the file. */
+  /** Number of truncations. Bytes that were loaded before one may differ from those of the file. */
   #cuts = 0
   #loaded = nothingLoaded
 

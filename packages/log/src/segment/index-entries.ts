@@ -37,7 +37,7 @@ export class IndexEntries {
     return entries
   }
 
-  /** null: the bytes are no whole number of entries. */
+  /** Returns null if the bytes are not a whole number of entries. */
   static fromFile(path: string, entryBytes: number, bytes: Uint8Array): IndexEntries | null {
     if (bytes.length % entryBytes !== 0) return null
     const entries = new IndexEntries(path, entryBytes, bytes)

@@ -42,7 +42,7 @@ export function emptyIndexes(directory: string, baseOffset: Offset): SegmentInde
   }
 }
 
-/** null: one of the files is not what the summary says. */
+/** Returns null if one of the files does not match the summary. */
 export function loadIndexes(
   disk: Disk,
   directory: string,

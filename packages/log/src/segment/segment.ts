@@ -74,7 +74,7 @@ export class Segment {
   readonly wasThere: boolean
   /** When records were last appended; null if that is not known yet. */
   writtenAtWallMs: number | null = null
-  /** null: not in memory. */
+  /** Null while the indexes are not in memory. */
   indexes: SegmentIndexes | null = null
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null = null

@@ -1,14 +1,14 @@
 import { assert, ClusterError, concatBytes, type Disk, equalBytes } from '@trimaran/common'
 
 export interface DiskCheck {
-  /** A sentence, to be a test's name. */
+  /** The test that runs the check takes this name. */
   readonly name: string
   readonly run: () => Promise<void>
 }
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 
-/** What every Disk does, simulated or real. `make` gives an empty one each time. No test framework is needed here. */
+/** Checks what every Disk must do, simulated or real, without a test framework. `make` returns an empty disk. */
 export function diskSuite(make: () => Disk): DiskCheck[] {
   return Object.entries(checks).map(([name, check]) => ({ name, run: async () => check(make()) }))
 }
@@ -99,7 +99,7 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
     assert(disk.list('x').join() === 'a,b,y', 'names are sorted')
     assert(disk.list('nowhere').length === 0, 'what is not there lists as empty')
     assert(disk.list('x/a').length === 0, 'a file lists as empty')
-    assert(disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'), 'exists tells')
+    assert(disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'), 'just these exist')
     disk.syncDirectory('x')
   },
   'a rename moves files and directories and replaces a file'(disk) {
@@ -115,7 +115,7 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
     expectBytes(disk.readFile('z/b'), bytes(1, 2))
     expectFailure(() => disk.rename('nowhere', 'else'))
   },
-  'a removed file is gone, while who has it open reads on'(disk) {
+  'a removed file is gone, but an open handle still reads it'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1)])
     disk.removeFile('a')

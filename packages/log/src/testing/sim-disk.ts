@@ -24,7 +24,7 @@ export interface SimDiskOptions {
   readonly random: Random
   /** Runs the end of a sync; by default at once, in a microtask. A simulator delays it. */
   readonly afterSync?: (complete: () => void) => void
-  /** The same for every other operation off the event loop. */
+  /** Does the same for every other operation off the event loop. */
   readonly afterWork?: (complete: () => void) => void
 }
 
@@ -59,7 +59,7 @@ export class SimDisk implements LaterDisk {
   /** Number of the process that uses the disk. The handles of earlier ones are dead. */
   #life = 0
   /** True from the first call off the event loop on: the process then serves clients, which must not wait for it. */
-  #isServed = false
+  #isServing = false
   #isOffLoop = false
   #hasFailed = false
   /** Grows whenever something that was written may have been lost. */
@@ -113,11 +113,11 @@ export class SimDisk implements LaterDisk {
    */
   async later<T>(work: () => T): Promise<T> {
     const life = this.#life
-    this.#isServed = true
+    this.#isServing = true
     const isDoneFirst = this.#random.between(0, 1) === 1
     const early = isDoneFirst ? { result: this.#offLoop(work) } : null
     await new Promise<void>(resolve => this.#afterWork(resolve))
-    // A process that died meanwhile never hears of it.
+    // A process that died meanwhile never gets the result.
     if (this.#life !== life) return new Promise(() => undefined)
     return early === null ? this.#offLoop(work) : early.result
   }
@@ -223,7 +223,7 @@ export class SimDisk implements LaterDisk {
 
   #begin(): void {
     this.#life++
-    this.#isServed = false
+    this.#isServing = false
     this.#hasFailed = false
   }
 
@@ -299,7 +299,7 @@ export class SimDisk implements LaterDisk {
 
   /** @internal Asserts that a process that serves clients makes no such call on the event loop. */
   mayWait(operation: DiskOperation, path: string): void {
-    const isHarmless = this.#isOffLoop || !this.#isServed || this.#hasFailed
+    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed
     assert(isHarmless, `${operation} ${path} holds up the event loop`)
   }
 
@@ -437,7 +437,7 @@ class SimFile implements LaterFile {
     this.#alive()
     const pendingCount = this.#inode.startSync()
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))
-    // A process that died meanwhile never hears of it.
+    // A process that died meanwhile never gets the result.
     if (this.#disk.life !== this.#life) return new Promise(() => undefined)
     this.#disk.failSync(this.#inode, this.path)
     this.#inode.finishSync(pendingCount)

@@ -46,7 +46,7 @@ export class SimInode {
     return bytes
   }
 
-  /** A view. */
+  /** Returns a view, not a copy. */
   get cache(): Uint8Array {
     return this.#buffer.subarray(0, this.#sizeBytes)
   }
