@@ -1,33 +1,29 @@
 /** `npm run sim`: seeds through the simulator, as docs/simulator.md describes it. */
-import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { renewBank } from './bank/bank.ts'
-import { mistakesOf, needsProcess, processOf } from './bugs.ts'
+import type { BugName } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions } from './options.ts'
 import type { RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
-import { parseScenario, runScenario, shrink } from './shrink.ts'
-import { Simulation } from './simulation.ts'
-import type { Failure, Outcome } from './simulation.ts'
+import { parseScenario, shrink } from './shrink.ts'
+import { type Failure, type Outcome, Simulation, type SimulationOptions } from './simulation.ts'
+import { SimulatorProcess } from './simulator-process.ts'
 
 const regressionsUrl = new URL('regressions/', import.meta.url)
-/** Lines that are kept of the trace of a failed seed. */
-const traceLines = 200
 const progressEveryMs = 5_000
 
+/** A run without a bug stays in this process, where a debugger or a profiler can reach it. */
+async function simulate(bug: BugName | null, options: SimulationOptions): Promise<Outcome> {
+  if (bug === null) return new Simulation(options).run()
+  using simulator = new SimulatorProcess(bug)
+  return await simulator.run(options)
+}
+
 async function runOne(options: RunOptions): Promise<number> {
-  if (needsProcess(options.bug)) return again(options)
   const { from: seed, nodes, seconds, bug, trace, json } = options
   const startedMs = performance.now()
-  const outcome = await new Simulation({
-    seed,
-    nodes,
-    seconds,
-    mistakes: mistakesOf(bug),
-    stacks: true,
-    trace: { linesMax: traceLines, print: trace ? console.log : null },
-  }).run()
+  const outcome = await simulate(bug, { seed, nodes, seconds, trace: trace ? 'print' : 'keep' })
   const tally = new Tally()
   tally.add(outcome)
   const summary = tally.summary(performance.now() - startedMs)
@@ -39,13 +35,6 @@ async function runOne(options: RunOptions): Promise<number> {
     console.log(`hash     ${hash}`)
   }
   return outcome.failure === null ? 0 : exitCodes[outcome.failure.kind]
-}
-
-/** Runs the same command in a process whose sources have the bug. */
-function again({ bug }: RunOptions): number {
-  const { execArgv, env } = processOf(bug)
-  const args = [...execArgv, ...process.argv.slice(1)]
-  return spawnSync(process.execPath, args, { env, stdio: 'inherit' }).status ?? exitCodes.crash
 }
 
 async function runMany(options: RunOptions): Promise<number> {
@@ -87,14 +76,12 @@ async function lastMoments(
 ): Promise<string> {
   if (failure === null || simulatedMs === 0) return ''
   const { nodes, seconds } = options
-  const trace = { linesMax: traceLines, print: null }
-  const outcome = await new Simulation({ seed, nodes, seconds, stacks: true, trace }).run()
+  const outcome = await new Simulation({ seed, nodes, seconds, trace: 'keep' }).run()
   return failureText(outcome, options)
 }
 
 /** Finds the smallest part of a seed that still fails. */
 async function runShrink(options: RunOptions): Promise<number> {
-  if (needsProcess(options.bug)) return again(options)
   const { from: seed, nodes, seconds, bug } = options
   const scenario = await shrink({ seed, nodes, seconds, bug }, console.log)
   if (scenario === null) {
@@ -110,8 +97,8 @@ async function runShrink(options: RunOptions): Promise<number> {
 
 async function runReplay(options: RunOptions): Promise<number> {
   const scenario = parseScenario(readFileSync(options.replay ?? '', 'utf8'))
-  if (needsProcess(scenario.bug)) return again({ ...options, bug: scenario.bug })
-  const { failure } = await runScenario(scenario, options.trace ? console.log : undefined)
+  const trace = options.trace ? 'print' : 'keep'
+  const { failure } = await simulate(scenario.bug, { ...scenario, trace })
   console.log(failure === null ? 'nothing fails' : failureOf(failure))
   return failure === null ? 0 : exitCodes[failure.kind]
 }

@@ -2,7 +2,6 @@ import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import { ClusterNode } from '@trimaran/server/node'
-import type { SimulatedMistakes } from '@trimaran/server/node'
 import type { ClientPort } from './client-network.ts'
 import { noFault } from './disk.ts'
 import type { NodeDisks } from './disk.ts'
@@ -19,7 +18,6 @@ export interface NodeSpec {
   readonly wallSkewMs: number
   /** See SimClock. */
   readonly turnUs: number
-  readonly mistakes: SimulatedMistakes
 }
 
 /** What the checkers and the trace hear of a node. */
@@ -111,7 +109,7 @@ export class SimNode {
     // A disk that failed works again after a restart.
     this.hasFailingDisk = false
     this.disks.fails = noFault
-    const { nodeId, roles, voters, mistakes } = this.spec
+    const { nodeId, roles, voters } = this.spec
     const properties = this.#properties
     const host = (id: NodeId): string => `node-${id}`
     try {
@@ -146,7 +144,6 @@ export class SimNode {
         links: new SimLinks(this.#network, this.host),
         logEvent: (level, phrase, fields = {}) => this.#watch.log(this, level, phrase, fields),
         onFatal: error => this.#watch.halted(this, error),
-        simulated: mistakes,
       })
     } catch (error) {
       // No fault of this simulation may keep a node from starting.

@@ -1,6 +1,5 @@
 import { parseArgs } from 'node:util'
-import { bugNames, isBugName } from './bugs.ts'
-import type { BugName } from './bugs.ts'
+import { type BugName, bugNames, isBugName } from './bank/mutations.ts'
 
 export interface RunOptions {
   readonly from: number

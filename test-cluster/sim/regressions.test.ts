@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { noticedBy, readBank } from './bank/bank.ts'
-import { mistakesOf, needsProcess } from './bugs.ts'
-import { parseScenario, runScenario, shrink } from './shrink.ts'
+import { parseScenario, shrink } from './shrink.ts'
 import { Simulation } from './simulation.ts'
+import { SimulatorProcess } from './simulator-process.ts'
 
 /**
  * Scenarios that `--shrink` has written. Those of the bug bank must fail with their bug, those of bugs of the product
@@ -16,21 +16,21 @@ describe.each(readdirSync(regressionsUrl))('%s', name => {
   const { bug, noticedBy: promise } = scenario
 
   test('without a bug nothing fails', async () => {
-    const { failure } = await runScenario({ ...scenario, bug: null })
+    const { failure } = await new Simulation(scenario).run()
     expect(failure).toBeNull()
   })
 
-  // Bugs of the product are fixed, and bank.test.ts runs those that need changed sources.
-  if (bug === null || needsProcess(bug)) return
+  if (bug === null) return
   test('with its bug it fails', async () => {
-    const { failure } = await runScenario(scenario)
+    using simulator = new SimulatorProcess(bug)
+    const { failure } = await simulator.run(scenario)
     expect(failure && noticedBy(failure)).toBe(promise)
   })
 })
 
 test('failing seeds are made small, and stay the same failure', { timeout: 180_000 }, async () => {
   const from = { nodes: 3, seconds: 6, bug: 'committedIsr' } as const
-  const mistakes = mistakesOf(from.bug)
+  using simulator = new SimulatorProcess(from.bug)
   const runsMax = 12
   // A plan of a handful of decisions does not get much smaller.
   const decisionsMin = 4
@@ -38,11 +38,11 @@ test('failing seeds are made small, and stay the same failure', { timeout: 180_0
   let triesLeft = 3
   const first = readBank().findings.find(({ bug }) => bug === from.bug)?.seeds ?? 1
   for (let seed = first; seed < first + 100; seed++) {
-    const { failure, plan } = await new Simulation({ ...from, seed, mistakes }).run()
+    const { failure, plan } = await simulator.run({ ...from, seed })
     if (failure === null || plan.length < decisionsMin) continue
     const scenario = await shrink({ ...from, seed }, () => {}, runsMax)
     expect(scenario?.noticedBy).toBe(noticedBy(failure))
-    const again = await runScenario(parseScenario(JSON.stringify(scenario)))
+    const again = await simulator.run(parseScenario(JSON.stringify(scenario)))
     expect(again.failure && noticedBy(again.failure)).toBe(scenario?.noticedBy)
     if ((scenario?.plan.length ?? Infinity) < plan.length) return
     if (--triesLeft === 0) break

@@ -1,10 +1,7 @@
 import { noticedBy } from './bank/bank.ts'
-import { mistakesOf } from './bugs.ts'
-import type { BugName } from './bugs.ts'
-import { decisionText } from './plan.ts'
-import type { Decision } from './plan.ts'
-import { Simulation } from './simulation.ts'
-import type { Outcome } from './simulation.ts'
+import type { BugName } from './bank/mutations.ts'
+import { type Decision, decisionText } from './plan.ts'
+import { SimulatorProcess } from './simulator-process.ts'
 import { isTrimName, trimNames } from './trims.ts'
 import type { TrimName } from './trims.ts'
 
@@ -25,20 +22,6 @@ export interface Scenario {
 /** Runs of the simulator that a shrinking may take. */
 const usualRunsMax = 250
 
-export const runScenario = (
-  { seed, nodes, seconds, bug, trims, plan }: Omit<Scenario, 'title' | 'noticedBy'>,
-  trace?: (line: string) => void,
-): Promise<Outcome> =>
-  new Simulation({
-    seed,
-    nodes,
-    seconds,
-    plan,
-    trims,
-    mistakes: mistakesOf(bug),
-    ...(trace && { stacks: true, trace: { linesMax: 200, print: trace } }),
-  }).run()
-
 /**
  * Makes a failing seed small: first by a shorter run, then without the faults that the failure does not need (ddmin),
  * then without clients and other troubles that it does not need. Null: the seed does not fail.
@@ -48,8 +31,9 @@ export async function shrink(
   say: (line: string) => void,
   runsMax: number = usualRunsMax,
 ): Promise<Scenario | null> {
-  const { seed, nodes, seconds, bug } = from
-  const first = await new Simulation({ seed, nodes, seconds, mistakes: mistakesOf(bug) }).run()
+  const { seed, seconds, bug } = from
+  using simulator = new SimulatorProcess(bug)
+  const first = await simulator.run(from)
   if (first.failure === null) return null
   const promise = noticedBy(first.failure)
   const title = first.failure.message.split('\n')[0] ?? ''
@@ -65,7 +49,7 @@ export async function shrink(
     if (runs >= runsMax) return false
     runs++
     const next = { ...best, ...change }
-    const { failure } = await runScenario(next)
+    const { failure } = await simulator.run(next)
     if (failure === null || noticedBy(failure) !== promise) return false
     best = { ...next, title: failure.message.split('\n')[0] ?? title }
     return true

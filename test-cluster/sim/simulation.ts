@@ -1,7 +1,6 @@
 import { AssertionError, ClusterError, Prng } from '@trimaran/common'
 import type { LogLevel, NodeId } from '@trimaran/common'
 import { Violation as QuorumViolation } from '@trimaran/raft/testing'
-import type { SimulatedMistakes } from '@trimaran/server/node'
 import { History } from 'trimaran/history'
 import { checkHistory } from '../checkers/history-checks.ts'
 import { Violation } from '../checkers/violation.ts'
@@ -30,15 +29,12 @@ export interface SimulationOptions {
   readonly nodes: number
   /** Simulated seconds with faults. Recovery and checks come on top. */
   readonly seconds: number
-  readonly mistakes?: SimulatedMistakes
   /** Replaces the plan that is drawn from the seed. */
   readonly plan?: readonly Decision[]
   /** Parts of the seed's cluster that this run leaves out. */
   readonly trims?: readonly TrimName[]
-  /** Gives errors their stacks. Without them the run is a good deal faster. */
-  readonly stacks?: boolean
-  /** Keeps the last lines of the trace, and prints all of them if `print` is set. */
-  readonly trace?: { readonly linesMax: number; readonly print: ((line: string) => void) | null }
+  /** Keeps the last lines of the trace, or prints all lines as well. It also gives errors their stacks, which is slow. */
+  readonly trace?: 'keep' | 'print'
 }
 
 export type FailureKind = 'crash' | 'liveness' | 'correctness'
@@ -73,6 +69,7 @@ const recoveryMaxMs = 60_000
 const finalReadsMaxMs = 120_000
 /** The time in which all brokers must be up and the topics created. */
 const warmUpMaxMs = 30_000
+const traceLinesMax = 200
 const keepAliveEveryUs = 500_000
 /** A simulated second has about a thousand events. With a hundred times as many, nodes only keep each other busy. */
 const eventsPerSecondMax = 100_000
@@ -135,7 +132,9 @@ export class Simulation {
     const compacting = withCompactionHarm(extra, this.#swarm, options)
     const drawn = withLostDisks(compacting, this.#swarm, options)
     this.#plan = options.plan ?? drawn
-    this.#trace = options.trace ? new Trace(options.trace.linesMax, options.trace.print) : null
+    this.#trace = options.trace
+      ? new Trace(traceLinesMax, options.trace === 'print' ? console.log : null)
+      : null
     const world = new World(root.fork(2))
     this.#world = world
     this.#network = new SimNetwork({
@@ -197,7 +196,7 @@ export class Simulation {
       setImmediate(() => {
         const before = process.cpuUsage()
         const { stackTraceLimit } = Error
-        if (this.#options.stacks !== true) Error.stackTraceLimit = 0
+        if (this.#trace === null) Error.stackTraceLimit = 0
         const onRejection = (error: unknown): void => this.#fail(error)
         process.on('unhandledRejection', onRejection)
         try {
@@ -269,7 +268,6 @@ export class Simulation {
         properties,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
-        mistakes: this.#options.mistakes ?? {},
       },
       world,
       owner,

@@ -1,13 +1,13 @@
-/** One process of a campaign: a seed in, its outcome out. */
-import { mistakesOf } from './bugs.ts'
-import type { SeedJob } from './campaign.ts'
-import { Simulation } from './simulation.ts'
+/** The child of a `SimulatorProcess`: it answers the options of a simulation with its outcome. */
+import { flushCompileCache } from 'node:module'
+import { Simulation, type SimulationOptions } from './simulation.ts'
 
-process.on('message', (job: SeedJob) => {
-  const { seed, nodes, seconds, bug } = job
-  const mistakes = mistakesOf(bug)
-  void new Simulation({ seed, nodes, seconds, mistakes })
-    .run()
-    .then(outcome => process.send?.(outcome))
+// Node writes its compile cache when a process exits, but this one is killed.
+flushCompileCache()
+
+process.on('message', async (options: SimulationOptions) => {
+  const outcome = await new Simulation(options).run()
+  // The outcome follows the trace, so that the kill cannot cut the trace short.
+  process.stdout.write('', () => process.send?.(outcome))
 })
 process.on('disconnect', () => process.exit(0))

@@ -66,9 +66,9 @@ const givesUp = (brokerId: BrokerId, { newIsr }: Item): boolean =>
   newIsr.every(member => member.brokerId !== brokerId)
 
 /** Fenced or stopping brokers stay out (KIP-841), and so do former incarnations of a broker (KIP-903). */
-function isEligible({ image, bugs }: Cluster, member: Item['newIsr'][number]): boolean {
+function isEligible({ image }: Cluster, member: Item['newIsr'][number]): boolean {
   const broker = image.brokers.get(member.brokerId)
-  if (!bugs.has('B08') && !isBrokerActive(broker)) return false
+  if (!isBrokerActive(broker)) return false
   if (member.brokerEpoch === unknownEpoch) return true
   return member.brokerEpoch === broker?.epoch
 }
@@ -104,8 +104,6 @@ function decideItem(
   const asAsked: PartitionTarget = {
     // The leader knows best which replicas are alive.
     ...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
-    // B08 switches off the check that this repeats.
-    ...(cluster.bugs.has('B08') ? { isActive: () => true } : {}),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
   }

@@ -31,12 +31,6 @@ export interface ControllerConfig {
   readonly changeVoters: (change: VoterChange) => VoterChangeBegun
 }
 
-/**
- * Checks that a test may switch off, to see that it finds the bug (docs/invariants.md, B): B08 lets fenced and shutting-down
- * brokers into an ISR, `reassignsUnsynced` takes the target of a reassignment for in sync. The image's own checks stay on.
- */
-export type ControllerBug = 'B08' | 'reassignsUnsynced'
-
 /** What a decision may look at. A decision changes nothing itself: only records change anything. */
 export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
@@ -54,7 +48,6 @@ export interface Cluster {
    * have died.
    */
   readonly isHeardOf: (brokerId: BrokerId) => boolean
-  readonly bugs: ReadonlySet<ControllerBug>
 }
 
 /** What is to be written, and what to answer once it is committed. */

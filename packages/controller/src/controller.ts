@@ -31,7 +31,6 @@ import {
 } from './brokers.ts'
 import {
   type Cluster,
-  type ControllerBug,
   type ControllerConfig,
   type Decision,
   type Part,
@@ -146,7 +145,6 @@ export class Controller {
   readonly #log: MetadataLog
   readonly #config: ControllerConfig
   readonly #logEvent: LogEvent
-  readonly #bugs: ReadonlySet<ControllerBug>
   /**
    * Nodes whose links are broken. Every node keeps this set, whether or not it leads, so that a new controller knows it
    * at once.
@@ -163,15 +161,12 @@ export class Controller {
     readonly log: MetadataLog
     readonly config: ControllerConfig
     readonly logEvent: LogEvent
-    /** Only set to see whether the tests notice. */
-    readonly bugs?: ReadonlySet<ControllerBug>
   }) {
     this.#clock = options.clock
     this.#random = options.random
     this.#log = options.log
     this.#config = options.config
     this.#logEvent = options.logEvent
-    this.#bugs = options.bugs ?? new Set()
   }
 
   get isActive(): boolean {
@@ -300,7 +295,6 @@ export class Controller {
       copies: term.copies,
       isGone: id => this.#gone.has(id) || term.expired.has(id),
       isHeardOf: id => term.soft.wasHeard(id, term.view.brokers.get(id)?.epoch),
-      bugs: this.#bugs,
     }
   }
 

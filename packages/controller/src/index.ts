@@ -1,4 +1,4 @@
-export type { ControllerBug, ControllerConfig } from './cluster.ts'
+export type { ControllerConfig } from './cluster.ts'
 export { Controller, type MetadataLog } from './controller.ts'
 export type { ControllerMetrics } from './metrics.ts'
 export type { VoterChangeBegun } from './raft-voters.ts'

@@ -1,4 +1,3 @@
-import { AssertionError } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { nameOf, TestCluster, uuid } from './harness.ts'
 
@@ -107,13 +106,6 @@ test('a replica whose process has started again since the leader saw it does not
     'INELIGIBLE_REPLICA',
   )
   expect(await cluster.alterIsr('orders', [1, 2, 3])).toBe('NONE')
-})
-
-test('without the check of B08 the image itself refuses a fenced replica', async () => {
-  const cluster = await TestCluster.of([1, 2, 3], { bugs: ['B08'] })
-  await cluster.topic('orders', [[1, 2, 3]])
-  cluster.kill(3)
-  await expect(cluster.alterIsr('orders', [1, 2, 3])).rejects.toThrow(AssertionError)
 })
 
 test('the last in-sync replica stays in the ISR when it goes, and leads again when it is back', async () => {

@@ -1,12 +1,7 @@
 import { assert, must, Prng } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import {
-  Controller,
-  type ControllerBug,
-  type ControllerConfig,
-  type MetadataLog,
-} from '@trimaran/controller'
+import { Controller, type ControllerConfig, type MetadataLog } from '@trimaran/controller'
 import {
   type ControllerRequests,
   emptyImage,
@@ -54,7 +49,6 @@ export class TestCluster {
   constructor(
     options: {
       readonly config?: Partial<ControllerConfig>
-      readonly bugs?: readonly ControllerBug[]
       readonly seed?: number
       /** Takes over what another controller has left. */
       readonly after?: TestCluster
@@ -94,7 +88,6 @@ export class TestCluster {
         ...options.config,
       },
       logEvent: (_level, phrase, fields) => this.events.push(`${phrase} ${JSON.stringify(fields)}`),
-      bugs: new Set(options.bugs),
     })
   }
 

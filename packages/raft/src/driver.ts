@@ -1,6 +1,5 @@
 import type { Clock, LogEvent, NodeId, Offset, QuorumEpoch, Random, Uuid } from '@trimaran/common'
 import type { Voter, VoterChange, VoterRefusal } from '@trimaran/common'
-import type { Bugs } from './bugs.ts'
 import type { Envelope, Input, Notice } from './effects.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
 import { describe as describeMajority } from './majority.ts'
@@ -20,8 +19,6 @@ export interface RaftDriverOptions {
   readonly logEvent?: LogEvent
   /** Simulations set lower ones. */
   readonly limits?: Limits
-  /** Only set to see whether the tests notice. */
-  readonly bugs?: Bugs
 }
 
 export interface Proposal {

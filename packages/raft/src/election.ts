@@ -1,4 +1,3 @@
-import { assert } from '@trimaran/common'
 import type { NodeId } from '@trimaran/common'
 import { deferenceMs, lostRoundBackoffMs, refusedRoundMs, staggerMs } from './limits.ts'
 import type { Message } from './messages.ts'
@@ -25,10 +24,6 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
   const current = request.epoch === q.epoch && rightVoter
   const granted = current && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from))
   if (granted && !request.preVote) {
-    assert(
-      isUpToDate(q, request) || q.bugs.noUpToDateCheck,
-      'a vote goes only to a log at least as up to date',
-    )
     q.voteFor(from)
     becomeUnattached(q)
   } else if (granted) defer(q)
@@ -43,7 +38,6 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
     voterDirectoryId: q.config.directoryId,
   }
   if (!granted || request.preVote) q.send(from, response)
-  else if (q.bugs.voteBeforeDurable) q.out.send(from, response)
   else q.sendWhenDurable(from, response)
 }
 
@@ -150,7 +144,6 @@ export function onElectionTime(q: Quorum): void {
 
 /** Raft §5.4.1: the log with the later last epoch is more up to date, then the longer one. */
 function isUpToDate(q: Quorum, { lastEpoch, endOffset }: VoteRequest): boolean {
-  if (q.bugs.noUpToDateCheck) return true
   if (lastEpoch !== q.log.lastEpoch) return lastEpoch > q.log.lastEpoch
   return endOffset >= q.log.endOffset
 }
@@ -166,7 +159,6 @@ function isRightVoter(q: Quorum, from: NodeId, { candidateDirectoryId }: VoteReq
 }
 
 function mayVote(q: Quorum, from: NodeId): boolean {
-  if (q.bugs.doubleVote) return q.role.kind !== 'leader'
   const undecided = q.role.kind === 'unattached' || q.role.kind === 'prospective'
   return undecided && q.leaderOfEpoch === null && (q.votedFor === null || q.votedFor === from)
 }

@@ -16,14 +16,14 @@ type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId || response.epoch !== q.epoch) return
+  // A late or repeated response describes the log as it was then, and could cut entries that were fetched since.
+  if (response.fetchId !== role.fetchId) return
   if (response.outcome === 'notLeader') {
     // The leader itself says that it does not lead: it has resigned or restarted, and never leads this epoch again.
-    if (response.fetchId !== role.fetchId) return
     if (q.mayStand) becomeProspective(q)
     else becomeUnattached(q)
     return
   }
-  if (response.fetchId !== role.fetchId && !q.bugs.acceptOldAnswers) return
   noteLeaderAlive(q, role)
   switch (response.outcome) {
     case 'entries':
@@ -59,9 +59,7 @@ export function fetchIfDue(q: Quorum): void {
   role.fetchId = q.nextFetchId()
   role.fetchesAtMs = q.nowMs + fetchRetryMs(q)
   if (role.download === null) {
-    const request = fetchRequest(q, role.fetchId, q.highWatermark)
-    if (q.bugs.ackBeforeDurable) q.out.send(role.leaderId, request)
-    else q.sendWhenDurable(role.leaderId, request)
+    q.sendWhenDurable(role.leaderId, fetchRequest(q, role.fetchId, q.highWatermark))
     return
   }
   q.send(role.leaderId, {
@@ -108,7 +106,7 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
   if (target >= q.log.endOffset) retryLater(q, role)
-  else q.truncate(q.bugs.truncateAll ? q.log.startOffset : target)
+  else q.truncate(target)
 }
 
 /**

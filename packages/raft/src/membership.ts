@@ -53,8 +53,7 @@ export function appendVoters(q: Quorum, role: Leader, set: VoterSet): void {
 
 /** Raft §4.1: one change at a time, and none before an entry of the leader's epoch is committed. */
 function mayChange(q: Quorum, role: Leader): boolean {
-  if (!role.announced) return false
-  return q.voters.lastChangeOffset < q.highWatermark || q.bugs.manyChangesAtOnce
+  return role.announced && q.voters.lastChangeOffset < q.highWatermark
 }
 
 function objectionToAdding(q: Quorum, role: Leader, voter: Voter): VoterRefusal | null {
@@ -117,7 +116,7 @@ function withoutLost(q: Quorum, role: Leader): VoterSet | null {
  */
 function withReturned(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
-  for (const { nodeId, host, port } of q.bugs.removedReturns ? q.config.bootstrapVoters : lost) {
+  for (const { nodeId, host, port } of lost) {
     if (voters.some(voter => voter.nodeId === nodeId)) continue
     const replica = role.replicas.get(nodeId)
     if (replica === undefined || replica.directoryId === null || !hasAll(q, replica)) continue

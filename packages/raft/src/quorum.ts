@@ -1,13 +1,12 @@
 import { assert, backoffMs } from '@trimaran/common'
 import type { HostPort, NodeId, Offset, QuorumEpoch, Random } from '@trimaran/common'
-import type { Bugs } from './bugs.ts'
 import { Outbox } from './effects.ts'
 import type { Effects } from './effects.ts'
 import { lostRoundBackoffMs } from './limits.ts'
 import type { Limits } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
-import type { Entry, Message, SnapshotId } from './messages.ts'
+import type { Entry, Message } from './messages.ts'
 import type { CommittedEntry, DurableState, RaftConfig, Snapshot } from './ports.ts'
 import type { Role } from './roles.ts'
 import { decodeVoters, encodeVoters, noVoters, VoterHistory } from './voters.ts'
@@ -20,7 +19,6 @@ import { decodeVoters, encodeVoters, noVoters, VoterHistory } from './voters.ts'
 export class Quorum {
   readonly config: RaftConfig
   readonly random: Random
-  readonly bugs: Bugs
   readonly limits: Limits
   readonly out = new Outbox()
   readonly log: LogView
@@ -58,15 +56,13 @@ export class Quorum {
     readonly durable: DurableState
     readonly random: Random
     readonly limits: Limits
-    readonly bugs: Bugs
   }) {
-    const { config, durable, random, limits, bugs } = options
+    const { config, durable, random, limits } = options
     this.config = config
     this.random = random
     this.limits = limits
-    this.bugs = bugs
     this.epoch = durable.vote.epoch
-    this.votedFor = bugs.forgetVote ? null : durable.vote.votedFor
+    this.votedFor = durable.vote.votedFor
     this.led = durable.vote.led
     this.snapshot = durable.snapshot
     const snapshotEnd = durable.snapshot?.id.endOffset ?? 0
@@ -74,7 +70,6 @@ export class Quorum {
     this.log = new LogView(durable.snapshot?.id ?? null, durable.entries)
     this.voters = new VoterHistory(
       durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters),
-      bugs.countLostDisks,
     )
     durable.entries.forEach((entry, at) => this.#noteVoters(snapshotEnd + at, entry))
     this.highWatermark = snapshotEnd
@@ -108,8 +103,7 @@ export class Quorum {
   }
 
   get majority(): number {
-    const count = this.voters.current.length
-    return this.bugs.halfIsMajority ? Math.max(1, Math.floor(count / 2)) : majorityOf(count)
+    return majorityOf(this.voters.current.length)
   }
 
   get leaderId(): NodeId | null {
@@ -154,10 +148,7 @@ export class Quorum {
   }
 
   voteFor(nodeId: NodeId): void {
-    assert(
-      this.votedFor === null || this.votedFor === nodeId || this.bugs.doubleVote,
-      'one vote per epoch',
-    )
+    assert(this.votedFor === null || this.votedFor === nodeId, 'one vote per epoch')
     if (this.votedFor === nodeId) return
     this.votedFor = nodeId
     this.#persistVote()
@@ -166,7 +157,7 @@ export class Quorum {
   /** Notes that this node leads the epoch, so that it never leads it again after a restart. */
   markLed(): void {
     assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
-    assert(!this.led || this.bugs.resumeLeadership, 'nobody leads an epoch twice')
+    assert(!this.led, 'nobody leads an epoch twice')
     this.led = true
     this.leaderOfEpoch = this.nodeId
     this.#persistVote()
@@ -217,11 +208,7 @@ export class Quorum {
   saveSnapshot(state: Uint8Array, endOffset: Offset): void {
     const id = { endOffset, epoch: this.log.epochBefore(endOffset) }
     const voters = encodeVoters(this.voters.asOf(endOffset))
-    this.snapshot = {
-      id: this.bugs.snapshotEndOffByOne ? this.#oneTooMany(id) : id,
-      voters,
-      state,
-    }
+    this.snapshot = { id, voters, state }
     this.log.dropPrefix(this.snapshot.id)
     this.voters.dropPrefix(this.snapshot.id.endOffset)
     this.out.saveSnapshot(this.snapshot)
@@ -316,10 +303,5 @@ export class Quorum {
   #limitDurable(offset: Offset): void {
     this.durableEndOffset = Math.min(this.durableEndOffset, offset)
     for (const write of this.#outstanding) write.endOffset = Math.min(write.endOffset, offset)
-  }
-
-  #oneTooMany({ endOffset }: SnapshotId): SnapshotId {
-    const end = Math.min(endOffset + 1, this.log.endOffset)
-    return { endOffset: end, epoch: this.log.epochBefore(end) }
   }
 }

@@ -1,7 +1,5 @@
 import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
 import { unreachable } from '@trimaran/common'
-import { noBugs } from './bugs.ts'
-import type { Bugs } from './bugs.ts'
 import type { Effects, Input } from './effects.ts'
 import {
   countVotes,
@@ -27,7 +25,7 @@ import {
   propose,
 } from './replication.ts'
 import { onFetchSnapshotRequest, onFetchSnapshotResponse, saveSnapshot } from './snapshot.ts'
-import { becomeFollower, becomeLeader, becomeResigned, becomeUnattached } from './transitions.ts'
+import { becomeFollower, becomeResigned, becomeUnattached } from './transitions.ts'
 import { encodeVoters } from './voters.ts'
 
 /**
@@ -43,10 +41,9 @@ export class Raft {
     readonly durable: DurableState
     readonly random: Random
     readonly limits?: Limits
-    readonly bugs?: Bugs
   }) {
-    const { limits = defaultLimits, bugs = noBugs } = options
-    this.#q = new Quorum({ ...options, limits, bugs })
+    const { limits = defaultLimits } = options
+    this.#q = new Quorum({ ...options, limits })
   }
 
   /** True if this node takes proposals: it leads, and its listener has been told. */
@@ -158,8 +155,7 @@ function start(q: Quorum): void {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
-  if (q.bugs.resumeLeadership && q.led && q.votedFor === nodeId) becomeLeader(q)
-  else becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max))
+  becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max))
 }
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {

@@ -35,10 +35,8 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   const replica = noteContact(q, role, from, request.replicaDirectoryId)
   releaseParked(q, role, from, request.fetchId)
   const { fetchId, fetchOffset } = request
-  const divergence = q.bugs.noDivergenceCheck
-    ? null
-    : (bootstrapOfItsOwn(q, from, request) ??
-      q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch))
+  const divergence =
+    bootstrapOfItsOwn(q, from, request) ?? q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch)
   if (divergence !== null) {
     respond(q, from, { fetchId, fetchOffset, outcome: 'diverging', hint: divergence })
     return
@@ -99,20 +97,15 @@ export function noteContact(
 export function advanceHighWatermark(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return
-  const ends = q.voters.current.map(({ nodeId }) => {
-    if (nodeId === q.nodeId) {
-      return q.bugs.leaderCountsUnsynced ? q.log.endOffset : q.durableEndOffset
-    }
-    return voterProgress(q, role, nodeId)?.endOffset ?? 0
-  })
-  const reached = q.bugs.halfIsMajority
-    ? ([...ends].sort((a, b) => b - a)[q.majority - 1] ?? 0)
-    : majorityReached(ends)
+  const ends = q.voters.current.map(({ nodeId }) =>
+    nodeId === q.nodeId ? q.durableEndOffset : (voterProgress(q, role, nodeId)?.endOffset ?? 0),
+  )
+  const reached = majorityReached(ends)
   // Raft §5.4.2, figure 8: an entry of an older epoch on a majority can still be replaced.
-  if (reached <= role.epochStartOffset && !q.bugs.commitOlderEpochs) return
+  if (reached <= role.epochStartOffset) return
   if (reached <= q.highWatermark) return
   q.setHighWatermark(reached)
-  if (!role.announced && reached > role.epochStartOffset) {
+  if (!role.announced) {
     role.announced = true
     q.out.notice({ kind: 'leading', epoch: q.epoch })
   }
@@ -261,8 +254,7 @@ function checkQuorum(q: Quorum, role: Leader): void {
   )
   role.checksQuorumAtMs = majorityReached(contacts) + patienceMs
   if (role.checksQuorumAtMs <= q.nowMs) {
-    if (q.bugs.noCheckQuorum) role.checksQuorumAtMs = q.nowMs + patienceMs
-    else becomeResigned(q)
+    becomeResigned(q)
     return
   }
   for (const replica of role.replicas.values()) {

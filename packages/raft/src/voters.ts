@@ -11,11 +11,9 @@ export class VoterHistory {
   #base: VoterSet
   /** Changes after the snapshot, by rising offset. */
   #changes: { readonly offset: Offset; readonly set: VoterSet }[] = []
-  readonly #anyDisk: boolean
 
-  constructor(base: VoterSet, anyDisk = false) {
+  constructor(base: VoterSet) {
     this.#base = base
-    this.#anyDisk = anyDisk
   }
 
   get current(): readonly Voter[] {
@@ -72,7 +70,6 @@ export class VoterHistory {
   #names(voters: readonly Voter[], nodeId: NodeId, directoryId: Uuid | null): boolean {
     const voter = voters.find(each => each.nodeId === nodeId)
     if (voter === undefined) return false
-    if (this.#anyDisk) return true
     return voter.directoryId === null || directoryId === null || voter.directoryId === directoryId
   }
 }

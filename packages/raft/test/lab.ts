@@ -1,6 +1,4 @@
 import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
-import { noBugs } from '../src/bugs.ts'
-import type { Bugs } from '../src/bugs.ts'
 import type { Effects, Envelope, Input, Notice } from '../src/effects.ts'
 import { defaultLimits } from '../src/limits.ts'
 import type { Limits } from '../src/limits.ts'
@@ -43,7 +41,6 @@ export class Lab {
   readonly #configured: ReadonlyMap<NodeId, readonly NodeId[]>
   readonly #knowsDirectories: boolean
   readonly #directories = new Map<NodeId, string>()
-  readonly #bugs: Bugs
   readonly #limits: Limits
 
   constructor(options: {
@@ -51,7 +48,6 @@ export class Lab {
     readonly observers?: readonly NodeId[]
     /** Nodes whose configuration names other voters. */
     readonly configuredVoters?: ReadonlyMap<NodeId, readonly NodeId[]>
-    readonly bugs?: Partial<Bugs>
     readonly limits?: Partial<Limits>
     /** False if the leader still has to note which disk each voter has. */
     readonly knowsDirectories?: boolean
@@ -59,7 +55,6 @@ export class Lab {
     this.#voters = options.voters
     this.#configured = options.configuredVoters ?? new Map()
     this.#knowsDirectories = options.knowsDirectories ?? true
-    this.#bugs = { ...noBugs, ...options.bugs }
     this.#limits = { ...defaultLimits, ...options.limits }
     for (const nodeId of [...options.voters, ...(options.observers ?? [])]) {
       const disk = new DurableLog()
@@ -248,7 +243,6 @@ export class Lab {
       durable: disk.load(),
       random: fixedRandom(nodeId),
       limits: this.#limits,
-      bugs: this.#bugs,
     })
   }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Message } from '../src/messages.ts'
+import type { Follower } from '../src/roles.ts'
 import { Lab, fetchTimeoutMs } from './lab.ts'
 import type { Parcel } from './lab.ts'
 
@@ -19,7 +20,7 @@ const isolate =
     alone.includes(from) === alone.includes(to)
 
 /** Raft, figure 8: up to step (c), where an entry of epoch 1 is on a majority but not committed. */
-export function figure8(lab: Lab): void {
+function figure8(lab: Lab): void {
   const only =
     (...pairs: string[]) =>
     ({ from, to }: Parcel): boolean =>
@@ -52,12 +53,13 @@ export function figure8(lab: Lab): void {
 const isNewEntry = ({ message }: Parcel): boolean =>
   message.kind === 'fetchResponse' && message.entries.some(entry => entry.epoch === 3)
 
-const figure8Lab = (bugs = {}): Lab =>
-  new Lab({ voters: [1, 2, 3, 4, 5], limits: { fetchResponseBytesMax: 1 }, bugs })
-
 test('an entry of an older epoch on a majority is not committed by counting (figure 8)', () => {
-  const lab = figure8Lab()
+  const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { fetchResponseBytesMax: 1 } })
   figure8(lab)
+  // The leader knows that three of five have the entry, so counting alone would commit it.
+  const { role } = lab.state(1)
+  const acknowledged = [2, 3].map(id => role.kind === 'leader' && role.replicas.get(id)?.endOffset)
+  expect(acknowledged).toEqual([2, 2])
   expect(lab.state(1).highWatermark).toBe(0)
   // (d) It can still be replaced: node 5 comes back and wins with its later epoch.
   lab.crash(1)
@@ -70,12 +72,6 @@ test('an entry of an older epoch on a majority is not committed by counting (fig
   for (const nodeId of [1, 2, 3, 4, 5]) {
     expect(lab.drawLog(nodeId)).toBe('[0] 0:voters 2:leaderChange 4:leaderChange')
   }
-})
-
-test('figure 8 shows a leader that commits by counting alone', () => {
-  const lab = figure8Lab({ commitOlderEpochs: true })
-  figure8(lab)
-  expect(lab.state(1).highWatermark).toBe(2)
 })
 
 test('an older epoch commits together with the first entry of the new one', () => {
@@ -241,14 +237,15 @@ test('logs that diverge over several epochs become the leader’s', () => {
   expect(lab.state(2).highWatermark).toBe(lab.state(1).highWatermark)
 })
 
-/** Node 2 has fetched entries a and b; an answer to its first fetch of the epoch comes again. */
-function repeatOldDivergence(bugs: { acceptOldAnswers: boolean }): Lab {
-  const lab = quietCluster({ bugs })
+/** Node 2 has committed entries a and b, and then gets a response that tells it to cut them. */
+function deliverDivergence(answers: 'an old fetch' | 'the awaited fetch'): Lab {
+  const lab = quietCluster()
   lab.propose(1, 'a', 'b')
   lab.settle()
+  const { fetchId } = lab.state(2).role as Follower
   const late: FetchResponse = {
     kind: 'fetchResponse',
-    fetchId: 1,
+    fetchId: answers === 'an old fetch' ? 1 : fetchId,
     epoch: 1,
     leaderId: 1,
     leaderAddress: null,
@@ -264,11 +261,11 @@ function repeatOldDivergence(bugs: { acceptOldAnswers: boolean }): Lab {
 }
 
 test('a late, repeated answer about divergence cuts nothing that was fetched since', () => {
-  expect(repeatOldDivergence({ acceptOldAnswers: false }).state(2).log.endOffset).toBe(4)
+  expect(deliverDivergence('an old fetch').state(2).log.endOffset).toBe(4)
 })
 
 test('a follower that is told to cut what is committed stops instead', () => {
-  expect(() => repeatOldDivergence({ acceptOldAnswers: true })).toThrow(
+  expect(() => deliverDivergence('the awaited fetch')).toThrow(
     'nothing below the high watermark is truncated',
   )
 })

@@ -1,8 +1,4 @@
-import { AssertionError } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { noBugs } from '../src/bugs.ts'
-import type { Bugs } from '../src/bugs.ts'
-import { Violation } from '../src/testing/quorum-checker.ts'
 import { simulate } from './simulation/simulator.ts'
 
 const seeds = 250
@@ -39,47 +35,6 @@ test(`${seeds} clusters keep every invariant and recover once their faults are g
 
 test('a seed is one run: twice the same', () => {
   for (let seed = 1; seed <= 5; seed++) expect(run(seed)).toEqual(run(seed))
-})
-
-/**
- * Each bug must be found within this many seeds. There is room to spare, since every change of the code leads to other
- * runs.
- */
-const seedsToFind: Readonly<Record<keyof Bugs, number>> = {
-  doubleVote: 20,
-  noUpToDateCheck: 30,
-  voteBeforeDurable: 5,
-  ackBeforeDurable: 5,
-  leaderCountsUnsynced: 30,
-  commitOlderEpochs: 5,
-  resumeLeadership: 20,
-  halfIsMajority: 5,
-  noDivergenceCheck: 30,
-  truncateAll: 100,
-  noCheckQuorum: 40,
-  snapshotEndOffByOne: 10,
-  // Needs a late, repeated answer about divergence; scenarios.test.ts has it written out.
-  acceptOldAnswers: 400,
-  forgetVote: 60,
-  countLostDisks: 60,
-  manyChangesAtOnce: 60,
-  removedReturns: 60,
-}
-
-test.each(Object.entries(seedsToFind))('the simulator finds %s within %i seeds', (bug, atMost) => {
-  const bugs: Bugs = { ...noBugs, [bug]: true }
-  const finds = (seed: number): boolean => {
-    try {
-      simulate(seed, { bugs })
-      return false
-    } catch (error) {
-      // The checker or the node itself has found a broken invariant. Any other error is a mistake of the simulator.
-      if (error instanceof Violation || error instanceof AssertionError) return true
-      throw error
-    }
-  }
-  const found = Array.from({ length: atMost }, (_, index) => index + 1).some(finds)
-  expect(found).toBe(true)
 })
 
 function run(seed: number): ReturnType<typeof simulate> {

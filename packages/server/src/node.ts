@@ -34,7 +34,7 @@ import type { PeerRequestKind, PeerRequests } from './rpc/envelope.ts'
 import { PeerRpc } from './rpc/peer-rpc.ts'
 import { PeerReplicaChannel } from './rpc/replica-channel.ts'
 
-export type { ClusterNodeOptions, SimulatedMistakes } from './node/node-options.ts'
+export type { ClusterNodeOptions } from './node/node-options.ts'
 
 /** Container runtimes kill ten seconds after they asked for a stop; half of that is left for closing the logs. */
 const handOverMaxMs = 5_000
@@ -247,7 +247,7 @@ export class ClusterNode {
   // Construction.
 
   #makeRaft(settings: Settings): RaftDriver {
-    const { config, durable, store, links, simulated = {} } = this.#options
+    const { config, durable, store, links } = this.#options
     const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
     return new RaftDriver({
       config: {
@@ -268,12 +268,11 @@ export class ClusterNode {
       },
       store: { write: (write, done) => store.write(write, () => this.#failStop.guard(done)) },
       listener: this.#raftListener(),
-      ...(simulated.quorum && { bugs: simulated.quorum }),
     })
   }
 
   #makeController(settings: Settings): Controller {
-    const { config, simulated = {} } = this.#options
+    const { config } = this.#options
     return new Controller({
       ...this.#ports,
       log: this.#metadataLog,
@@ -294,7 +293,6 @@ export class ClusterNode {
           ),
         changeVoters: change => this.raft.changeVoters(change),
       },
-      ...(simulated.controller && { bugs: simulated.controller }),
     })
   }
 

@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest'
-import { bugNames } from '../bugs.ts'
-import { parseOptions } from '../options.ts'
-import type { RunOptions } from '../options.ts'
 import { find, readBank } from './bank.ts'
-import type { Finding } from './bank.ts'
 import { checkFits } from './mutation.ts'
-import { mutations } from './mutations.ts'
+import { bugNames, mutations } from './mutations.ts'
 
 const bank = readBank()
 const found = bank.findings.filter(finding => finding.seeds !== null)
@@ -20,8 +16,8 @@ test('every mutation fits the sources', () => {
 })
 
 test('the bank has every bug, and enough rows of the list of real ones', () => {
-  expect(bank.findings.map(({ bug }) => bug)).toEqual(bugNames)
-  const rows = new Set(found.flatMap(({ row }) => (row === null ? [] : [row])))
+  expect(bank.findings.map(({ bug }) => bug).toSorted()).toEqual(bugNames.toSorted())
+  const rows = new Set(found.flatMap(({ bug }) => mutations[bug].row ?? []))
   expect(rows.size).toBeGreaterThanOrEqual(rowsMin)
   for (const { seeds } of found) expect(seeds).toBeLessThanOrEqual(2000)
 })
@@ -30,7 +26,7 @@ test('a simulator that dies at once has noticed nothing', async () => {
   const before = process.env['NODE_OPTIONS']
   process.env['NODE_OPTIONS'] = '--import=data:text/javascript,process.exit(3)'
   try {
-    const args = { ...optionsOf(found[0] as Finding), seeds: 2 }
+    const args = { from: 1, seeds: 2, nodes: 3, seconds: 6 }
     expect(await find('doubleVote', args)).toMatchObject({ seeds: null, noticedBy: null })
   } finally {
     if (before === undefined) delete process.env['NODE_OPTIONS']
@@ -43,7 +39,8 @@ test('the stored seeds still find their bugs', { timeout: 900_000 }, async () =>
   const unnoticed: string[] = []
   const work = async (): Promise<void> => {
     for (let next = left.shift(); next !== undefined; next = left.shift()) {
-      const { seeds } = await find(next.bug, optionsOf(next))
+      const range = { from: next.seeds ?? 1, seeds: seedsMore, nodes: 3, seconds: next.seconds }
+      const { seeds } = await find(next.bug, range)
       if (seeds === null) unnoticed.push(next.bug)
     }
   }
@@ -51,10 +48,3 @@ test('the stored seeds still find their bugs', { timeout: 900_000 }, async () =>
   // If a bug is in this list, `npm run sim -- --bank --bug NAME` finds a seed that notices it, and stores that.
   expect(unnoticed).toEqual([])
 })
-
-function optionsOf({ seeds, seconds }: Finding): RunOptions {
-  const args = ['--from', String(seeds), '--seeds', String(seedsMore), '--seconds', String(seconds)]
-  const options = parseOptions(args)
-  if (typeof options === 'string') throw new Error(options)
-  return options
-}

@@ -1,16 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs'
-import { bugNames, describeBug } from '../bugs.ts'
-import type { BugName } from '../bugs.ts'
-import { Campaign } from '../campaign.ts'
 import type { RunOptions } from '../options.ts'
 import type { Failure } from '../simulation.ts'
+import { SimulatorProcess } from '../simulator-process.ts'
+import { type BugName, bugNames, mutations } from './mutations.ts'
 
 /** What it took to notice a bug. */
 export interface Finding {
   readonly bug: BugName
-  /** The number of a real bug of another system; null: a rule of this product. */
-  readonly row: string | null
-  readonly rule: string
   /** The first seed that notices the bug, counted from 1; null if none has. */
   readonly seeds: number | null
   /** If no seed has noticed the bug: the last one that was tried. `--missing` goes on from there. */
@@ -39,25 +35,20 @@ export function noticedBy({ kind, message }: Failure): string {
 }
 
 /** Runs seed after seed until one notices the bug. */
-export async function find(bug: BugName, options: RunOptions): Promise<Finding> {
-  let first: { readonly seed: number; readonly failure: Failure } | null = null
-  const campaign = new Campaign({ ...options, bug, workers: 1 }, ({ seed, failure }) => {
+export async function find(
+  bug: BugName,
+  { from, seeds, nodes, seconds }: Pick<RunOptions, 'from' | 'seeds' | 'nodes' | 'seconds'>,
+): Promise<Finding> {
+  using simulator = new SimulatorProcess(bug)
+  const last = from + seeds - 1
+  for (let seed = from; seed <= last; seed++) {
+    const { failure } = await simulator.run({ seed, nodes, seconds })
     // A crash does not count: sources that do not load, or a process that dies, would seem to notice any bug.
-    if (failure === null || failure.kind === 'crash') return
-    first = { seed, failure }
-    campaign.stop()
-  })
-  await campaign.run()
-  const found = first as { readonly seed: number; readonly failure: Failure } | null
-  return {
-    bug,
-    ...describeBug(bug),
-    seeds: found?.seed ?? null,
-    ...(found === null && { tried: options.from + options.seeds - 1 }),
-    seconds: options.seconds,
-    noticedBy: found === null ? null : noticedBy(found.failure),
-    message: found?.failure.message.split('\n')[0]?.slice(0, messageMax) ?? '',
+    if (failure === null || failure.kind === 'crash') continue
+    const message = failure.message.split('\n')[0]?.slice(0, messageMax) ?? ''
+    return { bug, seeds: seed, seconds, noticedBy: noticedBy(failure), message }
   }
+  return { bug, seeds: null, tried: last, seconds, noticedBy: null, message: '' }
 }
 
 /**
@@ -76,9 +67,9 @@ export async function renewBank(options: RunOptions, say: (line: string) => void
     for (let bug = left.shift(); bug !== undefined; bug = left.shift()) {
       const from = options.missing ? (before.get(bug)?.tried ?? 0) + 1 : options.from
       const finding = await find(bug, { ...options, from })
-      const { seeds, noticedBy: who, message } = finding
+      const { seeds, noticedBy: check, message } = finding
       if (seeds === null) unnoticed++
-      say(seeds === null ? `${bug}: NOT NOTICED` : `${bug}: ${seeds} seeds, ${who}: ${message}`)
+      say(seeds === null ? `${bug}: NOT NOTICED` : `${bug}: ${seeds} seeds, ${check}: ${message}`)
       // Other searches run at the same time and may have written findings.
       const findings = stored().set(bug, finding)
       writeBank(findings)
@@ -98,10 +89,7 @@ function storedFindings(): readonly Finding[] {
 }
 
 function writeBank(found: ReadonlyMap<BugName, Finding>): void {
-  const findings = bugNames.flatMap(bug => found.get(bug) ?? [])
-  const bank: Bank = {
-    findings: findings.map(finding => ({ ...finding, ...describeBug(finding.bug) })),
-  }
+  const bank: Bank = { findings: bugNames.flatMap(bug => found.get(bug) ?? []) }
   writeFileSync(bankUrl, `${JSON.stringify(bank, null, 2)}\n`)
   const record = readFileSync(recordUrl, 'utf8')
   writeFileSync(recordUrl, withTable(record, tableOf(bank)))
@@ -119,8 +107,8 @@ function withTable(text: string, table: string): string {
 
 function tableOf({ findings }: Bank): string {
   const rows = findings.map(
-    ({ bug, row, rule, seeds, noticedBy: who }) =>
-      `| ${row ?? ''} | \`${bug}\` | ${rule} | ${seeds ?? 'not noticed'} | ${who ?? ''} |`,
+    ({ bug, seeds, noticedBy: check }) =>
+      `| ${mutations[bug].row ?? ''} | \`${bug}\` | ${mutations[bug].rule} | ${seeds ?? 'not noticed'} | ${check ?? ''} |`,
   )
   return [
     '| row | bug | what is done wrong | seeds | noticed by |',

@@ -1,8 +1,7 @@
-import type { Edit, Mutation } from './mutation.ts'
+import { at, type Mutation } from './mutation.ts'
 
-const at =
-  (file: string) =>
-  (find: string, replace: string): Edit => ({ file, find, replace })
+const alterPartition = at('controller/src/alter-partition.ts')
+const reassignments = at('controller/src/reassignments.ts')
 const controller = at('controller/src/controller.ts')
 const brokers = at('controller/src/brokers.ts')
 const quorum = at('raft/src/quorum.ts')
@@ -11,8 +10,29 @@ const leading = at('raft/src/replication.ts')
 const following = at('raft/src/following.ts')
 const transitions = at('raft/src/transitions.ts')
 
-/** Quorum and controller. */
+/** The rules of the controller and of the metadata log below it. */
 export const controlMutations = {
+  B08: {
+    row: 'B08',
+    rule: 'fenced brokers get into an ISR (KIP-841)',
+    edits: [
+      alterPartition('if (!isBrokerActive(broker)) return false', ''),
+      alterPartition(
+        'recovering: item.recovering,',
+        'recovering: item.recovering, isActive: () => true,',
+      ),
+    ],
+  },
+  reassignsUnsynced: {
+    row: null,
+    rule: 'the target replicas of a reassignment count as in sync at once',
+    edits: [
+      reassignments(
+        'assignment: towards(partition, replicas)',
+        'assignment: { replicas, addingReplicas: [], removingReplicas: [] }, isr: replicas',
+      ),
+    ],
+  },
   B07: {
     row: 'B07',
     rule: 'a broker that lost its last writes keeps its place in ISR and ELR (KIP-966)',
@@ -82,15 +102,15 @@ export const controlMutations = {
     rule: 'a new leader of the quorum leads before an entry of its own epoch is committed',
     edits: [
       transitions(
-        '  // Commits everything before it, once committed (Raft §5.4.2).\n',
-        "  q.out.notice({ kind: 'leading', epoch: q.epoch })\n",
+        "q.append({ epoch: q.epoch, kind: 'leaderChange'",
+        "q.out.notice({ kind: 'leading', epoch: q.epoch })\nq.append({ epoch: q.epoch, kind: 'leaderChange'",
       ),
       transitions('    announced: false,\n', '    announced: true,\n'),
     ],
   },
   B65: {
     row: 'B65',
-    rule: 'who is behind the snapshot is taken for one that has what it holds',
+    rule: 'a replica whose log ends before the snapshot is not sent the snapshot',
     edits: [leading('    fetchOffset < q.log.startOffset ||\n', '')],
   },
   B66: {

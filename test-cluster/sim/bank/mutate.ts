@@ -1,12 +1,10 @@
 /** Preloaded into a process of the simulator (`--import`): breaks the rule that SIM_BUG names before anything is loaded. */
 import { registerHooks } from 'node:module'
 import { mutated, packagesUrl } from './mutation.ts'
-import { isMutationName, mutations } from './mutations.ts'
+import { isBugName, mutations } from './mutations.ts'
 
-export const mutationVariable = 'SIM_BUG'
-
-const name = process.env[mutationVariable] ?? ''
-if (!isMutationName(name)) throw new Error(`${mutationVariable}=${name}: there is no such mutation`)
+const name = process.env['SIM_BUG'] ?? ''
+if (!isBugName(name)) throw new Error(`SIM_BUG=${name}: there is no such mutation`)
 const { edits } = mutations[name]
 
 registerHooks({

@@ -17,13 +17,19 @@ export interface Mutation {
   readonly edits: readonly Edit[]
 }
 
+/** Returns a function that makes edits of this file. */
+export const at =
+  (file: string) =>
+  (find: string, replace: string): Edit => ({ file, find, replace })
+
 export const packagesUrl = new URL('../../../packages/', import.meta.url)
 
 export function mutated(source: string, { file, find, replace }: Edit): string {
-  const at = source.indexOf(find)
-  if (at < 0) throw new Error(`packages/${file} has no longer: ${find}`)
-  if (source.includes(find, at + 1)) throw new Error(`packages/${file} has more than once: ${find}`)
-  return source.slice(0, at) + replace + source.slice(at + find.length)
+  const start = source.indexOf(find)
+  if (start < 0) throw new Error(`packages/${file} does not contain: ${find}`)
+  if (source.includes(find, start + 1))
+    throw new Error(`packages/${file} contains more than once: ${find}`)
+  return source.slice(0, start) + replace + source.slice(start + find.length)
 }
 
 /** Throws if an edit does not fit the sources. */

@@ -1,6 +1,5 @@
 import { Prng } from '@trimaran/common'
 import type { Voter } from '@trimaran/common'
-import type { Bugs } from '../../src/bugs.ts'
 import { RaftDriver } from '../../src/driver.ts'
 import type { Message } from '../../src/messages.ts'
 import type { RaftConfig } from '../../src/ports.ts'
@@ -24,12 +23,13 @@ export interface Outcome {
 
 /** Long enough for a replica that fetches thousands of entries one by one over a slow network. */
 const livenessMs = 600_000
+const eventsWithFaults = 3000
 
 /**
  * Runs one seed: a cluster, its faults and its work, all drawn from it (swarm testing). Throws if an invariant breaks.
  */
-export function simulate(seed: number, options: { bugs?: Bugs; events?: number } = {}): Outcome {
-  return new Simulation(seed, options).run(options.events ?? 3000)
+export function simulate(seed: number): Outcome {
+  return new Simulation(seed).run(eventsWithFaults)
 }
 
 class Simulation {
@@ -41,7 +41,6 @@ class Simulation {
   readonly #workload: Prng
   readonly #cores: Prng
   readonly #operator: Prng
-  readonly #bugs: Bugs | undefined
   readonly #voters: readonly number[]
   readonly #nodeIds: readonly number[]
   readonly #stores = new Map<number, SimulatedStore>()
@@ -58,7 +57,7 @@ class Simulation {
   #proposals = 0
   #wipes = 0
 
-  constructor(seed: number, options: { bugs?: Bugs }) {
+  constructor(seed: number) {
     const prng = new Prng(seed)
     this.#swarm = drawSwarm(prng.fork(1))
     this.#net = prng.fork(2)
@@ -66,7 +65,6 @@ class Simulation {
     this.#workload = prng.fork(4)
     this.#cores = prng.fork(5)
     this.#operator = prng.fork(7)
-    this.#bugs = options.bugs
     const { voterCount, observerCount } = this.#swarm
     this.#nodeIds = Array.from({ length: voterCount + observerCount }, (_, at) => at + 1)
     this.#voters = this.#nodeIds.slice(0, voterCount)
@@ -191,7 +189,6 @@ class Simulation {
         leaderChanged: (epoch, leaderId) => this.#note(mix(leaderId ?? -1, epoch)),
       },
       limits: this.#swarm.limits,
-      ...(this.#bugs && { bugs: this.#bugs }),
     })
     this.#up.set(nodeId, driver)
     this.#checker.started(nodeId, driver)

@@ -1,8 +1,7 @@
 import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
-import type { ControllerBug } from '@trimaran/controller'
 import type { Endpoint } from '@trimaran/metadata'
-import type { DurableState, QuorumStore, RaftDriverOptions } from '@trimaran/raft'
+import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
 
 /** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */
@@ -43,7 +42,6 @@ export interface ClusterNodeOptions {
   readonly logEvent: LogEvent
   /** A broken invariant or a refused membership: the node has halted itself, the process should end. */
   readonly onFatal?: (error: unknown) => void
-  readonly simulated?: SimulatedMistakes
   /** Receives the node's metrics, beside those of its host. */
   readonly metrics?: MetricsRegistry
   /** Replicas that new metadata may change in one turn of the event loop. Simulations set less, as they have few. */
@@ -53,10 +51,4 @@ export interface ClusterNodeOptions {
   readonly birthsPerTurn?: number
   /** Segment files that may be open at a time. */
   readonly openFileCountMax?: number
-}
-
-/** Rules to break on purpose, so that the simulator can prove that it notices. Never set in production. */
-export interface SimulatedMistakes {
-  readonly quorum?: NonNullable<RaftDriverOptions['bugs']>
-  readonly controller?: ReadonlySet<ControllerBug>
 }

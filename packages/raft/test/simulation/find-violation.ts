@@ -1,0 +1,18 @@
+/**
+ * `node find-violation.ts N` runs the seeds 1 to N and prints the first broken invariant, if there is one. The bug bank
+ * runs it on mutated sources (test-cluster/sim/bank/raft-mutations.test.ts).
+ */
+import { AssertionError } from '@trimaran/common'
+import { Violation } from '../../src/testing/quorum-checker.ts'
+import { simulate } from './simulator.ts'
+
+for (let seed = 1; seed <= Number(process.argv[2]); seed++) {
+  try {
+    simulate(seed)
+  } catch (error) {
+    // Any other error is a mistake of the simulator or of the mutation, and must not count as a finding.
+    if (!(error instanceof Violation || error instanceof AssertionError)) throw error
+    process.stdout.write(`seed ${seed}: ${error.message}\n`)
+    break
+  }
+}

@@ -1,0 +1,119 @@
+import { at, type Mutation } from './mutation.ts'
+
+const election = at('raft/src/election.ts')
+const following = at('raft/src/following.ts')
+const membership = at('raft/src/membership.ts')
+const quorum = at('raft/src/quorum.ts')
+const raft = at('raft/src/raft.ts')
+const replication = at('raft/src/replication.ts')
+const voters = at('raft/src/voters.ts')
+
+/** The rules of Raft itself. The simulator of the `raft` package must notice each, too: see raft-mutations.test.ts. */
+export const raftMutations = {
+  doubleVote: {
+    row: 'B55',
+    rule: 'a voter votes twice in an epoch',
+    edits: [
+      election('const undecided =', "return q.role.kind !== 'leader'\nconst undecided ="),
+      quorum('this.votedFor === null || this.votedFor === nodeId', 'true'),
+    ],
+  },
+  noUpToDateCheck: {
+    row: null,
+    rule: 'a voter votes for any log',
+    edits: [election('isUpToDate(q, request)', 'true')],
+  },
+  voteBeforeDurable: {
+    row: null,
+    rule: 'a vote is sent before it is durable',
+    edits: [election('q.sendWhenDurable(', 'q.out.send(')],
+  },
+  ackBeforeDurable: {
+    row: 'B47',
+    rule: 'a fetch acknowledges entries that are not durable',
+    edits: [following('q.sendWhenDurable(role.leaderId', 'q.out.send(role.leaderId')],
+  },
+  leaderCountsUnsynced: {
+    row: 'B63',
+    rule: 'the quorum’s leader counts entries that it has not synced (etcd 14370)',
+    edits: [replication('q.durableEndOffset', 'q.log.endOffset')],
+  },
+  commitOlderEpochs: {
+    row: 'B57',
+    rule: 'entries of older epochs are committed by counting (Raft, figure 8)',
+    edits: [
+      replication('if (reached <= role.epochStartOffset) return', ''),
+      replication('(!role.announced)', '(!role.announced && reached > role.epochStartOffset)'),
+    ],
+  },
+  resumeLeadership: {
+    row: 'B46',
+    rule: 'a restarted leader leads its epoch again (KAFKA-10527)',
+    edits: [
+      raft('{ becomeFollower,', '{ becomeFollower, becomeLeader,'),
+      raft(
+        'becomeUnattached(q, q.random',
+        'if (q.led && q.votedFor === nodeId) becomeLeader(q)\nelse becomeUnattached(q, q.random',
+      ),
+      quorum('assert(!this.led,', 'assert(true,'),
+    ],
+  },
+  halfIsMajority: {
+    row: 'B59',
+    rule: 'half of the voters count as a majority',
+    edits: [
+      quorum('majorityOf(this.voters.current.length)', 'this.voters.current.length >> 1 || 1'),
+      replication('majorityReached(ends)', 'ends.sort((a, b) => b - a)[q.majority - 1] ?? 0'),
+    ],
+  },
+  noDivergenceCheck: {
+    row: 'B58',
+    rule: 'the leader believes a fetch offset without comparing epochs',
+    edits: [replication('if (divergence !== null)', 'if (false)')],
+  },
+  truncateAll: {
+    row: 'B49',
+    rule: 'a follower that diverges drops its whole log (KAFKA-12460)',
+    edits: [following('q.truncate(target)', 'q.truncate(q.log.startOffset)')],
+  },
+  noCheckQuorum: {
+    row: 'B48',
+    rule: 'a leader leads without a majority (KAFKA-15489)',
+    edits: [replication('    becomeResigned(q)', 'role.checksQuorumAtMs = q.nowMs + patienceMs')],
+  },
+  snapshotEndOffByOne: {
+    row: 'B50',
+    rule: 'a snapshot claims one entry too many (KAFKA-14618)',
+    edits: [
+      quorum(
+        'const id = { endOffset, epoch: this.log.epochBefore(endOffset) }',
+        'const end = Math.min(endOffset + 1, this.log.endOffset)\nconst id = { endOffset: end, epoch: this.log.epochBefore(end) }',
+      ),
+    ],
+  },
+  acceptOldAnswers: {
+    row: 'B56',
+    rule: 'a follower takes the response to an old fetch for the awaited one',
+    edits: [following('!== role.fetchId', "!== role.fetchId && response.outcome === 'notLeader'")],
+  },
+  forgetVote: {
+    row: null,
+    rule: 'a voter forgets its vote when it restarts',
+    edits: [quorum('durable.vote.votedFor', 'null')],
+  },
+  manyChangesAtOnce: {
+    row: null,
+    rule: 'the voters change again before the last change is committed',
+    edits: [membership('q.voters.lastChangeOffset < q.highWatermark', 'true')],
+  },
+  countLostDisks: {
+    row: 'B54',
+    rule: 'a voter that lost its disk counts as if it had its old one',
+    edits: [voters('voter.directoryId === directoryId', 'true')],
+  },
+  removedReturns: {
+    row: null,
+    rule: 'a voter that was removed comes back by itself',
+    edits: [membership('port } of lost)', 'port } of q.config.bootstrapVoters)')],
+  },
+} as const satisfies Record<string, Mutation>

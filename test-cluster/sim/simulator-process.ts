@@ -1,0 +1,75 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { tmpdir } from 'node:os'
+import type { BugName } from './bank/mutations.ts'
+import type { Outcome, SimulationOptions } from './simulation.ts'
+
+/** A seed takes a second or two; one that takes this long has an endless loop in it. */
+const hangAfterMs = 180_000
+
+/** The arguments and the environment of a Node process that loads the product with the bug. */
+export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJS.ProcessEnv } {
+  // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
+  const execArgv = ['--no-flush-bytecode', '--single-threaded-gc']
+  // The cache saves the next process from stripping the types of every source and compiling it.
+  const env = { NODE_COMPILE_CACHE: `${tmpdir()}/trimaran-sim`, ...process.env }
+  if (bug === null) return { execArgv, env }
+  return {
+    execArgv: [...execArgv, '--import', new URL('bank/mutate.ts', import.meta.url).href],
+    env: { ...env, SIM_BUG: bug },
+  }
+}
+
+/**
+ * Runs one simulation at a time in a child process. The child can load mutated sources, and an endless loop or a lack of
+ * memory costs only one seed: the next run starts a new child.
+ */
+export class SimulatorProcess {
+  readonly #bug: BugName | null
+  #child: ChildProcess | null = null
+
+  constructor(bug: BugName | null) {
+    this.#bug = bug
+  }
+
+  run(options: SimulationOptions): Promise<Outcome> {
+    const child = (this.#child ??= fork(new URL('worker.ts', import.meta.url), {
+      serialization: 'advanced',
+      ...processOf(this.#bug),
+    }))
+    return new Promise(resolve => {
+      const timer = setTimeout(() => child.kill('SIGKILL'), hangAfterMs)
+      const settle = (outcome: Outcome): void => {
+        clearTimeout(timer)
+        child.off('message', settle).off('exit', onExit)
+        resolve(outcome)
+      }
+      const onExit = (): void => {
+        this.#child = null
+        settle(died(options.seed))
+      }
+      child.on('message', settle).on('exit', onExit).send(options)
+    })
+  }
+
+  [Symbol.dispose](): void {
+    this.#child?.kill('SIGKILL')
+  }
+}
+
+function died(seed: number): Outcome {
+  const message = `the process died, or the seed did not end within ${hangAfterMs / 1000} s`
+  return {
+    seed,
+    failure: { kind: 'crash', message, stack: '' },
+    simulatedMs: 0,
+    cpuMs: 0,
+    events: 0,
+    hash: 0,
+    faults: {} as Outcome['faults'],
+    counts: {},
+    marks: {},
+    states: [],
+    plan: [],
+    trace: [],
+  }
+}
