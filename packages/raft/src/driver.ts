@@ -17,7 +17,7 @@ export interface RaftDriverOptions {
   readonly store: QuorumStore
   readonly listener: RaftListener
   readonly logEvent?: LogEvent
-  /** Simulations set lower ones. */
+  /** Simulations lower the limits, so that their runs reach them. */
   readonly limits?: Limits
 }
 
@@ -68,13 +68,16 @@ export class RaftDriver {
   /**
    * Cancels the delivery of the remaining notices, which waits for the next turn of the event loop; null if none wait.
    */
-  #resume: (() => void) | null = null
+  #cancelNextTurn: (() => void) | null = null
+  /** The bytes of committed entries that the listener may still get before the driver yields to the event loop. */
   #bytesLeft: number
   /** Writes that are not durable yet, oldest first, each with the messages that may leave when it is. */
   readonly #writes: { readonly id: number; readonly send: Envelope[] }[] = []
+  /** The core's deadline for which the driver's only timer is set. */
   #armedMs = Infinity
   #disarm: () => void = () => {}
   #stopped = false
+  /** Each of these resolves a call of `resign` that waits for the next leader. */
   #resigning: (() => void)[] = []
   #lastRole = ''
   #lastVoters: readonly Voter[] | null = null
@@ -151,11 +154,11 @@ export class RaftDriver {
     })
   }
 
-  /** Like `kill -9`: nothing is sent, written or told afterwards. */
+  /** Stops as `kill -9` would: the driver calls neither a port nor the listener afterwards. */
   stop(): void {
     this.#stopped = true
     this.#disarm()
-    this.#resume?.()
+    this.#cancelNextTurn?.()
     this.#settleResigning()
   }
 
@@ -174,7 +177,7 @@ export class RaftDriver {
     }
   }
 
-  /** For tests and tools, which must not change its state. */
+  /** Tests and tools may read the core, but must not change its state. */
   get core(): Raft {
     return this.#raft
   }
@@ -189,7 +192,7 @@ export class RaftDriver {
     if (this.#stopped) return
     const { clock, network, store } = this.#options
     const effects = this.#raft.step(input, clock.monotonicMs())
-    this.#logRole()
+    this.#reportChanges()
     this.#notices.push(...effects.notices)
     for (const { to, message } of effects.send) network.send(to, message)
     const { write, sendAfterWrite } = effects
@@ -212,14 +215,14 @@ export class RaftDriver {
   }
 
   #notify(): void {
-    if (this.#notifying || this.#resume !== null) return
+    if (this.#notifying || this.#cancelNextTurn !== null) return
     this.#notifying = true
     try {
       for (let next = this.#notices.shift(); next !== undefined; next = this.#notices.shift()) {
         if (this.#stopped) return
         this.#tell(next.kind === 'committed' ? this.#partForThisTurn(next) : next)
         if (this.#bytesLeft > 0) continue
-        this.#putOff()
+        this.#notifyInNextTurn()
         return
       }
     } finally {
@@ -243,10 +246,10 @@ export class RaftDriver {
     return { kind: 'committed', entries: entries.slice(0, count), endOffset: next.offset }
   }
 
-  #putOff(): void {
+  #notifyInNextTurn(): void {
     const { clock } = this.#options
-    this.#resume = clock.wakeAt(clock.monotonicMs(), () => {
-      this.#resume = null
+    this.#cancelNextTurn = clock.wakeAt(clock.monotonicMs(), () => {
+      this.#cancelNextTurn = null
       this.#bytesLeft = this.#bytesPerTurn
       this.#notify()
     })
@@ -292,7 +295,7 @@ export class RaftDriver {
           })
   }
 
-  #logRole(): void {
+  #reportChanges(): void {
     const { epoch, leaderId, role, nodeId, voters } = this.#raft.state
     if (voters.current !== this.#lastVoters) {
       // A voter that loses its disk is logged twice: it leaves, and comes back with another directory.

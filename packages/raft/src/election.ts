@@ -8,25 +8,28 @@ import {
   becomeLeader,
   becomeProspective,
   becomeUnattached,
-  succeed,
+  standAsSuccessor,
 } from './transitions.ts'
 
-/** Votes and pre-votes: KIP-595, KIP-996; Raft §5.2, §5.4.1. */
+/**
+ * An election has two rounds (Raft §5.2, KIP-996). A prospective node first asks for pre-votes, which bind no voter and
+ * change no epoch. Only with a majority of those does it become a candidate, begin a new epoch and ask for real votes.
+ * Voters that still hear a leader refuse the pre-vote, so a node that was cut off for a while cannot depose that leader.
+ */
 
 type VoteRequest = Extract<Message, { kind: 'voteRequest' }>
 type VoteResponse = Extract<Message, { kind: 'voteResponse' }>
 type EndQuorumEpoch = Extract<Message, { kind: 'endQuorumEpoch' }>
 
-/** The sender's epoch is this node's or an older one, since `meetEpoch` has adopted any newer one. */
+/** The sender's epoch is this node's or an older one, since `adoptEpoch` has adopted any newer one. */
 export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): void {
   const upToDate = isUpToDate(q, request)
-  const rightVoter = isRightVoter(q, from, request)
-  const current = request.epoch === q.epoch && rightVoter
-  const granted = current && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from))
+  const isValid = request.epoch === q.epoch && hasRightDisk(q, from, request)
+  const granted = isValid && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from))
   if (granted && !request.preVote) {
     q.voteFor(from)
     becomeUnattached(q)
-  } else if (granted) defer(q)
+  } else if (granted) deferOwnRound(q)
   else if (!upToDate) standSoon(q)
   const response: Message = {
     kind: 'voteResponse',
@@ -74,10 +77,10 @@ export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoc
   if (role.kind === 'leader' || role.kind === 'candidate' || role.kind === 'resigned') return
   if (q.leaderOfEpoch !== null && q.leaderOfEpoch !== from) return
   q.leaderOfEpoch = from
-  succeed(q, message.preferredSuccessors)
+  standAsSuccessor(q, message.preferredSuccessors)
 }
 
-/** A broken connection is evidence (docs/decisions.md, 15): ask the others at once whether they lost the leader, too. */
+/** A broken link usually means a dead peer, so a follower of that peer asks for pre-votes without waiting for a timeout. */
 export function onPeerGone(q: Quorum, nodeId: NodeId): void {
   q.unreachable.add(nodeId)
   q.linked.delete(nodeId)
@@ -95,6 +98,7 @@ export function onPeerGone(q: Quorum, nodeId: NodeId): void {
   }
 }
 
+/** Repeats at once what the peer may have missed while its link was broken. */
 export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   q.unreachable.delete(nodeId)
   q.linked.add(nodeId)
@@ -153,7 +157,7 @@ function isUpToDate(q: Quorum, { lastEpoch, endOffset }: VoteRequest): boolean {
  * can get a vote. A candidate whose directory is not the one that the log names has lost its disk and gets none
  * (KIP-853).
  */
-function isRightVoter(q: Quorum, from: NodeId, { candidateDirectoryId }: VoteRequest): boolean {
+function hasRightDisk(q: Quorum, from: NodeId, { candidateDirectoryId }: VoteRequest): boolean {
   const named = q.voters.current.some(voter => voter.nodeId === from)
   return !named || q.voters.has(from, candidateDirectoryId)
 }
@@ -179,7 +183,7 @@ function hearsLeader(q: Quorum, from: NodeId | null): boolean {
 }
 
 /** Puts off this node's own round, because two rounds at once would split the votes. */
-function defer(q: Quorum): void {
+function deferOwnRound(q: Quorum): void {
   const untilMs = q.nowMs + q.random.between(deferenceMs.min, deferenceMs.max)
   const { role } = q
   if (role.kind === 'unattached') role.standsAtMs = Math.max(role.standsAtMs, untilMs)

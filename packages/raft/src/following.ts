@@ -100,8 +100,9 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 }
 
 /**
- * KIP-595, like KIP-101 for partitions: each round leaves at least one epoch behind, and never truncates a committed
- * entry.
+ * Cuts off entries that the leader does not have. `hint` is the leader's latest epoch up to this log's last one, with its
+ * end. If this log has the epochs 1 1 2 2 and the leader's 1 1 1 3, the hint is "epoch 1 ends at 3". Here that epoch ends
+ * at 2, so the follower truncates to 2 and fetches again. It may take several such rounds until the logs agree (KIP-595).
  */
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)

@@ -1,49 +1,36 @@
 /** Every bound and pace of the quorum that is not configuration. */
 
 /** Bounds that a simulation lowers, so that its runs reach them. */
-export interface Limits {
-  readonly fetchResponseBytesMax: number
-  readonly snapshotChunkBytesMax: number
-  readonly replicasMax: number
-  readonly committedBytesPerTurn: number
+export const defaultLimits = {
+  /**
+   * Payload per fetch response, or one entry if that one is larger: at 100 MB/s between nodes a response occupies a link
+   * for 10 ms, far below any timeout.
+   */
+  fetchResponseBytesMax: 1024 * 1024,
+  /** Half the payload of a fetch response: a chunk never delays a vote on the same link for longer than entries do. */
+  snapshotChunkBytesMax: 512 * 1024,
+  /**
+   * Replicas that a leader keeps track of, at about 200 bytes each: four times the 1,000 brokers planned for. The
+   * observer that has been silent for the longest time makes room for a new one.
+   */
+  replicasMax: 4096,
+  /**
+   * Payload of committed entries that the listener gets in one turn of the event loop, or one entry if that one is larger:
+   * some 600 records of the metadata, which take it about 10 ms.
+   */
+  committedBytesPerTurn: 64 * 1024,
 }
 
-/**
- * Payload per fetch response, or one entry if that one is larger: at 100 MB/s between nodes a response occupies a link
- * for 10 ms, far below any timeout.
- */
-export const fetchResponseBytesMax = 1024 * 1024
+export type Limits = Readonly<typeof defaultLimits>
 
 /** What an entry costs beside its payload, so that empty payloads are bounded too (32,768 entries a response). */
 export const entryOverheadBytes = 32
-
-/** Half the payload of a fetch response: a chunk never delays a vote on the same link for longer than entries do. */
-export const snapshotChunkBytesMax = 512 * 1024
 
 /** How long a replica that fetches a snapshot can keep the leader from making the next: 1 GiB at 10 MB/s, rounded up. */
 export const snapshotHoldMaxMs = 120_000
 
 /** A snapshot is held in memory whole: 1,000,000 partitions at about 500 bytes of state each, doubled. */
 export const snapshotBytesMax = 1024 * 1024 * 1024
-
-/**
- * Replicas that a leader keeps track of, at about 200 bytes each: four times the 1,000 brokers planned for. The
- * observer that has been silent for the longest time makes room for a new one.
- */
-export const replicasMax = 4096
-
-/**
- * Payload of committed entries that the listener gets in one turn of the event loop, or one entry if that one is larger:
- * some 600 records of the metadata, which take it about 10 ms.
- */
-export const committedBytesPerTurn = 64 * 1024
-
-export const defaultLimits: Limits = {
-  fetchResponseBytesMax,
-  snapshotChunkBytesMax,
-  replicasMax,
-  committedBytesPerTurn,
-}
 
 /** An observer silent for this long is forgotten, as in Kafka. */
 export const observerSessionMs = 300_000

@@ -101,7 +101,7 @@ export class LogView {
   }
 
   /**
-   * For the leader: finds where a follower's log, which ends at `fetchOffset` with an entry of `lastFetchedEpoch`,
+   * The leader finds where a follower's log, which ends at `fetchOffset` with an entry of `lastFetchedEpoch`,
    * leaves this one. Returns null if it is a prefix of this one, or too old to tell.
    */
   divergenceOf(fetchOffset: Offset, lastFetchedEpoch: QuorumEpoch): SnapshotId | null {
@@ -111,7 +111,7 @@ export class LogView {
     return end.epoch !== lastFetchedEpoch || end.endOffset < fetchOffset ? end : null
   }
 
-  /** For the follower: the end of what this log can share with the leader's, which leaves it at `divergence`. */
+  /** A follower finds the end of what this log can share with the leader's, which leaves it at `divergence`. */
   sharedEnd(divergence: SnapshotId): Offset {
     const own = this.endOffsetForEpoch(divergence.epoch)
     // The epoch is older than all that this log knows, so only what the snapshot holds is certainly shared.

@@ -25,8 +25,7 @@ export function refusalOf(q: Quorum, change: VoterChange): VoterRefusal | null {
     : objectionToRemoving(q, role, change)
 }
 
-/** The voters after the change. */
-export function changed(q: Quorum, change: VoterChange): VoterSet {
+export function votersAfter(q: Quorum, change: VoterChange): VoterSet {
   const { voters, lost } = q.voters.currentSet
   const nodeId = change.kind === 'add' ? change.voter.nodeId : change.nodeId
   const others = voters.filter(voter => voter.nodeId !== nodeId)
@@ -36,7 +35,7 @@ export function changed(q: Quorum, change: VoterChange): VoterSet {
   }
 }
 
-/** Returns true if it has appended a change, which all voters must get. */
+/** Makes the changes that need no operator. Returns true if it has appended one, which all voters must get. */
 export function changeVotersIfDue(q: Quorum, role: Leader): boolean {
   if (!mayChange(q, role)) return false
   const set = withDirectories(q, role) ?? withoutLost(q, role) ?? withReturned(q, role)
@@ -85,6 +84,7 @@ function objectionToRemoving(
   return heard.length >= majorityOf(others.length) ? null : 'noMajority'
 }
 
+/** Fills in the directories that the log does not name yet and that fetches have shown. */
 function withDirectories(q: Quorum, role: Leader): VoterSet | null {
   const { voters: before, lost } = q.voters.currentSet
   const voters = before.map(voter => {
@@ -98,13 +98,16 @@ function withDirectories(q: Quorum, role: Leader): VoterSet | null {
   return voters.some((voter, at) => voter !== before[at]) ? { voters, lost } : null
 }
 
+/** Moves a voter to `lost` if it has caught up on another disk than the one that the log names. */
 function withoutLost(q: Quorum, role: Leader): VoterSet | null {
   const { voters, lost } = q.voters.currentSet
   const gone = voters.find(({ nodeId }) => {
     const replica = role.replicas.get(nodeId)
-    return replica?.directoryId != null && !q.voters.has(nodeId, replica.directoryId)
-      ? hasAll(q, replica)
-      : false
+    return (
+      replica?.directoryId != null &&
+      !q.voters.has(nodeId, replica.directoryId) &&
+      isCaughtUp(q, replica)
+    )
   })
   if (gone === undefined) return null
   return { voters: voters.filter(voter => voter !== gone), lost: [...lost, gone] }
@@ -119,7 +122,7 @@ function withReturned(q: Quorum, role: Leader): VoterSet | null {
   for (const { nodeId, host, port } of lost) {
     if (voters.some(voter => voter.nodeId === nodeId)) continue
     const replica = role.replicas.get(nodeId)
-    if (replica === undefined || replica.directoryId === null || !hasAll(q, replica)) continue
+    if (replica === undefined || replica.directoryId === null || !isCaughtUp(q, replica)) continue
     return {
       voters: [...voters, { nodeId, directoryId: replica.directoryId, host, port }],
       lost: lost.filter(voter => voter.nodeId !== nodeId),
@@ -132,7 +135,7 @@ function withReturned(q: Quorum, role: Leader): VoterSet | null {
  * A replica returns as a voter only if it has all that is committed and was heard lately, so that it does not hold up
  * the others.
  */
-const hasAll = (q: Quorum, replica: ReplicaProgress): boolean =>
+const isCaughtUp = (q: Quorum, replica: ReplicaProgress): boolean =>
   replica.endOffset >= q.highWatermark && isHeard(q, replica)
 
 const isHeard = (q: Quorum, { hasFetched, lastFetchMs }: ReplicaProgress): boolean =>

@@ -20,7 +20,7 @@ export interface VoterSet {
 }
 
 export interface SnapshotId {
-  /** The snapshot holds what the entries below this offset have made. */
+  /** The snapshot holds the state after all entries below this offset. */
   readonly endOffset: Offset
   /** Epoch of the last entry that the snapshot covers. */
   readonly epoch: QuorumEpoch

@@ -38,13 +38,13 @@ export interface QuorumWrite {
   readonly snapshot?: Snapshot
 }
 
-/** LevelDB in production, a simulated disk in simulations. Both pass `quorumStoreSuite`. */
+/** The store is LevelDB in production and a simulated disk in simulations. Both pass `quorumStoreSuite`. */
 export interface QuorumStore {
   /** Calls `done` when the write survives a loss of power, in the order of the writes. A failed write is fatal. */
   write(write: QuorumWrite, done: () => void): void
 }
 
-/** May lose, delay, repeat and reorder messages. */
+/** The network may lose, delay, repeat and reorder messages. */
 export interface RaftNetwork {
   send(to: NodeId, message: Message): void
 }

@@ -13,8 +13,8 @@ import { decodeVoters, encodeVoters, noVoters, VoterHistory } from './voters.ts'
 
 /**
  * The state of a node of the quorum, and the few ways to change it. Every durable change goes through here, and so do
- * the assertions that stay on in production: R2 one vote per epoch, R4 a leader never truncates, R9 the high watermark
- * never goes back and nothing below it is truncated.
+ * the assertions that stay on in production: a node votes once per epoch (R2 in docs/invariants.md), a leader never
+ * truncates (R4), and the high watermark never goes back and nothing below it is truncated (R9).
  */
 export class Quorum {
   readonly config: RaftConfig
@@ -23,32 +23,41 @@ export class Quorum {
   readonly out = new Outbox()
   readonly log: LogView
   readonly voters: VoterHistory
-  /** Peers whose link is known to be broken. That is evidence, while silence is none (docs/decisions.md, 15). */
+  /** Peers whose link is known to be broken. The node does not wait for them, as it would for a peer that is only silent. */
   readonly unreachable = new Set<NodeId>()
   /** Peers whose link is known to be up. A node that knows nothing else of the cluster asks them who leads. */
   readonly linked = new Set<NodeId>()
+  /** The monotonic time of the current step. */
   nowMs = 0
   role: Role = { kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 }
+  /** The latest epoch that this node knows. Invariant: log.lastEpoch <= epoch, and it never decreases. */
   epoch: QuorumEpoch
+  /** This node's vote in `epoch`. Once it is set, it stays until the epoch changes. */
   votedFor: NodeId | null
   /** This node leads or has led `epoch`, perhaps before a restart. */
   led: boolean
   /** The leader of `epoch`, once this node knows it. An epoch never has another. */
   leaderOfEpoch: NodeId | null = null
   snapshot: Snapshot | null
+  /**
+   * The entries below this offset are committed. It is not stored: after a restart it begins at the end of the snapshot.
+   * Invariant: log.startOffset <= highWatermark <= log.endOffset.
+   */
   highWatermark: Offset
-  /** All entries below this offset survive a loss of power here. */
+  /** All entries below this offset survive a loss of power here. Invariant: durableEndOffset <= log.endOffset. */
   durableEndOffset: Offset
   /** Election rounds lost since this node last heard a leader. */
   losses = 0
   /** A clean stop is under way, so this node never stands again. */
   leaving = false
+  /** The latest epoch on disk. No message may name a later one, because a crash would take that epoch back. */
   #durableEpoch: QuorumEpoch
   #nextWriteId = 1
   /** Writes that are not durable yet, oldest first. They complete in this order. */
   readonly #outstanding: { readonly id: number; readonly epoch: QuorumEpoch; endOffset: Offset }[] =
     []
   #nextFetchId = 1
+  /** The epoch and the leader that the listener was told last. */
   #announced: { readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
 
   constructor(options: {
@@ -127,13 +136,13 @@ export class Quorum {
     return leaderId !== null && this.unreachable.has(leaderId) ? null : leaderId
   }
 
-  /** For messages that claim nothing but their epoch. */
+  /** Sends a message as soon as its epoch is durable, which is usually at once. */
   send(to: NodeId, message: Message): void {
     if (message.epoch <= this.#durableEpoch) this.out.send(to, message)
     else this.out.sendAfterWrite(to, message)
   }
 
-  /** For messages that claim a vote or entries to be durable. */
+  /** Sends a message after all writes so far, because it promises that a vote or entries are durable. */
   sendWhenDurable(to: NodeId, message: Message): void {
     this.out.sendAfterWrite(to, message)
   }
@@ -157,7 +166,7 @@ export class Quorum {
   /** Notes that this node leads the epoch, so that it never leads it again after a restart. */
   markLed(): void {
     assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
-    assert(!this.led, 'nobody leads an epoch twice')
+    assert(!this.led, 'a node never leads an epoch twice')
     this.led = true
     this.leaderOfEpoch = this.nodeId
     this.#persistVote()
@@ -246,7 +255,7 @@ export class Quorum {
     return this.#nextFetchId++
   }
 
-  /** Pause after a lost round: random, and longer with each loss. */
+  /** Draws the pause after a lost round, which grows with each loss. */
   backoffMs(): number {
     const once = this.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max)
     return backoffMs(once, this.losses, this.config.electionBackoffMaxMs)
@@ -258,7 +267,7 @@ export class Quorum {
     return electionTimeoutMs + this.random.between(0, electionTimeoutMs)
   }
 
-  /** An id that was reported before changes nothing. */
+  /** Notes that this write and all earlier ones are durable. An id that was reported before changes nothing. */
   notePersisted(writeId: number): void {
     while (this.#outstanding[0] !== undefined && this.#outstanding[0].id <= writeId) {
       const { epoch, endOffset } = this.#outstanding[0]
@@ -268,7 +277,7 @@ export class Quorum {
     }
   }
 
-  /** This node's vote in this epoch survives power loss. */
+  /** True if `epoch` is on disk. A candidate's vote for itself is in the same write. */
   get epochIsDurable(): boolean {
     return this.#durableEpoch >= this.epoch
   }

@@ -30,8 +30,13 @@ import { encodeVoters } from './voters.ts'
 
 /**
  * The quorum as a pure core: `step` takes one input and returns all that is to be done. It sees no clock, disk or
- * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts` and
- * `snapshot.ts`.
+ * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts`, `membership.ts`
+ * and `snapshot.ts`.
+ *
+ * The words are those of KRaft, Kafka's dialect of Raft. An epoch is Raft's term, and the high watermark is the offset
+ * after the last committed entry. Voters elect the leader and count for a majority, while observers only copy the log. A
+ * voter "stands" when it asks for votes. The leader never pushes entries: followers fetch them, and the offset of a fetch
+ * acknowledges all entries below it.
  */
 export class Raft {
   readonly #q: Quorum
@@ -58,7 +63,7 @@ export class Raft {
     return refusalOf(this.#q, change)
   }
 
-  /** Only the core may change it. */
+  /** Callers may read the state, but only `step` may change it. */
   get state(): Quorum {
     return this.#q
   }
@@ -87,6 +92,7 @@ export class Raft {
         return role.roundEndsAtMs
       case 'leader': {
         const soonest = Math.min(role.checksQuorumAtMs, role.remindsVotersAtMs)
+        // The first parked fetch has the earliest deadline.
         for (const parked of role.parked.values()) return Math.min(soonest, parked.deadlineMs)
         return soonest
       }
@@ -95,7 +101,7 @@ export class Raft {
     }
   }
 
-  /** One line for people: the node, its role, its epoch and its offsets. */
+  /** Describes the node, its role, its epoch and its offsets in one line. */
   describe(): string {
     const q = this.#q
     const leader = q.leaderId === null ? '-' : String(q.leaderId)
@@ -151,16 +157,19 @@ export class Raft {
 function start(q: Quorum): void {
   const { bootstrapVoters, nodeId } = q.config
   if (q.snapshot !== null) q.out.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
+  // The configured voters of a new cluster all write the same entry 0, so that their logs name voters before any election.
   if (q.log.endOffset === 0 && bootstrapVoters.some(voter => voter.nodeId === nodeId)) {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
+  // Even a former leader starts without a role. It may have sent entries that it lost in the crash, and leading on would
+  // write other entries with the same epoch and offsets.
   becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max))
 }
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {
   q.unreachable.delete(from)
-  meetEpoch(q, from, message)
+  adoptEpoch(q, from, message)
   switch (message.kind) {
     case 'voteRequest':
       onVoteRequest(q, from, message)
@@ -169,6 +178,7 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
       onVoteResponse(q, from, message)
       break
     case 'beginQuorumEpoch':
+      // `adoptEpoch` has dealt with a current leader. An outdated one learns the newer epoch from this response.
       if (message.epoch < q.epoch) q.send(from, q.notLeader(0))
       break
     case 'endQuorumEpoch':
@@ -193,10 +203,10 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
 }
 
 /**
- * Runs before the content of a message counts. A newer epoch ends this node's role, and a message that names the
+ * Runs before any message is handled. A newer epoch ends this node's role, and a message that names the
  * epoch's leader is believed.
  */
-function meetEpoch(q: Quorum, from: NodeId, message: Message): void {
+function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
   const leaderId = leaderNamedBy(from, message)
   const known = leaderId === q.nodeId ? null : leaderId
   if (message.epoch > q.epoch) {

@@ -1,14 +1,17 @@
 import type { NodeId, Offset, VoterChange } from '@trimaran/common'
 import { checkQuorumFactor, observerSessionMs, parkedFetchMaxMs } from './limits.ts'
 import { majorityReached } from './majority.ts'
-import { appendVoters, changed, changeVotersIfDue, refusalOf } from './membership.ts'
+import { appendVoters, votersAfter, changeVotersIfDue, refusalOf } from './membership.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { RaftConfig } from './ports.ts'
 import type { Quorum } from './quorum.ts'
-import type { Leader, ReplicaProgress } from './roles.ts'
+import { type Leader, newProgress, type ReplicaProgress } from './roles.ts'
 import { becomeResigned } from './transitions.ts'
 
-/** The leader's side: answers fetches, counts what they acknowledge, moves the high watermark. */
+/**
+ * The leader answers fetches, counts what they acknowledge, and moves the high watermark. A fetch that finds nothing new
+ * is parked until there are new entries or a new high watermark, or until its time is over.
+ */
 
 type FetchRequest = Extract<Message, { kind: 'fetchRequest' }>
 
@@ -33,10 +36,13 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     return
   }
   const replica = noteContact(q, role, from, request.replicaDirectoryId)
-  releaseParked(q, role, from, request.fetchId)
   const { fetchId, fetchOffset } = request
+  // A replica has one parked fetch at most. The leader cannot tell which of two the replica awaits, so it answers both.
+  if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
+  else answerParked(q, role, from)
   const divergence =
-    bootstrapOfItsOwn(q, from, request) ?? q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch)
+    divergenceAtEntryZero(q, from, request) ??
+    q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch)
   if (divergence !== null) {
     respond(q, from, { fetchId, fetchOffset, outcome: 'diverging', hint: divergence })
     return
@@ -58,8 +64,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     respondEntries(q, from, fetchId, fetchOffset)
   } else {
     const deadlineMs = q.nowMs + parkedFetchMs(q.config)
-    const { highWatermark } = request
-    role.parked.set(from, { fetchId, fetchOffset, highWatermark, deadlineMs })
+    role.parked.set(from, { fetchId, fetchOffset, deadlineMs })
   }
 }
 
@@ -74,18 +79,9 @@ export function noteContact(
   if (replica === undefined || (directoryId !== null && replica.directoryId !== directoryId)) {
     if (replica === undefined) makeRoomForObserver(q, role)
     // A replica with a new disk begins at 0: what the lost disk had acknowledged does not count.
-    const lost = replica !== undefined && replica.directoryId !== null
-    replica = {
-      nodeId: from,
-      directoryId,
-      endOffset: replica === undefined || lost ? 0 : replica.endOffset,
-      lastFetchMs: q.nowMs,
-      lastCaughtUpMs: 0,
-      leaderEndOffsetAtLastFetch: Infinity,
-      lastProgressMs: 0,
-      downloadingSinceMs: null,
-      hasFetched: true,
-    }
+    const endOffset = replica?.directoryId === null ? replica.endOffset : 0
+    replica = newProgress(from, directoryId, q.nowMs)
+    replica.endOffset = endOffset
     role.replicas.set(from, replica)
   }
   replica.hasFetched = true
@@ -101,7 +97,9 @@ export function advanceHighWatermark(q: Quorum): void {
     nodeId === q.nodeId ? q.durableEndOffset : (voterProgress(q, role, nodeId)?.endOffset ?? 0),
   )
   const reached = majorityReached(ends)
-  // Raft §5.4.2, figure 8: an entry of an older epoch on a majority can still be replaced.
+  // An entry of an older epoch is not safe just because a majority has it. A node that lacks it, but whose log ends in a
+  // later epoch, can still be elected and replace it. Once a majority has an entry of this leader's epoch, no such node
+  // can win, and all earlier entries are committed with that one (Raft §5.4.2, figure 8).
   if (reached <= role.epochStartOffset) return
   if (reached <= q.highWatermark) return
   q.setHighWatermark(reached)
@@ -109,10 +107,7 @@ export function advanceHighWatermark(q: Quorum): void {
     role.announced = true
     q.out.notice({ kind: 'leading', epoch: q.epoch })
   }
-  for (const [nodeId, parked] of role.parked) {
-    role.parked.delete(nodeId)
-    respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
-  }
+  for (const nodeId of role.parked.keys()) answerParked(q, role, nodeId)
   // A leader that was removed leads until its removal is committed (KIP-853).
   if (!q.isVoter && q.voters.lastChangeOffset < q.highWatermark) becomeResigned(q)
 }
@@ -121,7 +116,7 @@ export function advanceHighWatermark(q: Quorum): void {
 export function changeVoters(q: Quorum, change: VoterChange): void {
   const { role } = q
   if (role.kind !== 'leader' || refusalOf(q, change) !== null) return
-  appendVoters(q, role, changed(q, change))
+  appendVoters(q, role, votersAfter(q, change))
   wakeVoters(q, role)
 }
 
@@ -130,8 +125,7 @@ export function onLeaderTime(q: Quorum): void {
   if (role.kind !== 'leader') return
   for (const [nodeId, parked] of role.parked) {
     if (parked.deadlineMs > q.nowMs) break
-    role.parked.delete(nodeId)
-    respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
+    answerParked(q, role, nodeId)
   }
   if (q.nowMs >= role.remindsVotersAtMs) remindVoters(q, role)
   if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role)
@@ -166,7 +160,7 @@ function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset):
  * entry. Both entries have epoch 0, so no comparison of epochs tells them apart. Since the node is no voter, it can
  * drop its entry and fetch the true one.
  */
-function bootstrapOfItsOwn(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
+function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
   const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request
   if (fetchOffset !== 1 || lastFetchedEpoch !== 0 || highWatermark > 0) return null
   return q.voters.has(from, replicaDirectoryId) ? null : { epoch: 0, endOffset: 0 }
@@ -180,23 +174,14 @@ function needsSnapshot(q: Quorum, { fetchOffset, lastFetchedEpoch }: FetchReques
 }
 
 function wakeVoters(q: Quorum, role: Leader): void {
-  for (const nodeId of q.peers) {
-    const parked = role.parked.get(nodeId)
-    if (parked === undefined) continue
-    role.parked.delete(nodeId)
-    respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
-  }
+  for (const nodeId of q.peers) answerParked(q, role, nodeId)
 }
 
-/**
- * A replica has one parked fetch at most. The leader cannot tell which of two fetches came late, so it answers the old
- * one.
- */
-function releaseParked(q: Quorum, role: Leader, nodeId: NodeId, fetchId: number): void {
+function answerParked(q: Quorum, role: Leader, nodeId: NodeId): void {
   const parked = role.parked.get(nodeId)
   if (parked === undefined) return
   role.parked.delete(nodeId)
-  if (parked.fetchId !== fetchId) respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
+  respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
 }
 
 function respondEntries(q: Quorum, to: NodeId, fetchId: number, fetchOffset: Offset): void {
@@ -246,7 +231,10 @@ function remindVoters(q: Quorum, role: Leader): void {
   }
 }
 
-/** A leader that a majority no longer fetches from must resign. */
+/**
+ * A leader resigns if no majority fetches from it: it can commit nothing, and the followers that still hear it would
+ * refuse to elect another. The same timer forgets silent observers.
+ */
 function checkQuorum(q: Quorum, role: Leader): void {
   const patienceMs = checkQuorumFactor * q.config.fetchTimeoutMs
   const contacts = q.voters.current.map(({ nodeId }) =>

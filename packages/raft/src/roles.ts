@@ -15,12 +15,14 @@ import type { SnapshotId } from './messages.ts'
  */
 export type Role = Unattached | Follower | Prospective | Candidate | Leader | Resigned
 
+/** The node knows no leader that it could follow, and is not asking for votes. */
 export interface Unattached {
   readonly kind: 'unattached'
   /** When a voter stands for election; Infinity for an observer. */
   standsAtMs: number
   /** When an observer next asks who leads; Infinity for a voter, whose pre-vote asks the same. */
   asksAtMs: number
+  /** How often the observer has asked. The count selects the next node to ask and lengthens the pause. */
   asked: number
 }
 
@@ -67,13 +69,17 @@ export interface Leader {
   readonly epochStartOffset: Offset
   /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
   announced: boolean
+  /** The progress of the other voters and of the observers. The leader itself is not in this map. */
   readonly replicas: Map<NodeId, ReplicaProgress>
-  /** Fetches that wait for news: at most one per replica, in the order of their deadlines. */
+  /** Fetches that wait for new entries or commits: at most one per replica, in the order of their deadlines. */
   readonly parked: Map<NodeId, ParkedFetch>
+  /** When the leader next checks that a majority still fetches from it. */
   checksQuorumAtMs: number
+  /** When the leader next announces its epoch to voters that do not fetch. */
   remindsVotersAtMs: number
 }
 
+/** The node led this epoch and gave up: it is stopping, was removed as a voter, or lost touch with the majority. */
 export interface Resigned {
   readonly kind: 'resigned'
   standsAtMs: number
@@ -81,8 +87,9 @@ export interface Resigned {
 
 export interface ReplicaProgress {
   readonly nodeId: NodeId
+  /** The id of the replica's data directory, which changes when its disk is replaced; null while it is unknown. */
   readonly directoryId: Uuid | null
-  /** The replica has all entries below this offset on disk, as its fetches say. */
+  /** The replica has all entries below this offset on disk, as its fetches say. It starts at 0 and never decreases. */
   endOffset: Offset
   lastFetchMs: number
   lastCaughtUpMs: number
@@ -98,10 +105,26 @@ export interface ReplicaProgress {
   hasFetched: boolean
 }
 
+/** The replica counts as heard at `nowMs`, so that a new leader gives it a full timeout for its first fetch. */
+export const newProgress = (
+  nodeId: NodeId,
+  directoryId: Uuid | null,
+  nowMs: number,
+): ReplicaProgress => ({
+  nodeId,
+  directoryId,
+  endOffset: 0,
+  lastFetchMs: nowMs,
+  lastCaughtUpMs: 0,
+  leaderEndOffsetAtLastFetch: Infinity,
+  lastProgressMs: 0,
+  downloadingSinceMs: null,
+  hasFetched: false,
+})
+
 export interface ParkedFetch {
   readonly fetchId: number
   readonly fetchOffset: Offset
-  readonly highWatermark: Offset
   readonly deadlineMs: number
 }
 
@@ -109,11 +132,4 @@ export interface SnapshotDownload {
   readonly id: SnapshotId
   readonly chunks: Uint8Array[]
   position: number
-}
-
-/** The part of a role that operators see. */
-export interface RoleSummary {
-  readonly role: Role['kind']
-  readonly epoch: QuorumEpoch
-  readonly leaderId: NodeId | null
 }

@@ -80,7 +80,7 @@ export function onFetchSnapshotResponse(
     position + chunk.length <= sizeBytes &&
     (chunk.length > 0 || position === sizeBytes)
   if (!fits) {
-    // The leader has a newer snapshot or does not lead any more. Its response to the next fetch tells.
+    // The leader has a newer snapshot or does not lead any more. Its response to the next fetch says which.
     role.download = null
     return
   }

@@ -2,7 +2,7 @@ import { assert } from '@trimaran/common'
 import type { NodeId, Offset } from '@trimaran/common'
 import { checkQuorumFactor, successorStepMs } from './limits.ts'
 import type { Quorum } from './quorum.ts'
-import type { ReplicaProgress } from './roles.ts'
+import { newProgress } from './roles.ts'
 import { encodeLeaderChange } from './voters.ts'
 
 /** The changes of a node's role, and what the node does as it takes on each. */
@@ -19,7 +19,7 @@ export function becomeUnattached(q: Quorum, standsInMs: number = q.electionTimeo
 
 /** The follower fetches at the end of this step, since a leader sends entries only in response to a fetch. */
 export function becomeFollower(q: Quorum, leaderId: NodeId): void {
-  assert(leaderId !== q.nodeId, 'nobody follows itself')
+  assert(leaderId !== q.nodeId, 'a node never follows itself')
   assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, 'one leader per epoch')
   q.leaderOfEpoch = leaderId
   const { fetchTimeoutMs } = q.config
@@ -88,21 +88,10 @@ export function becomeLeader(q: Quorum): void {
   q.markLed()
   q.losses = 0
   const epochStartOffset = q.log.endOffset
-  const replicas = new Map<NodeId, ReplicaProgress>()
-  for (const voter of q.voters.current) {
-    if (voter.nodeId === q.nodeId) continue
-    replicas.set(voter.nodeId, {
-      nodeId: voter.nodeId,
-      directoryId: voter.directoryId,
-      endOffset: 0,
-      lastFetchMs: q.nowMs,
-      lastCaughtUpMs: 0,
-      leaderEndOffsetAtLastFetch: Infinity,
-      lastProgressMs: 0,
-      downloadingSinceMs: null,
-      hasFetched: false,
-    })
-  }
+  const others = q.voters.current.filter(voter => voter.nodeId !== q.nodeId)
+  const replicas = new Map(
+    others.map(({ nodeId, directoryId }) => [nodeId, newProgress(nodeId, directoryId, q.nowMs)]),
+  )
   q.become({
     kind: 'leader',
     epoch: q.epoch,
@@ -113,7 +102,7 @@ export function becomeLeader(q: Quorum): void {
     checksQuorumAtMs: q.nowMs + checkQuorumFactor * q.config.fetchTimeoutMs,
     remindsVotersAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
   })
-  // Commits everything before it, once committed (Raft §5.4.2).
+  // Entries of older epochs commit only together with one of this epoch, so the leader writes one at once.
   q.append({ epoch: q.epoch, kind: 'leaderChange', payload: encodeLeaderChange(q.nodeId) })
   for (const peer of q.peers) q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })
 }
@@ -133,8 +122,8 @@ export function becomeResigned(q: Quorum): void {
   })
 }
 
-/** The leader has announced that it resigns, so its first successor stands at once and needs no pre-vote. */
-export function succeed(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
+/** The leader has resigned, so its first successor stands at once, without a pre-vote. The others wait by their rank. */
+export function standAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const at = preferredSuccessors.indexOf(q.nodeId)
   if (at === 0 && q.isVoter && !q.leaving) {
     becomeCandidate(q)

@@ -29,7 +29,7 @@ export class VoterHistory {
     return this.#changes.at(-2)?.set ?? this.#base
   }
 
-  /** −1 if the voters have not changed since the snapshot. */
+  /** The offset of the latest `voters` entry, or −1 if the voters have not changed since the snapshot. */
   get lastChangeOffset(): Offset {
     return this.#changes.at(-1)?.offset ?? -1
   }
@@ -77,7 +77,7 @@ export class VoterHistory {
 export const noVoters: VoterSet = Object.freeze({ voters: [], lost: [] })
 
 /**
- * JSON in ASCII: equal sets have equal bytes, since keys and voters are written in one order, and people can read a
+ * Writes ASCII JSON. Equal sets have equal bytes, since keys and voters are written in one order, and people can read a
  * dump of the store. `lost` is written only if it is not empty.
  */
 export function encodeVoters({ voters, lost }: VoterSet): Uint8Array {
@@ -89,7 +89,7 @@ const inOrder = (voters: readonly Voter[]): readonly Voter[] =>
     .sort((a, b) => a.nodeId - b.nodeId)
     .map(({ nodeId, directoryId, host, port }) => ({ nodeId, directoryId, host, port }))
 
-/** Throws ClusterError CORRUPT if the bytes are no voter set. */
+/** Throws ClusterError CORRUPT if the bytes are not a voter set. */
 export function decodeVoters(bytes: Uint8Array): VoterSet {
   const decoded = decodeJson(bytes)
   const { voters, lost = [] } = isObject(decoded) ? decoded : {}
@@ -102,7 +102,7 @@ export function decodeVoters(bytes: Uint8Array): VoterSet {
 const isVoters = (value: unknown): value is readonly Voter[] =>
   Array.isArray(value) && value.every(isVoter)
 
-/** For people who read a dump: the quorum itself needs only the entry's epoch. */
+/** The payload only helps people who read a dump. The quorum itself needs only the entry's epoch. */
 export const encodeLeaderChange = (leaderId: NodeId): Uint8Array => encodeJson({ leaderId })
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
