@@ -13,6 +13,7 @@ import {
   type Decision,
   isActiveIn,
   isAliveIn,
+  isFailure,
   success,
 } from './cluster.ts'
 import { changePartition, type PartitionTarget, targetIn } from './partition-changes.ts'
@@ -65,7 +66,10 @@ function check(
 const givesUp = (brokerId: BrokerId, { newIsr }: Item): boolean =>
   newIsr.every(member => member.brokerId !== brokerId)
 
-/** Fenced or stopping brokers stay out (KIP-841), and so do former incarnations of a broker (KIP-903). */
+/**
+ * Fenced or stopping brokers stay out of the ISR (KIP-841). So does a broker that has restarted since the leader saw it
+ * catch up, because it may have lost those records (KIP-903).
+ */
 function isEligible({ image }: Cluster, member: Item['newIsr'][number]): boolean {
   const broker = image.brokers.get(member.brokerId)
   if (!isBrokerActive(broker)) return false
@@ -132,7 +136,7 @@ export function alterPartition(
   request: AlterPartition['request'],
 ): Decision<AlterPartition['response']> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
-  if (epoch.errorCode !== 0) return { records: [], response: { ...epoch, partitions: [] } }
+  if (isFailure(epoch)) return { records: [], response: { ...epoch, partitions: [] } }
   const records: MetadataRecord[] = []
   const partitions: Answer[] = []
   const seen = new Set<string>()

@@ -17,7 +17,7 @@ interface Session {
  * The sessions of brokers, by their heartbeats. They are never in the log: a new controller begins without them and
  * gives every broker a full session. There is one per registered broker, so the image bounds them.
  */
-export class HeartbeatsSoft {
+export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, Session>()
   readonly #sessionTimeoutMs: number
 
@@ -67,7 +67,7 @@ export class HeartbeatsSoft {
     return this.#sessions.get(brokerId)?.metadataOffset ?? -1
   }
 
-  /** Returns the offset of the first call, and remembers no other. */
+  /** Remembers `offset` at the first call of a session, and returns that same offset from then on. */
   shutdownOffset(brokerId: BrokerId, offset: Offset): Offset {
     const session = this.#sessions.get(brokerId)
     if (session === undefined) return offset
@@ -93,10 +93,7 @@ export class HeartbeatsSoft {
     return next
   }
 
-  /**
-   * The controller itself did not run. That time is no silence of the brokers, because their heartbeats are yet to be
-   * read.
-   */
+  /** Gives every broker a full session after the controller itself stood still and could not read their heartbeats. */
   restartAll(nowMs: number): void {
     for (const session of this.#sessions.values()) session.endsMs = nowMs + this.#sessionTimeoutMs
   }

@@ -11,38 +11,41 @@ import {
   type Cluster,
   type Decision,
   failure,
+  isFailure,
   type Part,
   partitionsPerTurnMax,
-  type Rest,
   success,
+  type UnfinishedChange,
 } from './cluster.ts'
 import { abandonDeletions, resumeDeletions, suspendDeletions } from './deletion.ts'
-import type { HeartbeatsSoft } from './heartbeats-soft.ts'
+import type { BrokerSessions } from './broker-sessions.ts'
 import { electLeaderless, withBroker, withoutBroker } from './partition-changes.ts'
 
 type Registration = ControllerRequests['registerBroker']
 type Heartbeat = ControllerRequests['heartbeat']
 
-const refused = (outcome: Outcome): Decision<Registration['response']> => ({
-  records: [],
-  response: { ...outcome, brokerEpoch: -1 },
-})
+/**
+ * Each process of a broker is an incarnation, which registers and gets a broker epoch. A broker is fenced while the
+ * cluster does not count on it: it leads nothing, joins no ISR, and is hidden from clients.
+ */
+
+const refused = (outcome: Outcome): Registration['response'] => ({ ...outcome, brokerEpoch: -1 })
 
 /**
- * Registers a broker process. Its epoch is the offset of its registration, and it is fenced until it has caught up with
- * that offset. The same incarnation may ask again and keeps its epoch (KAFKA-16952).
+ * Returns the response to a registration that changes nothing, or null if a new incarnation is to be registered.
+ * The same incarnation may ask again and keeps its epoch (KAFKA-16952).
  *
  * Another incarnation on the same data directory is the successor: a process locks its directory as long as it lives,
  * so the former process is dead. A broker that is killed and started at once therefore does not wait for the end of its
  * old session, as it does in Kafka. An incarnation on another directory has this broker id by mistake, and is refused
  * as long as the first one is heard.
  */
-export function registerBroker(
+export function checkRegistration(
   cluster: Cluster,
-  soft: HeartbeatsSoft,
+  sessions: BrokerSessions,
   request: Registration['request'],
   nowMs: number,
-): Decision<Registration['response']> {
+): Registration['response'] | null {
   const { brokerId, clusterId, incarnationId } = request
   if (clusterId !== cluster.config.clusterId) {
     const message = `Expected cluster ID ${cluster.config.clusterId}, but got cluster ID ${clusterId}.`
@@ -50,13 +53,22 @@ export function registerBroker(
   }
   const existing = cluster.image.brokers.get(brokerId)
   if (existing?.incarnationId === incarnationId) {
-    return { records: [], response: { ...success, brokerEpoch: existing.epoch } }
+    return { ...success, brokerEpoch: existing.epoch }
   }
-  const isTwin = existing !== undefined && !isSuccessor(existing, request.logDirs)
-  if (isTwin && soft.isAlive(brokerId, existing.epoch, nowMs)) {
+  const isDuplicate = existing !== undefined && !isSuccessor(existing, request.logDirs)
+  if (isDuplicate && sessions.isAlive(brokerId, existing.epoch, nowMs)) {
     const message = `Another broker is registered with that broker id ${brokerId} and alive, on another data directory.`
     return refused(failure('DUPLICATE_BROKER_REGISTRATION', message))
   }
+  return null
+}
+
+/** The broker epoch is the offset of the registration. The broker stays fenced until it has read the log that far. */
+export function registerBroker(
+  cluster: Cluster,
+  request: Registration['request'],
+): Decision<Registration['response']> {
+  const { brokerId, incarnationId } = request
   const brokerEpoch: number = cluster.nextOffset
   const record: MetadataRecord = {
     kind: 'registerBroker',
@@ -88,6 +100,7 @@ export function endIncarnation(
   { previousBrokerEpoch, logDirs }: Registration['request'],
 ): MetadataRecord[] {
   const hasNewDisk = !isSuccessor(former, logDirs)
+  // A broker stores its epoch when it stops cleanly, so only then can its next incarnation name it.
   const isUncleanShutdown = previousBrokerEpoch !== former.epoch
   const how = hasNewDisk ? 'gaveUp' : 'uncleanShutdown'
   const records = withoutBroker(
@@ -117,61 +130,62 @@ export function fenceBroker(cluster: Cluster, brokerId: BrokerId): Part {
   if (broker === undefined || broker.fenced) return { records: [] }
   const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax })
   if (changes.length === partitionsPerTurnMax) {
-    return { records: changes, rest: { kind: 'fence', brokerId, brokerEpoch: broker.epoch } }
+    return { records: changes, unfinished: { kind: 'fence', brokerId, brokerEpoch: broker.epoch } }
   }
   return { records: [...changes, ...suspendDeletions(cluster, brokerId), ...fenceRecords(broker)] }
 }
 
 function unfence(cluster: Cluster, broker: BrokerImage): Part {
-  const elections = withBroker(cluster, broker.id, partitionsPerTurnMax)
+  const elections = withBroker(cluster, broker.id)
   const records = [
     change(broker, { fenced: false, inControlledShutdown: false }),
-    ...elections,
+    ...elections.records,
     ...resumeDeletions(cluster, broker.id),
   ]
-  return elections.length < partitionsPerTurnMax
-    ? { records }
-    : { records, rest: { kind: 'elect' } }
+  return { ...elections, records }
 }
 
 /** A broker wants to stop: others take over what it leads, and then it is marked as being in controlled shutdown. */
-export function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
+function beginShutdown(cluster: Cluster, brokerId: BrokerId): Part {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || !isBrokerActive(broker)) return { records: [] }
   const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax })
   return changes.length === partitionsPerTurnMax
-    ? { records: changes, rest: { kind: 'shutdown', brokerId, brokerEpoch: broker.epoch } }
+    ? { records: changes, unfinished: { kind: 'shutdown', brokerId, brokerEpoch: broker.epoch } }
     : { records: [...changes, change(broker, { fenced: null, inControlledShutdown: true })] }
 }
 
-/** The next part of an unfinished change. */
-export function continued(cluster: Cluster, rest: Rest): Part {
-  if (rest.kind === 'elect') return electLeaderless(cluster)
-  const { brokerId, brokerEpoch } = rest
+/** Decides the next part of an unfinished change. A new incarnation of the broker ends the change. */
+export function nextPart(cluster: Cluster, unfinished: UnfinishedChange): Part {
+  if (unfinished.kind === 'elect') return electLeaderless(cluster)
+  const { brokerId, brokerEpoch } = unfinished
   if (cluster.image.brokers.get(brokerId)?.epoch !== brokerEpoch) return { records: [] }
-  return rest.kind === 'fence' ? fenceBroker(cluster, brokerId) : beginShutdown(cluster, brokerId)
+  return unfinished.kind === 'fence'
+    ? fenceBroker(cluster, brokerId)
+    : beginShutdown(cluster, brokerId)
 }
 
 /** True if all active brokers have applied everything below `offset`. */
-function isSeenByAll(cluster: Cluster, soft: HeartbeatsSoft, offset: number): boolean {
+function isSeenByAll(cluster: Cluster, sessions: BrokerSessions, offset: number): boolean {
   for (const broker of cluster.image.brokers.values()) {
-    if (isBrokerActive(broker) && soft.metadataOffset(broker.id) < offset) return false
+    if (isBrokerActive(broker) && sessions.metadataOffset(broker.id) < offset) return false
   }
   return true
 }
 
 /**
- * The broker's state machine: fenced → unfenced when caught up → in controlled shutdown when it wants to stop → fenced,
- * and free to stop, when it leads nothing and all others know.
+ * Heartbeats move a broker through its states. It is unfenced when it has caught up with the metadata. When it wants to
+ * stop, it enters controlled shutdown and hands its partitions over. It is fenced again, and may stop, when it leads
+ * nothing and all other brokers know that, so that none of them sends clients to it.
  */
 export function heartbeat(
   cluster: Cluster,
-  soft: HeartbeatsSoft,
+  sessions: BrokerSessions,
   request: Heartbeat['request'],
 ): Decision<Heartbeat['response']> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   const broker = cluster.image.brokers.get(request.brokerId)
-  if (epoch.errorCode !== 0 || broker === undefined) {
+  if (isFailure(epoch) || broker === undefined) {
     const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false }
     return { records: [], response: { ...epoch, ...unknown } }
   }
@@ -187,7 +201,7 @@ export function heartbeat(
   /** Fencing may take several turns. The broker asks again until it is fenced. */
   const decidedFence = (shouldShutDown: boolean): Decision<Heartbeat['response']> => {
     const part = fenceBroker(cluster, broker.id)
-    const isFenced = part.rest === undefined
+    const isFenced = part.unfinished === undefined
     return decided(part, isFenced, isFenced && shouldShutDown)
   }
   const nothing: Part = { records: [] }
@@ -197,9 +211,9 @@ export function heartbeat(
     return stays ? decided(nothing, true) : decided(unfence(cluster, broker), false)
   }
   if (broker.inControlledShutdown) {
-    const offset = soft.shutdownOffset(broker.id, cluster.image.endOffset)
+    const offset = sessions.shutdownOffset(broker.id, cluster.image.endOffset)
     const isFree =
-      cluster.index.leadershipCount(broker.id) === 0 && isSeenByAll(cluster, soft, offset)
+      cluster.index.leadershipCount(broker.id) === 0 && isSeenByAll(cluster, sessions, offset)
     return isFree ? decidedFence(true) : decided(nothing, false)
   }
   if (request.wantFence) return decidedFence(false)

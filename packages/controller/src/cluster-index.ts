@@ -1,5 +1,5 @@
 import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
-import type { Delta, Image, PartitionImage, TopicImage } from '@trimaran/metadata'
+import type { Delta, Image, PartitionImage } from '@trimaran/metadata'
 
 /** Partitions as topic id → partition numbers. */
 export type PartitionSet = ReadonlyMap<TopicId, ReadonlySet<number>>
@@ -53,11 +53,11 @@ export class ClusterIndex {
 
   constructor(image: Image) {
     for (const topic of image.topicsById.values()) {
-      this.#name(topic.name, true)
-      for (const partition of topic.partitions) this.#move(topic, undefined, partition)
+      this.#indexName(topic.name, true)
+      for (const partition of topic.partitions) this.#indexPartition(topic.id, undefined, partition)
     }
     for (const { topicId, brokerId } of image.deletions.values()) {
-      this.#deletion(topicId, brokerId, true)
+      this.#indexDeletion(topicId, brokerId, true)
     }
   }
 
@@ -106,28 +106,28 @@ export class ClusterIndex {
   update(delta: Delta): void {
     const { base, view } = delta
     for (const [topicId, topic] of delta.removedTopics) {
-      this.#name(topic.name, false)
-      for (const partition of topic.partitions) this.#move({ ...topic, id: topicId }, partition)
+      this.#indexName(topic.name, false)
+      for (const partition of topic.partitions) this.#indexPartition(topicId, partition)
     }
     for (const [topicId, partitions] of delta.changedPartitions) {
       const before = base.topicsById.get(topicId)
       const after = view.topicsById.get(topicId)
       if (after === undefined) continue
-      for (const at of partitions) this.#move(after, before?.partitions[at], after.partitions[at])
+      for (const at of partitions)
+        this.#indexPartition(topicId, before?.partitions[at], after.partitions[at])
     }
     for (const topicId of delta.changedTopics) {
       const topic = view.topicsById.get(topicId)
-      if (topic !== undefined && !base.topicsById.has(topicId)) this.#name(topic.name, true)
+      if (topic !== undefined && !base.topicsById.has(topicId)) this.#indexName(topic.name, true)
     }
     for (const key of delta.changedDeletions) {
       const deletion = view.deletions.get(key) ?? base.deletions.get(key)
       if (deletion === undefined) continue
-      this.#deletion(deletion.topicId, deletion.brokerId, view.deletions.has(key))
+      this.#indexDeletion(deletion.topicId, deletion.brokerId, view.deletions.has(key))
     }
   }
 
-  #move(topic: TopicImage, before?: PartitionImage, after?: PartitionImage): void {
-    const { id } = topic
+  #indexPartition(id: TopicId, before?: PartitionImage, after?: PartitionImage): void {
     const at = (after ?? before)?.partition ?? 0
     if (before === undefined && after !== undefined) this.#partitionCount++
     if (before !== undefined && after === undefined) this.#partitionCount--
@@ -156,16 +156,11 @@ export class ClusterIndex {
     this.#leaderships.set(leader, this.leadershipCount(leader) + change)
   }
 
-  #name(topicName: string, exists: boolean): void {
-    const key = collisionKey(topicName)
-    const names = this.#collisions.get(key) ?? new Set()
-    if (exists) names.add(topicName)
-    else names.delete(topicName)
-    if (names.size === 0) this.#collisions.delete(key)
-    else this.#collisions.set(key, names)
+  #indexName(topicName: string, exists: boolean): void {
+    toggleIn(this.#collisions, collisionKey(topicName), topicName, exists)
   }
 
-  #deletion(topicId: TopicId, brokerId: BrokerId, exists: boolean): void {
+  #indexDeletion(topicId: TopicId, brokerId: BrokerId, exists: boolean): void {
     toggleIn(this.#deletionsByTopic, topicId, brokerId, exists)
     toggleIn(this.#deletionsByBroker, brokerId, topicId, exists)
   }

@@ -1,4 +1,4 @@
-import type { BrokerId, Offset, Random, TopicId, VoterChange } from '@trimaran/common'
+import type { BrokerId, Offset, Random, TopicId, VoterChange, VoterRefusal } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
@@ -11,7 +11,6 @@ import {
   type TopicConfig,
 } from '@trimaran/metadata'
 import type { ClusterIndex } from './cluster-index.ts'
-import type { VoterChangeBegun } from './raft-voters.ts'
 import type { ReportedCopies } from './reported-copies.ts'
 
 export interface ControllerConfig {
@@ -27,8 +26,8 @@ export interface ControllerConfig {
   readonly leaderImbalanceCheckIntervalMs: number
   readonly deleteTopicEnable: boolean
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
-  /** Changes the voters of the quorum that this controller leads. */
-  readonly changeVoters: (change: VoterChange) => VoterChangeBegun
+  /** Changes the voters of the quorum. Returns the end of the appended entry, or the reason for a refusal. */
+  readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }
 
 /** What a decision may look at. A decision changes nothing itself: only records change anything. */
@@ -47,44 +46,41 @@ export interface Cluster {
    * This controller has heard from the broker's present incarnation. The metadata may name other brokers as active that
    * have died.
    */
-  readonly isHeardOf: (brokerId: BrokerId) => boolean
+  readonly wasHeard: (brokerId: BrokerId) => boolean
 }
 
-/** What is to be written, and what to answer once it is committed. */
-export interface Decision<R> {
+/** The part of a change that one turn of the event loop writes. For most changes that is all of it. */
+export interface Part {
   /**
    * One entry of the log, all or nothing. Only the changes for a broker that comes or goes may be more than an entry
    * holds. They are then cut into several entries, in an order that keeps the cluster sound after each of them.
    */
   readonly records: readonly MetadataRecord[]
+  readonly unfinished?: UnfinishedChange
+}
+
+/** The records to write for a request, and the response to give once they are committed. */
+export interface Decision<R> extends Part {
   readonly response: R
   /**
    * The response waits until everything below this offset is committed; 0 if it waits for nothing. Absent if it waits
    * for all that the controller has written.
    */
   readonly waitsFor?: Offset
-  /** The rest of the change, which follows in later turns. */
-  readonly rest?: Rest
-}
-
-/** A part of a large change, and the rest of it. */
-export interface Part {
-  readonly records: readonly MetadataRecord[]
-  readonly rest?: Rest
 }
 
 /**
- * The rest of the changes for a broker that comes or goes, if it concerns more partitions than one turn decides about.
- * Each turn decides anew, on the metadata of that moment. A next incarnation of the broker ends it.
+ * A broker that comes or goes may concern more partitions than one turn decides about. This names the work that is left.
+ * It holds no records: each turn decides anew, on the metadata of that moment.
  */
-export type Rest =
+export type UnfinishedChange =
   | {
       readonly kind: 'fence' | 'shutdown'
       readonly brokerId: BrokerId
       readonly brokerEpoch: number
     }
   /** Elects leaders for partitions without one. */
-  | { readonly kind: 'elect' }
+  | { readonly kind: 'elect'; readonly brokerEpoch?: never }
 
 /**
  * Records of one entry, and so of one user operation. An entry is replicated, kept in memory and applied in one piece:
@@ -111,11 +107,14 @@ export const failure = (error: keyof typeof errorCodes, errorMessage: string): O
   errorMessage,
 })
 
+export const isFailure = ({ errorCode }: Outcome): boolean => errorCode !== errorCodes.NONE
+
 export const tooManyRecords: Outcome = failure(
   'POLICY_VIOLATION',
   `Excessively large operation: it would write more than ${recordsPerOperationMax} records.`,
 )
 
+/** A broker is active if the metadata says that it is registered, not fenced, and not shutting down. */
 export const isActiveIn =
   (image: Image): ((brokerId: BrokerId) => boolean) =>
   brokerId =>
@@ -126,9 +125,9 @@ export const isActiveIn =
  * after they have died together, and a leader elected for that reason may lack records that others have.
  */
 export const isAliveIn =
-  ({ image, isGone, isHeardOf }: Cluster): ((brokerId: BrokerId) => boolean) =>
+  ({ image, isGone, wasHeard }: Cluster): ((brokerId: BrokerId) => boolean) =>
   brokerId =>
-    isBrokerActive(image.brokers.get(brokerId)) && isHeardOf(brokerId) && !isGone(brokerId)
+    isBrokerActive(image.brokers.get(brokerId)) && wasHeard(brokerId) && !isGone(brokerId)
 
 /** The configuration of the topic, without what single brokers have overridden for themselves. */
 export const topicConfigIn = (cluster: Cluster, topicName: string): TopicConfig =>
@@ -153,7 +152,7 @@ export function checkBrokerEpoch(image: Image, brokerId: BrokerId, brokerEpoch: 
   )
 }
 
-/** The names that a request has more than once. The controller does nothing about them. */
+/** The names that a request has more than once. The controller refuses each of those items. */
 export function repeated(names: Iterable<string>): ReadonlySet<string> {
   const seen = new Set<string>()
   const twice = new Set<string>()

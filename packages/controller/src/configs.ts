@@ -14,6 +14,7 @@ import {
   type Cluster,
   type Decision,
   failure,
+  isFailure,
   type NamedPartition,
   recordsPerOperationMax,
   repeated,
@@ -169,7 +170,7 @@ interface ResourceDecision {
 function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
   const refused = (outcome: Outcome): ResourceDecision => ({ records: [], outcome })
   const exists = checkResource(cluster, resource)
-  if (exists.errorCode !== 0) return refused(exists)
+  if (isFailure(exists)) return refused(exists)
   const { resourceType, resourceName } = resource
   if (new Set(resource.changes.map(change => change.name)).size !== resource.changes.length) {
     return refused(failure('INVALID_REQUEST', 'Error due to duplicate config keys'))
@@ -185,7 +186,7 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
     if (!changed.ok) return refused(changed.outcome)
     const { value } = changed
     const allowed = isTopic ? success : checkBrokerKey(resource, name, value)
-    if (allowed.errorCode !== 0) return refused(allowed)
+    if (isFailure(allowed)) return refused(allowed)
     if (value === null) after.delete(name)
     else after.set(name, value)
     if (value !== (before.get(name) ?? null)) {
@@ -197,7 +198,7 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
     cluster,
     [...after].map(([name, value]) => ({ name, value })),
   )
-  return outcome.errorCode === 0 ? { records, outcome } : refused(outcome)
+  return isFailure(outcome) ? refused(outcome) : { records, outcome }
 }
 
 /** Partitions for which one of the changed keys may matter. */

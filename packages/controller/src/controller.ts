@@ -22,10 +22,11 @@ import {
 } from '@trimaran/metadata'
 import { alterPartition } from './alter-partition.ts'
 import {
-  continued,
+  checkRegistration,
   endIncarnation,
   fenceBroker,
   heartbeat,
+  nextPart,
   registerBroker,
   unregisterBroker,
 } from './brokers.ts'
@@ -34,17 +35,16 @@ import {
   type ControllerConfig,
   type Decision,
   type Part,
-  partitionsPerTurnMax,
-  type Rest,
+  type UnfinishedChange,
   recordsPerEntryMax,
   recordsPerOperationMax,
 } from './cluster.ts'
 import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs } from './configs.ts'
 import { replicasDeleted } from './deletion.ts'
-import { electLeaders, rebalanceLeaders } from './elections.ts'
-import { HeartbeatsSoft } from './heartbeats-soft.ts'
-import { ReportedCopies, reportReplicas } from './reported-copies.ts'
+import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
+import { BrokerSessions } from './broker-sessions.ts'
+import { ReportedCopies } from './reported-copies.ts'
 import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
 import { electLeaderless, withBroker } from './partition-changes.ts'
 import { allocateProducerIds } from './producer-ids.ts'
@@ -74,6 +74,7 @@ export interface MetadataLog {
 type Kind = keyof ControllerRequests
 type RequestOf<K extends Kind> = ControllerRequests[K]['request']
 type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
+type Command = { [K in Kind]: { readonly kind: K; readonly request: RequestOf<K> } }[Kind]
 
 interface ParkedAnswer {
   readonly response: ResponseOf<Kind>
@@ -90,21 +91,22 @@ interface Term {
    */
   view: Image
   readonly index: ClusterIndex
-  readonly soft: HeartbeatsSoft
+  readonly sessions: BrokerSessions
   readonly copies: ReportedCopies
-  /** See #takeUp. */
-  hasTakenUp: boolean
-  readonly greetedUntilMs: number
-  cancelGreeting: (() => void) | null
+  /** False while a new controller waits for the first heartbeats, which ends at `takeOverAtMs` at the latest. */
+  hasTakenOver: boolean
+  readonly takeOverAtMs: number
+  cancelTakeOverTimer: (() => void) | null
   /** Brokers whose session is over, and that are being fenced. */
   readonly expired: Set<BrokerId>
   readonly waiters: OffsetWaiters<ParkedAnswer>
+  /** The entries below this offset are committed, so responses that rely only on them need not wait. */
   committedEnd: Offset
-  /** End of what this controller has appended. */
+  /** The end of the last entry that this controller has appended. `view` includes all entries below it. */
   pendingEnd: Offset
   nextRebalanceMs: number
-  /** Unfinished large changes by name. Each turn writes one part of one change. */
-  readonly rests: Map<string, Rest>
+  /** Unfinished large changes, each at most once. A turn writes one part of the first, which then goes to the back. */
+  readonly unfinishedChanges: UnfinishedChange[]
 }
 
 /**
@@ -123,21 +125,31 @@ const stallPartOfSession = 1 / 4
  * How long a new controller waits for the first heartbeats of brokers: long enough on a busy machine, and too short for
  * clients to notice.
  */
-const greetingMaxMs = 100
+const firstHeartbeatsMaxMs = 100
+
+/** A broker epoch is an offset of the log, so it identifies the broker as well. */
+const isSameChange = (a: UnfinishedChange, b: UnfinishedChange): boolean =>
+  a.kind === b.kind && a.brokerEpoch === b.brokerEpoch
 
 const notController = (): ClusterError =>
   new ClusterError('NOT_CONTROLLER', 'this node is not the active controller')
 
-const noLonger = (): ClusterError =>
+const leadershipLost = (): ClusterError =>
   new ClusterError(
     'RPC_UNAVAILABLE',
     'this node stopped being the controller before it could answer',
   )
 
 /**
- * The loop of the control plane: decide on the view → replay into the view → append → park the response → respond when
- * committed. A decision is synchronous, so commands never interleave. Losing leadership drops the view and fails the
- * parked responses; nothing is ever undone.
+ * The controller is active on the node that leads the quorum. It takes every request through the same steps:
+ *
+ * 1. A function in another file decides on the view, and returns records and a response.
+ * 2. The controller replays the records into the view and appends them to the quorum's log. Steps 1 and 2 are
+ *    synchronous, so the next request already sees their result.
+ * 3. The response is parked until the quorum has committed the records.
+ *
+ * A controller that loses the leadership drops its view and fails the parked responses; it undoes nothing. Its successor
+ * starts from the committed metadata, which holds all work in progress, such as reassignments and deletions.
  */
 export class Controller {
   readonly #clock: Clock
@@ -151,6 +163,7 @@ export class Controller {
    */
   readonly #gone = new Set<NodeId>()
   #term: Term | null = null
+  /** The timer for the next end of a session or the next rebalance of leaders. */
   #wake: { readonly atMs: number; readonly cancel: () => void } | null = null
   /** Cancels the next turn for unfinished large changes; null if none is due. */
   #cancelTurn: (() => void) | null = null
@@ -184,39 +197,39 @@ export class Controller {
   activate(epoch: QuorumEpoch, image: Image): void {
     this.resign()
     const nowMs = this.#clock.monotonicMs()
-    const soft = new HeartbeatsSoft(this.#config.sessionTimeoutMs)
+    const sessions = new BrokerSessions(this.#config.sessionTimeoutMs)
     for (const broker of image.brokers.values()) {
-      if (!broker.fenced) soft.grant(broker.id, broker.epoch, nowMs)
+      if (!broker.fenced) sessions.grant(broker.id, broker.epoch, nowMs)
     }
     const term: Term = {
       epoch,
       view: image,
       index: new ClusterIndex(image),
-      soft,
+      sessions,
       copies: new ReportedCopies(),
       expired: new Set(),
-      hasTakenUp: false,
-      greetedUntilMs: nowMs + greetingMaxMs,
-      cancelGreeting: null,
+      hasTakenOver: false,
+      takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
+      cancelTakeOverTimer: null,
       waiters: new OffsetWaiters<ParkedAnswer>((answer, outcome) => {
         if (outcome === 'passed') answer.resolve(answer.response)
-        else answer.reject(noLonger())
+        else answer.reject(leadershipLost())
       }),
       committedEnd: image.endOffset,
       pendingEnd: image.endOffset,
       nextRebalanceMs: this.#config.autoLeaderRebalanceEnable
         ? nowMs + this.#config.leaderImbalanceCheckIntervalMs
         : Infinity,
-      rests: new Map(),
+      unfinishedChanges: [],
     }
     this.#term = term
     this.#logEvent('info', 'controller active', { quorumEpoch: epoch })
     this.#write(term, this.#firstRecords(term))
-    this.#takeUp(term)
+    this.#takeOver(term)
     this.#schedule()
   }
 
-  /** Another node leads, or none. What this one has appended may or may not be committed there. */
+  /** Ends the term. The next leader of the quorum may commit or drop the entries that are still pending. */
   resign(): void {
     const term = this.#term
     this.#term = null
@@ -226,7 +239,7 @@ export class Controller {
     this.#cancelTurn = null
     if (term === null) return
     this.#logEvent('info', 'controller resigned', { quorumEpoch: term.epoch })
-    term.cancelGreeting?.()
+    term.cancelTakeOverTimer?.()
     term.waiters.failAll()
   }
 
@@ -258,8 +271,7 @@ export class Controller {
       return Promise.reject(error)
     }
     const decision = this.#decide(term, { kind, request } as Command)
-    const isWhole = userOperations.has(kind)
-    const entryMax = isWhole ? recordsPerOperationMax : recordsPerEntryMax
+    const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
     const isWritten = this.#writePart(term, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())
     const end = decision.waitsFor ?? term.pendingEnd
@@ -294,7 +306,7 @@ export class Controller {
       nextOffset: this.#log.nextOffset,
       copies: term.copies,
       isGone: id => this.#gone.has(id) || term.expired.has(id),
-      isHeardOf: id => term.soft.wasHeard(id, term.view.brokers.get(id)?.epoch),
+      wasHeard: id => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch),
     }
   }
 
@@ -326,7 +338,7 @@ export class Controller {
       case 'alterPartitionReassignments':
         return alterPartitionReassignments(cluster, command.request)
       case 'unregisterBroker':
-        term.soft.end(command.request.brokerId)
+        term.sessions.end(command.request.brokerId)
         return unregisterBroker(cluster, command.request)
       case 'addRaftVoter':
         return addRaftVoter(cluster, command.request)
@@ -343,20 +355,18 @@ export class Controller {
   ): Decision<ResponseOf<'registerBroker'>> {
     const nowMs = this.#clock.monotonicMs()
     const { brokerId } = request
+    const response = checkRegistration(this.#cluster(term), term.sessions, request, nowMs)
+    if (response !== null) return { records: [], response }
     const former = term.view.brokers.get(brokerId)
-    const decision = registerBroker(this.#cluster(term), term.soft, request, nowMs)
-    if (decision.records.length === 0) return decision
     if (former !== undefined) {
       const ending = endIncarnation(this.#cluster(term), former, request)
       // These records are entries of their own. If this node loses its leadership here, appending the registration
       // fails, too.
       this.#write(term, ending)
     }
-    const registered = registerBroker(this.#cluster(term), term.soft, request, nowMs)
+    const registered = registerBroker(this.#cluster(term), request)
     const { brokerEpoch } = registered.response
-    this.#gone.delete(brokerId)
-    term.soft.touch(brokerId, brokerEpoch, nowMs)
-    this.#wakeNoLaterThan(nowMs + this.#config.sessionTimeoutMs)
+    this.#renewSession(term, brokerId, brokerEpoch)
     this.#logEvent('info', 'broker registered', { brokerId, brokerEpoch })
     return registered
   }
@@ -365,17 +375,15 @@ export class Controller {
     const { brokerId, brokerEpoch, metadataOffset } = request
     const before = term.view.brokers.get(brokerId)
     if (before?.epoch === brokerEpoch) {
-      const nowMs = this.#clock.monotonicMs()
-      const isNews = !term.soft.wasHeard(brokerId, brokerEpoch)
-      this.#gone.delete(brokerId)
-      term.soft.touch(brokerId, brokerEpoch, nowMs, metadataOffset)
-      this.#wakeNoLaterThan(nowMs + this.#config.sessionTimeoutMs)
-      if (isNews && !term.hasTakenUp) this.#takeUp(term)
-      else if (isNews && isBrokerActive(before)) {
-        this.#writePart(term, this.#electedWith(term, brokerId))
+      const isFirst = !term.sessions.wasHeard(brokerId, brokerEpoch)
+      this.#renewSession(term, brokerId, brokerEpoch, metadataOffset)
+      // Only a broker that this controller has heard can be elected, so elections may have waited for this heartbeat.
+      if (isFirst && !term.hasTakenOver) this.#takeOver(term)
+      else if (isFirst && isBrokerActive(before)) {
+        this.#writePart(term, withBroker(this.#cluster(term), brokerId))
       }
     }
-    const decision = heartbeat(this.#cluster(term), term.soft, request)
+    const decision = heartbeat(this.#cluster(term), term.sessions, request)
     const { isFenced, shouldShutDown } = decision.response
     if (before !== undefined && before.fenced !== isFenced) {
       const why = shouldShutDown ? 'controlledShutdown' : 'asked'
@@ -384,17 +392,18 @@ export class Controller {
     return decision
   }
 
-  #electedWith(term: Term, brokerId: BrokerId): Part {
-    const records = withBroker(this.#cluster(term), brokerId, partitionsPerTurnMax)
-    return records.length < partitionsPerTurnMax
-      ? { records }
-      : { records, rest: { kind: 'elect' } }
+  #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
+    const nowMs = this.#clock.monotonicMs()
+    this.#gone.delete(brokerId)
+    term.sessions.touch(brokerId, epoch, nowMs, metadataOffset)
+    const endsMs = nowMs + this.#config.sessionTimeoutMs
+    if (this.#wake === null || this.#wake.atMs > endsMs) this.#wakeAt(endsMs)
   }
 
   #fence(brokerId: BrokerId, why: 'peerGone' | 'sessionTimeout'): void {
     const term = this.#term
     if (term === null) return
-    term.soft.end(brokerId)
+    term.sessions.end(brokerId)
     const part = fenceBroker(this.#cluster(term), brokerId)
     if (part.records.length === 0) return
     this.#logEvent('info', 'broker fenced', { brokerId, why })
@@ -406,18 +415,18 @@ export class Controller {
    * has heard from all brokers that it may count on, which send a heartbeat at once. It does not wait long for a silent
    * one.
    */
-  #takeUp(term: Term): void {
-    if (this.#term !== term || term.hasTakenUp) return
+  #takeOver(term: Term): void {
+    if (this.#term !== term || term.hasTakenOver) return
     const { brokers } = term.view
     const isAwaited = ({ id, epoch, fenced }: BrokerImage): boolean =>
-      !fenced && !this.#gone.has(id) && !term.soft.wasHeard(id, epoch)
+      !fenced && !this.#gone.has(id) && !term.sessions.wasHeard(id, epoch)
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs < term.greetedUntilMs && [...brokers.values()].some(isAwaited)) {
-      term.cancelGreeting ??= this.#clock.wakeAt(term.greetedUntilMs, () => this.#takeUp(term))
+    if (nowMs < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
+      term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () => this.#takeOver(term))
       return
     }
-    term.hasTakenUp = true
-    term.cancelGreeting?.()
+    term.hasTakenOver = true
+    term.cancelTakeOverTimer?.()
     for (const nodeId of this.#gone) this.#fence(nodeId, 'peerGone')
     this.#writePart(term, electLeaderless(this.#cluster(term)))
   }
@@ -435,23 +444,24 @@ export class Controller {
   }
 
   /** Writes the first part and schedules the rest, one part per turn. */
-  #writePart(term: Term, { records, rest }: Part, entryMax?: number): boolean {
+  #writePart(term: Term, { records, unfinished }: Part, entryMax?: number): boolean {
     if (!this.#write(term, records, entryMax)) return false
-    if (rest !== undefined) term.rests.set(JSON.stringify(rest), rest)
-    if (term.rests.size > 0) {
-      this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#goOn())
+    const queue = term.unfinishedChanges
+    if (unfinished && !queue.some(other => isSameChange(other, unfinished))) queue.push(unfinished)
+    if (queue.length > 0) {
+      this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () =>
+        this.#writeNextPart(),
+      )
     }
     return true
   }
 
-  #goOn(): void {
+  #writeNextPart(): void {
     this.#cancelTurn = null
     const term = this.#term
-    const [next] = term?.rests ?? []
+    const next = term?.unfinishedChanges.shift()
     if (term === null || next === undefined) return
-    const [name, rest] = next
-    term.rests.delete(name)
-    this.#writePart(term, continued(this.#cluster(term), rest))
+    this.#writePart(term, nextPart(this.#cluster(term), next))
   }
 
   /**
@@ -498,10 +508,6 @@ export class Controller {
     this.#logEvent('warn', phrase, { topicId, partition, leader })
   }
 
-  #wakeNoLaterThan(atMs: number): void {
-    if (this.#wake === null || this.#wake.atMs > atMs) this.#wakeAt(atMs)
-  }
-
   #wakeAt(atMs: number): void {
     this.#wake?.cancel()
     this.#wake = { atMs, cancel: this.#clock.wakeAt(atMs, () => this.#onWake(atMs)) }
@@ -510,7 +516,7 @@ export class Controller {
   #schedule(): void {
     const term = this.#term
     if (term === null) return
-    const atMs = Math.min(term.soft.nextEndMs, term.nextRebalanceMs)
+    const atMs = Math.min(term.sessions.nextEndMs, term.nextRebalanceMs)
     this.#wake?.cancel()
     this.#wake = null
     if (atMs < Infinity) this.#wakeAt(atMs)
@@ -524,11 +530,11 @@ export class Controller {
     const lateMs = nowMs - dueMs
     if (lateMs > this.#config.sessionTimeoutMs * stallPartOfSession) {
       this.#logEvent('warn', 'controller stood still', { lateMs })
-      term.soft.restartAll(nowMs)
+      term.sessions.restartAll(nowMs)
     }
     // All silent brokers are noted before the first one is fenced, so that no ISR is left to another one of them as if
     // it were alive.
-    for (const brokerId of term.soft.takeExpired(nowMs)) term.expired.add(brokerId)
+    for (const brokerId of term.sessions.takeExpired(nowMs)) term.expired.add(brokerId)
     for (const brokerId of term.expired) this.#fence(brokerId, 'sessionTimeout')
     term.expired.clear()
     if (nowMs >= term.nextRebalanceMs && this.#term === term) {
@@ -538,5 +544,3 @@ export class Controller {
     this.#schedule()
   }
 }
-
-type Command = { [K in Kind]: { readonly kind: K; readonly request: RequestOf<K> } }[Kind]

@@ -9,7 +9,7 @@ import {
   type ReplicaDeletionRecord,
   type TopicImage,
 } from '@trimaran/metadata'
-import { checkBrokerEpoch, type Cluster, type Decision, success } from './cluster.ts'
+import { checkBrokerEpoch, type Cluster, type Decision, isFailure, success } from './cluster.ts'
 
 /**
  * A topic is gone for clients as soon as it is removed. Its replicas live on until their brokers have reported that
@@ -29,6 +29,7 @@ const inState = (
   state,
 })
 
+/** `removeTopic` writes at most one record for the topic and three for each broker. */
 export const removalRecordCount = (topic: TopicImage): number =>
   1 + new Set(topic.partitions.flatMap(partition => partition.replicas)).size * 3
 
@@ -42,7 +43,6 @@ export function removeTopic(cluster: Cluster, topic: TopicImage): MetadataRecord
       else partitions.push(partition)
     }
   }
-  const states = new Map<BrokerId, 'started' | 'ineligible' | 'successful'>()
   const records: MetadataRecord[] = [{ kind: 'removeTopic', topicId: topic.id }]
   for (const [brokerId, partitions] of partitionsByBroker) {
     const deletion = { topicId: topic.id, topicName: topic.name, brokerId, partitions }
@@ -51,9 +51,8 @@ export function removeTopic(cluster: Cluster, topic: TopicImage): MetadataRecord
     records.push(inState(deletion, isAway ? 'ineligible' : 'started'))
     // The disk of an unregistered broker does not belong to the cluster any more.
     if (broker === undefined) records.push(inState(deletion, 'successful'))
-    states.set(brokerId, broker === undefined ? 'successful' : isAway ? 'ineligible' : 'started')
   }
-  if ([...states.values()].some(state => state !== 'successful')) return records
+  if ([...partitionsByBroker.keys()].some(id => cluster.image.brokers.has(id))) return records
   for (const [brokerId, partitions] of partitionsByBroker) {
     const deletion = { topicId: topic.id, topicName: topic.name, brokerId, partitions }
     records.push(inState(deletion, 'nonExistent'))
@@ -91,7 +90,7 @@ export function replicasDeleted(
   request: ControllerRequests['replicasDeleted']['request'],
 ): Decision<Outcome> {
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
-  if (epoch.errorCode !== 0) return { records: [], response: epoch }
+  if (isFailure(epoch)) return { records: [], response: epoch }
   const records = [...new Set(request.topicIds)].flatMap(topicId => {
     const deletion = deletionOf(cluster, topicId, request.brokerId)
     // An ineligible deletion starts again when its broker is back, which then reports it again.

@@ -1,3 +1,4 @@
+import { noLeader } from '@trimaran/common'
 import {
   type ControllerRequests,
   isBrokerActive,
@@ -5,15 +6,17 @@ import {
   type Outcome,
 } from '@trimaran/metadata'
 import {
+  checkBrokerEpoch,
   type Cluster,
   type Decision,
   failure,
+  isFailure,
   type NamedPartition,
   recordsPerOperationMax,
   success,
   tooManyRecords,
 } from './cluster.ts'
-import { changePartition, partitionsOf, targetIn } from './partition-changes.ts'
+import { changePartition, electionsFor, partitionsOf, targetIn } from './partition-changes.ts'
 
 type ElectLeaders = ControllerRequests['electLeaders']
 type Kind = ElectLeaders['request']['kind']
@@ -24,7 +27,8 @@ function elect(
   { topicId, topicName, partition }: NamedPartition,
 ): { readonly record: MetadataRecord | null; readonly outcome: Outcome } {
   const [preferred] = partition.replicas
-  const isNeeded = kind === 'preferred' ? partition.leader !== preferred : partition.leader < 0
+  const isNeeded =
+    kind === 'preferred' ? partition.leader !== preferred : partition.leader === noLeader
   if (!isNeeded) {
     const message = 'Leader election not needed for topic partition.'
     return { record: null, outcome: failure('ELECTION_NOT_NEEDED', message) }
@@ -39,7 +43,7 @@ function elect(
     const message = 'The preferred leader was not available.'
     return { record: null, outcome: failure('PREFERRED_LEADER_NOT_AVAILABLE', message) }
   }
-  if (leader < 0) {
+  if (leader === noLeader) {
     const message = 'Eligible topic partition leaders are not available.'
     return { record: null, outcome: failure('ELIGIBLE_LEADERS_NOT_AVAILABLE', message) }
   }
@@ -105,4 +109,27 @@ export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {
     if (records.length === rebalancedPerRoundMax) break
   }
   return records
+}
+
+/** A broker's report may be all that the election of a partition was waiting for. */
+export function reportReplicas(
+  cluster: Cluster,
+  request: ControllerRequests['reportReplicas']['request'],
+): Decision<Outcome> {
+  const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
+  if (isFailure(outcome)) return { records: [], response: outcome }
+  cluster.copies.report(cluster.image, request)
+  return { records: electionsFor(cluster, reported(cluster, request)), response: outcome }
+}
+
+function* reported(
+  { image }: Cluster,
+  { partitions }: ControllerRequests['reportReplicas']['request'],
+): IterableIterator<NamedPartition> {
+  for (const { topicId, partition: number } of partitions) {
+    const topic = image.topicsById.get(topicId)
+    const partition = topic?.partitions[number]
+    if (topic === undefined || partition?.leader !== noLeader) continue
+    yield { topicId, topicName: topic.name, partition }
+  }
 }

@@ -3,7 +3,7 @@ import type { ClusterIndex } from './cluster-index.ts'
 
 /** Named after Kafka's `kafka.controller:type=KafkaController` metrics. */
 export interface ControllerMetrics {
-  /** 1 on the active controller, 0 elsewhere; the rest is 0 there. */
+  /** This is 1 on the active controller. On other nodes all these metrics are 0. */
   readonly activeControllerCount: number
   /** Unfenced brokers, those in controlled shutdown included. */
   readonly activeBrokerCount: number
@@ -35,7 +35,7 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   pendingAnswerCount: 0,
 })
 
-/** O(brokers + deletions). */
+/** Takes time for each broker and each deletion, but not for each partition. */
 export function metricsOf(
   image: Image,
   index: ClusterIndex,

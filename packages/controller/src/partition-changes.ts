@@ -13,14 +13,30 @@ import { electLeader } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
+/**
+ * The metadata has three lists of a partition's replicas, by how far their copies can be trusted (KIP-966):
+ *
+ * - The ISR, the in-sync replicas, have every committed record, and the leader waits for them before it commits more.
+ * - The ELR, the eligible leader replicas, have left the ISR. But nothing was committed since, so they may still lead.
+ * - The last known ELR had every committed record, but stopped uncleanly and may have lost writes that were not synced.
+ *   Their copies are "in doubt".
+ *
+ * Take the ISR [1, 2, 3] with min.insync.replicas=2. If 3 stops, the ISR is [1, 2] and commits go on. If 2 stops too, the
+ * ISR is [1] and commits end, so 2 enters the ELR. If 1 then loses its power and comes back, it is in doubt, and the
+ * partition waits for 2.
+ */
+
 /** What a change of a partition is based on. Its next leader, ISR and ELR follow from it. */
 export interface PartitionTarget {
   readonly isActive: (brokerId: BrokerId) => boolean
   readonly minInsyncReplicas: number
+  /** A replica that may lack committed records can be elected if no other can. */
   readonly unclean: boolean
+  /** The first replica takes over from the present leader if it is in sync. */
   readonly preferred?: boolean
   /** The ISR that the leader asks for. */
   readonly isr?: readonly BrokerId[]
+  /** False when a leader that was elected uncleanly reports that it has recovered. */
   readonly recovering?: boolean
   /** What a broker has reported of its copy; null if nothing. */
   readonly copyOf: (topicId: TopicId, partition: PartitionImage, brokerId: BrokerId) => Copy | null
@@ -68,9 +84,9 @@ function withoutLost(
   if (lost === undefined || !isr.includes(lost)) return isr
   const others = isr.filter(id => id !== lost)
   if (others.length > 0) return others
-  const heirs = gaveUp === undefined ? elr : [...elr, ...lastKnownElr]
-  const heir = heirs.find(id => id !== lost)
-  return heir === undefined ? isr : [heir]
+  const successors = gaveUp === undefined ? elr : [...elr, ...lastKnownElr]
+  const successor = successors.find(id => id !== lost)
+  return successor === undefined ? isr : [successor]
 }
 
 /**
@@ -78,13 +94,15 @@ function withoutLost(
  * replica led. When all of them are back, `electLeader` finds out which has most. The list is cleared when a leader
  * with every committed record is elected, or when the ISR has another member beside the leader.
  */
-function nextInDoubt(
+function nextLastKnownElr(
   before: PartitionImage,
-  after: Pick<PartitionImage, 'leader' | 'isr' | 'replicas'> & { readonly isLeaderWhole: boolean },
+  after: Pick<PartitionImage, 'leader' | 'isr' | 'replicas'> & {
+    readonly isLeaderComplete: boolean
+  },
   { uncleanShutdown, gaveUp }: PartitionTarget,
 ): readonly BrokerId[] {
-  const { isr, leader, replicas, isLeaderWhole } = after
-  if (leader !== noLeader && (isLeaderWhole || isr.length > 1)) return []
+  const { isr, leader, replicas, isLeaderComplete } = after
+  if (leader !== noLeader && (isLeaderComplete || isr.length > 1)) return []
   const known = before.lastKnownElr ?? []
   const lost = gaveUp ?? uncleanShutdown
   const hadAll = lost !== undefined && [...before.isr, ...(before.elr ?? [])].includes(lost)
@@ -182,25 +200,26 @@ export function changePartition(
   if (target.hasNewDisk === true && leader === noLeader && isr[0] === target.gaveUp) {
     recovering = true
   }
-  const isLeaderWhole = election.kind === 'elected' && election.from !== 'compared'
-  lastKnownElr ??= nextInDoubt(before, { leader, isr, replicas, isLeaderWhole }, target)
+  const isLeaderComplete = election.kind === 'elected' && election.from !== 'compared'
+  lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, target)
   const isMoved = assignment !== before
   // Within a leader epoch replicas only join. When one leaves, the record names the leader again, which begins a new
   // epoch.
-  const isNamedAnew =
+  const beginsEpoch =
     leader !== before.leader ||
     (isMoved && before.replicas.some(id => !assignment.replicas.includes(id)))
   const record: PartitionChangeRecord = {
     kind: 'partitionChange',
     topicId,
     partition: before.partition,
-    ...(isNamedAnew ? { leader } : {}),
+    ...(beginsEpoch ? { leader } : {}),
     ...(isSame(isr, before.isr) ? {} : { isr }),
     ...(recovering === before.recovering ? {} : { recovering }),
     ...(isSame(elr, elrBefore) ? {} : { elr }),
     ...(isSame(lastKnownElr, before.lastKnownElr ?? []) ? {} : { lastKnownElr }),
     ...(isMoved ? assignmentFields(before, assignment) : {}),
   }
+  // A record that has only its kind, topic and partition changes nothing.
   return Object.keys(record).length === 3 ? null : record
 }
 
@@ -259,7 +278,7 @@ export function withoutBroker(
     )) {
       if (records.length >= max) return records
       const isConcerned =
-        partition.isr.includes(brokerId) || (how !== undefined && isRemembered(partition, brokerId))
+        partition.isr.includes(brokerId) || (how !== undefined && isInAnyElr(partition, brokerId))
       if (!isConcerned || isLed !== (partition.leader === brokerId)) continue
       const record = changePartition(topicId, partition, {
         ...targetIn(cluster, topicName, isActive),
@@ -271,17 +290,17 @@ export function withoutBroker(
   return records
 }
 
-const isRemembered = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerId): boolean =>
+const isInAnyElr = ({ elr = [], lastKnownElr = [] }: PartitionImage, id: BrokerId): boolean =>
   elr.includes(id) || lastKnownElr.includes(id)
 
 /**
  * A broker becomes active: elects leaders for those of its partitions that have none. The broker joins ISRs later, when
  * their leaders ask for it.
  */
-export function withBroker(cluster: Cluster, brokerId: BrokerId, max: number): MetadataRecord[] {
+export function withBroker(cluster: Cluster, brokerId: BrokerId): Part {
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id === brokerId || isAlive(id)
-  return electionsFor(cluster, leaderlessOn(cluster, brokerId), { isActive, max })
+  return electForOneTurn(cluster, leaderlessOn(cluster, brokerId), isActive)
 }
 
 function* leaderlessOn(cluster: Cluster, brokerId: BrokerId): IterableIterator<NamedPartition> {
@@ -312,7 +331,16 @@ export function electionsFor(
 
 /** Elects leaders for all partitions that have none and can have one now, as many as one turn decides about. */
 export function electLeaderless(cluster: Cluster): Part {
-  const leaderless = partitionsOf(cluster, cluster.index.leaderless)
-  const records = electionsFor(cluster, leaderless, { max: partitionsPerTurnMax })
-  return records.length < partitionsPerTurnMax ? { records } : { records, rest: { kind: 'elect' } }
+  return electForOneTurn(cluster, partitionsOf(cluster, cluster.index.leaderless))
+}
+
+function electForOneTurn(
+  cluster: Cluster,
+  partitions: Iterable<NamedPartition>,
+  isActive = isAliveIn(cluster),
+): Part {
+  const records = electionsFor(cluster, partitions, { isActive, max: partitionsPerTurnMax })
+  return records.length < partitionsPerTurnMax
+    ? { records }
+    : { records, unfinished: { kind: 'elect' } }
 }

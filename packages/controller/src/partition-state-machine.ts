@@ -38,10 +38,13 @@ type Electable = Pick<PartitionImage, 'replicas' | 'isr' | 'elr' | 'lastKnownElr
   Partial<Pick<PartitionImage, 'addingReplicas' | 'recovering'>>
 
 /**
- * Pure and total. Takes the first that there is, in the order of the assignment: the present leader if it still may
- * lead; an active ISR member; an active ELR member, which has everything below the high watermark (KIP-966); the best
- * copy, if all replicas of the last known ELR can be compared; the best replica of all, if unclean elections are
- * allowed.
+ * Chooses the leader by the first of these rules that applies. Among equals, the order of the replicas decides.
+ *
+ * 1. The present leader stays if it is active and in sync, unless a preferred election can replace it.
+ * 2. An active member of the ISR leads.
+ * 3. An active member of the ELR leads, since it has every committed record (KIP-966).
+ * 4. If no replica is known to have every committed record, the copies are compared, and the best one leads.
+ * 5. If unclean elections are allowed, the best active replica leads, and committed records may be lost.
  */
 export function electLeader(partition: Electable, rules: ElectionRules): Election {
   const { replicas, isr, elr = [], lastKnownElr = [], leader } = partition
@@ -55,16 +58,16 @@ export function electLeader(partition: Electable, rules: ElectionRules): Electio
   if (inSync !== undefined) return { kind: 'elected', leader: inSync, from: 'isr' }
   const eligible = replicas.find(id => elr.includes(id) && isActive(id))
   if (eligible !== undefined) return { kind: 'elected', leader: eligible, from: 'elr' }
-  const isSomeWhole = isr.some(id => !lastKnownElr.includes(id)) || elr.length > 0
-  const compared = isSomeWhole ? null : bestInDoubt(partition, rules)
+  const isSomeComplete = isr.some(id => !lastKnownElr.includes(id)) || elr.length > 0
+  const compared = isSomeComplete ? null : bestInDoubt(partition, rules)
   if (compared !== null) return { kind: 'elected', leader: compared, from: 'compared' }
   const any = unclean ? bestOfAll(partition, rules) : replicas.find(isActive)
   if (any === undefined) return { kind: 'offline', why: 'allReplicasDown' }
   if (unclean) return { kind: 'elected', leader: any, from: 'outOfSync' }
-  return { kind: 'offline', why: isSomeWhole ? 'eligibleReplicasDown' : 'copiesInDoubt' }
+  return { kind: 'offline', why: isSomeComplete ? 'eligibleReplicasDown' : 'copiesInDoubt' }
 }
 
-/** Positive if `a` has more than `b`. A damaged copy is the last choice, because nobody knows how much it has. */
+/** Positive if `a` has more than `b`. A damaged copy is the last choice, because its true length is unknown. */
 function compareCopies(a: Copy, b: Copy): number {
   if (a.isDamaged !== b.isDamaged) return a.isDamaged ? -1 : 1
   return a.latestEpoch - b.latestEpoch || a.logEndOffset - b.logEndOffset
@@ -94,7 +97,7 @@ function best(
 }
 
 /**
- * For a partition whose replicas with every committed record have all stopped uncleanly (the last known ELR). As soon
+ * Elects when the replicas that had every committed record have all stopped uncleanly (the last known ELR). As soon
  * as all of them are back, the copy with most records leads, even if it is not one of theirs: a replica that was out of
  * sync may have what they have lost. If their copies are empty, every replica must have reported an undamaged copy. If
  * they are empty because a disk is gone (`recovering`) while another replica has records, only an unclean election

@@ -87,7 +87,9 @@ function placeOne(
 }
 
 /**
- * Striped and rack-aware. Invariants: replicas of a partition are on different brokers, and in different racks while
+ * Spreads new partitions over brokers and racks.
+ *
+ * Invariants: replicas of a partition are on different brokers, and in different racks while
  * there are racks left with brokers that are up; if racks are of equal size, leaderships per broker differ by one at most
  * and replicas by two; brokers that are down are taken only when there are too few others, and never lead.
  *

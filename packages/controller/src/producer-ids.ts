@@ -1,5 +1,5 @@
 import type { ControllerRequests } from '@trimaran/metadata'
-import { checkBrokerEpoch, type Cluster, type Decision, success } from './cluster.ts'
+import { checkBrokerEpoch, type Cluster, type Decision, isFailure, success } from './cluster.ts'
 
 type Allocation = ControllerRequests['allocateProducerIds']
 
@@ -14,7 +14,7 @@ export function allocateProducerIds(
   { brokerId, brokerEpoch }: Allocation['request'],
 ): Decision<Allocation['response']> {
   const epoch = checkBrokerEpoch(cluster.image, brokerId, brokerEpoch)
-  if (epoch.errorCode !== 0) {
+  if (isFailure(epoch)) {
     return { records: [], response: { ...epoch, firstProducerId: -1, count: 0 } }
   }
   const firstProducerId = cluster.image.nextProducerId

@@ -1,16 +1,12 @@
 import { zeroUuid } from '@trimaran/common'
-import type { NodeId, Offset, VoterChange, VoterRefusal } from '@trimaran/common'
-import { errorCodes } from '@trimaran/common/error-codes'
-import { type ControllerRequests, type Outcome } from '@trimaran/metadata'
-import type { Cluster, Decision } from './cluster.ts'
+import type { NodeId, VoterChange, VoterRefusal } from '@trimaran/common'
+import type { ControllerRequests, Outcome } from '@trimaran/metadata'
+import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
- * An operator adds and removes voters of the quorum (KIP-853). The quorum decides, and this file says it in Kafka's
- * words.
+ * An operator adds and removes voters of the quorum (KIP-853). The quorum decides, and this file maps its refusals
+ * to Kafka's error codes.
  */
-
-/** The change is appended and its entry ends there, or it was refused. */
-export type VoterChangeBegun = { readonly endOffset: Offset } | VoterRefusal
 
 type AddRequest = ControllerRequests['addRaftVoter']['request']
 type RemoveRequest = ControllerRequests['removeRaftVoter']['request']
@@ -39,17 +35,13 @@ export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decis
 function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<Outcome> {
   const begun = cluster.config.changeVoters(change)
   if (typeof begun === 'string') return refused(outcomeOf(begun, change))
-  const response = { errorCode: errorCodes.NONE, errorMessage: null }
-  return { records: [], response, waitsFor: waits ? begun.endOffset : 0 }
+  return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
 }
 
 /** A refusal waits for nothing: the reason for it may be that nothing is committed. */
 const refused = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
 
-const invalid = (errorMessage: string): Outcome => ({
-  errorCode: errorCodes.INVALID_REQUEST,
-  errorMessage,
-})
+const invalid = (message: string): Outcome => failure('INVALID_REQUEST', message)
 
 function mistakeOf(
   { config }: Cluster,
@@ -57,41 +49,35 @@ function mistakeOf(
 ): Outcome | null {
   if (clusterId !== null && clusterId !== config.clusterId) {
     const errorMessage = `The cluster id is ${config.clusterId}, not ${clusterId.slice(0, 64)}.`
-    return { errorCode: errorCodes.INCONSISTENT_CLUSTER_ID, errorMessage }
+    return failure('INCONSISTENT_CLUSTER_ID', errorMessage)
   }
-  return nodeId < 0 ? invalid(`${nodeId} is no node id.`) : null
+  return nodeId < 0 ? invalid(`${nodeId} is not a valid node id.`) : null
 }
 
 function outcomeOf(refusal: VoterRefusal, change: VoterChange): Outcome {
   const { nodeId, directoryId } = change.kind === 'add' ? change.voter : change
   const key = `node ${nodeId} with directory ${directoryId ?? 'unknown'}`
-  const later = (errorMessage: string): Outcome => ({
-    errorCode: errorCodes.REQUEST_TIMED_OUT,
-    errorMessage,
-  })
+  const retriable = (message: string): Outcome => failure('REQUEST_TIMED_OUT', message)
   switch (refusal) {
     case 'notLeading':
-      return later('The leader of the quorum has not committed anything in its epoch yet.')
+      return retriable('The leader of the quorum has not committed anything in its epoch yet.')
     case 'changePending':
-      return later('Another change of the voters is not committed yet.')
+      return retriable('Another change of the voters is not committed yet.')
     case 'duplicate':
-      return {
-        errorCode: errorCodes.DUPLICATE_VOTER,
-        errorMessage: `Node ${nodeId} is a voter already; to replace its directory, remove it first.`,
-      }
+      return failure(
+        'DUPLICATE_VOTER',
+        `Node ${nodeId} is a voter already; to replace its directory, remove it first.`,
+      )
     case 'notFound':
-      return {
-        errorCode: errorCodes.VOTER_NOT_FOUND,
-        errorMessage: `No voter is ${key}.`,
-      }
+      return failure('VOTER_NOT_FOUND', `No voter is ${key}.`)
     case 'notFetching':
-      return later(`No replica that fetches the metadata log is ${key}: start it first.`)
+      return retriable(`No replica that fetches the metadata log is ${key}: start it first.`)
     case 'lagging':
-      return later(`The replica ${key} has not caught up with the metadata log yet.`)
+      return retriable(`The replica ${key} has not caught up with the metadata log yet.`)
     case 'lastVoter':
       return invalid(`Node ${nodeId} is the only voter; a quorum has at least one.`)
     case 'noMajority':
-      return later(
+      return retriable(
         `Without node ${nodeId} too few of the voters would be alive for a majority; remove or restart those that are not first.`,
       )
   }

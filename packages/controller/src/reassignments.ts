@@ -11,6 +11,7 @@ import {
   type Decision,
   failure,
   isAliveIn,
+  isFailure,
   type NamedPartition,
   recordsPerOperationMax,
   repeated,
@@ -42,7 +43,7 @@ function begin(
   mayChangeFactor: boolean,
 ): Decided {
   const valid = checkReplicas(cluster.image, partition.partition, replicas, null)
-  if (valid.errorCode !== 0) return refused(valid)
+  if (isFailure(valid)) return refused(valid)
   const factor = replicationFactorOf(partition)
   if (!mayChangeFactor && replicas.length !== factor) {
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`
@@ -68,13 +69,14 @@ function cancel(cluster: Cluster, { topicId, topicName, partition }: NamedPartit
     assignment: { replicas, addingReplicas: [], removingReplicas: [] },
     isr,
   }
-  if (isr.length > 0)
+  if (isr.length > 0) {
     return { record: changePartition(topicId, partition, target), outcome: success }
+  }
   const isActive = isAliveIn(cluster)
   const eligible = replicas.filter(id => partition.elr?.includes(id) === true)
-  const heir = eligible.find(isActive) ?? eligible[0]
-  if (heir !== undefined) {
-    const record = changePartition(topicId, partition, { ...target, isr: [heir] })
+  const successor = eligible.find(isActive) ?? eligible[0]
+  if (successor !== undefined) {
+    const record = changePartition(topicId, partition, { ...target, isr: [successor] })
     return { record, outcome: success }
   }
   const name = `${topicName}:${partition.partition}`
@@ -109,7 +111,8 @@ const keyOf = ({ topic, partition }: Item): string => `${topic}/${partition}`
 /**
  * Handles `AlterPartitionReassignments` (KIP-455), each partition by itself. If the whole target is in sync already,
  * the reassignment is done at once. Otherwise it is completed by the change that puts the last replica of the target in
- * sync (`changePartition`).
+ * sync (`changePartition`). The partition's metadata holds the whole state of a reassignment, so a new controller has
+ * nothing to resume: the new replicas keep fetching, and their leader asks it to add them to the ISR.
  */
 export function alterPartitionReassignments(
   cluster: Cluster,

@@ -10,12 +10,9 @@ import {
 import {
   type ControllerRequests,
   type Image,
-  type Outcome,
   type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
-import { checkBrokerEpoch, type Cluster, type Decision, type NamedPartition } from './cluster.ts'
-import { electionsFor } from './partition-changes.ts'
 
 /** What a broker has of a partition. Two copies compare as logs do: by the epoch of the last record, then by length. */
 export interface Copy {
@@ -69,28 +66,5 @@ export class ReportedCopies {
   /** The partition has a leader, so its reports are of no use any more. */
   forget(topicId: TopicId, partition: number): void {
     this.#copies.delete(partitionKey(topicId, partition))
-  }
-}
-
-/** A broker's report may be all that the election of a partition was waiting for. */
-export function reportReplicas(
-  cluster: Cluster,
-  request: ControllerRequests['reportReplicas']['request'],
-): Decision<Outcome> {
-  const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
-  if (outcome.errorCode !== 0) return { records: [], response: outcome }
-  cluster.copies.report(cluster.image, request)
-  return { records: electionsFor(cluster, reported(cluster, request)), response: outcome }
-}
-
-function* reported(
-  { image }: Cluster,
-  { partitions }: ControllerRequests['reportReplicas']['request'],
-): IterableIterator<NamedPartition> {
-  for (const { topicId, partition: number } of partitions) {
-    const topic = image.topicsById.get(topicId)
-    const partition = topic?.partitions[number]
-    if (topic === undefined || partition?.leader !== noLeader) continue
-    yield { topicId, topicName: topic.name, partition }
   }
 }

@@ -5,7 +5,7 @@ import {
   type Outcome,
   type PartitionRecord,
 } from '@trimaran/metadata'
-import { failure, isActiveIn, success } from './cluster.ts'
+import { failure, isActiveIn, isFailure, success } from './cluster.ts'
 
 /** Checks the replicas that a client wants for a partition, whether they are up or not. */
 export function checkReplicas(
@@ -48,7 +48,7 @@ export function checkAssignment(
   replicationFactor: number | null,
 ): Outcome {
   const outcome = checkReplicas(image, partition, brokerIds, replicationFactor)
-  if (outcome.errorCode !== 0 || brokerIds.some(isActiveIn(image))) return outcome
+  if (isFailure(outcome) || brokerIds.some(isActiveIn(image))) return outcome
   return failure(
     'INVALID_REPLICA_ASSIGNMENT',
     'All brokers specified in the manual partition assignment for partition ' +

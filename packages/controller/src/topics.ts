@@ -4,6 +4,7 @@ import {
   type Cluster,
   type Decision,
   failure,
+  isFailure,
   recordsPerOperationMax,
   repeated,
   success,
@@ -12,7 +13,7 @@ import {
 import { collisionKey } from './cluster-index.ts'
 import { checkTopicConfigs } from './configs.ts'
 import { removalRecordCount, removeTopic } from './deletion.ts'
-import { place } from './placement.ts'
+import { place, type PlacementRequest } from './placement.ts'
 import { checkAssignment, newPartitionRecord } from './topic-assignments.ts'
 import { topicNameError } from './topic-names.ts'
 
@@ -23,6 +24,7 @@ type DeleteTopics = ControllerRequests['deleteTopics']
 
 const metadataTopic = '__cluster_metadata'
 
+/** The replicas of each new partition, or only the outcome if they are refused. */
 type Planned =
   | { readonly outcome: Outcome; readonly assignments?: undefined }
   | { readonly outcome: Outcome; readonly assignments: readonly (readonly BrokerId[])[] }
@@ -60,13 +62,13 @@ function planManual(cluster: Cluster, topic: NewTopic): Planned {
       return { outcome: failure('INVALID_REPLICA_ASSIGNMENT', message) }
     }
     const outcome = checkAssignment(cluster.image, partition, brokerIds, replicationFactor)
-    if (outcome.errorCode !== 0) return { outcome }
+    if (isFailure(outcome)) return { outcome }
   }
   return { outcome: success, assignments: sorted.map(assignment => assignment.brokerIds) }
 }
 
 function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): Planned {
-  const { config, image, random } = cluster
+  const { config } = cluster
   const partitionCount =
     topic.partitionCount === -1 ? config.defaultPartitionCount : topic.partitionCount
   const replicationFactor =
@@ -81,9 +83,13 @@ function planPlacement(cluster: Cluster, topic: NewTopic, recordsLeft: number): 
   }
   // This is checked before anything of that size is made.
   if (partitionCount > recordsLeft) return { outcome: tooManyRecords }
-  const placed = place(image, random, { partitionCount, replicationFactor, existing: [] })
+  return planOnBrokers(cluster, { partitionCount, replicationFactor, existing: [] })
+}
+
+function planOnBrokers({ image, random }: Cluster, request: PlacementRequest): Planned {
+  const placed = place(image, random, request)
   if (placed.ok) return { outcome: success, assignments: placed.assignments }
-  const message = `Unable to replicate the partition ${replicationFactor} time(s): ` + placed.error
+  const message = `Unable to replicate the partition ${request.replicationFactor} time(s): ${placed.error}`
   return { outcome: failure('INVALID_REPLICATION_FACTOR', message) }
 }
 
@@ -105,9 +111,9 @@ function createTopic(
   readonly planned?: Planned
 } {
   const name = checkName(cluster, topic.name, created)
-  if (name.errorCode !== 0) return { records: [], outcome: name }
+  if (isFailure(name)) return { records: [], outcome: name }
   const configs = checkTopicConfigs(cluster, topic.configs)
-  if (configs.errorCode !== 0) return { records: [], outcome: configs }
+  if (isFailure(configs)) return { records: [], outcome: configs }
   const planned =
     topic.assignments.length > 0
       ? planManual(cluster, topic)
@@ -126,7 +132,7 @@ function createTopic(
   return { records, outcome: success, planned }
 }
 
-/** All topics of a request in one entry; each succeeds or fails by itself. */
+/** Creates all topics of a request in one entry. Each succeeds or fails by itself. */
 export function createTopics(
   cluster: Cluster,
   { topics, validateOnly }: CreateTopics['request'],
@@ -191,17 +197,13 @@ function planMore(cluster: Cluster, topic: TopicImage, request: MorePartitions):
     }
     for (const [at, brokerIds] of assignments.entries()) {
       const outcome = checkAssignment(cluster.image, current + at, brokerIds, replicationFactor)
-      if (outcome.errorCode !== 0) return { outcome }
+      if (isFailure(outcome)) return { outcome }
     }
     return { outcome: success, assignments }
   }
   if (additional > recordsPerOperationMax) return { outcome: tooManyRecords }
   const existing = topic.partitions.map(partition => partition.replicas)
-  const placement = { partitionCount: additional, replicationFactor, existing }
-  const placed = place(cluster.image, cluster.random, placement)
-  if (placed.ok) return { outcome: success, assignments: placed.assignments }
-  const message = `Unable to replicate the partition ${replicationFactor} time(s): ` + placed.error
-  return { outcome: failure('INVALID_REPLICATION_FACTOR', message) }
+  return planOnBrokers(cluster, { partitionCount: additional, replicationFactor, existing })
 }
 
 export function createPartitions(
