@@ -1,29 +1,24 @@
 import { Prng } from '@trimaran/common'
-import type { NodeId, TopicId } from '@trimaran/common'
+import type { NodeId } from '@trimaran/common'
 import { crashModes } from '@trimaran/log/testing'
 import type { CrashMode, DiskOperation } from '@trimaran/log/testing'
-import type { Image } from '@trimaran/metadata'
-import { clientPlace } from './client-network.ts'
 import { cleanedSuffix } from './disk.ts'
-import { isEveryVoterKnown } from './lost-disks.ts'
+import { FaultBudget, isEveryVoterKnown } from './fault-budget.ts'
+import { networkFaults } from './network-faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import { derivedKinds, Rot } from './rot.ts'
-import type { FileKind } from './rot.ts'
+import type { FileKind, RotOptions } from './rot.ts'
 import type { Decision } from './plan.ts'
-import { otherSettings } from './extras.ts'
-import { allFaultKinds } from './swarm.ts'
+import { drawOtherSettings, faultKinds } from './swarm.ts'
 import type { FaultKind, Swarm } from './swarm.ts'
 import type { World } from './world.ts'
 
-export interface NemesisOptions {
+export interface NemesisOptions extends RotOptions {
   readonly world: World
   readonly plan: readonly Decision[]
   readonly swarm: Swarm
   readonly network: SimNetwork
-  readonly nodes: readonly SimNode[]
-  /** The newest metadata that any node has. */
-  readonly image: () => Image
   /**
    * Called before a disk operation fails. Returns false if it must succeed, because a checker makes it and not the
    * node.
@@ -31,10 +26,6 @@ export interface NemesisOptions {
   readonly diskFails: (node: SimNode) => boolean
   /** The node has lost its disk, with the quorum's store on it. */
   readonly diskLost: (nodeId: NodeId) => void
-  readonly trace: (what: string) => void
-  readonly mark: (what: string) => void
-  /** Bits of this replica's records have flipped. */
-  readonly rotten: (nodeId: NodeId, topicId: TopicId, partition: number) => void
 }
 
 const failingOperations: readonly (readonly DiskOperation[])[] = [
@@ -60,11 +51,7 @@ const swapOperationsMax = 16
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
-/**
- * Carries out the faults of a seed, within the budget of what the product promises to survive. Crashes that lose writes
- * hit one broker at a time, and only while others hold every committed record (KIP-966). Everything else may happen at
- * any time.
- */
+/** Carries out the faults of a seed, as far as the `FaultBudget` allows them. Those of the network are in network-faults.ts. */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
   readonly #options: NemesisOptions
@@ -72,23 +59,28 @@ export class Nemesis {
   #random = new Prng(0)
   #isOver = false
   readonly #rot: Rot
+  readonly #budget: FaultBudget
   /** The crash modes of nodes that die while they compact. */
   readonly #endings = new Map<NodeId, CrashMode>()
 
   constructor(options: NemesisOptions) {
     this.#options = options
-    const { nodes, image, trace, mark, rotten } = options
-    this.#rot = new Rot({ nodes, image, trace, mark, records: rotten })
-    this.counts = Object.fromEntries(allFaultKinds.map(kind => [kind, 0])) as never
+    this.#rot = new Rot(options)
+    this.#budget = new FaultBudget(options.nodes, options.image, this.#rot, options.swarm.fsyncs)
+    this.counts = Object.fromEntries(faultKinds.map(kind => [kind, 0])) as never
   }
 
   start(): void {
-    const { world, plan } = this.#options
-    for (const decision of plan) {
-      world.after(decision.atMs * 1000, world.outside, () => {
-        if (!this.#isOver) this.#harm(decision)
-      })
-    }
+    for (const decision of this.#options.plan)
+      this.#after(decision.atMs, () => this.#carryOut(decision))
+  }
+
+  /** Runs something later, unless the time of faults is over by then. */
+  readonly #after = (delayMs: number, run: () => void): void => {
+    const { world } = this.#options
+    world.after(delayMs * 1000, world.outside, () => {
+      if (!this.#isOver) run()
+    })
   }
 
   /** Ends all faults: repairs the network and starts nodes that are down or whose disk fails. */
@@ -103,7 +95,7 @@ export class Nemesis {
     }
   }
 
-  #harm({ kind, victim: id, stream }: Decision): void {
+  #carryOut({ kind, victim: id, stream }: Decision): void {
     this.#random = new Prng(stream)
     const victim = this.#options.nodes[id - 1] ?? this.#controller()
     const role = roleOf(victim)
@@ -119,43 +111,25 @@ export class Nemesis {
 
   /** Returns false if the fault must not strike now. */
   #strike(kind: FaultKind, victim: SimNode): boolean {
-    const { network, nodes } = this.#options
-    const random = this.#random
-    const peer = random.pick(nodes.filter(node => node !== victim))
+    const { network, nodes, trace } = this.#options
+    const all = nodes.map(({ id }) => id)
+    const peer = this.#random.pick(all.filter(id => id !== victim.id))
     switch (kind) {
       case 'kill':
         return this.#kill(victim)
-      case 'powerLoss':
-        return this.#losePower(victim)
+      case 'cut-power':
+        return this.#cutPower(victim)
       case 'blackout':
         return this.#blackout()
-      case 'restart':
-        return this.#restart(victim)
+      case 'stop':
+        return this.#stop(victim)
       case 'pause':
         return this.#pause(victim)
-      case 'isolate':
-        return this.#partition([victim])
-      case 'split':
-        return this.#partition(nodes.filter(() => random.chance(1, 2)))
-      case 'oneWay':
-        return this.#oneWay(victim)
-      case 'cut':
-        this.#trace(`cut ${victim.id} ${peer.id}`)
-        network.cut(victim.id, peer.id)
-        return true
-      case 'slow':
-        return this.#slow(victim)
-      case 'clientCut':
-        return this.#cutClients(victim)
-      case 'diskFails':
-        return this.#failDisk(victim, 'DISK_FAILED', random.pick(failingOperations))
-      case 'diskFull':
+      case 'fail-disk':
+        return this.#failDisk(victim, 'DISK_FAILED', this.#random.pick(failingOperations))
+      case 'fill-disk':
         return this.#failDisk(victim, 'DISK_FULL', fillingOperations)
-      case 'bridge':
-        return this.#bridge(victim)
-      case 'swizzle':
-        return this.#swizzle()
-      case 'clockJump':
+      case 'jump-clock':
         return this.#jumpClock(victim)
       case 'reconfigure':
         return this.#reconfigure(victim)
@@ -165,28 +139,37 @@ export class Nemesis {
         return this.#backUpOrRestore(victim)
       case 'rot':
         return this.#rotNowOrStopped(victim, derivedKinds)
-      case 'rotRecords':
+      case 'rot-records':
         return this.#rotNowOrStopped(victim, ['segment'])
-      case 'loseDisk':
+      case 'lose-disk':
         return this.#loseDisk(victim)
-      case 'killCompacting':
+      case 'kill-compacting':
         return this.#killCompacting(victim)
+      default:
+        return networkFaults[kind]({
+          network,
+          all,
+          victim: victim.id,
+          peer,
+          random: this.#random,
+          trace,
+          after: this.#after,
+        })
     }
   }
 
   #kill(victim: SimNode): boolean {
-    if (!victim.isUp || this.#someLossy() || !this.#rot.leavesGoodCopies(victim.id)) return false
+    if (!victim.isUp || !this.#budget.mayKill(victim)) return false
     this.#trace(`kill ${victim.id}`)
     victim.crash('process')
     this.#startLater(victim)
     return true
   }
 
-  #losePower(victim: SimNode): boolean {
-    const random = this.#random
-    if (!victim.isUp || !this.#mayLose(victim)) return false
-    const mode = random.pick(lossyModes)
-    this.#trace(`power loss ${victim.id} ${mode}`)
+  #cutPower(victim: SimNode): boolean {
+    if (!victim.isUp || !this.#budget.mayLoseWrites(victim)) return false
+    const mode = this.#random.pick(lossyModes)
+    this.#trace(`cut-power ${victim.id} ${mode}`)
     victim.crash(mode)
     this.#startLater(victim)
     return true
@@ -201,16 +184,14 @@ export class Nemesis {
     code: 'DISK_FAILED' | 'DISK_FULL',
     failing: readonly DiskOperation[],
   ): boolean {
-    const { world } = this.#options
-    const random = this.#random
-    if (!victim.isUp || victim.isStopping || !this.#mayLose(victim)) return false
+    if (!victim.isUp || victim.isStopping || !this.#budget.mayLoseWrites(victim)) return false
     this.#trace(`disk of ${victim.id}: ${code} at ${failing.join(' ')}`)
     const { incarnation } = victim.owner
     victim.disks.fails = operation =>
       failing.includes(operation) && this.#options.diskFails(victim) ? code : null
     victim.hasFailingDisk = true
-    world.after(random.between(10, 800) * 1000, world.outside, () => {
-      if (victim.owner.incarnation === incarnation && !this.#isOver) this.#replaceDisk(victim)
+    this.#after(this.#random.between(10, 800), () => {
+      if (victim.owner.incarnation === incarnation) this.#replaceDisk(victim)
     })
     return true
   }
@@ -221,10 +202,9 @@ export class Nemesis {
    */
   #killCompacting(victim: SimNode): boolean {
     const { mark } = this.#options
-    const random = this.#random
     if (!victim.isUp || victim.isStopping || victim.hasFailingDisk) return false
-    const wanted = random.pick(crashModes)
-    const diesAt = random.between(0, swapOperationsMax)
+    const wanted = this.#random.pick(crashModes)
+    const diesAt = this.#random.between(0, swapOperationsMax)
     /** The directory of the log whose segments are being replaced; null if there is none. */
     let directory: string | null = null
     let done = 0
@@ -238,8 +218,8 @@ export class Nemesis {
       const isSwap = directory !== null && `${path}/`.startsWith(directory)
       if (!isSwap || !swapOperations.includes(operation) || done++ < diesAt) return null
       directory = null
-      const mode = this.#mayLose(victim) ? wanted : 'process'
-      const mayDie = !this.#isOver && !this.#someLossy() && this.#rot.leavesGoodCopies(victim.id)
+      const mode = this.#budget.mayLoseWrites(victim) ? wanted : 'process'
+      const mayDie = !this.#isOver && this.#budget.mayKill(victim)
       if (!mayDie || !this.#options.diskFails(victim)) return null
       this.#endings.set(victim.id, mode)
       mark('compaction: killed in the middle')
@@ -271,7 +251,7 @@ export class Nemesis {
       this.#startLater(victim)
       return
     }
-    const mode = this.#mayLose(victim) ? 'lose-all' : 'process'
+    const mode = this.#budget.mayLoseWrites(victim) ? 'lose-all' : 'process'
     this.#trace(`restart of ${victim.id} after its disk failed (${mode})`)
     victim.crash(mode)
     if (mode === 'process') victim.disks.logs.writeBack()
@@ -281,18 +261,17 @@ export class Nemesis {
   /** All machines lose power at once. Only seeds that fsync before the acknowledgement have this fault. */
   #blackout(): boolean {
     const { nodes } = this.#options
-    const random = this.#random
-    if (this.#someLossy() || this.#rot.isAnywhere) return false
+    if (this.#budget.isLossPending() || this.#rot.isAnywhere) return false
     this.#trace('blackout')
     for (const node of nodes) {
       if (!node.isUp) continue
-      node.crash(random.pick(lossyModes))
+      node.crash(this.#random.pick(lossyModes))
       this.#startLater(node)
     }
     return true
   }
 
-  #restart(victim: SimNode, stopped: () => void = () => {}): boolean {
+  #stop(victim: SimNode, stopped: () => void = () => {}): boolean {
     if (!victim.isUp || victim.isStopping) return false
     this.#trace(`stop ${victim.id}`)
     victim.stop(() => {
@@ -305,9 +284,8 @@ export class Nemesis {
 
   /** Stops or kills the node, which comes back with other settings. */
   #reconfigure(victim: SimNode): boolean {
-    const random = this.#random
-    if (!(random.chance(1, 2) ? this.#restart(victim) : this.#kill(victim))) return false
-    const settings = otherSettings(random)
+    if (!(this.#random.chance(1, 2) ? this.#stop(victim) : this.#kill(victim))) return false
+    const settings = drawOtherSettings(this.#random)
     this.#trace(`${victim.id} will have ${settings.map(one => one.join('=')).join(' ')}`)
     victim.reconfigure(settings)
     return true
@@ -318,7 +296,7 @@ export class Nemesis {
    * both.
    */
   #wipe(victim: SimNode): boolean {
-    if (!victim.isUp || !this.#othersHold(victim)) return false
+    if (!victim.isUp || !this.#budget.mayLoseLogs(victim)) return false
     this.#trace(`wipe ${victim.id}`)
     victim.crash('lose-all')
     victim.wipe()
@@ -327,9 +305,10 @@ export class Nemesis {
   }
 
   #loseDisk(victim: SimNode): boolean {
-    if (!victim.isUp || !victim.spec.roles.controller || !this.#othersHold(victim)) return false
+    if (!victim.isUp || !victim.spec.roles.controller || !this.#budget.mayLoseLogs(victim))
+      return false
     if (!isEveryVoterKnown(this.#options.nodes)) return false
-    this.#trace(`${victim.id} loses its disk, the quorum's part of it, too`)
+    this.#trace(`${victim.id} loses its whole disk, including the quorum's store`)
     victim.crash('lose-all')
     victim.loseDisk()
     this.#options.diskLost(victim.id)
@@ -345,11 +324,11 @@ export class Nemesis {
     if (!victim.isUp) return false
     if (!victim.hasBackup || this.#random.chance(1, 3)) {
       this.#trace(`back up ${victim.id}`)
-      if (this.#random.chance(1, 2)) this.#restart(victim, () => victim.backUp())
+      if (this.#random.chance(1, 2)) this.#stop(victim, () => victim.backUp())
       else victim.backUp()
       return false
     }
-    if (!this.#othersHold(victim)) return false
+    if (!this.#budget.mayLoseLogs(victim)) return false
     this.#trace(`restore ${victim.id}`)
     victim.crash('lose-all')
     victim.restore()
@@ -359,13 +338,11 @@ export class Nemesis {
 
   /** Flips bits while the node runs, after it has stopped cleanly, or after it was killed. */
   #rotNowOrStopped(victim: SimNode, kinds: readonly FileKind[]): boolean {
-    const random = this.#random
     if (!victim.isUp || victim.isStopping) return false
-    const details = random.fork(1)
-    const how = random.pick(['runs', 'stopped', 'killed'] as const)
+    const details = this.#random.fork(1)
+    const how = this.#random.pick(['runs', 'stopped', 'killed'] as const)
     if (how === 'runs') return this.#rot.strike(victim, details, kinds)
-    if (how === 'stopped')
-      return this.#restart(victim, () => this.#rot.strike(victim, details, kinds))
+    if (how === 'stopped') return this.#stop(victim, () => this.#rot.strike(victim, details, kinds))
     if (!this.#kill(victim)) return false
     this.#rot.strike(victim, details, kinds)
     return true
@@ -373,85 +350,13 @@ export class Nemesis {
 
   #pause(victim: SimNode): boolean {
     const { world } = this.#options
-    const random = this.#random
     if (!victim.isUp) return false
-    const forMs = random.chance(1, 2) ? random.between(10, 300) : random.between(300, 5_000)
+    const forMs = this.#random.chance(1, 2)
+      ? this.#random.between(10, 300)
+      : this.#random.between(300, 5_000)
     this.#trace(`pause ${victim.id} for ${forMs} ms`)
     victim.pause(world.nowUs + forMs * 1000)
     return true
-  }
-
-  #partition(side: readonly SimNode[]): boolean {
-    const { network, nodes } = this.#options
-    const others = nodes.filter(node => !side.includes(node))
-    if (side.length === 0 || others.length === 0) return false
-    this.#trace(`partition ${ids(side)} | ${ids(others)}`)
-    for (const one of side) {
-      for (const other of others) {
-        network.block(one.id, other.id)
-        network.block(other.id, one.id)
-      }
-    }
-    this.#healLater(() => {
-      for (const one of side) {
-        for (const other of others) {
-          network.unblock(one.id, other.id)
-          network.unblock(other.id, one.id)
-        }
-      }
-    })
-    return true
-  }
-
-  /** Splits the other nodes into two halves that reach the victim and not each other. */
-  #bridge(victim: SimNode): boolean {
-    const others = this.#options.nodes.filter(node => node !== victim)
-    const half = others.slice(0, Math.ceil(others.length / 2))
-    const pairs = half.flatMap(({ id }) =>
-      others.filter(node => !half.includes(node)).map(node => [id, node.id] as const),
-    )
-    if (pairs.length === 0) return false
-    this.#trace(`bridge ${victim.id} between ${ids(half)} and the others`)
-    const undo = this.#block(pairs)
-    this.#healLater(undo)
-    return true
-  }
-
-  /** Cuts some nodes off, one after the other. They come back one after the other, in another order. */
-  #swizzle(): boolean {
-    const { world, nodes } = this.#options
-    const random = this.#random
-    const chosen = nodes.filter(() => random.chance(2, 3))
-    if (chosen.length === 0) return false
-    this.#trace(`swizzle ${ids(chosen)}`)
-    const stepUs = random.between(20, 400) * 1000
-    for (const [at, one] of chosen.entries()) {
-      const backAt = chosen.length + random.between(0, 2 * chosen.length)
-      world.after(at * stepUs, world.outside, () => {
-        if (this.#isOver) return
-        const others = nodes.filter(node => node !== one)
-        const undo = this.#block(others.map(({ id }) => [one.id, id] as const))
-        world.after((backAt - at) * stepUs, world.outside, () => {
-          if (!this.#isOver) undo()
-        })
-      })
-    }
-    return true
-  }
-
-  /** Blocks these pairs in both directions. The result unblocks them. */
-  #block(pairs: readonly (readonly [number, number])[]): () => void {
-    const { network } = this.#options
-    for (const [a, b] of pairs) {
-      network.block(a, b)
-      network.block(b, a)
-    }
-    return () => {
-      for (const [a, b] of pairs) {
-        network.unblock(a, b)
-        network.unblock(b, a)
-      }
-    }
   }
 
   /** Sets the wall clock forward or back. Time-outs do not depend on it, because they use the monotonic clock. */
@@ -462,65 +367,9 @@ export class Nemesis {
     return true
   }
 
-  #oneWay(victim: SimNode): boolean {
-    const { network, nodes } = this.#options
-    const random = this.#random
-    const isDeaf = random.chance(1, 2)
-    this.#trace(`one way: ${victim.id} is ${isDeaf ? 'deaf' : 'mute'}`)
-    const pairs = nodes
-      .filter(node => node !== victim)
-      .map(({ id }) => (isDeaf ? [id, victim.id] : [victim.id, id]) as [number, number])
-    for (const [from, to] of pairs) network.block(from, to)
-    this.#healLater(() => {
-      for (const [from, to] of pairs) network.unblock(from, to)
-    })
-    return true
-  }
-
-  #slow(victim: SimNode): boolean {
-    const { network, nodes } = this.#options
-    const random = this.#random
-    const byUs = random.between(20, 800) * 1000
-    this.#trace(`slow ${victim.id} by ${byUs / 1000} ms`)
-    for (const { id } of nodes) {
-      if (id === victim.id) continue
-      network.slow(victim.id, id, byUs)
-      network.slow(id, victim.id, byUs)
-    }
-    this.#healLater(() => {
-      for (const { id } of nodes) {
-        network.slow(victim.id, id, 0)
-        network.slow(id, victim.id, 0)
-      }
-    })
-    return true
-  }
-
-  #cutClients(victim: SimNode): boolean {
-    const { network } = this.#options
-    this.#trace(`clients cut from ${victim.id}`)
-    network.block(clientPlace, victim.id)
-    network.block(victim.id, clientPlace)
-    this.#healLater(() => {
-      network.unblock(clientPlace, victim.id)
-      network.unblock(victim.id, clientPlace)
-    })
-    return true
-  }
-
-  #healLater(heal: () => void): void {
-    const { world } = this.#options
-    const random = this.#random
-    const forMs = random.chance(1, 2) ? random.between(20, 400) : random.between(400, 4_000)
-    world.after(forMs * 1000, world.outside, () => {
-      if (!this.#isOver) heal()
-    })
-  }
-
   #startLater(node: SimNode): void {
     const { world, swarm } = this.#options
-    const random = this.#random
-    const downUs = random.between(5, swarm.downMaxMs) * 1000
+    const downUs = this.#random.between(5, swarm.downMaxMs) * 1000
     world.after(downUs, world.outside, () => {
       if (node.isUp) return
       this.#trace(`start ${node.id}`)
@@ -528,52 +377,10 @@ export class Nemesis {
     })
   }
 
-  /** True if a node has lost writes and the controller may still count on them. */
-  #someLossy(): boolean {
-    const { nodes, swarm } = this.#options
-    if (this.#isSomeWiped()) return true
-    if (swarm.fsyncs) return false
-    return nodes.some(node => node.hasFailingDisk || (node.lostWrites && node.diedUncleanly))
-  }
-
-  /** True if a node has lost even synced writes and the controller may still count on them. */
-  #isSomeWiped(): boolean {
-    return this.#options.nodes.some(node => node.isWiped && node.diedUncleanly)
-  }
-
-  /**
-   * The budget: whether the victim may lose writes. The controller must know the state of all other nodes, and for each
-   * partition of the victim one of them must be in the ISR or ELR. That replica has every committed record, and it
-   * stays when the victim drops out.
-   */
-  #mayLose(victim: SimNode): boolean {
-    if (!this.#rot.leavesGoodCopies(victim.id)) return false
-    const losesNothing = this.#options.swarm.fsyncs && !this.#isSomeWiped()
-    return losesNothing || this.#othersHold(victim)
-  }
-
-  #othersHold(victim: SimNode): boolean {
-    const { nodes, image } = this.#options
-    const isWhole = (node: SimNode): boolean =>
-      node.isUp && !node.diedUncleanly && !node.hasFailingDisk
-    if (nodes.some(node => node !== victim && !isWhole(node))) return false
-    for (const topic of image().topicsById.values()) {
-      for (const { partition, replicas, isr, elr = [] } of topic.partitions) {
-        if (!replicas.includes(victim.id)) continue
-        const isHeld = (id: NodeId): boolean =>
-          id !== victim.id && this.#rot.isGood(topic.id, partition, id)
-        if (![...isr, ...elr].some(isHeld)) return false
-      }
-    }
-    return true
-  }
-
   #trace(what: string): void {
     this.#options.trace(what)
   }
 }
-
-const ids = (nodes: readonly SimNode[]): string => nodes.map(({ id }) => id).join(' ')
 
 /** The role that a node has when a fault strikes it. */
 function roleOf({ node }: SimNode): 'the controller' | 'a leader' | 'another' {

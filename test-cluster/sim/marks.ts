@@ -1,6 +1,6 @@
 import type { Message } from '@trimaran/raft'
-import { errorInfo } from '@trimaran/protocol'
-import { compactionFaultKinds, extraFaultKinds, faultKinds, quorumFaultKinds } from './swarm.ts'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { faultKinds } from './swarm.ts'
 
 /**
  * Counts situations that a campaign meets, for it proves nothing about one that it was never in. They come from the
@@ -48,7 +48,7 @@ export class Marks {
 
   /** A response that a client got. Only errors count. */
   told(api: string, errorCode: number): void {
-    if (errorCode !== 0) this.hit(`${api}: ${errorInfo(errorCode).name}`)
+    if (errorCode !== errorCodes.NONE) this.hit(`${api}: ${errorInfo(errorCode).name}`)
   }
 }
 
@@ -83,9 +83,7 @@ const ofRoles = (kind: string): string[] =>
 
 /** What every campaign of some hundred seeds must hit. */
 export const marksWanted: readonly string[] = [
-  ...[...faultKinds, ...extraFaultKinds, ...compactionFaultKinds, ...quorumFaultKinds]
-    .filter(kind => kind !== 'blackout')
-    .flatMap(ofRoles),
+  ...faultKinds.filter(kind => kind !== 'blackout').flatMap(ofRoles),
   'controller active',
   'controller resigned',
   'broker fenced: peerGone',

@@ -173,7 +173,7 @@ export class SimNetwork {
   }
 
   /** Breaks all connections between the two nodes, and both learn of it. */
-  cut(a: NodeId, b: NodeId): void {
+  breakLink(a: NodeId, b: NodeId): void {
     for (const end of [...this.#ends]) {
       if (!end.isOpen || end.host.nodeId !== a || end.peer.host.nodeId !== b) continue
       this.counts.broken++

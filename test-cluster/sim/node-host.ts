@@ -2,7 +2,6 @@ import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import { ClusterNode } from '@trimaran/server/node'
-import type { ClientPort } from './client-network.ts'
 import { noFault } from './disk.ts'
 import type { NodeDisks } from './disk.ts'
 import { SimLinks } from './network.ts'
@@ -37,7 +36,7 @@ export interface NodeWatch {
 
 export const clusterId = 'simulatedClusterAAAAAA'
 
-/** A machine of the simulated cluster: what survives (disks), what lives (a ClusterNode), and how it dies. */
+/** A machine of the simulated cluster. It runs one ClusterNode after the other on disks that outlive them. */
 export class SimNode {
   readonly spec: NodeSpec
   readonly owner: Owner
@@ -59,7 +58,8 @@ export class SimNode {
   hasFailingDisk = false
   /** True if bits of its files have ever flipped. */
   hasRot = false
-  readonly clients = new Set<ClientPort>()
+  /** The open connections of clients. */
+  readonly clients = new Set<{ serverDied(isNoticed: boolean): void }>()
   readonly #world: World
   readonly #network: SimNetwork
   readonly #random: Prng
@@ -98,6 +98,14 @@ export class SimNode {
 
   get isUp(): boolean {
     return this.node !== null
+  }
+
+  /**
+   * True if the node runs and the controller knows its state. A node that died uncleanly may leave the ISR as soon as
+   * it registers.
+   */
+  get isSound(): boolean {
+    return this.isUp && !this.diedUncleanly && !this.hasFailingDisk
   }
 
   get isPaused(): boolean {

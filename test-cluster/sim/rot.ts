@@ -5,11 +5,12 @@ import type { SimNode } from './node-host.ts'
 
 export interface RotOptions {
   readonly nodes: readonly SimNode[]
+  /** The newest metadata that any node has. */
   readonly image: () => Image
   readonly trace: (what: string) => void
   readonly mark: (what: string) => void
   /** Bits of this replica's records have flipped. */
-  readonly records: (nodeId: NodeId, topicId: TopicId, partition: number) => void
+  readonly rotten: (nodeId: NodeId, topicId: TopicId, partition: number) => void
 }
 
 export type FileKind = 'segment' | 'index' | 'epochs' | 'snapshot' | 'checkpoint'
@@ -102,20 +103,15 @@ export class Rot {
   #mayRot(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
     const bad = this.#badCopies.get(keyOf(topicId, image.partition))
     if (bad !== undefined) return false
-    return image.isr.some(id => id !== victim.id && this.#isWhole(id))
+    return image.isr.some(id => id !== victim.id && this.#isSound(id))
   }
 
   #isHeldBesides({ isr, elr = [] }: PartitionImage, those: readonly NodeId[]): boolean {
-    return [...isr, ...elr].some(id => !those.includes(id) && this.#isWhole(id))
+    return [...isr, ...elr].some(id => !those.includes(id) && this.#isSound(id))
   }
 
-  /**
-   * True if the node runs and the controller knows its state. A node that died uncleanly may leave the ISR as soon as
-   * it registers.
-   */
-  #isWhole(id: NodeId): boolean {
-    const node = this.#options.nodes[id - 1]
-    return node?.isUp === true && !node.diedUncleanly && !node.hasFailingDisk
+  #isSound(id: NodeId): boolean {
+    return this.#options.nodes[id - 1]?.isSound === true
   }
 
   *#replicas(victim: SimNode) {
@@ -132,7 +128,7 @@ export class Rot {
     for (const { directory, topicId, image } of this.#replicas(victim)) {
       if (!path.startsWith(`${directory}/`)) continue
       this.#badCopies.set(keyOf(topicId, image.partition), victim.id)
-      this.#options.records(victim.id, topicId, image.partition)
+      this.#options.rotten(victim.id, topicId, image.partition)
     }
   }
 

@@ -2,6 +2,7 @@ import { noticedBy } from './bank/bank.ts'
 import type { BugName } from './bank/mutations.ts'
 import { type Decision, decisionText } from './plan.ts'
 import { SimulatorProcess } from './simulator-process.ts'
+import { faultKinds } from './swarm.ts'
 import { isTrimName, trimNames } from './trims.ts'
 import type { TrimName } from './trims.ts'
 
@@ -24,7 +25,7 @@ const usualRunsMax = 250
 
 /**
  * Makes a failing seed small: first by a shorter run, then without the faults that the failure does not need (ddmin),
- * then without clients and other troubles that it does not need. Null: the seed does not fail.
+ * then without clients and features that it does not need. Null: the seed does not fail.
  */
 export async function shrink(
   from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug'>,
@@ -65,7 +66,7 @@ export async function shrink(
   )
   for (const trim of trimNames) await attempt({ trims: [...best.trims, trim] })
   say(
-    `after ${runs} runs: ${best.plan.length} decisions, ${best.seconds} s, without ${best.trims.join(', ') || 'anything less'}`,
+    `after ${runs} runs: ${best.plan.length} decisions, ${best.seconds} s, left out: ${best.trims.join(', ') || 'nothing'}`,
   )
   for (const decision of best.plan) say(decisionText(decision))
   say(`${promise}: ${best.title}`)
@@ -100,8 +101,11 @@ export function parseScenario(text: string): Scenario {
     if (!Number.isSafeInteger(scenario[key])) throw new Error(`a scenario needs a number "${key}"`)
   }
   if (!Array.isArray(scenario.plan)) throw new Error('a scenario needs a "plan"')
+  for (const { kind } of scenario.plan) {
+    if (!faultKinds.includes(kind)) throw new Error(`the scenario has the unknown fault ${kind}`)
+  }
   for (const trim of scenario.trims) {
-    if (!isTrimName(trim)) throw new Error(`a scenario cannot be without ${String(trim)}`)
+    if (!isTrimName(trim)) throw new Error(`the scenario has the unknown trim ${String(trim)}`)
   }
   return scenario
 }

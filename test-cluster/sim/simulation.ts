@@ -1,22 +1,19 @@
-import { AssertionError, ClusterError, Prng } from '@trimaran/common'
+import { AssertionError, ClusterError, type Prng } from '@trimaran/common'
 import type { LogLevel, NodeId } from '@trimaran/common'
 import { Violation as QuorumViolation } from '@trimaran/raft/testing'
 import { History } from 'trimaran/history'
 import { checkHistory } from '../checkers/history-checks.ts'
 import { Violation } from '../checkers/violation.ts'
 import { NodeDisks } from './disk.ts'
-import { withCompaction, withCompactionHarm } from './compaction.ts'
-import { withExtraHarm, withExtras } from './extras.ts'
 import { Nemesis } from './faults.ts'
 import { isSettled, watchReaders } from './liveness.ts'
-import { withLostDisks } from './lost-disks.ts'
 import { Marks } from './marks.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Oracle } from './oracle.ts'
 import { drawPlan } from './plan.ts'
 import type { Decision } from './plan.ts'
-import { calmNetwork, drawSwarm } from './swarm.ts'
+import { calmNetwork, drawSwarm, streamsOf } from './swarm.ts'
 import type { FaultKind, Swarm } from './swarm.ts'
 import { fieldsText, Trace } from './trace.ts'
 import { trimmed } from './trims.ts'
@@ -123,23 +120,17 @@ export class Simulation {
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    const root = new Prng(options.seed)
-    const extended = withExtras(drawSwarm(root.fork(1), options), options.seed)
-    const swarm = withCompaction(extended, options.seed)
-    this.#swarm = trimmed(swarm, options.trims ?? [])
-    // The plan is drawn even if `options.plan` replaces it, because each draw moves the random streams that follow.
-    const extra = withExtraHarm(drawPlan(root.fork(5), this.#swarm, options), this.#swarm, options)
-    const compacting = withCompactionHarm(extra, this.#swarm, options)
-    const drawn = withLostDisks(compacting, this.#swarm, options)
-    this.#plan = options.plan ?? drawn
+    const streams = streamsOf(options.seed)
+    this.#swarm = trimmed(drawSwarm(streams, options.nodes), options.trims ?? [])
+    this.#plan = options.plan ?? drawPlan(streams, this.#swarm, options.seconds)
     this.#trace = options.trace
       ? new Trace(traceLinesMax, options.trace === 'print' ? console.log : null)
       : null
-    const world = new World(root.fork(2))
+    const world = new World(streams.eventOrder)
     this.#world = world
     this.#network = new SimNetwork({
       world,
-      random: root.fork(3),
+      random: streams.network,
       profile: this.#swarm.network,
       watch: {
         sending: (from, to, message) => {
@@ -157,7 +148,7 @@ export class Simulation {
       properties: this.#swarm.properties,
       compacts: this.#swarm.compaction !== null,
     })
-    const machines = root.fork(4)
+    const { machines } = streams
     for (let id = 1; id <= this.#swarm.nodeCount; id++) this.#addNode(id, voters, machines.fork(id))
     this.#nemesis = new Nemesis({
       world,
@@ -186,7 +177,7 @@ export class Simulation {
         fail: error => this.#fail(error),
       },
       this.#swarm,
-      root.fork(6),
+      streams.clients,
     )
   }
 

@@ -1,54 +1,78 @@
-import type { Prng } from '@trimaran/common'
+/**
+ * Draws the cluster of a seed: its settings, its clients and its kinds of faults. Each seed gets another random subset of
+ * the features, which finds more bugs than having all of them in every run (swarm testing).
+ */
+import { Prng } from '@trimaran/common'
 import type { KeyProfile } from './clients/values.ts'
 import type { DiskProfile } from './disk.ts'
 import type { NetworkProfile } from './network.ts'
 
-export const faultKinds = [
-  'kill',
-  'powerLoss',
-  'blackout',
-  'restart',
-  'pause',
-  'isolate',
-  'split',
-  'oneWay',
-  'cut',
-  'slow',
-  'clientCut',
-  'diskFails',
-  'diskFull',
-  'bridge',
-  'swizzle',
-  'clockJump',
-] as const
-/** Drawn apart from the others: see extras.ts. */
-export const extraFaultKinds = ['reconfigure', 'wipe', 'rot', 'rotRecords', 'restore'] as const
-/** Only where logs are compacted: see compaction.ts. */
-export const compactionFaultKinds = ['killCompacting'] as const
-/** See lost-disks.ts. */
-export const quorumFaultKinds = ['loseDisk'] as const
-export type FaultKind =
-  | (typeof faultKinds)[number]
-  | (typeof extraFaultKinds)[number]
-  | (typeof compactionFaultKinds)[number]
-  | (typeof quorumFaultKinds)[number]
-export const allFaultKinds: readonly FaultKind[] = [
-  ...faultKinds,
-  ...extraFaultKinds,
-  ...compactionFaultKinds,
-  ...quorumFaultKinds,
-]
-
 /**
- * The cluster and the clients of one seed, drawn before anything happens. Each kind of fault is in half of the seeds.
+ * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The seeds in
+ * bug-bank.json and regressions/ depend on these numbers, on the order of the forks, and on the order of the draws.
  */
+export function streamsOf(seed: number) {
+  const root = new Prng(seed)
+  return {
+    cluster: root.fork(1),
+    commonFaults: root.fork(5),
+    eventOrder: root.fork(2),
+    network: root.fork(3),
+    machines: root.fork(4),
+    clients: root.fork(6),
+    storage: new Prng(seed, 7),
+    storageFaults: new Prng(seed, 8),
+    compaction: new Prng(seed, 119_018),
+    compactionFaults: new Prng(seed, 119_019),
+    quorum: new Prng(seed, 200_349),
+    quorumFaults: new Prng(seed, 200_350),
+  }
+}
+
+export type Streams = ReturnType<typeof streamsOf>
+
+/** The kinds of faults, by the stream that plans them. A fault that `trimaran chaos` has too has the same name here. */
+const faultGroups = {
+  commonFaults: [
+    'kill',
+    'cut-power',
+    'blackout',
+    'stop',
+    'pause',
+    'cut',
+    'split',
+    'mute-or-deafen',
+    'break-link',
+    'slow-links',
+    'cut-clients',
+    'fail-disk',
+    'fill-disk',
+    'bridge',
+    'swizzle',
+    'jump-clock',
+  ],
+  storageFaults: ['reconfigure', 'wipe', 'rot', 'rot-records', 'restore'],
+  compactionFaults: ['kill-compacting'],
+  quorumFaults: ['lose-disk'],
+} as const
+
+type FaultGroup = keyof typeof faultGroups
+export const faultKinds = Object.values(faultGroups).flat()
+export type FaultKind = (typeof faultKinds)[number]
+
+/** Faults of these kinds strike one after the other, with a random gap between them. */
+export interface FaultSeries {
+  readonly stream: FaultGroup
+  readonly kinds: readonly FaultKind[]
+  readonly gapMinMs: number
+  readonly gapMaxMs: number
+}
+
 export interface Swarm {
   readonly nodeCount: number
   readonly voterCount: number
-  readonly faults: ReadonlySet<FaultKind>
-  /** Time between two faults. */
-  readonly harmMinMs: number
-  readonly harmMaxMs: number
+  /** These series run side by side. The list is empty in a seed without faults. */
+  readonly faults: readonly FaultSeries[]
   readonly downMaxMs: number
   readonly network: NetworkProfile
   readonly disk: DiskProfile
@@ -73,10 +97,8 @@ export interface Swarm {
   readonly hasReassignments: boolean
   /** Voters of the quorum are added and removed all the time. */
   readonly hasVoterChanges: boolean
-  /** Somebody deletes records that others read (DeleteRecords). */
+  /** A client deletes records that others read (DeleteRecords). */
   readonly deletesRecords: boolean
-  /** Faults besides `faults`. */
-  readonly extraFaults: ReadonlySet<FaultKind>
   /**
    * max.message.bytes of the first topic, to which a client sends batches of about that size. 0: there is no such
    * client.
@@ -86,9 +108,11 @@ export interface Swarm {
   readonly compaction: CompactionProfile | null
 }
 
+type Topic = Swarm['topics'][number]
+
 export interface CompactionProfile {
   readonly keys: KeyProfile
-  /** Somebody changes cleanup.policy of topics all the time. */
+  /** An administrator changes cleanup.policy of topics all the time. */
   readonly changesPolicies: boolean
   /**
    * The time that a turn of a node's event loop takes. The cleaner needs many turns for a pass, so that faults strike
@@ -99,7 +123,20 @@ export interface CompactionProfile {
 
 const ms = 1000
 
-export function drawSwarm(random: Prng, options: { readonly nodes: number }): Swarm {
+export function drawSwarm(streams: Streams, nodeCount: number): Swarm {
+  let swarm = drawCluster(streams.cluster, nodeCount)
+  if (streams.storage.chance(1, 3)) swarm = withStorageStress(swarm, streams.storage)
+  if (streams.compaction.chance(1, 2)) {
+    swarm = withFaults(withCompaction(swarm, streams.compaction), 'compactionFaults', [300, 3_000])
+  }
+  // An operator who removes voters while one of them has lost its disk may remove the majority that is left.
+  if (streams.quorum.chance(1, 4) && !swarm.hasVoterChanges) {
+    swarm = withFaults(swarm, 'quorumFaults', [500, 5_000])
+  }
+  return swarm
+}
+
+function drawCluster(random: Prng, nodeCount: number): Swarm {
   const sessionTimeoutMs = random.pick([600, 1_500, 3_000])
   const electionTimeoutMs = random.pick([200, 500, 1_000])
   const fetchTimeoutMs = electionTimeoutMs * 2
@@ -138,11 +175,9 @@ export function drawSwarm(random: Prng, options: { readonly nodes: number }): Sw
     ...(fsyncs ? [['log.flush.interval.messages', '1'] as const] : []),
   ])
   return {
-    nodeCount: options.nodes,
-    voterCount: random.chance(1, 8) ? 1 : Math.min(3, options.nodes),
-    faults: drawFaults(random, fsyncs),
-    harmMinMs: 100,
-    harmMaxMs: random.pick([600, 2_000, 4_000]),
+    nodeCount,
+    voterCount: random.chance(1, 8) ? 1 : Math.min(3, nodeCount),
+    faults: drawCommonFaults(random, fsyncs),
     downMaxMs: random.pick([100, 1_000, 4_000]),
     network: drawNetwork(random),
     disk: {
@@ -170,19 +205,30 @@ export function drawSwarm(random: Prng, options: { readonly nodes: number }): Sw
     hasReassignments: random.chance(1, 2),
     hasVoterChanges: random.chance(1, 3),
     deletesRecords: false,
-    extraFaults: new Set(),
     giantBytes: 0,
     compaction: null,
   }
 }
 
-function drawFaults(random: Prng, fsyncs: boolean): Set<FaultKind> {
-  const faults = new Set<FaultKind>()
-  // One seed in twenty has no faults, and what fails there is not the fault of one.
-  if (random.chance(1, 20)) return faults
-  for (const kind of faultKinds) if (random.chance(1, 2)) faults.add(kind)
-  if (!fsyncs) faults.delete('blackout')
-  return faults
+function drawCommonFaults(random: Prng, fsyncs: boolean): FaultSeries[] {
+  // One seed in twenty has no faults at all, to show the bugs that need none.
+  const drawn = random.chance(1, 20)
+    ? []
+    : faultGroups.commonFaults.filter(() => random.chance(1, 2))
+  const kinds = drawn.filter(kind => fsyncs || kind !== 'blackout')
+  const gapMaxMs = random.pick([600, 2_000, 4_000])
+  return kinds.length === 0 ? [] : [{ stream: 'commonFaults', kinds, gapMinMs: 100, gapMaxMs }]
+}
+
+/** Adds a series of faults, unless this is a seed without faults. */
+function withFaults(
+  swarm: Swarm,
+  stream: FaultGroup,
+  [gapMinMs, gapMaxMs]: readonly [number, number],
+  kinds: readonly FaultKind[] = faultGroups[stream],
+): Swarm {
+  if (swarm.faults.length === 0 || kinds.length === 0) return swarm
+  return { ...swarm, faults: [...swarm.faults, { stream, kinds, gapMinMs, gapMaxMs }] }
 }
 
 function drawNetwork(random: Prng): NetworkProfile {
@@ -204,4 +250,103 @@ export const calmNetwork: NetworkProfile = {
   lateMaxUs: 0,
   lossOneIn: 0,
   repeatOneIn: 0,
+}
+
+/** Adds deleted records, retention, batches of the largest size, and faults that change what a node has stored. */
+function withStorageStress(swarm: Swarm, random: Prng): Swarm {
+  const deletesRecords = random.chance(1, 2)
+  const retains = random.chance(1, 2)
+  const topics = swarm.topics.map(topic =>
+    retains && random.chance(2, 3) ? { ...topic, configs: drawRetention(random) } : topic,
+  )
+  const checkIntervalMs = String(random.pick([200, 1_000]))
+  const properties = new Map(swarm.properties)
+  if (retains || deletesRecords) properties.set('log.retention.check.interval.ms', checkIntervalMs)
+  const kinds = faultGroups.storageFaults.filter(() => random.chance(1, 2))
+  const giantBytes = random.pick([0, 0, 6_000, 60_000])
+  const limit = [{ name: 'max.message.bytes', value: String(giantBytes) }]
+  return {
+    ...withFaults(swarm, 'storageFaults', [300, 2_500], kinds),
+    topics: topics.map((topic, at) =>
+      at === 0 && giantBytes > 0 ? withConfigs(topic, limit) : topic,
+    ),
+    properties,
+    deletesRecords,
+    giantBytes,
+  }
+}
+
+/** Segments roll as early as possible, so that there are some to be deleted. */
+const drawRetention = (random: Prng) => [
+  { name: 'segment.ms', value: String(random.pick([150, 600])) },
+  { name: 'retention.ms', value: String(random.pick([-1, 1_000, 4_000])) },
+  { name: 'retention.bytes', value: String(random.pick([-1, 0, 2_000, 20_000])) },
+  { name: 'file.delete.delay.ms', value: String(random.pick([0, 300, 60_000])) },
+]
+
+/** The values of cleanup.policy that topics have and change between. */
+export const cleanupPolicies = ['compact', 'delete', 'compact,delete'] as const
+
+/** Adds cleaners that run all the time, on young segments and few keys. */
+function withCompaction(swarm: Swarm, random: Prng): Swarm {
+  const properties = new Map([
+    ...swarm.properties,
+    ['log.cleaner.enable', 'true'],
+    ['log.cleaner.backoff.ms', String(random.pick([50, 100, 400]))],
+    ['log.cleaner.min.cleanable.ratio', random.pick(['0', '0.01', '0.5'])],
+    ['log.cleaner.delete.retention.ms', random.pick(['0', '500', '86400000'])],
+    ['log.cleaner.min.compaction.lag.ms', random.pick(['0', '0', '0', '800'])],
+    ['log.segment.delete.delay.ms', random.pick(['0', '300', '60000'])],
+    // This default also holds for __consumer_offsets.
+    ['log.roll.ms', String(random.pick([150, 400, 3_000]))],
+    ['log.retention.check.interval.ms', String(random.pick([200, 1_000]))],
+  ])
+  return {
+    ...swarm,
+    properties,
+    topics: swarm.topics.map(topic => withConfigs(topic, drawPolicy(random))),
+    compaction: {
+      keys: { keyCount: random.pick([2, 8, 40]), tombstoneOneIn: random.pick([3, 12]) },
+      changesPolicies: random.chance(1, 2),
+      turnUs: random.pick([1, 100, 1_000]),
+    },
+  }
+}
+
+const drawPolicy = (random: Prng) => [
+  { name: 'cleanup.policy', value: random.pick(['compact', 'compact', ...cleanupPolicies]) },
+  { name: 'segment.ms', value: String(random.pick([100, 300, 1_000])) },
+]
+
+/** Adds configs to a topic. A config that the topic already has keeps its value. */
+function withConfigs(topic: Topic, more: Topic['configs']): Topic {
+  const added = more.filter(({ name }) => topic.configs.every(config => config.name !== name))
+  return { ...topic, configs: [...topic.configs, ...added] }
+}
+
+/**
+ * Settings that a broker may come back with, whatever the others have. None of them decides which records are
+ * committed, and none makes an election faster than the quorum's fetch timeout, which all nodes have in common.
+ */
+export function drawOtherSettings(random: Prng): readonly (readonly [string, string])[] {
+  const settings: readonly (readonly [string, readonly number[]])[] = [
+    ['replica.lag.time.max.ms', [300, 1_000, 3_000]],
+    ['replica.fetch.wait.max.ms', [50, 200, 500]],
+    ['replica.fetch.backoff.ms', [50, 300]],
+    ['replica.fetch.max.bytes', [2_000, 1_048_576]],
+    ['replica.fetch.response.max.bytes', [4_000, 10_485_760]],
+    ['fetch.max.bytes', [2_000, 57_671_680]],
+    ['log.index.size.max.bytes', [64, 10_485_760]],
+    ['log.index.interval.bytes', [200, 4_096]],
+    ['log.roll.ms', [400, 3_000, 604_800_000]],
+    ['replica.high.watermark.checkpoint.interval.ms', [300, 2_000, 5_000]],
+    ['log.flush.offset.checkpoint.interval.ms', [700, 3_000, 60_000]],
+    ['offsets.load.buffer.size', [200, 5_242_880]],
+    ['metadata.log.max.record.bytes.between.snapshots', [1_500, 20_971_520]],
+    ['leader.imbalance.check.interval.seconds', [2, 300]],
+    ['controller.quorum.election.backoff.max.ms', [300, 1_000]],
+  ]
+  return settings
+    .filter(() => random.chance(1, 3))
+    .map(([name, values]) => [name, String(random.pick(values))])
 }

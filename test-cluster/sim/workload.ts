@@ -9,8 +9,7 @@ import { Producer } from './clients/producer.ts'
 import { RecordDeleter } from './clients/record-deleter.ts'
 import { Reader } from './clients/reader.ts'
 import { Values } from './clients/values.ts'
-import { cleanupPolicies } from './compaction.ts'
-import type { Swarm } from './swarm.ts'
+import { cleanupPolicies, type Swarm } from './swarm.ts'
 
 const churnTopic = 'churn'
 const offsetsTopic = '__consumer_offsets'
@@ -18,6 +17,18 @@ const offsetsTopic = '__consumer_offsets'
 const replicasMin = 2
 const replicasMax = 4
 const compressions = ['none', 'none', 'none', 'none', 'none', 'none', 'snappy', 'snappy'] as const
+
+/** The random streams of clients that only some seeds have. Producers and consumers count theirs from 1. */
+const streams = {
+  policies: 90,
+  giant: 91,
+  deleter: 92,
+  voterClient: 95,
+  voterChanges: 96,
+  reassigner: 97,
+  reassignments: 98,
+  admin: 99,
+}
 
 /** The clients of a seed and what they do. */
 export class Workload {
@@ -133,7 +144,7 @@ export class Workload {
   }
 
   async #administer(): Promise<void> {
-    const random = this.#random.fork(99)
+    const random = this.#random.fork(streams.admin)
     const { admin, topics } = this
     while (!this.#shared.isDraining) {
       await this.#adminClient.sleep(random.between(100, 1_200))
@@ -169,13 +180,13 @@ export class Workload {
    * controller must be able to count on the members of the ELR.
    */
   get #replicasKept(): number {
-    return this.#swarm.extraFaults.has('rotRecords') ? replicasMin + 1 : 0
+    const rots = this.#swarm.faults.some(({ kinds }) => kinds.includes('rot-records'))
+    return rots ? replicasMin + 1 : 0
   }
 
   async #reassign(): Promise<void> {
-    // These random streams are used for nothing else, so that seeds without reassignments do not depend on them.
-    const random = this.#random.fork(98)
-    const client = new KafkaClient(this.#shared, 'reassigner', this.#random.fork(97))
+    const random = this.#random.fork(streams.reassignments)
+    const client = this.#client('reassigner', streams.reassigner)
     const topics = [...this.topics, ...this.topics, churnTopic, offsetsTopic]
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
@@ -195,13 +206,12 @@ export class Workload {
   }
 
   #deleteRecords(): Promise<void> {
-    // Its random stream is used for nothing else, as that of the reassigner.
-    const client = new KafkaClient(this.#shared, 'deleter', this.#random.fork(92))
+    const client = this.#client('deleter', streams.deleter)
     return new RecordDeleter(client, this.topics).run()
   }
 
   async #changePolicies(): Promise<void> {
-    const client = new KafkaClient(this.#shared, 'policies', this.#random.fork(90))
+    const client = this.#client('policies', streams.policies)
     const { random } = client
     while (!this.#shared.isDraining) {
       await client.sleep(random.between(50, 1_500))
@@ -212,14 +222,14 @@ export class Workload {
   }
 
   #produceGiants(): Promise<void> {
-    const client = new KafkaClient(this.#shared, 'giant', this.#random.fork(91))
+    const client = this.#client('giant', streams.giant)
     const topic = this.topics[0] ?? ''
     return new GiantProducer(client, topic, this.#swarm.giantBytes, this.#values).run()
   }
 
   async #changeVoters(at: number): Promise<void> {
-    const random = this.#random.fork(96 - 2 * at)
-    const client = new KafkaClient(this.#shared, `voters-${at}`, this.#random.fork(95 - 2 * at))
+    const random = this.#random.fork(streams.voterChanges - 2 * at)
+    const client = this.#client(`voters-${at}`, streams.voterClient - 2 * at)
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
       await client.sleep(random.pick([5, 100, 1_500]))
@@ -256,17 +266,17 @@ export class Workload {
     }
   }
 
-  #client(name: string): KafkaClient {
-    return new KafkaClient(this.#shared, name, this.#random.fork(this.#nextStream++))
+  #client(name: string, stream = this.#nextStream++): KafkaClient {
+    return new KafkaClient(this.#shared, name, this.#random.fork(stream))
   }
 
   #nextStream = 1
 
-  #spawn(who: string, task: Promise<void>): void {
-    this.#running.add(who)
+  #spawn(name: string, task: Promise<void>): void {
+    this.#running.add(name)
     task.then(
       () => {
-        this.#running.delete(who)
+        this.#running.delete(name)
       },
       (error: unknown) => this.#shared.fail(error),
     )
