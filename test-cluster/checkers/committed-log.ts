@@ -1,28 +1,14 @@
-import type { LeaderEpoch, NodeId, Offset, TopicId } from '@trimaran/common'
+import type { NodeId, Offset, TopicId } from '@trimaran/common'
 import { decodeBatch } from '@trimaran/protocol'
 import type { BatchHeader, DecodedRecord } from '@trimaran/protocol'
-import { Compaction, isClosing, keyedRecords } from './compaction.ts'
-import type { KeyedRecord } from './compaction.ts'
-import type { Asked } from './log-starts.ts'
-import type { Mirror } from './replicated-logs.ts'
+import { Compaction, isClosing, keyedRecords, type Remains } from './compaction.ts'
+import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 
-/** A batch as some replica stored it. */
-export interface StoredBatch {
-  readonly baseOffset: Offset
-  readonly lastOffset: Offset
-  readonly leaderEpoch: LeaderEpoch
-  readonly crc: number
-  readonly maxTimestampMs: number
-  readonly sizeBytes: number
-  readonly producerId: number
-  readonly producerEpoch: number
-  readonly baseSequence: number
-  readonly lastSequence: number
-  /** The numbers that clients have put into the records; null in internal topics. */
-  readonly values: readonly number[] | null
-  /** The records with their keys; empty if this cluster runs no cleaners. */
-  readonly keyed: readonly KeyedRecord[]
+/** A DeleteRecords request that a client has sent. */
+export interface Asked {
+  /** Records below this offset may be deleted. */
+  below: Offset
 }
 
 /** A simulation has fewer leader epochs, so that base offset and epoch fit into one number. */
@@ -174,8 +160,69 @@ export class CommittedLog {
   }
 }
 
+/** What a replica held before its log was compacted, or before its process died. */
+export interface Before {
+  readonly batches: readonly StoredBatch[]
+  readonly remains: ReadonlyMap<Offset, Remains>
+}
+
+export const noIncarnation = -1
+
+/** A replica's log as it was at the last look. */
+export class Mirror {
+  readonly nodeId: NodeId
+  readonly log: CommittedLog
+  incarnation = noIncarnation
+  batches: StoredBatch[] = []
+  /** What compaction has left of the batches that it changed, by base offset. */
+  remains = new Map<Offset, Remains>()
+  /** True if a compacted segment has replaced others since the last look. */
+  isCleaned = false
+  /** True if a new process has opened the log and its batches have not been read since. */
+  isOpened = false
+  /** True if records are missing in the middle of the log. */
+  hasGaps = false
+  /** What the mirror held before `forget`, until the next look has read the log again. */
+  before: Before | null = null
+  /** Where the log begins; -1: not looked at yet. */
+  start: Offset = -1
+  end: Offset = 0
+  highWatermark: Offset = 0
+  /** Up to this offset the log was compared with the committed one. */
+  verified: Offset = 0
+  /** True if bits of the records have flipped. The log must report this to every reader, or these checkers fail. */
+  isRotten = false
+
+  constructor(nodeId: NodeId, log: CommittedLog) {
+    this.nodeId = nodeId
+    this.log = log
+  }
+
+  rots(): void {
+    this.isRotten = true
+    if (this.log.compaction !== null) this.log.compaction.hasUnseen = true
+  }
+
+  /** Makes the next look read the log from its start. */
+  forget(): void {
+    this.before = { batches: this.batches, remains: this.remains }
+    this.batches = []
+    this.remains = new Map()
+    this.isCleaned = false
+    this.hasGaps = false
+    this.highWatermark = 0
+    this.verified = 0
+  }
+
+  /** The batch that holds `offset`. */
+  at(offset: Offset): StoredBatch | undefined {
+    const batch = this.batches[indexIn(this.batches, offset)]
+    return batch !== undefined && batch.baseOffset <= offset ? batch : undefined
+  }
+}
+
 /** The index of the first batch that ends at `offset` or later. */
-export function indexIn(batches: readonly StoredBatch[], offset: Offset): number {
+function indexIn(batches: readonly StoredBatch[], offset: Offset): number {
   let low = 0
   let high = batches.length
   while (low < high) {

@@ -1,15 +1,9 @@
 import type { Offset } from '@trimaran/common'
 import type { NodeView } from './cluster-view.ts'
-import type { StoredBatch } from './committed-log.ts'
+import type { StoredBatch } from './stored-batch.ts'
 import type { Remains } from './compaction.ts'
-import type { Mirror } from './replicated-logs.ts'
+import type { Before, Mirror } from './committed-log.ts'
 import { violated } from './violation.ts'
-
-/** What a replica held before its log was compacted, or before its process died. */
-export interface Before {
-  readonly batches: readonly StoredBatch[]
-  readonly remains: ReadonlyMap<Offset, Remains>
-}
 
 const holds = (
   remains: ReadonlyMap<Offset, Remains>,

@@ -1,17 +1,8 @@
 import type { Offset } from '@trimaran/common'
 import { crc32c, decodeBatch } from '@trimaran/protocol'
 import type { BatchHeader, DecodedRecord } from '@trimaran/protocol'
-import type { StoredBatch } from './committed-log.ts'
+import type { KeyedRecord, StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
-
-/** A record as compaction sees it. */
-export interface KeyedRecord {
-  readonly offset: Offset
-  readonly key: string | null
-  readonly isTombstone: boolean
-  /** A hash of the whole record, by which copies are compared. */
-  readonly print: number
-}
 
 /** What compaction has left of a batch. */
 export interface Remains {

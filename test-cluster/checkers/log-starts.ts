@@ -2,15 +2,9 @@ import type { NodeId, Offset } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
-import type { CommittedLog, StoredBatch } from './committed-log.ts'
-import type { Mirror } from './replicated-logs.ts'
+import type { Asked, CommittedLog, Mirror } from './committed-log.ts'
+import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
-
-/** A DeleteRecords request that a client has sent. */
-export interface Asked {
-  /** Records below this offset may be deleted. */
-  below: Offset
-}
 
 /**
  * P14: a log begins at 0 until records are deleted or expire. Whatever is gone from its front was committed, and either

@@ -3,68 +3,11 @@ import type { NodeId, Offset, TopicId } from '@trimaran/common'
 import { batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import type { DecodedRecord } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
-import { CommittedLog, indexIn } from './committed-log.ts'
-import type { StoredBatch } from './committed-log.ts'
+import { CommittedLog, Mirror, noIncarnation } from './committed-log.ts'
+import type { StoredBatch } from './stored-batch.ts'
 import { checkRemains, noteExpired } from './compacted-replicas.ts'
-import type { Before } from './compacted-replicas.ts'
-import type { Remains } from './compaction.ts'
 import { LogStarts } from './log-starts.ts'
 import { violated } from './violation.ts'
-
-const noIncarnation = -1
-
-/** A replica's log as it was at the last look. */
-export class Mirror {
-  readonly nodeId: NodeId
-  readonly log: CommittedLog
-  incarnation = noIncarnation
-  batches: StoredBatch[] = []
-  /** What compaction has left of the batches that it changed, by base offset. */
-  remains = new Map<Offset, Remains>()
-  /** True if a compacted segment has replaced others since the last look. */
-  isCleaned = false
-  /** True if a new process has opened the log and its batches have not been read since. */
-  isOpened = false
-  /** True if records are missing in the middle of the log. */
-  hasGaps = false
-  /** What the mirror held before `forget`, until the next look has read the log again. */
-  before: Before | null = null
-  /** Where the log begins; -1: not looked at yet. */
-  start: Offset = -1
-  end: Offset = 0
-  highWatermark: Offset = 0
-  /** Up to this offset the log was compared with the committed one. */
-  verified: Offset = 0
-  /** True if bits of the records have flipped. The log must report this to every reader, or these checkers fail. */
-  isRotten = false
-
-  constructor(nodeId: NodeId, log: CommittedLog) {
-    this.nodeId = nodeId
-    this.log = log
-  }
-
-  rots(): void {
-    this.isRotten = true
-    if (this.log.compaction !== null) this.log.compaction.hasUnseen = true
-  }
-
-  /** Makes the next look read the log from its start. */
-  forget(): void {
-    this.before = { batches: this.batches, remains: this.remains }
-    this.batches = []
-    this.remains = new Map()
-    this.isCleaned = false
-    this.hasGaps = false
-    this.highWatermark = 0
-    this.verified = 0
-  }
-
-  /** The batch that holds `offset`. */
-  at(offset: Offset): StoredBatch | undefined {
-    const batch = this.batches[indexIn(this.batches, offset)]
-    return batch !== undefined && batch.baseOffset <= offset ? batch : undefined
-  }
-}
 
 /** The size of one read of a log. */
 const scanBytes = 1024 * 1024
