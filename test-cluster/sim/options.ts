@@ -27,9 +27,9 @@ export interface RunOptions {
 export const usage = `Simulates the whole cluster, seed by seed.
 
   node test-cluster/sim/main.ts --seeds 500 [--from 1]   so many seeds, beginning with this one
-  node test-cluster/sim/main.ts --seed 7 [--trace]       one seed, told in full; the same one is always the same
+  node test-cluster/sim/main.ts --seed 7 [--trace]       one seed, reported in full; a seed always runs the same way
 
-  node test-cluster/sim/main.ts --seed 7 --shrink        the least of it that still fails, as a scenario in regressions/
+  node test-cluster/sim/main.ts --seed 7 --shrink        its smallest part that still fails, as a scenario in regressions/
   node test-cluster/sim/main.ts --replay FILE [--trace]  a scenario
 
   --nodes N      brokers (3), of which up to three are controllers
@@ -37,8 +37,8 @@ export const usage = `Simulates the whole cluster, seed by seed.
   --workers N    processes (2)
   --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
                  ${bugNames.join(' ')}
-  --bank         how many seeds each of them takes (all, or --bug NAME; at most 2000 of 6 s with faults): written to
-                 bug-bank.json and to the table in TRACK-RECORD.md; --missing: only those that are not noticed there
+  --bank         finds the first seed that notices each bug (or --bug NAME; at most 2000 seeds of 6 s) and stores it
+                 in bug-bank.json; with --missing, only for bugs that have no seed there
   --marks        fails if a situation of marks.ts was not met
   --json         the summary as JSON
 

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import type { RunOptions } from '../options.ts'
 import type { Failure } from '../simulation.ts'
 import { SimulatorProcess } from '../simulator-process.ts'
-import { type BugName, bugNames, mutations } from './mutations.ts'
+import { type BugName, bugNames } from './mutations.ts'
 
 /** What it took to notice a bug. */
 export interface Finding {
@@ -23,7 +23,6 @@ export interface Bank {
 }
 
 const bankUrl = new URL('../bug-bank.json', import.meta.url)
-const recordUrl = new URL('../../TRACK-RECORD.md', import.meta.url)
 const messageMax = 160
 
 export const readBank = (): Bank => JSON.parse(readFileSync(bankUrl, 'utf8')) as Bank
@@ -52,11 +51,11 @@ export async function find(
 }
 
 /**
- * Looks for the seeds of all bugs, of one, or of those that are missing. Writes the bank and its table after each bug.
+ * Looks for the seeds of all bugs, of one, or of those that are missing. Writes the bank after each bug.
  */
 export async function renewBank(options: RunOptions, say: (line: string) => void): Promise<number> {
   const stored = (): Map<BugName, Finding> =>
-    new Map(storedFindings().map(finding => [finding.bug, finding]))
+    new Map(readBank().findings.map(finding => [finding.bug, finding]))
   const before = stored()
   const isMissing = (bug: BugName): boolean => (before.get(bug)?.seeds ?? null) === null
   const left = bugNames.filter(
@@ -80,39 +79,7 @@ export async function renewBank(options: RunOptions, say: (line: string) => void
   return unnoticed > 0 ? 1 : 0
 }
 
-function storedFindings(): readonly Finding[] {
-  try {
-    return readBank().findings
-  } catch {
-    return []
-  }
-}
-
 function writeBank(found: ReadonlyMap<BugName, Finding>): void {
   const bank: Bank = { findings: bugNames.flatMap(bug => found.get(bug) ?? []) }
   writeFileSync(bankUrl, `${JSON.stringify(bank, null, 2)}\n`)
-  const record = readFileSync(recordUrl, 'utf8')
-  writeFileSync(recordUrl, withTable(record, tableOf(bank)))
-}
-
-const begin = '<!-- bug bank: begin -->'
-const end = '<!-- bug bank: end -->'
-
-function withTable(text: string, table: string): string {
-  const from = text.indexOf(begin)
-  const to = text.indexOf(end)
-  if (from < 0 || to < from) throw new Error(`TRACK-RECORD.md has no ${begin} … ${end}`)
-  return `${text.slice(0, from)}${begin}\n\n${table}\n\n${text.slice(to)}`
-}
-
-function tableOf({ findings }: Bank): string {
-  const rows = findings.map(
-    ({ bug, seeds, noticedBy: check }) =>
-      `| ${mutations[bug].row ?? ''} | \`${bug}\` | ${mutations[bug].rule} | ${seeds ?? 'not noticed'} | ${check ?? ''} |`,
-  )
-  return [
-    '| row | bug | what is done wrong | seeds | noticed by |',
-    '|---|---|---|---|---|',
-    ...rows,
-  ].join('\n')
 }
