@@ -14,7 +14,7 @@ const ofCompaction: ReadonlySet<string> = new Set([
 
 /**
  * Runs the checks of `trimaran chaos` on a history and throws the first anomaly as a Violation. `logs` has what was
- * committed, or is null if nobody knows it.
+ * committed, or is null if that is unknown.
  */
 export function checkHistory(history: History, logs: ReplicatedLogs | null = null): void {
   const logOf = (name: string): CommittedLog | undefined => {

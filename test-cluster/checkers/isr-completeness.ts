@@ -41,7 +41,7 @@ function checkPartition({
     const mirror = log.mirrors.get(id)
     if (mirror === undefined || mirror.incarnation !== node.incarnation) continue
     const replica = node.replica(log.topicId, log.partition)
-    // A replica whose disk has failed serves nobody, and its log cannot be read.
+    // A replica whose disk has failed serves no request, and its log cannot be read.
     if (replica === undefined || replica.failure !== null) continue
     const role = known.isr.includes(id) ? 'ISR' : 'ELR'
     if (mirror.end < log.end) {

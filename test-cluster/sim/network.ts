@@ -72,7 +72,7 @@ class End {
   readonly incarnation: number
   isOpen = true
   peer!: End
-  /** Towards the other side. */
+  /** The pipe that leads to the other side. */
   out!: Pipe
   heardUs = 0
   /** At the side that has dialled: called with the first answer of the other side. */

@@ -68,7 +68,7 @@ test('a seed is the same every time, also in a process that has done nothing els
   expect(Number.parseInt(hash, 16)).toBe(first.hash)
 })
 
-test('what comes during a pause waits in its order, even when the pause is made longer', () => {
+test('events during a pause wait in their order, even when the pause is made longer', () => {
   const world = new World(new Prng(1))
   const node = new Owner(1)
   const came: string[] = []

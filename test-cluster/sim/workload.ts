@@ -176,7 +176,7 @@ export class Workload {
 
   /**
    * The number of replicas that a reassignment has to leave, so that a damaged replica can be replaced. If there were
-   * just min.insync.replicas of them, the damaged one would stay in the ELR: nobody else could join the ISR, and the
+   * just min.insync.replicas of them, the damaged one would stay in the ELR: no other replica could join the ISR, and the
    * controller must be able to count on the members of the ELR.
    */
   get #replicasKept(): number {
@@ -206,7 +206,7 @@ export class Workload {
   }
 
   #deleteRecords(): Promise<void> {
-    const client = this.#client('deleter', streams.deleter)
+    const client = new KafkaClient(this.#shared, 'deleter', this.#random.fork(92))
     return new RecordDeleter(client, this.topics).run()
   }
 

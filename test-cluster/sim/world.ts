@@ -40,7 +40,7 @@ const runPromiseJobs = (process as unknown as { _tickCallback: () => void })._ti
 
 /**
  * Virtual time: one heap of events in whole microseconds; time moves only when an event is taken. An event belongs to an
- * owner in one of its lives. All promises that an event settles run to their end before the next event.
+ * owner in one of its incarnations. All promises that an event settles run to their end before the next event.
  */
 export class World {
   nowUs = 0

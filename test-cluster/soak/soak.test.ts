@@ -41,11 +41,11 @@ test.each([
   expect(durationMsOf(text)).toBe(ms)
 })
 
-test.each([['0h'], ['2'], ['h'], ['-1m'], ['1d'], ['']])('--for %s is no time', text => {
+test.each([['0h'], ['2'], ['h'], ['-1m'], ['1d'], ['']])('--for %s is refused', text => {
   expect(() => durationMsOf(text)).toThrow(UsageError)
 })
 
-test('what cannot be meant is wrong usage', () => {
+test('invalid options are a usage error', () => {
   expect(() => parseOptions(['--port', 'x'])).toThrow(UsageError)
   expect(() => parseOptions(['--forever'])).toThrow(UsageError)
   expect(() => parseOptions(['--bug', 'none'])).toThrow(UsageError)
@@ -64,7 +64,7 @@ async function soaked(turns: readonly Turn[], durationMs = 60_000) {
   return { finding, said, directory }
 }
 
-test('it goes on until the time is over, and leaves nothing of what was kept', async () => {
+test('a soak goes on until its time is over, and removes the files of runs that passed', async () => {
   const three = [turn('one', ''), turn('two', ''), turn('three', '')]
   const all = await soaked(three)
   expect(all.finding).toBe(null)
@@ -73,7 +73,7 @@ test('it goes on until the time is over, and leaves nothing of what was kept', a
   expect((await soaked(three, 0)).said.at(-1)).toContain(' 1 turn, nothing found')
 })
 
-test('it stops at the first violation, says how to run it again, and keeps its evidence', async () => {
+test('a soak stops at the first violation, says how to run it again, and keeps its evidence', async () => {
   const breaks =
     "require('fs').writeFileSync(process.env.TMPDIR + '/data', 'x'); console.log('why'); process.exit(129)"
   const { finding, directory } = await soaked([
@@ -116,7 +116,7 @@ test('a run that must lose and does not is a finding', async () => {
   expect((await soaked([turn('none', keeps, 'lost')])).finding).toContain('no loss was found')
 })
 
-test('pnpm soak stops at a rule that the simulator breaks on purpose', async () => {
+test('npm run soak stops at a rule that the simulator breaks on purpose', async () => {
   const directory = join(scratch, 'bug')
   const args = ['--for', '1s', '--seed', '1', '--bug', 'doubleVote', '--dir', directory]
   const { code, stdout } = await run(process.execPath, [

@@ -133,7 +133,7 @@ function tail(place: string): string {
   return lines.slice(-lastLines).join('\n')
 }
 
-/** hh:mm:ss */
+/** Formats a time as hh:mm:ss. */
 function clock(ms: number): string {
   const seconds = Math.floor(ms / 1000)
   const parts = [seconds / 3600, (seconds / 60) % 60, seconds % 60]

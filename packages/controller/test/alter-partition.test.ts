@@ -19,7 +19,7 @@ test('the leader shrinks and grows its ISR; every change raises the partition ep
   })
 })
 
-test('an ISR that is already so changes nothing', async () => {
+test('a request for the present ISR changes nothing', async () => {
   const cluster = await orders()
   const end = cluster.log.nextOffset
   expect(await cluster.alterIsr('orders', [1, 2, 3])).toBe('NONE')
@@ -159,7 +159,7 @@ test('the last replica standing that restarts uncleanly gives way to an eligible
   expect(cluster.describe('orders')).toBe('2/2')
 })
 
-test('of those that all stopped uncleanly the one leads that has most, when all are back', async () => {
+test('if all replicas stopped uncleanly, the longest log leads when all are back', async () => {
   for (const [first, second, leader] of [
     [100, 100, 1],
     [100, 101, 2],
@@ -177,7 +177,7 @@ test('of those that all stopped uncleanly the one leads that has most, when all 
   }
 })
 
-test('a newer epoch is more than a longer log', async () => {
+test('a log with a newer epoch is preferred to a longer one', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2)
   await cluster.report(1, { latestEpoch: 3, logEndOffset: 500 })
@@ -185,7 +185,7 @@ test('a newer epoch is more than a longer log', async () => {
   expect(cluster.describe('orders')).toBe('2/2 last 1')
 })
 
-test('a log whose records are all deleted is more than one that ends before them', async () => {
+test('a log whose records are all deleted is preferred to one that ends before them', async () => {
   const everythingDeleted = { latestEpoch: -1, logStartOffset: 121, logEndOffset: 121 }
   for (const [second, leader] of [
     [81, 1],
@@ -199,7 +199,7 @@ test('a log whose records are all deleted is more than one that ends before them
   }
 })
 
-test('what a broker had in an earlier life says nothing of what it has now', async () => {
+test('the report of a former incarnation does not count in an election', async () => {
   const cluster = await oneGaveWay()
   await cluster.report(1)
   await cluster.start(1)
@@ -210,7 +210,7 @@ test('what a broker had in an earlier life says nothing of what it has now', asy
   expect(cluster.describe('orders')).toBe('2/2 last 1')
 })
 
-test('who finds its log damaged gives the partition back to who has less (KIP-966)', async () => {
+test('a leader that finds its log damaged gives way to a replica with a shorter log (KIP-966)', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2)
   await cluster.report(1, { logEndOffset: 90 })
@@ -224,7 +224,7 @@ test('who finds its log damaged gives the partition back to who has less (KIP-96
 
 const nothing = { latestEpoch: -1, logEndOffset: 0 }
 
-test('whoever had all and has nothing waits for every replica, and the best leads', async () => {
+test('if the last complete replica comes back empty, the election waits for all replicas and takes the best', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2, 3]])
   for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
@@ -240,7 +240,7 @@ test('whoever had all and has nothing waits for every replica, and the best lead
   expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
-test('an empty disk in the place of the last whole replica leads only if nobody has anything', async () => {
+test('an empty disk in the place of the last complete replica leads only if no replica has records', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('orders', [[1, 2]])
   await cluster.topic('quiet', [[1, 2]])
@@ -285,7 +285,7 @@ test('an unclean election takes the best copy that is up', async () => {
   expect(cluster.describe('orders')).toBe('2/2 recovering')
 })
 
-test('after all have died together whoever lost nothing leads, and whoever lost its disk does not', async () => {
+test('after all brokers have died together, one that lost nothing leads, and not one that lost its disk', async () => {
   const before = await TestCluster.of([1, 2, 3])
   await before.topic('orders', [[1, 2, 3]])
   const previousBrokerEpochs = { 2: before.epoch(2), 3: before.epoch(3) }
@@ -321,7 +321,7 @@ test('a leader that a new controller has not heard of yet leads again with its f
   expect(cluster.describe('orders')).toBe('1/1')
 })
 
-test('nobody is given a partition back who is gone for good', async () => {
+test('a partition never goes back to a broker that is gone for good', async () => {
   const cluster = await oneGaveWay()
   await cluster.start(2)
   await cluster.report(1)
@@ -334,7 +334,7 @@ test('nobody is given a partition back who is gone for good', async () => {
   expect(cluster.describe('orders')).toBe('-1/2 last 2')
 })
 
-test('a clean stop keeps what a replica was', async () => {
+test('a replica stays eligible across a clean stop', async () => {
   const cluster = await orders(2)
   for (const brokerId of [3, 2]) cluster.kill(brokerId)
   const epoch = cluster.epoch(1)
@@ -373,7 +373,7 @@ test('a leader that asks for an ISR without itself has lost its log: another one
   expect(cluster.partition('orders', 0)).toMatchObject({ leader: 2, leaderEpoch: 1, isr: [2, 3] })
 })
 
-test('what a lost log had is nobody’s any more: its broker is not eligible, whoever was eligible leads', async () => {
+test('a replica that has lost its log is not eligible, and a member of the ELR leads', async () => {
   const cluster = await orders(2)
   await cluster.alterIsr('orders', [1])
   expect(cluster.partition('orders', 0)).toMatchObject({ isr: [1], elr: [2, 3] })
@@ -388,7 +388,7 @@ test('the last member of an ISR stays in it even if it has lost its log, but lea
   expect(cluster.partition('orders', 0)).toMatchObject({ leader: -1, isr: [1] })
 })
 
-test('a follower that has lost its log leaves ISR and ELR, and whoever is no replica changes nothing', async () => {
+test('a follower that has lost its log leaves ISR and ELR, and a broker without a replica changes nothing', async () => {
   const cluster = await orders(2)
   expect(await cluster.alterIsr('orders', [1, 2], { brokerId: 3 })).toBe('NONE')
   expect(cluster.partition('orders', 0)).toMatchObject({ leader: 1, leaderEpoch: 0, isr: [1, 2] })

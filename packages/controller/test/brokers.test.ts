@@ -43,7 +43,7 @@ test('another process under the id of a living broker is refused until that one 
   expect(gone.errorCode).toBe(0)
 })
 
-test('a broker that is registered and fenced, but heard of, is refused a twin too', async () => {
+test('a second process is refused even if the living broker with its id is fenced', async () => {
   const cluster = await TestCluster.of([])
   await cluster.ask('registerBroker', cluster.registration(1))
   const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
@@ -63,7 +63,7 @@ test('a broker that is started again on its own data directory need not wait for
   )
 })
 
-test('after a crash of all nodes brokers need not wait for sessions that their dead selves were granted', async () => {
+test('after a crash of all nodes brokers need not wait for sessions that their former incarnations were granted', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('orders', [[1, 2]])
   const next = new TestCluster({ after: cluster })
@@ -145,7 +145,7 @@ test('a silent broker is fenced when its session ends, and its partitions get ot
   expect(cluster.partition('orders', 1)).toMatchObject({ leaderEpoch: 0, partitionEpoch: 1 })
 })
 
-test('brokers whose sessions end at once stay in sync with each other: nobody went on without the rest', async () => {
+test('brokers whose sessions end at once all stay in the ISR', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2, 3]])
   await cluster.topic('pairs', [[1, 2]])
@@ -176,7 +176,7 @@ test('a broker that was fenced by mistake is back with its next heartbeat', asyn
   expect(cluster.partition('orders', 0).leaderEpoch).toBe(2)
 })
 
-test('a controller that stood still fences nobody for its own silence', async () => {
+test('a controller that stood still fences no broker for its own silence', async () => {
   const cluster = await TestCluster.of([1, 2])
   cluster.clock.nowMs += 20_000
   cluster.clock.advance(0)

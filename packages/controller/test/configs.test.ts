@@ -124,7 +124,7 @@ test('validation alone, a repeated resource and an equal value change nothing', 
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-test('a voter without the broker role has a configuration, too; a node that nobody knows has none', async () => {
+test('a voter without the broker role has a configuration, too; an unknown node has none', async () => {
   const cluster = await TestCluster.of([1], { config: { describeQuorum: () => quorumOf(7) } })
   const threads = 'log.cleaner.threads set 2'
   const resources = [resource('broker:7', threads), resource('broker:8', threads)]

@@ -103,7 +103,7 @@ test('a new controller gives every unfenced broker a full session', async () => 
   expect(next.image.brokers.get(1)?.fenced).toBe(true)
 })
 
-test('a new controller fences what it already knows to be gone as soon as the others have greeted it', async () => {
+test('a new controller fences brokers that it knows to be gone as soon as it has heard the others', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('orders', [[1, 2]])
   cluster.controller.resign()
@@ -118,7 +118,7 @@ test('a new controller fences what it already knows to be gone as soon as the ot
   expect(next.image.brokers.get(2)?.fenced).toBe(false)
 })
 
-test('a new controller does not wait long for who says nothing', async () => {
+test('a new controller does not wait long for a silent broker', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2, 3]])
   cluster.controller.resign()
@@ -134,7 +134,7 @@ test('a new controller does not wait long for who says nothing', async () => {
   expect(next.describe('orders')).toBe('3/3')
 })
 
-test('a new controller elects what its own configuration allows', async () => {
+test('a new controller holds the elections that its own configuration allows', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('orders', [[1, 2]])
   cluster.kill(2)
@@ -178,7 +178,7 @@ function recordsByTurn(cluster: TestCluster): number[] {
   }
 }
 
-test('what a broker takes with it is cut into turns and entries, and the cluster is sound after each', async () => {
+test('fencing a broker with many partitions is cut into turns and entries, and the cluster is sound after each', async () => {
   const cluster = await largeCluster()
   const entries = cluster.log.entries.length
   cluster.log.appended = []
@@ -199,7 +199,7 @@ test('what a broker takes with it is cut into turns and entries, and the cluster
   expect(cluster.image.brokers.get(1)?.fenced).toBe(true)
 })
 
-test('what a broker leads goes to others before what it follows', async () => {
+test('a fenced broker loses its leaderships before it leaves other ISRs', async () => {
   const cluster = await largeCluster()
   await cluster.topic('led', [[2, 1]])
   cluster.log.appended = []
@@ -243,7 +243,7 @@ test('a broker that returns is elected in turns; a new controller goes on with w
   expect(next.partition('b', 1_199)).toMatchObject({ leader: 2 })
 })
 
-test('what was left to do about a broker does not concern its next incarnation', async () => {
+test('an unfinished change for a broker does not affect its next incarnation', async () => {
   const cluster = await largeCluster()
   cluster.controller.peerGone(1)
   cluster.commit()
@@ -259,7 +259,7 @@ test('what was left to do about a broker does not concern its next incarnation',
   expect(cluster.image.brokers.get(1)).toMatchObject({ epoch: brokerEpoch, fenced: false })
 })
 
-test('the quorum is described by whoever knows it', async () => {
+test('the controller passes on the description of the quorum', async () => {
   const cluster = await TestCluster.of([])
   expect(await cluster.ask('describeQuorum', {})).toMatchObject({ errorCode: 0, leaderId: 1 })
 })
@@ -332,7 +332,7 @@ test('a change of voters that cannot begin says why in the words of Kafka, at on
   }
 })
 
-test('a change of voters that makes no sense reaches no quorum', async () => {
+test('an invalid change of voters does not reach the quorum', async () => {
   const cluster = await TestCluster.of([], {
     config: {
       changeVoters: () => {
@@ -348,7 +348,7 @@ test('a change of voters that makes no sense reaches no quorum', async () => {
   expect(await codeOf({ directoryId: 'AAAAAAAAAAAAAAAAAAAAAA' })).toBe(errorCodes.INVALID_REQUEST)
 })
 
-test('metrics count what is there', async () => {
+test('metrics count brokers, topics and partitions', async () => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [
     [1, 2],

@@ -35,7 +35,7 @@ test('the preferred leader is elected on request', async () => {
   ])
 })
 
-test('without names, all partitions are looked at that need it', async () => {
+test('a request that names no partitions covers all that need an election', async () => {
   const cluster = await shaken()
   expect(await elect(cluster, 'preferred', null)).toEqual([
     expect.stringMatching(/^(?:orders-0 NONE|alone-0 PREFERRED_LEADER_NOT_AVAILABLE)$/),
@@ -54,7 +54,7 @@ test.each([
   expect(await elect(await shaken(), kind, partitions)).toEqual([wanted])
 })
 
-test('an unclean election takes what is up, and says so', async () => {
+test('an unclean election takes a live replica, and is reported as unclean', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('orders', [[1, 2]])
   cluster.kill(2)

@@ -233,7 +233,7 @@ async function happenRarely(cluster: TestCluster, random: Prng, name: string): P
   if (random.chance(1, 4)) await cluster.ask('unregisterBroker', { brokerId: random.between(1, 4) })
 }
 
-test('whatever happens, the rules hold after every entry, and every node has the same picture', async () => {
+test('whatever happens, the rules hold after every entry, and every node has the same image', async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const random = new Prng(seed)
     let cluster = await TestCluster.of([1, 2, 3], { seed })
@@ -268,7 +268,7 @@ test('whatever happens, the rules hold after every entry, and every node has the
   }
 })
 
-test('every hop that nodes are told is in the tables', async () => {
+test('every change of state that nodes see is in the tables of legal transitions', async () => {
   for (let seed = 100; seed <= 110; seed++) {
     const random = new Prng(seed)
     const cluster = await TestCluster.of([1, 2, 3], { seed })

@@ -70,7 +70,7 @@ test.each([
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-test('what does not exist is told, and what is named twice is not done at all', async () => {
+test('a partition that does not exist or is named twice is refused', async () => {
   const cluster = await orders()
   const asked = [
     { topic: 'nothing', partition: 0, replicas: [1] },
@@ -91,7 +91,7 @@ test('what does not exist is told, and what is named twice is not done at all', 
   expect(cluster.describeReplicas('orders')).toBe('1,2,3 1/1,2,3')
 })
 
-test('the replication factor can be held, counted as it is when what is under way is done', async () => {
+test('a request can forbid another replication factor than that of the current target', async () => {
   const cluster = await orders()
   const held = { allowReplicationFactorChange: false }
   expect(await cluster.reassign('orders', [4, 5], held)).toBe('INVALID_REPLICATION_FACTOR')
@@ -100,7 +100,7 @@ test('the replication factor can be held, counted as it is when what is under wa
   expect(await cluster.reassign('orders', [1, 2, 5], held)).toBe('NONE')
 })
 
-test('cancelled, it is as before, and who was being added is out', async () => {
+test('cancelling restores the original replicas and removes the added ones', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4, 5, 1])
   await cluster.alterIsr('orders', [1, 2, 3, 4])
@@ -110,7 +110,7 @@ test('cancelled, it is as before, and who was being added is out', async () => {
   expect(await cluster.reassign('orders', null)).toBe('NO_REASSIGNMENT_IN_PROGRESS')
 })
 
-test('cancelled while a new replica leads, an original one leads again', async () => {
+test('cancelling while a new replica leads makes an original one the leader again', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4, 5])
   await cluster.alterIsr('orders', [1, 2, 3, 4])
@@ -149,7 +149,7 @@ test('only new replicas are in sync: an eligible original one has everything, to
   expect(cluster.describe('orders')).toBe('3/3')
 })
 
-test('another target on the way: nobody leaves before it is reached, and the way back is to the first', async () => {
+test('a changed target removes no replica until it is reached, and cancelling restores the original replicas', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [1, 2, 4])
   await cluster.reassign('orders', [1, 2, 5])
@@ -163,14 +163,14 @@ test('another target on the way: nobody leaves before it is reached, and the way
   expect(cluster.describeReplicas('orders')).toBe('1,2,3,4 1/1,2,3,4')
 })
 
-test('the target may be what it was: then it is done at once', async () => {
+test('a reassignment back to the original replicas is done at once', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4])
   expect(await cluster.reassign('orders', [1, 2, 3])).toBe('NONE')
   expect(cluster.describeReplicas('orders')).toBe('1,2,3 1/1,2,3')
 })
 
-test('anybody in it may die: the leader, one that joins, one that leaves', async () => {
+test('a reassignment survives the death of the leader, of a joining and of a leaving replica', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4, 5])
   cluster.kill(1)
@@ -185,7 +185,7 @@ test('anybody in it may die: the leader, one that joins, one that leaves', async
   expect(cluster.describeReplicas('orders')).toBe('4,5 4/5,4')
 })
 
-test('the controller may die: its successor completes it', async () => {
+test('the next controller completes a reassignment if the controller dies', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [1, 4])
   cluster.controller.resign()
@@ -213,7 +213,7 @@ test('a partition that waits for the eligible leader replica of its target is do
   expect(cluster.describeReplicas('orders')).toBe('2 2/2')
 })
 
-test('an unclean leader is rather one that was there than one that is being added', async () => {
+test('an unclean election prefers an original replica to one that is being added', async () => {
   const cluster = await orders({ 'unclean.leader.election.enable': 'true' })
   await cluster.alterIsr('orders', [1])
   await cluster.reassign('orders', [4, 2])
@@ -221,7 +221,7 @@ test('an unclean leader is rather one that was there than one that is being adde
   expect(cluster.describe('orders')).toBe('2/2 recovering')
 })
 
-test('a topic that is deleted on the way is deleted from everybody in it', async () => {
+test('a topic that is deleted during a reassignment is deleted from old and new replicas', async () => {
   const cluster = await orders()
   await cluster.reassign('orders', [4])
   const topicId = must(cluster.image.topicsByName.get('orders'), 'orders').id

@@ -115,7 +115,7 @@ test('a quorum of one leads at once and commits what it is given', () => {
   ])
 })
 
-test('what is committed at once is told in turns of a bounded size, and nothing overtakes it', () => {
+test('a large commit reaches the listener in bounded parts, and no notice overtakes it', () => {
   const perTurn = 2 * (entryOverheadBytes + 1)
   const { clock, told, driver } = rig({ committedBytesPerTurn: perTurn })
   clock.advance(150)
@@ -133,7 +133,7 @@ test('what is committed at once is told in turns of a bounded size, and nothing 
   ])
 })
 
-test('a stopped driver tells nothing of what it had put off', () => {
+test('a stopped driver drops the notices that it had put off', () => {
   const { clock, told, driver } = rig({ committedBytesPerTurn: 1 })
   clock.advance(150)
   driver.propose(['a', 'b', 'c'].map(encode))
@@ -143,7 +143,7 @@ test('a stopped driver tells nothing of what it had put off', () => {
   expect(told).toHaveLength(before)
 })
 
-test('a listener that proposes while it is told hears everything once and in order', () => {
+test('a listener that proposes from a callback gets every notice once and in order', () => {
   const { clock, told, driver } = rig({
     onTold: (made, line) => {
       if (line === 'leading 1') made.driver.propose([encode('x')])
@@ -161,7 +161,7 @@ test('a listener that proposes while it is told hears everything once and in ord
   ])
 })
 
-test('a restart tells the snapshot first, and the entries after it once they are known committed', () => {
+test('after a restart the listener gets the snapshot first, and the entries after it once they are known committed', () => {
   const first = rig()
   first.clock.advance(150)
   first.driver.propose([encode('a')])
@@ -184,7 +184,7 @@ test('a restart tells the snapshot first, and the entries after it once they are
   ])
 })
 
-test('what claims a write leaves only when that write is durable, in order', () => {
+test('a message that relies on a write leaves only when that write is durable, in order', () => {
   const waiting: (() => void)[] = []
   const made = rig({
     voters: [1, 2, 3],
@@ -237,7 +237,7 @@ test('resigning resolves when another leads', async () => {
   expect(made.driver.status).toMatchObject({ role: 'follower', leaderId: 2 })
 })
 
-test('resigning resolves after the election timeout when nobody takes over, and on stop', async () => {
+test('resigning resolves after the election timeout when no node takes over, and on stop', async () => {
   const made = rig({ voters: [1, 2, 3] })
   lead(made)
   const resigning = made.driver.resign()

@@ -109,7 +109,7 @@ test('a log after truncations, dropped prefixes and appends answers as a plain a
   }
 })
 
-test('a read stops at its bytes but brings one entry at least', () => {
+test('a read stops at its byte limit, but returns at least one entry', () => {
   const log = new LogView(null, [entry(1, 100), entry(1, 100), entry(1, 100)])
   expect(log.read(0, 3, 1)).toHaveLength(1)
   expect(log.read(0, 3, 264)).toHaveLength(2)

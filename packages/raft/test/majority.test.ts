@@ -13,7 +13,7 @@ test('the offset that a majority reached is the largest that more than half are 
   }
 })
 
-test('nobody has no majority', () => {
+test('an empty set of voters reaches no offset', () => {
   expect(majorityReached([])).toBe(Number.NEGATIVE_INFINITY)
   expect([1, 2, 3, 4, 5].map(majorityOf)).toEqual([1, 2, 2, 3, 3])
 })

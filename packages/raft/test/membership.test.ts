@@ -30,7 +30,7 @@ test('the leader writes down the disk of each voter, once', () => {
   expect([2, 3].map(id => directories(lab, id))).toEqual([directories(lab, 1), directories(lab, 1)])
 })
 
-test('what a voter with a lost disk says it has does not commit anything', () => {
+test('the fetches of a voter with a lost disk commit nothing', () => {
   const lab = cluster()
   lab.passes = cutOff(2, 3)
   lab.wipe(2)
@@ -56,7 +56,7 @@ test('what a voter with a lost disk says it has does not commit anything', () =>
   expect(lab.state(1).highWatermark).toBe(before)
 })
 
-test('the vote of a voter with a lost disk elects nobody (R16)', () => {
+test('the vote of a voter with a lost disk does not count (R16)', () => {
   const lab = cluster()
   lab.passes = cutOff(3)
   lab.propose(1, 'a')
@@ -134,7 +134,7 @@ test('a voter that was removed on purpose stays out, whatever disk it comes with
   expect(lab.leaders()).toEqual([])
 })
 
-test('who may come back by itself is in the log, snapshots included', () => {
+test('the log and its snapshots name the voters that may come back by themselves', () => {
   const lab = cluster()
   const isOut = (): boolean => lab.state(1).voters.current.length === 2
   lab.passes = ({ from }) => from !== 2 || !isOut()
@@ -204,7 +204,7 @@ test('a voter that was added and loses its disk comes back by itself, though no 
   expect(lab.state(4).isVoter).toBe(true)
 })
 
-test('what cannot begin says why', () => {
+test('a refused change of the voters has a reason', () => {
   const lab = new Lab({ voters: [1, 2, 3], observers: [4, 5] })
   expect(lab.add(1, 4)).toBe('notLeading')
   lab.run(500)
@@ -280,7 +280,7 @@ test('a leader that removes itself leads until that is committed, and not a mome
   expect(lab.drawLog(1)).toContain(':a')
 })
 
-test('a leader that dies with its own removal uncommitted may lead again: nobody else can', () => {
+test('a leader that dies with its own removal uncommitted may lead again, since no other node can', () => {
   const lab = new Lab({ voters: [1, 2] })
   lab.run(500)
   expect(lab.leaders()).toEqual([1])

@@ -159,7 +159,7 @@ test('a vote leaves only once it is durable, and a restart does not forget it', 
   ])
 })
 
-test('a candidate whose disk is another than the voter set names gets no vote', () => {
+test('a candidate gets no vote if the voter set names another disk for it', () => {
   const lab = quietCluster()
   const voters = [
     { nodeId: 2, directoryId: 'the-lost-disk', host: 'node-2', port: 9093 },
@@ -402,7 +402,7 @@ test('a leader without a majority resigns after one and a half fetch timeouts, a
   expect(lab.drawLog(1)).not.toContain('too late')
 })
 
-test('a message of a newer epoch deposes a leader, and those who wait on it hear so', () => {
+test('a message of a newer epoch deposes a leader, which answers its parked fetches', () => {
   const lab = quietCluster()
   lab.deliver({ from: 3, to: 1, message: { kind: 'beginQuorumEpoch', epoch: 9 } })
   expect(lab.state(1).leaderId).toBe(3)
@@ -447,7 +447,7 @@ test('a voter set takes effect when appended and reverts when truncated', () => 
   expect(lab.state(3).peers).toEqual([1, 2])
 })
 
-test('a fetch response holds its bytes of payload at most, but one entry at least', () => {
+test('a fetch response keeps to its byte limit, but holds at least one entry', () => {
   const lab = quietCluster({ limits: { fetchResponseBytesMax: 100 } })
   lab.passes = isolate(3)
   lab.propose(1, 'x'.repeat(200), 'y'.repeat(30), 'z')
@@ -461,7 +461,7 @@ test('a fetch response holds its bytes of payload at most, but one entry at leas
   expect(lab.state(3).log.endOffset).toBe(5)
 })
 
-test('replicas beyond the bound make room by the longest silent observer', () => {
+test('at its limit of replicas a leader forgets the observer that was silent longest', () => {
   const lab = quietCluster({ observers: [7, 8, 9], limits: { replicasMax: 3 } })
   lab.run(4000)
   const { role } = lab.state(1)

@@ -6,7 +6,7 @@ import { encode, Lab } from './lab.ts'
 
 const directory = `${import.meta.dirname}/../testdata`
 
-test.each(readdirSync(directory))('%s tells what happens', async file => {
+test.each(readdirSync(directory))('the script %s has its recorded outcome', async file => {
   const path = `${directory}/${file}`
   const handle = interpreter()
   await expect(runScript(readFileSync(path, 'utf8'), handle)).toMatchFileSnapshot(path)

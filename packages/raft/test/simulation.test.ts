@@ -33,7 +33,7 @@ test(`${seeds} clusters keep every invariant and recover once their faults are g
   expect(total.simulatedMs).toBeGreaterThan(3_600_000)
 })
 
-test('a seed is one run: twice the same', () => {
+test('a seed runs the same way every time', () => {
   for (let seed = 1; seed <= 5; seed++) expect(run(seed)).toEqual(run(seed))
 })
 

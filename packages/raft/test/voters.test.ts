@@ -18,7 +18,7 @@ test('a voter set survives its encoding, whatever its host is called', () => {
   expect(decodeVoters(encodeVoters(one))).toEqual(one)
 })
 
-test('a set of before anybody was written down as lost is read, and written as it was', () => {
+test('a voter set without a list of lost disks is read, and written back unchanged', () => {
   const text = '{"voters":[{"nodeId":1,"directoryId":null,"host":"node-1","port":9093}]}'
   const bytes = Uint8Array.from(text, unit => unit.charCodeAt(0))
   expect(decodeVoters(bytes)).toEqual(set(voter(1)))

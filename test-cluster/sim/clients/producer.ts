@@ -299,7 +299,7 @@ export class Producer {
     return this.#client.version(apis.produce as never, this.#profile.isByTopicId ? firstWithIds : 0)
   }
 
-  /** Null: no answer. */
+  /** Returns null if there was no response. */
   async #attempt(
     address: PartitionAddress,
     batch: Batch,
@@ -365,7 +365,7 @@ export class Producer {
     })
   }
 
-  /** False: no id yet. */
+  /** Returns false if the producer has no id yet. */
   async #init(): Promise<boolean> {
     try {
       const answer = await this.#client.call(this.#client.anyNode(), apis.initProducerId, {

@@ -9,7 +9,7 @@ export interface Position {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
-  /** -1: not known yet. */
+  /** The value is -1 until it is known. */
   offset: number
   lastEpoch: number
   /** True if the next record was deleted, so that the leader has to say where the partition begins. */
@@ -272,7 +272,7 @@ export class Reader {
 
 const name = ({ topic, partition }: Position): string => `${topic}-${partition}`
 
-/** `timestamp` -1: the end; -2: the beginning. Null: no answer, or an error. */
+/** `timestamp` -1: the end; -2: the beginning. Returns null without a response or after an error. */
 export async function endOffset(
   client: KafkaClient,
   topic: string,

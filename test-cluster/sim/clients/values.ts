@@ -67,7 +67,7 @@ export class Values {
     return { value: encodeValue(value, fillerBytes), timestampMs }
   }
 
-  /** Never a tombstone. */
+  /** The record is never a tombstone. */
   fullRecord(value: number, fillerBytes: number, timestampMs: number): RecordToEncode {
     const keys = this.#keys
     const content = { value: encodeValue(value, fillerBytes), timestampMs }
