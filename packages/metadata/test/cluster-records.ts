@@ -1,8 +1,11 @@
-import type {
-  Image,
-  MetadataRecord,
-  PartitionRecord,
-  RegisterBrokerRecord,
+import {
+  Delta,
+  emptyImage,
+  type Image,
+  type MetadataRecord,
+  type PartitionRecord,
+  type RegisterBrokerRecord,
+  type ReplicaDeletionRecord,
 } from '@trimaran/metadata'
 
 /** A topic id that shows its number. */
@@ -86,3 +89,28 @@ export const plainImage = (image: Image): object =>
     configs: Object.fromEntries(image.configs),
     deletions: Object.fromEntries(image.deletions),
   })
+
+export function replayed(base: Image, records: readonly MetadataRecord[]): Delta {
+  const delta = new Delta(base)
+  for (const record of records) delta.replay(record)
+  return delta
+}
+
+export const imageOf = (records: readonly MetadataRecord[], endOffset = 10): Image =>
+  replayed(emptyImage, records).apply(endOffset)
+
+/** `resource` is `topic:NAME` or `broker:ID`. */
+export const config = (resource: string, key: string, value: string | null): MetadataRecord => {
+  const [resourceType, resourceName] = resource.split(':') as ['topic' | 'broker', string]
+  return { kind: 'config', resourceType, resourceName, key, value }
+}
+
+/** The state of the deletion of one broker's replicas of `orders`. */
+export const deletion = (state: ReplicaDeletionRecord['state'], brokerId = 1): MetadataRecord => ({
+  kind: 'replicaDeletion',
+  topicId: orders,
+  topicName: 'orders',
+  brokerId,
+  partitions: [0, 1],
+  state,
+})

@@ -3,7 +3,6 @@ import {
   brokerConfigs,
   type ConfigDef,
   configSources,
-  Delta,
   describeBrokerConfigs,
   describeTopicConfigs,
   effectiveBrokerConfig,
@@ -16,22 +15,15 @@ import {
   topicConfigs,
 } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
+import { config, replayed } from './cluster-records.ts'
 
 const reference = (name: string): string[] =>
   readFileSync(`${import.meta.dirname}/../testdata/kafka-4.3.1-${name}.txt`, 'utf8')
     .split('\n')
     .filter(line => line !== '')
 
-const config = (resource: string, key: string, value: string | null): MetadataRecord => {
-  const [resourceType, resourceName] = resource.split(':') as ['topic' | 'broker', string]
-  return { kind: 'config', resourceType, resourceName, key, value }
-}
-
-function imageWith(base: Image, records: readonly MetadataRecord[]): Image {
-  const delta = new Delta(base)
-  for (const record of records) delta.replay(record)
-  return delta.apply(base.endOffset + 1)
-}
+const imageWith = (base: Image, records: readonly MetadataRecord[]): Image =>
+  replayed(base, records).apply(base.endOffset + 1)
 
 const orders = imageWith(emptyImage, [
   { kind: 'topic', topicId: 'ordersAAAAAAAAAAAAAAAA', name: 'orders' },

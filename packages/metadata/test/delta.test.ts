@@ -1,31 +1,20 @@
 import { AssertionError } from '@trimaran/common'
-import {
-  Delta,
-  emptyImage,
-  type Image,
-  type LocalPartition,
-  type MetadataRecord,
-} from '@trimaran/metadata'
+import { Delta, type LocalPartition, type MetadataRecord } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import {
+  config,
+  deletion,
+  imageOf,
   orders,
   ordersOnThreeBrokers,
   partition,
   plainImage,
   registration,
+  replayed,
   threeBrokers,
   topicId,
   unfenced,
 } from './cluster-records.ts'
-
-function replayed(base: Image, records: readonly MetadataRecord[]): Delta {
-  const delta = new Delta(base)
-  for (const record of records) delta.replay(record)
-  return delta
-}
-
-const imageOf = (records: readonly MetadataRecord[]): Image =>
-  replayed(emptyImage, records).apply(10)
 
 const cluster = imageOf(ordersOnThreeBrokers)
 
@@ -69,13 +58,6 @@ test('a delta leaves its base as it was, shares what did not change, and can be 
 })
 
 test('equal lists of brokers and equal overrides share one object, in one order, whatever their history', () => {
-  const config = (resourceName: string, key: string, value: string | null): MetadataRecord => ({
-    kind: 'config',
-    resourceType: 'topic',
-    resourceName,
-    key,
-    value,
-  })
   const image = imageOf([
     ...threeBrokers,
     { kind: 'topic', topicId: topicId(1), name: 'one' },
@@ -83,11 +65,11 @@ test('equal lists of brokers and equal overrides share one object, in one order,
     partition(topicId(1), 0, { replicas: [1, 3, 2], isr: [1, 3, 2] }),
     partition(topicId(2), 0, { replicas: [1, 3, 2], isr: [1, 2] }),
     { kind: 'partitionChange', topicId: topicId(2), partition: 0, isr: [1, 3, 2] },
-    config('one', 'retention.ms', '5'),
-    config('one', 'max.message.bytes', '7'),
-    config('two', 'max.message.bytes', '7'),
-    config('two', 'retention.ms', '6'),
-    config('two', 'retention.ms', '5'),
+    config('topic:one', 'retention.ms', '5'),
+    config('topic:one', 'max.message.bytes', '7'),
+    config('topic:two', 'max.message.bytes', '7'),
+    config('topic:two', 'retention.ms', '6'),
+    config('topic:two', 'retention.ms', '5'),
   ])
   const [one, two] = [1, 2].map(number => image.topicsById.get(topicId(number))?.partitions[0])
   expect(one?.replicas).toEqual([1, 3, 2])
@@ -122,26 +104,11 @@ test('local changes are the to-do list of one broker', () => {
 
 const removal = (brokerIds: readonly number[]): MetadataRecord[] => [
   { kind: 'removeTopic', topicId: orders },
-  ...brokerIds.map((brokerId): MetadataRecord => ({
-    kind: 'replicaDeletion',
-    topicId: orders,
-    topicName: 'orders',
-    brokerId,
-    partitions: [0, 1],
-    state: 'started',
-  })),
+  ...brokerIds.map(brokerId => deletion('started', brokerId)),
 ]
 
 test('a removed topic is gone at once with its configs; its replicas are deleted by their brokers', () => {
-  const withConfig = replayed(cluster, [
-    {
-      kind: 'config',
-      resourceType: 'topic',
-      resourceName: 'orders',
-      key: 'retention.ms',
-      value: '1',
-    },
-  ]).apply(11)
+  const withConfig = replayed(cluster, [config('topic:orders', 'retention.ms', '1')]).apply(11)
   const delta = replayed(withConfig, removal([1, 2, 3]))
   const after = delta.apply(12)
   expect(after.topicsByName.size).toBe(0)
@@ -185,17 +152,6 @@ test('a replica that is taken out of the assignment is deleted where it was', ()
     { topicId: orders, topicName: 'orders', partition: 0 },
   ])
   expect(delta.localChanges(1).leaders).toMatchObject([{ image: { leaderEpoch: 1 } }])
-})
-
-const deletion = (
-  state: 'started' | 'ineligible' | 'successful' | 'nonExistent',
-): MetadataRecord => ({
-  kind: 'replicaDeletion',
-  topicId: orders,
-  topicName: 'orders',
-  brokerId: 1,
-  partitions: [0, 1],
-  state,
 })
 
 test.each<[string, readonly MetadataRecord[], string]>([
@@ -251,11 +207,7 @@ test.each<[string, readonly MetadataRecord[], string]>([
     [{ kind: 'unregisterBroker', brokerId: 8, brokerEpoch: 1 }],
     'registered',
   ],
-  [
-    'a config of no topic',
-    [{ kind: 'config', resourceType: 'topic', resourceName: 'x', key: 'a', value: 'b' }],
-    'exists',
-  ],
+  ['a config of no topic', [config('topic:x', 'a', 'b')], 'exists'],
   [
     'producer ids that were given out before',
     [

@@ -1,12 +1,10 @@
 import { AssertionError } from '@trimaran/common'
 import {
   decodeSnapshot,
-  Delta,
   deltaBetween,
   emptyImage,
   encodeRecords,
   encodeSnapshot,
-  type Image,
   type LocalChanges,
   type LocalPartition,
   MetadataLoader,
@@ -15,19 +13,17 @@ import {
 } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import {
+  config,
+  deletion,
+  imageOf,
   orders,
   ordersOnThreeBrokers,
   partition,
   plainImage,
+  replayed,
   threeBrokers,
   topicId,
 } from './cluster-records.ts'
-
-function imageOf(records: readonly MetadataRecord[], endOffset = 10): Image {
-  const delta = new Delta(emptyImage)
-  for (const record of records) delta.replay(record)
-  return delta.apply(endOffset)
-}
 
 const payments = topicId(2)
 const richCluster: readonly MetadataRecord[] = [
@@ -35,19 +31,12 @@ const richCluster: readonly MetadataRecord[] = [
   { kind: 'brokerChange', brokerId: 2, brokerEpoch: 2, fenced: null, inControlledShutdown: false },
   { kind: 'topic', topicId: payments, name: 'payments' },
   partition(payments, 0, { isr: [2], elr: [1, 3], leader: 2, leaderEpoch: 4, recovering: true }),
-  { kind: 'config', resourceType: 'topic', resourceName: 'payments', key: 'z', value: '1' },
-  { kind: 'config', resourceType: 'topic', resourceName: 'payments', key: 'a', value: '' },
-  { kind: 'config', resourceType: 'broker', resourceName: '', key: 'a', value: '2' },
+  config('topic:payments', 'z', '1'),
+  config('topic:payments', 'a', ''),
+  config('broker:', 'a', '2'),
   { kind: 'producerIds', brokerId: 1, nextProducerId: 3000 },
   { kind: 'removeTopic', topicId: orders },
-  ...[1, 2, 3].map((brokerId): MetadataRecord => ({
-    kind: 'replicaDeletion',
-    topicId: orders,
-    topicName: 'orders',
-    brokerId,
-    partitions: [0, 1],
-    state: brokerId === 2 ? 'ineligible' : 'started',
-  })),
+  ...[1, 2, 3].map(brokerId => deletion(brokerId === 2 ? 'ineligible' : 'started', brokerId)),
 ]
 
 test('a snapshot brings back the image it was made of, byte for byte', () => {
@@ -68,8 +57,8 @@ test('equal images give equal snapshots, however they came to be', () => {
     { kind: 'topic', topicId: orders, name: 'orders' },
     partition(orders, 0),
     partition(orders, 1, { replicas: [2, 3, 1], isr: [2, 3, 1], leader: 2 }),
-    { kind: 'config', resourceType: 'topic', resourceName: 'orders', key: 'a', value: '1' },
-    { kind: 'config', resourceType: 'topic', resourceName: 'orders', key: 'a', value: null },
+    config('topic:orders', 'a', '1'),
+    config('topic:orders', 'a', null),
     { kind: 'topic', topicId: other, name: 'other' },
     { kind: 'removeTopic', topicId: other },
   ]
@@ -146,10 +135,9 @@ test('the delta between two images gives the same to-do list as the records betw
     { kind: 'partitionChange', topicId: orders, partition: 1, isr: [3, 1], leader: 3 },
     { kind: 'topic', topicId: payments, name: 'payments' },
     partition(payments, 0, { isr: [1, 3] }),
-    { kind: 'config', resourceType: 'broker', resourceName: '1', key: 'a', value: '2' },
+    config('broker:1', 'a', '2'),
   ]
-  const delta = new Delta(before)
-  for (const record of records) delta.replay(record)
+  const delta = replayed(before, records)
   const after = delta.apply(15)
   // The image goes through bytes, so that the two share nothing.
   const between = deltaBetween(before, decodeSnapshot(encodeSnapshot(after), 15))

@@ -1,7 +1,6 @@
 import {
   Delta,
   deletionPath,
-  emptyImage,
   type Image,
   isLegalPartitionTransition,
   isLegalReplicaTransition,
@@ -15,7 +14,14 @@ import {
   type Transition,
 } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { orders, ordersOnThreeBrokers, partition, threeBrokers } from './cluster-records.ts'
+import {
+  deletion,
+  imageOf,
+  orders,
+  ordersOnThreeBrokers,
+  partition,
+  threeBrokers,
+} from './cluster-records.ts'
 
 /** Rows: from; columns: to; in the order of kafka.controller.ReplicaState's numbers. */
 const replicaStates = [
@@ -97,12 +103,6 @@ function told(base: Image, records: readonly MetadataRecord[]): string[] {
   return lines
 }
 
-function imageOf(records: readonly MetadataRecord[]): Image {
-  const delta = new Delta(emptyImage)
-  for (const record of records) delta.replay(record)
-  return delta.apply(10)
-}
-
 const cluster = imageOf(ordersOnThreeBrokers)
 
 test('a created partition passes through New, replicas on dead brokers end up Offline', () => {
@@ -169,17 +169,7 @@ test('a broker that goes takes its replicas offline; elections are reported, wit
 })
 
 test('a removed topic walks through Offline to its end, its replicas to Deletion Started', () => {
-  const lines = told(cluster, [
-    { kind: 'removeTopic', topicId: orders },
-    {
-      kind: 'replicaDeletion',
-      topicId: orders,
-      topicName: 'orders',
-      brokerId: 1,
-      partitions: [0, 1],
-      state: 'started',
-    },
-  ])
+  const lines = told(cluster, [{ kind: 'removeTopic', topicId: orders }, deletion('started')])
   expect(lines.filter(line => line.startsWith('orders-0 '))).toEqual([
     'orders-0 online>offline',
     'orders-0 offline>nonExistent',
