@@ -76,10 +76,10 @@ class Trio {
       random: new Prng(brokerId),
       logs,
       controller: { request: (kind, request) => ask(kind, request) as never },
-      peers: { fetch: (leader, request) => this.#manager(leader).replicaFetch(request) },
+      peers: { fetch: (leader, request) => this.#manager(leader).replicaFetches.fetch(request) },
       config,
       logEvent,
-      epochs: { brokerEpoch: () => this.#epochs.get(brokerId) ?? -1 },
+      brokerEpoch: () => this.#epochs.get(brokerId) ?? -1,
     })
     this.#managers.set(brokerId, manager)
   }
@@ -90,7 +90,11 @@ class Trio {
 
   /** Appends with acks=all, and waits until both followers have the records. */
   async append(partitions: readonly AppendPartition[]): Promise<void> {
-    const results = await this.#manager(1).append({ acks: -1, timeoutMs: 60_000, partitions })
+    const results = await this.#manager(1).produces.append({
+      acks: -1,
+      timeoutMs: 60_000,
+      partitions,
+    })
     for (const { errorCode } of results)
       if (errorCode !== errorCodes.NONE) throw new Error(`error ${errorCode}`)
   }

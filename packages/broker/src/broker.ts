@@ -97,7 +97,7 @@ export class Broker implements MetadataPublisher {
       },
       logEvent,
       metrics: this.metrics.replication,
-      epochs: { brokerEpoch },
+      brokerEpoch,
       ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
     })
     const topicCreator = new TopicAutoCreator({ clock, controller, config, logEvent })
@@ -198,7 +198,7 @@ export class Broker implements MetadataPublisher {
 
   /** The leader's side of other brokers' fetches. */
   replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
-    return this.#replicas.replicaFetch(request)
+    return this.#replicas.replicaFetches.fetch(request)
   }
 
   /** Hands its leaderships over while it still serves; resolves when it may stop. */

@@ -1,6 +1,12 @@
-import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset } from '@trimaran/common'
-import type { PartitionEpoch, TopicId } from '@trimaran/common'
-import type { ControllerRequests } from './controller-requests.ts'
+import type {
+  BrokerEpoch,
+  BrokerId,
+  LeaderEpoch,
+  Offset,
+  PartitionEpoch,
+  TopicId,
+} from '@trimaran/common'
+import type { ControllerRequests } from '@trimaran/metadata'
 
 /** The way to the active controller, wherever it is; finds it again after it moved. */
 export interface ControllerChannel {

@@ -1,12 +1,23 @@
-import { pause } from '@trimaran/common'
-import type { Clock, LeaderEpoch, LogEvent, Offset, Random, TopicId } from '@trimaran/common'
-import { GroupCoordinator } from '@trimaran/coordinator'
-import type { AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
-import { effectiveTopicConfig } from '@trimaran/metadata'
-import type { Delta, Image } from '@trimaran/metadata'
+import {
+  type Clock,
+  type LeaderEpoch,
+  type LogEvent,
+  type Offset,
+  pause,
+  type Random,
+  type TopicId,
+} from '@trimaran/common'
+import {
+  type AppendOutcome,
+  GroupCoordinator,
+  type LogBounds,
+  type OffsetsLog,
+} from '@trimaran/coordinator'
+import { type Delta, effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import type { BrokerConfig } from './config.ts'
-import type { HostedPartition, Replicas, Waiting } from './replication/types.ts'
+import type { ReplicaManager } from './replication/replica-manager.ts'
+import type { HostedPartition, Requester } from './replication/types.ts'
 import { consumerOffsetsTopic } from './topics.ts'
 
 /**
@@ -18,14 +29,14 @@ const appendTimeoutMs = 30_000
 const watermarkPollMs = 50
 
 /** Reads are for the broker itself: there is no connection that could close. */
-const broker: Waiting = { closed: false, onClose: () => () => {} }
+const broker: Requester = { closed: false, onClose: () => () => {} }
 
 export interface GroupsOptions {
   readonly clock: Clock
   readonly random: Random
   readonly config: BrokerConfig
   readonly image: () => Image
-  readonly replicas: Replicas
+  readonly replicas: ReplicaManager
   readonly logEvent: LogEvent
 }
 
@@ -52,10 +63,10 @@ export class Groups {
       },
     })
     this.#endListening = replicas.onLeadership({
-      elected: (topicName, partition, leaderEpoch) => {
+      onElected: (topicName, partition, leaderEpoch) => {
         if (topicName === consumerOffsetsTopic) this.coordinator.elected(partition, leaderEpoch)
       },
-      resigned: (topicName, partition) => {
+      onResigned: (topicName, partition) => {
         if (topicName === consumerOffsetsTopic) this.coordinator.resigned(partition)
       },
     })
@@ -96,7 +107,7 @@ class ReplicatedOffsetsLog implements OffsetsLog {
     if (batch.length > this.#maxMessageBytes()) {
       return { kind: 'refused', errorCode: errorCodes.MESSAGE_TOO_LARGE }
     }
-    const [result] = await this.#options.replicas.append({
+    const [result] = await this.#options.replicas.produces.append({
       acks: -1,
       timeoutMs: appendTimeoutMs,
       partitions: [{ topicId, partition, batch, header: readBatchHeader(batch, 0), leaderEpoch }],
@@ -136,7 +147,7 @@ class ReplicatedOffsetsLog implements OffsetsLog {
       lastFetchedEpoch: -1,
       maxBytes,
     }
-    const [result] = await this.#options.replicas.fetch(
+    const [result] = await this.#options.replicas.reads.fetch(
       {
         maxWaitMs: 0,
         minBytes: 0,

@@ -18,7 +18,7 @@ export function nearReplica(
 ): BrokerId | null {
   const { brokers } = image()
   if (brokers.get(nodeId)?.rack === rack) return null
-  const near = replicas.followersWith(topicId, partition, fetchOffset).find(id => {
+  const near = replicas.reads.followersWith(topicId, partition, fetchOffset).find(id => {
     const broker = brokers.get(id)
     return broker?.rack === rack && !broker.fenced
   })

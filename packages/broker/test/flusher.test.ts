@@ -36,7 +36,7 @@ function open() {
     recovering: false,
   }
   const partition = new Partition({
-    owner: { settleProduce: () => {} },
+    checkpointDue: new Set(),
     log,
     image,
     config: { log: config, minInsyncReplicas: 1 },
@@ -58,7 +58,7 @@ async function syncNames(syncs: (() => void)[]): Promise<void> {
 test('what is appended during a flush shares the next one', async () => {
   const { log, partition, syncs, append } = open()
   let flushes = 0
-  const flusher = new Flusher({ durable: () => flushes++, failed: () => {} })
+  const flusher = new Flusher({ onDurable: () => flushes++, onFailure: () => {} })
   append()
   flusher.request(partition)
   append()
@@ -76,7 +76,7 @@ test('what is appended during a flush shares the next one', async () => {
 test('a log that is deleted while it is flushed is not flushed again, ever', async () => {
   const { directory, partition, syncs, append } = open()
   let flushes = 0
-  const flusher = new Flusher({ durable: () => flushes++, failed: () => {} })
+  const flusher = new Flusher({ onDurable: () => flushes++, onFailure: () => {} })
   append()
   flusher.request(partition)
   directory.delete(topicId, 0)

@@ -9,6 +9,7 @@ import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
 import type { ReplicaFetchRequest, ReplicaFetchResponse } from '../src/channels.ts'
 import { ReplicaManager } from '../src/replication/replica-manager.ts'
 import type {
+  Acks,
   AppendPartition,
   AppendResult,
   FetchRequest,
@@ -58,7 +59,7 @@ export class ClusterNode {
       peers: { fetch: (leader, request) => cluster.fetch(this, leader, request) },
       config,
       logEvent: (_level, phrase, fields) => this.events.push({ phrase, fields: { ...fields } }),
-      epochs: { brokerEpoch: () => this.brokerEpoch },
+      brokerEpoch: () => this.brokerEpoch,
     })
   }
 }
@@ -113,7 +114,7 @@ export class Cluster {
   async append(
     id: BrokerId,
     options: Partial<AppendPartition> & {
-      acks?: number
+      acks?: Acks
       timeoutMs?: number
       records?: number
     } = {},
@@ -126,7 +127,7 @@ export class Cluster {
       timeoutMs,
       partitions: [{ topicId, partition: 0, batch, header, ...part }],
     }
-    const [result] = await this.node(id).manager.append(request)
+    const [result] = await this.node(id).manager.produces.append(request)
     return result as AppendResult
   }
 
@@ -150,7 +151,7 @@ export class Cluster {
       lastFetchedEpoch,
       maxBytes: 1e6,
     }
-    const [result] = await this.node(id).manager.fetch(
+    const [result] = await this.node(id).manager.reads.fetch(
       {
         maxWaitMs: 0,
         minBytes: 1,
@@ -182,7 +183,7 @@ export class Cluster {
     const fetch: (typeof this.fetches)[number] = { from: from.id, request, response: null }
     this.fetches.push(fetch)
     fetch.response = await this.tamper(
-      await this.node(leader).manager.replicaFetch(request),
+      await this.node(leader).manager.replicaFetches.fetch(request),
       from.id,
     )
     return fetch.response

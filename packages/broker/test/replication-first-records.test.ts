@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { unwrittenBytesMax } from '../src/replication/fetcher.ts'
+import { unwrittenBytesMax } from '../src/replication/follower/fetcher.ts'
 import { Cluster, startedCluster, topicId, watch } from './replication-cluster.ts'
 
 test('first records that are not on the disk yet are acknowledged by nobody, neither for acks 1 nor for all', async () => {

@@ -2,8 +2,8 @@ import type { BrokerEpoch, BrokerId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { PartitionLeader } from '../src/replication/leader.ts'
-import type { LeaderContext, PartitionLeaderOptions } from '../src/replication/leader.ts'
+import { LeaderState } from '../src/replication/leader/leader-state.ts'
+import type { LeaderContext, LeaderStateOptions } from '../src/replication/leader/leader-state.ts'
 
 const image = (overrides: Partial<PartitionImage> = {}): PartitionImage => ({
   partition: 0,
@@ -20,15 +20,15 @@ const image = (overrides: Partial<PartitionImage> = {}): PartitionImage => ({
 
 const lagTimeMaxMs = 30_000
 
-interface Setup extends Partial<Omit<PartitionLeaderOptions, 'image' | 'context'>> {
+interface Setup extends Partial<Omit<LeaderStateOptions, 'image' | 'context'>> {
   readonly broker?: LeaderContext['broker']
   readonly image?: Partial<PartitionImage>
   readonly fenced?: ReadonlySet<BrokerId>
 }
 
-function leaderOf(setup: Setup = {}): PartitionLeader {
+function leaderOf(setup: Setup = {}): LeaderState {
   const { image: overrides, fenced, broker, ...options } = setup
-  return new PartitionLeader({
+  return new LeaderState({
     context: {
       me: 1,
       lagTimeMaxMs,
@@ -41,7 +41,6 @@ function leaderOf(setup: Setup = {}): PartitionLeader {
         })),
     },
     image: image(overrides),
-    logStartOffset: 0,
     logEndOffset: 10,
     durableEndOffset: 10,
     highWatermark: 5,
@@ -57,13 +56,13 @@ const epochOf = (brokerId: BrokerId): BrokerEpoch => 100 + brokerId
 const newest = 1_000
 
 function fetched(
-  leader: PartitionLeader,
+  leader: LeaderState,
   brokerId: BrokerId,
   fetchOffset: number,
   nowMs = 0,
   partitionEpoch = newest,
 ): boolean {
-  return leader.followerFetched(
+  return leader.onFollowerFetch(
     brokerId,
     { brokerEpoch: epochOf(brokerId), partitionEpoch, fetchOffset, logStartOffset: 0 },
     nowMs,
@@ -96,7 +95,7 @@ test('the high watermark never falls, even when a follower comes back with less'
   const leader = leaderOf()
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
-  leader.followerFetched(
+  leader.onFollowerFetch(
     3,
     { brokerEpoch: 500, partitionEpoch: newest, fetchOffset: 0, logStartOffset: 0 },
     1,
@@ -106,9 +105,9 @@ test('the high watermark never falls, even when a follower comes back with less'
 
 test('the high watermark stands still while the ISR is smaller than the effective minimum (B06)', () => {
   const leader = leaderOf({ image: { isr: [1] } })
-  leader.appended(20, 20, 1)
+  leader.onAppend(20, 20, 1)
   expect(leader.highWatermark).toBe(5)
-  leader.configured(1, 2)
+  leader.setMinInsyncReplicas(1, 2)
   expect(leader.highWatermark).toBe(20)
 })
 
@@ -121,9 +120,9 @@ test('the effective minimum is at most the replication factor', () => {
 
 test('a leader counts for itself only what it may', () => {
   const leader = leaderOf({ image: { replicas: [1], isr: [1] }, minInsyncReplicas: 1 })
-  leader.appended(20, 10, 1)
+  leader.onAppend(20, 10, 1)
   expect(leader.highWatermark).toBe(10)
-  leader.durable(20, 2)
+  leader.onDurable(20, 2)
   expect(leader.highWatermark).toBe(20)
 })
 
@@ -131,7 +130,7 @@ test('a replica that was silent for the lag time leaves, and counts until the co
   const leader = leaderOf()
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
-  leader.appended(20, 20, 100)
+  leader.onAppend(20, 20, 100)
   fetched(leader, 2, 20, 101)
   leader.tick(100 + lagTimeMaxMs)
   expect(leader.isrState.kind).toBe('committed')
@@ -148,7 +147,7 @@ test('a replica that was silent for the lag time leaves, and counts until the co
     ],
   })
   expect(leader.takeProposal()).toBeNull()
-  expect(leader.answered(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
+  expect(leader.onAnswer(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
   expect(leader.highWatermark).toBe(20)
   expect(leader.partitionEpoch).toBe(11)
 })
@@ -160,7 +159,7 @@ test('a replica that is always a little behind stays in the ISR', () => {
     fetched(leader, 3, end, nowMs)
     fetched(leader, 2, end, nowMs)
     end += 5
-    leader.appended(end, end, nowMs + 1)
+    leader.onAppend(end, end, nowMs + 1)
     // Each fetch begins at the leader's log end of the fetch before, never at the present one.
     leader.tick(nowMs + 2)
   }
@@ -172,7 +171,7 @@ test('a replica that had everything before a long silence is not late the moment
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
   const laterMs = 100 * lagTimeMaxMs
-  leader.appended(11, 11, laterMs)
+  leader.onAppend(11, 11, laterMs)
   leader.tick(laterMs + 1)
   expect(leader.isrState.kind).toBe('committed')
 })
@@ -190,11 +189,11 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
   expect(leader.highWatermark).toBe(10)
   fetched(leader, 3, 10)
   expect(leader.isrState).toMatchObject({ kind: 'pendingExpand', adding: 3 })
-  leader.appended(12, 12, 1)
+  leader.onAppend(12, 12, 1)
   fetched(leader, 2, 12, 1)
   expect(leader.highWatermark).toBe(10)
   const proposal = leader.takeProposal()!
-  expect(leader.answered(proposal, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onAnswer(proposal, answer([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
   fetched(leader, 3, 12, 3)
   expect(leader.highWatermark).toBe(12)
@@ -206,7 +205,7 @@ test('a replica that loses its log on its way into the ISR leaves it again at on
   fetched(leader, 3, 10)
   const joining = leader.takeProposal()!
   fetched(leader, 3, 0, 1)
-  expect(leader.answered(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onAnswer(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
 
@@ -215,7 +214,7 @@ test('who has left the ISR comes back only with a fetch that was sent after that
   fetched(leader, 2, 10, 0, 10)
   fetched(leader, 3, 10, 0, 10)
   // Replica 3 has asked for this itself, since it is about to lose its log. The leader believes it in sync.
-  leader.metadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
+  leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   leader.tick(2)
   expect(leader.takeProposal()).toBe(null)
   fetched(leader, 3, 10, 3, 10)
@@ -229,7 +228,7 @@ test('so does who has left the ELR', () => {
   const leader = leaderOf({ image: { isr: [1, 2], elr: [3] }, fenced })
   fetched(leader, 3, 10, 0, 10)
   // The log of replica 3 is damaged. It has asked to leave the ELR, and then begins anew.
-  leader.metadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
+  leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   fenced.clear()
   leader.tick(2)
   expect(leader.takeProposal()).toBe(null)
@@ -243,11 +242,11 @@ test('so does who was in the ELR for so short a time that the metadata never sai
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
   const granted = { errorCode: 0, leaderEpoch: 0, partitionEpoch: 11, isr: [1] }
-  leader.answered(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
+  leader.onAnswer(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
   // Replica 2 knows that it is in the ELR, and the leader does not. It is fenced for a moment, then its log is damaged.
   fenced.add(2)
   fetched(leader, 2, 10, 1, 11)
-  leader.metadata(image({ isr: [1], partitionEpoch: 12 }), 2)
+  leader.onMetadata(image({ isr: [1], partitionEpoch: 12 }), 2)
   fenced.clear()
   leader.tick(3)
   expect(leader.takeProposal()).toBe(null)
@@ -299,7 +298,7 @@ test('a fenced replica joins once it is unfenced (B08)', () => {
 test('what an earlier incarnation claims counts for nothing (B09)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   expect(
-    leader.followerFetched(
+    leader.onFollowerFetch(
       3,
       { brokerEpoch: 200, partitionEpoch: newest, fetchOffset: 3, logStartOffset: 0 },
       0,
@@ -308,7 +307,7 @@ test('what an earlier incarnation claims counts for nothing (B09)', () => {
   expect(fetched(leader, 3, 10)).toBe(false)
   expect(leader.progress.find(({ brokerId }) => brokerId === 3)?.logEndOffset).toBe(3)
   // The newer incarnation is not in the metadata yet.
-  leader.followerFetched(
+  leader.onFollowerFetch(
     3,
     { brokerEpoch: 200, partitionEpoch: newest, fetchOffset: 10, logStartOffset: 0 },
     0,
@@ -331,11 +330,11 @@ test('a rejected change rolls back to the committed ISR', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
-  leader.appended(12, 12, 1)
+  leader.onAppend(12, 12, 1)
   fetched(leader, 2, 12, 1)
   const proposal = leader.takeProposal()!
   const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
-  expect(leader.answered(proposal, rejected, true, 2 + lagTimeMaxMs)).toBe('rejected')
+  expect(leader.onAnswer(proposal, rejected, true, 2 + lagTimeMaxMs)).toBe('rejected')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2]) })
   expect(leader.highWatermark).toBe(12)
 })
@@ -345,7 +344,7 @@ test('a refusal settles nothing while an earlier attempt may still be accepted',
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
   const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
-  expect(leader.answered(proposal, rejected, false, 1)).toBe('retry')
+  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
@@ -357,7 +356,7 @@ test('a refusal settles it when the incarnation that was to join is over', () =>
   const proposal = leader.takeProposal()!
   epoch++
   const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
-  expect(leader.answered(proposal, rejected, false, 1)).toBe('rejected')
+  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
 })
 
 test('a refused shrink rolls back at once: a smaller ISR that comes true later is harmless', () => {
@@ -366,7 +365,7 @@ test('a refused shrink rolls back at once: a smaller ISR that comes true later i
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
   const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
-  expect(leader.answered(proposal, rejected, false, 1)).toBe('rejected')
+  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
 })
 
 test.each([
@@ -379,7 +378,7 @@ test.each([
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  expect(leader.answered(proposal, answer([], -1, errorCodes[name]), true, 1)).toBe('retry')
+  expect(leader.onAnswer(proposal, answer([], -1, errorCodes[name]), true, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
@@ -387,19 +386,19 @@ test('metadata before the answer settles the change, and the answer is stale (B1
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  leader.metadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 1)
+  leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 1)
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
-  expect(leader.answered(proposal, answer([1, 2]), true, 2)).toBe('stale')
+  expect(leader.onAnswer(proposal, answer([1, 2]), true, 2)).toBe('stale')
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
 })
 
 test('the answer before the metadata settles it, and the same metadata changes nothing (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
-  leader.answered(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
-  leader.metadata(image({ isr: [1, 2], partitionEpoch: 10 }), 2)
+  leader.onAnswer(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
+  leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 10 }), 2)
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
-  leader.metadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 3)
+  leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 3)
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
 })
 
@@ -407,7 +406,7 @@ test('a fenced member leaves the ISR at once through the metadata, and the high 
   const leader = leaderOf()
   fetched(leader, 2, 10)
   expect(leader.highWatermark).toBe(5)
-  leader.metadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
+  leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 1)
   expect(leader.highWatermark).toBe(10)
 })
 
@@ -418,7 +417,7 @@ test('one change is out at a time', () => {
   fetched(leader, 3, 10)
   leader.tick(1)
   expect(leader.takeProposal()).toBeNull()
-  leader.metadata(image({ isr: [1, 2], partitionEpoch: 11 }), 2)
+  leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 11 }), 2)
   leader.tick(3)
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2, 3])
 })
@@ -428,7 +427,7 @@ test('a replica about to join is waited for, so that it does not chase the high 
   const leader = leaderOf({ image: { isr: [1, 2] }, fenced })
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
-  leader.appended(20, 20, 1)
+  leader.onAppend(20, 20, 1)
   fenced.clear()
   fetched(leader, 2, 20, 2)
   expect(leader.highWatermark).toBe(10)
@@ -441,7 +440,7 @@ test('a replica that stopped on its way into the ISR is waited for no longer tha
   const leader = leaderOf({ image: { isr: [1, 2] }, fenced })
   fetched(leader, 2, 10)
   fetched(leader, 3, 10)
-  leader.appended(20, 20, 1)
+  leader.onAppend(20, 20, 1)
   fenced.clear()
   fetched(leader, 2, 20, 2)
   expect(leader.highWatermark).toBe(10)
@@ -457,5 +456,5 @@ test('a broker that is no replica has no say', () => {
 
 test('a leader outside of its ISR, or that truncates, is a broken invariant', () => {
   expect(() => leaderOf({ image: { isr: [2, 3] } })).toThrow('the leader is in the ISR')
-  expect(() => leaderOf().appended(9, 9, 0)).toThrow('never truncates')
+  expect(() => leaderOf().onAppend(9, 9, 0)).toThrow('never truncates')
 })

@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { highWatermarkLingerMs } from '../src/replication/fetch-sessions.ts'
+import { highWatermarkLingerMs } from '../src/replication/leader/fetch-sessions.ts'
 import { asPartitionLog } from './replication-memory-log.ts'
 import { Cluster, startedCluster, topicId, watch } from './replication-cluster.ts'
 
@@ -116,9 +116,6 @@ test('partitions and topics that are not here have their own errors', async () =
   })
   expect(await started.append(1, { topicId: 'otherAAAAAAAAAAAAAAAAA' })).toMatchObject({
     errorCode: errorCodes.UNKNOWN_TOPIC_ID,
-  })
-  expect(await started.append(1, { acks: 2 })).toMatchObject({
-    errorCode: errorCodes.INVALID_REQUIRED_ACKS,
   })
 })
 
@@ -311,8 +308,10 @@ test('DeleteRecords waits until the live followers begin there, too', async () =
   await started.clock.run(10)
   expect(appends.every(({ value }) => value?.errorCode === 0)).toBe(true)
   const deletion = { topicId, partition: 0, timeoutMs: 1_000 }
-  const deleted = watch(started.node(1).manager.deleteRecords({ ...deletion, offset: 2 }))
-  expect(await started.node(1).manager.deleteRecords({ ...deletion, offset: 4 })).toMatchObject({
+  const deleted = watch(started.node(1).manager.recordDeletions.delete({ ...deletion, offset: 2 }))
+  expect(
+    await started.node(1).manager.recordDeletions.delete({ ...deletion, offset: 4 }),
+  ).toMatchObject({
     errorCode: errorCodes.OFFSET_OUT_OF_RANGE,
   })
   await started.clock.run(2 * highWatermarkLingerMs)
@@ -520,8 +519,8 @@ test('listeners hear who leads, in which epoch, and who does not any more', asyn
   const started = new Cluster()
   const heard: string[] = []
   const stop = started.node(1).manager.onLeadership({
-    elected: (topic, partition, epoch) => heard.push(`elected ${topic}-${partition} ${epoch}`),
-    resigned: (topic, partition) => heard.push(`resigned ${topic}-${partition}`),
+    onElected: (topic, partition, epoch) => heard.push(`elected ${topic}-${partition} ${epoch}`),
+    onResigned: (topic, partition) => heard.push(`resigned ${topic}-${partition}`),
   })
   await started.start()
   started.elect(2)

@@ -1,7 +1,7 @@
 import { ClusterError, must } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { highWatermarkLingerMs } from '../src/replication/fetch-sessions.ts'
+import { highWatermarkLingerMs } from '../src/replication/leader/fetch-sessions.ts'
 import { batchOf, startedCluster, topicId, watch } from './replication-cluster.ts'
 
 test('a consumer sees nothing at or above the high watermark, and gets it as soon as it is committed', async () => {
@@ -69,7 +69,7 @@ test('a fetch whose connection closes is parked no more', async () => {
   const limits = { maxWaitMs: 1e6, minBytes: 1, maxBytes: 1, allowFollower: false }
   void started
     .node(1)
-    .manager.fetch({ ...limits, isolation: 'readUncommitted', partitions: [part] }, waiting)
+    .manager.reads.fetch({ ...limits, isolation: 'readUncommitted', partitions: [part] }, waiting)
   expect(started.node(1).manager.status().parkedFetches).toBe(1)
   close()
   expect(started.node(1).manager.status().parkedFetches).toBe(0)
@@ -98,12 +98,16 @@ test('who asks with another leader epoch is fenced or told to wait (P9)', async 
   })
   const { manager } = started.node(1)
   const asked = { topicId, partition: 0, isolation: 'readUncommitted' as const, timestamp: -1 }
-  expect(manager.listOffset({ ...asked, currentLeaderEpoch: 0 }).errorCode).toBe(
+  expect(manager.reads.listOffset({ ...asked, currentLeaderEpoch: 0 }).errorCode).toBe(
     errorCodes.FENCED_LEADER_EPOCH,
   )
   expect(
-    manager.offsetForLeaderEpoch({ topicId, partition: 0, currentLeaderEpoch: 2, leaderEpoch: 0 })
-      .errorCode,
+    manager.reads.offsetForLeaderEpoch({
+      topicId,
+      partition: 0,
+      currentLeaderEpoch: 2,
+      leaderEpoch: 0,
+    }).errorCode,
   ).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
 
@@ -126,33 +130,37 @@ test('a new leader does not say where the log ends before its high watermark has
   // Broker 3 has the second record, and has not heard that it is committed.
   expect(manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 2, highWatermark: 1 })
   started.elect(3)
-  expect(manager.listOffset(latest)).toMatchObject({
+  expect(manager.reads.listOffset(latest)).toMatchObject({
     errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
     offset: -1,
   })
   await started.clock.run(10)
-  expect(manager.listOffset(latest)).toMatchObject({ errorCode: 0, offset: 2, leaderEpoch: 1 })
-  expect(manager.listOffset({ ...latest, timestamp: -2 })).toMatchObject({
+  expect(manager.reads.listOffset(latest)).toMatchObject({
+    errorCode: 0,
+    offset: 2,
+    leaderEpoch: 1,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: -2 })).toMatchObject({
     offset: 0,
     leaderEpoch: 0,
   })
-  expect(manager.listOffset({ ...latest, timestamp: -3 })).toMatchObject({
+  expect(manager.reads.listOffset({ ...latest, timestamp: -3 })).toMatchObject({
     offset: 1,
     timestampMs: 1_000,
   })
-  expect(manager.listOffset({ ...latest, timestamp: 1_000 })).toMatchObject({
+  expect(manager.reads.listOffset({ ...latest, timestamp: 1_000 })).toMatchObject({
     offset: 0,
     timestampMs: 1_000,
   })
-  expect(manager.listOffset({ ...latest, timestamp: 9_999 })).toMatchObject({
+  expect(manager.reads.listOffset({ ...latest, timestamp: 9_999 })).toMatchObject({
     errorCode: 0,
     offset: -1,
   })
-  expect(manager.listOffset({ ...latest, timestamp: -5 })).toMatchObject({
+  expect(manager.reads.listOffset({ ...latest, timestamp: -5 })).toMatchObject({
     errorCode: 0,
     offset: -1,
   })
-  expect(manager.listOffset({ ...latest, timestamp: -9 }).errorCode).toBe(
+  expect(manager.reads.listOffset({ ...latest, timestamp: -9 }).errorCode).toBe(
     errorCodes.UNSUPPORTED_VERSION,
   )
 })
@@ -165,7 +173,8 @@ test('the end of an epoch is known even when it left no record', async () => {
   started.elect(1)
   const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
   const { manager } = started.node(1)
-  const endOf = (leaderEpoch: number) => manager.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+  const endOf = (leaderEpoch: number) =>
+    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
   expect(endOf(0)).toEqual({ errorCode: 0, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(1)).toEqual({ errorCode: 0, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(2)).toEqual({ errorCode: 0, leaderEpoch: 2, endOffset: 1 })
@@ -182,13 +191,14 @@ test('a leader whose log was emptied before its election knows where earlier epo
   must(logs.log(topicId, 0), 'node 3 has the log').truncateFullyAndStartAt(1)
   started.elect(3)
   const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
-  const endOf = (leaderEpoch: number) => manager.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+  const endOf = (leaderEpoch: number) =>
+    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
   expect(endOf(0)).toEqual({ errorCode: 0, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(1)).toEqual({ errorCode: 0, leaderEpoch: 1, endOffset: 1 })
   expect(endOf(2)).toEqual({ errorCode: 0, leaderEpoch: 2, endOffset: 1 })
   expect(endOf(3)).toEqual({ errorCode: 0, leaderEpoch: -1, endOffset: -1 })
   const earliest = { ...asked, isolation: 'readUncommitted' as const, timestamp: -2 }
-  expect(manager.listOffset(earliest)).toMatchObject({ offset: 1, leaderEpoch: 2 })
+  expect(manager.reads.listOffset(earliest)).toMatchObject({ offset: 1, leaderEpoch: 2 })
   expect(await started.read(3, 1, { lastFetchedEpoch: 0 })).toMatchObject({
     errorCode: 0,
     diverging: null,

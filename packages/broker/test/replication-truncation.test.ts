@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { ReplicaFetchResult } from '../src/channels.ts'
 import { divergenceOf, endOffsetAtLeader } from '../src/replication/epoch-ends.ts'
 import type { EpochView } from '../src/replication/epoch-ends.ts'
-import { PartitionFollower } from '../src/replication/follower.ts'
+import { FollowerState } from '../src/replication/follower/follower-state.ts'
 
 /** A log of one-record batches, with the epoch and the writer of each record. */
 class ModelLog implements EpochView {
@@ -75,7 +75,7 @@ function commonPrefix(one: readonly number[], other: readonly number[]): number 
 
 /** Runs one fetch after the other between leader and follower, until the follower may append. */
 function truncate(follower: ModelLog, leader: ModelLog): { truncatedTo: number; rounds: number } {
-  const core = new PartitionFollower(1, 9)
+  const core = new FollowerState(1, 9)
   for (let rounds = 0; rounds <= 8; rounds++) {
     const asked = core.nextFetch(follower)
     const left = divergenceOf(asked.fetchOffset, asked.lastFetchedEpoch, inEpoch(9, leader))
@@ -133,7 +133,7 @@ test('truncation never cuts to the high watermark: what the leader has stays (B0
 
 test('an answer to another position or epoch says nothing (B17)', () => {
   const log = withWriters([1, 1])
-  const core = new PartitionFollower(1, 9)
+  const core = new FollowerState(1, 9)
   const asked = core.nextFetch(log)
   const result: ReplicaFetchResult = {
     topicId: 't',
@@ -152,14 +152,14 @@ test('an answer to another position or epoch says nothing (B17)', () => {
 })
 
 test('a follower knows the high watermark as far as its log reaches, and never forgets it', () => {
-  const core = new PartitionFollower(1, 9)
+  const core = new FollowerState(1, 9)
   expect(core.highWatermark(3, 10, 7)).toBe(7)
   expect(core.highWatermark(3, 5, 7)).toBe(5)
   expect(core.highWatermark(6, 5, 7)).toBe(6)
 })
 
 test('an answer from another leader epoch drops nothing, whatever it says about offsets', () => {
-  const follower = new PartitionFollower(2, 5)
+  const follower = new FollowerState(2, 5)
   const log = {
     logStartOffset: 0,
     logEndOffset: 10,

@@ -7,7 +7,7 @@ function open(stepsPerTurn: number) {
   const clock = new SimClock()
   const done: string[] = []
   let turnCount = 0
-  const turns = new Turns({ clock, stepsPerTurn, turnEnded: () => turnCount++ })
+  const turns = new Turns({ clock, stepsPerTurn, onTurnEnd: () => turnCount++ })
   const steps = function* (name: string, count: number): Generator<void> {
     for (let at = 0; at < count; at++) yield void done.push(`${name}${at}`)
   }
@@ -64,7 +64,7 @@ test('what happens to thousands of partitions at once is told of the first, and 
     lines.push([phrase, fields]),
   )
   const tell = (topic: string, partition: number): void =>
-    events.tell('partition leader', { topic, partition }, () => ({ leaderEpoch: 1 }))
+    events.log('partition leader', { topicName: topic, partition }, () => ({ leaderEpoch: 1 }))
   for (let partition = 0; partition < 5000; partition++) tell('wide', partition)
   for (const partition of [7, 3, 4]) tell('orders', partition)
   expect(lines).toHaveLength(partitionEventsPerTurn)

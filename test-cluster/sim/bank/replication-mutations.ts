@@ -8,15 +8,18 @@ const at =
     replace,
   })
 const epochEnds = at('epoch-ends.ts')
-const follower = at('follower.ts')
-const followerSide = at('follower-side.ts')
-const fetcher = at('fetcher.ts')
-const leader = at('leader.ts')
-const leaderSide = at('leader-side.ts')
-const queue = at('alter-partition-queue.ts')
+const follower = at('follower/follower-state.ts')
+const followerSide = at('follower/follower-side.ts')
+const fetcher = at('follower/fetcher.ts')
+const leader = at('leader/leader-state.ts')
+const leaderSide = at('leader/leader-side.ts')
+const produce = at('leader/produce.ts')
+const replicaFetch = at('leader/replica-fetch.ts')
+const deleteRecords = at('leader/delete-records.ts')
+const isrChanges = at('leader/isr-changes.ts')
 const table = at('partition-table.ts')
-const reads = at('consumer-reads.ts')
-const lookups = at('list-offsets.ts')
+const reads = at('consumer/consumer-reads.ts')
+const lookups = at('consumer/list-offsets.ts')
 const manager = at('replica-manager.ts')
 const flusher = at('flusher.ts')
 const partition = at('partition.ts')
@@ -45,7 +48,7 @@ export const replicationMutations = {
     edits: [
       followerSide(
         'return this.#perform(',
-        `if (action.kind === 'truncate') this.#raise(partition, follower, result.highWatermark)
+        `if (action.kind === 'truncate') this.#raiseHighWatermark(partition, follower, result.highWatermark)
         return this.#perform(`,
       ),
     ],
@@ -114,8 +117,11 @@ export const replicationMutations = {
         'if (currentLeaderEpoch < 0 || currentLeaderEpoch === partition.leaderEpoch) return errorCodes.NONE',
         'if (currentLeaderEpoch < 1e9) return errorCodes.NONE',
       ),
-      leaderSide('position.currentLeaderEpoch !== leader.leaderEpoch', 'position.fetchOffset < 0'),
-      leaderSide('if (whereItLeft(partition, position)) return', ''),
+      replicaFetch(
+        'position.currentLeaderEpoch !== leader.leaderEpoch',
+        'position.fetchOffset < 0',
+      ),
+      replicaFetch('if (findDivergence(partition, position)) return', ''),
     ],
   },
   B09: {
@@ -134,17 +140,7 @@ export const replicationMutations = {
   B10: {
     row: 'B10',
     rule: 'an ISR change whose answer is lost is never asked for again (KAFKA-14144)',
-    edits: [
-      queue(
-        `      (error: unknown) => {
-        this.#isInFlight = false`,
-        '      (error: unknown) => {\n        if (error instanceof ClusterError) return',
-      ),
-      queue(
-        'else this.#failed(items, false, { errorCode: answer.errorCode })',
-        'else this.#isInFlight = true',
-      ),
-    ],
+    edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
   },
   B11: {
     row: 'B11',
@@ -185,7 +181,7 @@ export const replicationMutations = {
   B23: {
     row: 'B23',
     rule: 'a leader that resigns acknowledges what waits for its followers',
-    edits: [leaderSide('partition.failProduces(errorCode)', 'partition.failProduces(0)')],
+    edits: [leaderSide('failProduces(errorCode)', 'failProduces(0)')],
   },
   B29: {
     row: 'B29',
@@ -216,7 +212,7 @@ export const replicationMutations = {
     row: 'B75',
     rule: 'a broker that does not lead answers with an error that producers take for the end (KAFKA-14034)',
     edits: [
-      leaderSide(
+      produce(
         'if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
         'if (!leading) return refused(errorCodes.INVALID_PRODUCER_EPOCH, partition.currentLeader)',
       ),
@@ -226,26 +222,17 @@ export const replicationMutations = {
     row: null,
     rule: 'what waits for the ISR is acknowledged when the ISR becomes too small',
     edits: [
-      leaderSide(
-        'partition.failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)',
-        'partition.failProduces(0)',
-      ),
+      isrChanges('failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)', 'failProduces(0)'),
     ],
   },
   deletionNotAwaited: {
     row: null,
     rule: 'deleted records are acknowledged as soon as the leader has deleted them',
-    edits: [
-      {
-        file: 'broker/src/replication/leader-side.ts',
-        find: 'if (this.#isAlive(brokerId)) lowWatermark',
-        replace: 'if (brokerId < 0) lowWatermark',
-      },
-    ],
+    edits: [deleteRecords('if (isAlive) lowWatermark', 'if (brokerId < 0) lowWatermark')],
   },
   elrReturns: {
     row: null,
     rule: 'who has left the ELR comes back into the ISR with a fetch from before that',
-    edits: [leader('if (!isCounted(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
+    edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
   },
 } as const satisfies Record<string, Mutation>

@@ -16,19 +16,19 @@
  * INVALID_TXN_STATE, or TRANSACTIONAL_ID_AUTHORIZATION_FAILED in a request without the id, as with Kafka.
  */
 import { giveBack, type TopicId } from '@trimaran/common'
-import type { Image, TopicImage } from '@trimaran/metadata'
+import type { TopicImage } from '@trimaran/metadata'
 import {
   apis,
   errorCodes,
-  validateProduceBatch,
   type RequestOf,
   type ResponseOf,
+  validateProduceBatch,
 } from '@trimaran/protocol'
 import { CloseConnection } from '../connection.ts'
 import { recompress } from '../recompress.ts'
-import type { AppendPartition, AppendResult } from '../replication/types.ts'
+import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
-import { LeaderHints, internalTopics, partitionOf } from '../topics.ts'
+import { internalTopics, LeaderHints, partitionOf } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.produce>
@@ -40,29 +40,21 @@ type PartitionAnswer = TopicAnswer['partitionResponses'][number]
 type RecordErrors = NonNullable<PartitionAnswer['recordErrors']>
 
 /** A client waits no longer than this for its acknowledgement, whatever it asks for. */
-const maxTimeoutMs = 15 * 60_000
+const timeoutMaxMs = 15 * 60_000
 
-interface Slot {
+/** The answer needs this much of a topic in the request. It is kept while the produce waits, so it holds no records. */
+interface CheckedTopic {
+  readonly name: string
+  readonly topicId: TopicId
+  readonly partitions: readonly CheckedPartition[]
+}
+interface CheckedPartition {
   readonly topic: TopicImage | undefined
   readonly index: number
   readonly sizeBytes: number
-  /** The partition's index among the appends, or its answer if it was refused. */
-  readonly outcome:
-    | {
-        readonly kind: 'appends'
-        readonly at: number
-        readonly topicId: TopicId
-        readonly recordCount: number
-      }
-    | { readonly kind: 'answered'; readonly answer: PartitionAnswer }
-}
-/** What the answer is made from. It is kept while the produce waits, so it holds no view on the request's bytes. */
-interface Plan {
-  readonly topics: readonly {
-    readonly name: string
-    readonly topicId: TopicId
-    readonly slots: readonly Slot[]
-  }[]
+  readonly recordCount: number
+  /** The answer if the check has refused the batch, or else the batch's index among those that are appended. */
+  readonly outcome: PartitionAnswer | number
 }
 
 /**
@@ -79,17 +71,19 @@ export const produce = handler({
   api: apis.produce,
   versions: { min: 3, max: 13 },
   handle: (request, context) => {
-    const image = context.image()
-    const { appends, plan } = planAppends(request, image, context)
-    const appended = context.replicas.append({
-      acks: request.acks,
-      timeoutMs: Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs),
-      partitions: appends,
+    // 1. Check every batch, and convert it to the topic's compression.
+    const { topics, batches } = checkRequest(request, context)
+    // 2. Append the batches that have passed. None has if `acks` is invalid.
+    const acknowledged = context.replicas.produces.append({
+      acks: request.acks as Acks,
+      timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
+      partitions: batches,
     })
+    // 3. Free the request's memory: the log has the records by now.
     giveBackRecords(request)
-    return request.acks === 0
-      ? appended.then(results => closeOnError(plan, results, context))
-      : appended.then(results => answer(plan, results, context))
+    // 4. Wait until `acks` is met, and answer.
+    const finish = request.acks === 0 ? closeOnError : answer
+    return acknowledged.then(results => finish(topics, results, context))
   },
   errorResponse: ({ topicData }, errorCode) => ({
     throttleTimeMs: 0,
@@ -101,71 +95,62 @@ export const produce = handler({
   }),
 })
 
-/** The records are in the log, or refused, so their memory is free while the answer still waits for followers. */
 function giveBackRecords({ topicData }: Request): void {
   for (const { partitionData } of topicData) {
     for (const { records } of partitionData) if (records !== null) giveBack(records)
   }
 }
 
-function planAppends(
+function checkRequest(
   request: Request,
-  image: Image,
   context: HandlerContext,
-): { readonly appends: readonly AppendPartition[]; readonly plan: Plan } {
-  const appends: AppendPartition[] = []
+): { readonly topics: readonly CheckedTopic[]; readonly batches: readonly AppendPartition[] } {
+  const image = context.image()
+  const byId = context.header.apiVersion >= 13
+  const batches: AppendPartition[] = []
   const unpacking = { leftBytes: unpackedBytesMax }
-  const topics = request.topicData.map(topicRequest => {
-    const byId = context.header.apiVersion >= 13
-    const topic = byId
-      ? image.topicsById.get(topicRequest.topicId)
-      : image.topicsByName.get(topicRequest.name)
-    const slots = topicRequest.partitionData.map((partition): Slot => {
-      const slot = { topic, index: partition.index, sizeBytes: partition.records?.length ?? 0 }
+  const topics = request.topicData.map(({ name, topicId, partitionData }) => {
+    const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
+    const partitions = partitionData.map((partition): CheckedPartition => {
+      const { index, records } = partition
+      const sizeBytes = records?.length ?? 0
       const checked = checkPartition(request, topic, partition, unpacking, context)
-      if (checked.kind === 'refused')
-        return { ...slot, outcome: { kind: 'answered', answer: checked.answer } }
-      appends.push(checked.append)
-      const { topicId, header } = checked.append
-      const at = appends.length - 1
-      return { ...slot, outcome: { kind: 'appends', at, topicId, recordCount: header.recordCount } }
+      if ('errorCode' in checked)
+        return { topic, index, sizeBytes, recordCount: 0, outcome: checked }
+      batches.push(checked)
+      const { recordCount } = checked.header
+      return { topic, index, sizeBytes, recordCount, outcome: batches.length - 1 }
     })
-    return { name: topicRequest.name, topicId: topicRequest.topicId, slots }
+    return { name, topicId, partitions }
   })
-  return { appends, plan: { topics } }
+  return { topics, batches }
 }
 
-type Checked =
-  | { readonly kind: 'append'; readonly append: AppendPartition }
-  | { readonly kind: 'refused'; readonly answer: PartitionAnswer }
-
+/** Returns the batch as it is to be appended, or the answer that refuses it. */
 function checkPartition(
   request: Request,
   topic: TopicImage | undefined,
   partition: PartitionRequest,
   unpacking: Unpacking,
   context: HandlerContext,
-): Checked {
+): AppendPartition | PartitionAnswer {
   const { index } = partition
   if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) {
-    return refused(index, errorCodes.INVALID_REQUIRED_ACKS)
+    return failed(index, errorCodes.INVALID_REQUIRED_ACKS)
   }
   if (topic === undefined) {
     const byId = context.header.apiVersion >= 13
-    return refused(
-      index,
-      byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-    )
+    return failed(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   }
   if (internalTopics.has(topic.name)) {
-    return refused(
+    return failed(
       index,
       errorCodes.INVALID_TOPIC_EXCEPTION,
       `${topic.name} is written by brokers alone`,
     )
   }
   if (partitionOf(topic, index) === undefined)
-    return refused(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+    return failed(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   return checkBatch(request, topic, partition, unpacking, context)
 }
 
@@ -175,7 +160,7 @@ function checkBatch(
   { index, records }: PartitionRequest,
   unpacking: Unpacking,
   context: HandlerContext,
-): Checked {
+): AppendPartition | PartitionAnswer {
   const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
   const nowMs = context.clock.wallMs()
   const checked = validateProduceBatch(records, {
@@ -191,22 +176,17 @@ function checkBatch(
     inspectCompressed: context.config.inspectCompressed || config.compressionType !== 'producer',
   })
   if (!checked.ok)
-    return refused(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
+    return failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
   if (checked.header.isTransactional) {
     return request.transactionalId === null
-      ? refused(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-      : refused(index, errorCodes.INVALID_TXN_STATE, 'transactions are not supported')
+      ? failed(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+      : failed(index, errorCodes.INVALID_TXN_STATE, 'transactions are not supported')
   }
   const stored = recompress(records as Uint8Array, checked.header, config)
-  if (stored.kind === 'refused') return refused(index, stored.errorCode, stored.errorMessage)
+  if (stored.kind === 'refused') return failed(index, stored.errorCode, stored.errorMessage)
   const { batch, header } = stored
-  return { kind: 'append', append: { topicId: topic.id, partition: index, batch, header } }
+  return { topicId: topic.id, partition: index, batch, header }
 }
-
-const refused = (...failure: Parameters<typeof failed>): Checked => ({
-  kind: 'refused',
-  answer: failed(...failure),
-})
 
 const failed = (
   index: number,
@@ -223,30 +203,37 @@ const failed = (
   logStartOffset: -1,
 })
 
-function answer(plan: Plan, results: readonly AppendResult[], context: HandlerContext): Response {
+function answer(
+  topics: readonly CheckedTopic[],
+  results: readonly AppendResult[],
+  context: HandlerContext,
+): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
-  const responses = plan.topics.map(({ name, topicId, slots }): TopicAnswer => ({
+  const responses = topics.map(({ name, topicId, partitions }): TopicAnswer => ({
     name,
     topicId,
-    partitionResponses: slots.map(slot => answerSlot(slot, results, { context, hints })),
+    partitionResponses: partitions.map(checked =>
+      answerPartition(checked, results, hints, context),
+    ),
   }))
   return { responses, throttleTimeMs: 0, nodeEndpoints: hints.nodes }
 }
 
-function answerSlot(
-  slot: Slot,
+function answerPartition(
+  checked: CheckedPartition,
   results: readonly AppendResult[],
-  { context, hints }: { readonly context: HandlerContext; readonly hints: LeaderHints },
+  hints: LeaderHints,
+  context: HandlerContext,
 ): PartitionAnswer {
-  if (slot.outcome.kind === 'answered') {
-    count(slot, slot.outcome.answer.errorCode, 0, context)
-    return slot.outcome.answer
+  const { topic, index, outcome } = checked
+  if (typeof outcome !== 'number') {
+    count(checked, outcome.errorCode, context)
+    return outcome
   }
-  const { at, topicId, recordCount } = slot.outcome
-  const result = results[at] as AppendResult
-  count(slot, result.errorCode, recordCount, context)
+  const result = results[outcome] as AppendResult
+  count(checked, result.errorCode, context)
   const partition: PartitionAnswer = {
-    index: slot.index,
+    index,
     errorCode: result.errorCode,
     errorMessage: result.errorMessage,
     recordErrors: [],
@@ -255,18 +242,22 @@ function answerSlot(
     logStartOffset: result.logStartOffset,
   }
   if (result.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return partition
-  const leader = result.currentLeader ?? hints.leaderOf(topicId, slot.index)
+  const leader = result.currentLeader ?? (topic && hints.leaderOf(topic.id, index))
   if (leader === undefined) return partition
   hints.add(leader)
   return { ...partition, currentLeader: leader }
 }
 
 /** With acks 0 there is no answer that could carry an error, so an error closes the connection. */
-function closeOnError(plan: Plan, results: readonly AppendResult[], context: HandlerContext): null {
+function closeOnError(
+  topics: readonly CheckedTopic[],
+  results: readonly AppendResult[],
+  context: HandlerContext,
+): null {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
-  for (const { slots } of plan.topics) {
-    for (const slot of slots) {
-      const { errorCode } = answerSlot(slot, results, { context, hints })
+  for (const { partitions } of topics) {
+    for (const checked of partitions) {
+      const { errorCode } = answerPartition(checked, results, hints, context)
       if (errorCode !== errorCodes.NONE)
         throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`)
     }
@@ -274,20 +265,15 @@ function closeOnError(plan: Plan, results: readonly AppendResult[], context: Han
   return null
 }
 
-function count(
-  slot: Slot,
-  errorCode: number,
-  recordCount: number,
-  { metrics }: HandlerContext,
-): void {
-  const ofTopic = slot.topic === undefined ? undefined : metrics.ofTopic(slot.topic.name)
+function count(checked: CheckedPartition, errorCode: number, { metrics }: HandlerContext): void {
+  const ofTopic = checked.topic === undefined ? undefined : metrics.ofTopic(checked.topic.name)
   for (const topic of ofTopic === undefined ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
     topic.produceRequests.add()
-    if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(slot.sizeBytes)
+    if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes)
     if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add()
     else {
-      topic.messagesIn.add(recordCount)
-      topic.bytesIn.add(slot.sizeBytes)
+      topic.messagesIn.add(checked.recordCount)
+      topic.bytesIn.add(checked.sizeBytes)
     }
   }
 }

@@ -70,7 +70,7 @@ export const fetch = handler({
       context.config.fetchMaxBytes,
       answerMaxBytes,
     )
-    const results = await context.replicas.fetch(
+    const results = await context.replicas.reads.fetch(
       {
         maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), maxWaitMs),
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),

@@ -75,7 +75,7 @@ function lookUp(
   ) {
     return failed(partitionIndex, errorCodes.UNSUPPORTED_VERSION)
   }
-  const found = context.replicas.listOffset({
+  const found = context.replicas.reads.listOffset({
     topicId: topic.id,
     partition: partitionIndex,
     timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,

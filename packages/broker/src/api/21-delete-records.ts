@@ -73,7 +73,7 @@ async function deleteBelow(
   if (internalTopics.has(topicName)) return failed(partition, errorCodes.INVALID_TOPIC_EXCEPTION)
   const { cleanupPolicy } = topicConfig(context.image(), context.config, context.nodeId, topicName)
   if (!cleanupPolicy.includes('delete')) return failed(partition, errorCodes.POLICY_VIOLATION)
-  const result = await context.replicas.deleteRecords({
+  const result = await context.replicas.recordDeletions.delete({
     topicId: topic.id,
     partition: partitionIndex,
     offset,

@@ -27,7 +27,7 @@ export const offsetForLeaderEpoch = handler({
               return failed(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
             }
             const asked = { topicId: topic.id, partition, currentLeaderEpoch, leaderEpoch }
-            return { partition, ...context.replicas.offsetForLeaderEpoch(asked) }
+            return { partition, ...context.replicas.reads.offsetForLeaderEpoch(asked) }
           },
         ),
       }

@@ -22,7 +22,7 @@ export const describeProducers = handler({
         partitions: Array.from(partitions, partitionIndex => {
           const isThere = topic !== undefined && partitionOf(topic, partitionIndex) !== undefined
           const { errorCode, producers } = isThere
-            ? context.replicas.producers(topic.id, partitionIndex)
+            ? context.replicas.reads.producers(topic.id, partitionIndex)
             : { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, producers: [] }
           const activeProducers = Array.from(producers, producer => ({
             producerId: producer.producerId,

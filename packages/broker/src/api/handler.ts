@@ -10,7 +10,7 @@ import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
-import type { Replicas } from '../replication/types.ts'
+import type { ReplicaManager } from '../replication/replica-manager.ts'
 
 /** What the handlers of admin requests need. Every node has it, with and without the broker role. */
 export interface AdminServices {
@@ -32,7 +32,7 @@ export interface BrokerServices extends AdminServices {
   readonly random: Random
   /** −1 before the registration is answered. */
   brokerEpoch(): BrokerEpoch
-  readonly replicas: Replicas
+  readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
   readonly consumerSessions: ConsumerSessions
   readonly topicCreator: TopicAutoCreator

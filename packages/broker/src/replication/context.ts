@@ -1,10 +1,20 @@
-import type { BrokerEpoch, BrokerId, Clock, LogEvent, Random, TimerQueue } from '@trimaran/common'
+import type {
+  BrokerEpoch,
+  BrokerId,
+  Clock,
+  ClusterError,
+  LogEvent,
+  Random,
+  TimerQueue,
+} from '@trimaran/common'
+import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
+import type { Partition } from './partition.ts'
 import type { ReplicaConfig } from './types.ts'
 
-/** What the parts of replication share. */
+/** All parts of replication on one broker share this object. */
 export interface ReplicationContext {
   readonly brokerId: BrokerId
   readonly clock: Clock
@@ -15,5 +25,8 @@ export interface ReplicationContext {
   readonly logEvent: LogEvent
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
+  readonly controller: ControllerChannel
   readonly brokerEpoch: () => BrokerEpoch
+  /** Stops serving a partition whose log has failed. The other partitions go on. */
+  readonly takeOffline: (partition: Partition, error: ClusterError) => void
 }

@@ -1,5 +1,4 @@
-import { noEpoch } from '@trimaran/common'
-import type { LeaderEpoch, Offset } from '@trimaran/common'
+import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 
 /** A leader epoch, and the offset behind its last record. −1, −1: not known. */
 export interface EpochEnd {

@@ -3,19 +3,19 @@ import type { Partition } from './partition.ts'
 
 /**
  * Waits until records are written or, with flush.messages=1, synced. There is one write or fsync per partition at a
- * time, and records that are appended meanwhile share the next. `durable` is called after each. `failed` gets the
- * error, after which the log must not be trusted.
+ * time, and records that are appended meanwhile share the next. `onDurable` is called after each. `onFailure` gets
+ * the error, after which the log must not be trusted.
  */
 export class Flusher {
-  readonly #durable: (partition: Partition, wasUnwritten: boolean) => void
-  readonly #failed: (partition: Partition, error: ClusterError) => void
+  readonly #onDurable: (partition: Partition, wasUnwritten: boolean) => void
+  readonly #onFailure: (partition: Partition, error: ClusterError) => void
 
   constructor(options: {
-    readonly durable: (partition: Partition, wasUnwritten: boolean) => void
-    readonly failed: (partition: Partition, error: ClusterError) => void
+    readonly onDurable: (partition: Partition, wasUnwritten: boolean) => void
+    readonly onFailure: (partition: Partition, error: ClusterError) => void
   }) {
-    this.#durable = options.durable
-    this.#failed = options.failed
+    this.#onDurable = options.onDurable
+    this.#onFailure = options.onFailure
   }
 
   request(partition: Partition): void {
@@ -31,7 +31,7 @@ export class Flusher {
         if (log.isClosed) return
         const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
         if (isBehind || log.unwritten !== null) this.request(partition)
-        this.#durable(partition, unwritten !== null)
+        this.#onDurable(partition, unwritten !== null)
       },
       (error: unknown) => {
         partition.isFlushing = false
@@ -47,6 +47,6 @@ export class Flusher {
 
   #fail(partition: Partition, error: unknown): void {
     if (!(error instanceof ClusterError)) throw error
-    this.#failed(partition, error)
+    this.#onFailure(partition, error)
   }
 }

@@ -52,5 +52,5 @@ export function proposedIsr(state: IsrState): readonly BrokerId[] {
 }
 
 /** True if, by the metadata, the broker's replica has every committed record. */
-export const isCounted = ({ isr, elr }: PartitionImage, brokerId: BrokerId): boolean =>
+export const isInIsrOrElr = ({ isr, elr }: PartitionImage, brokerId: BrokerId): boolean =>
   isr.includes(brokerId) || elr?.includes(brokerId) === true

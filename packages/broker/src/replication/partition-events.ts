@@ -3,7 +3,7 @@ import { type Clock, EndOfTurn, type LogEvent } from '@trimaran/common'
 type Fields = Readonly<Record<string, unknown>>
 
 interface Name {
-  readonly topic: string
+  readonly topicName: string
   readonly partition: number
 }
 
@@ -17,23 +17,23 @@ export const partitionEventsPerTurn = 20
 export class PartitionEvents {
   readonly #logEvent: LogEvent
   readonly #endOfTurn: EndOfTurn
-  readonly #untold = new Map<string, Map<string, number[]>>()
-  #told = 0
+  readonly #summarized = new Map<string, Map<string, number[]>>()
+  #loggedCount = 0
 
   constructor(clock: Clock, logEvent: LogEvent) {
     this.#logEvent = logEvent
-    this.#endOfTurn = new EndOfTurn(clock, () => this.#end())
+    this.#endOfTurn = new EndOfTurn(clock, () => this.#logSummary())
   }
 
-  tell(phrase: string, { topic, partition }: Name, fields: () => Fields): void {
+  log(phrase: string, { topicName: topic, partition }: Name, fields: () => Fields): void {
     this.#endOfTurn.request()
-    if (this.#told < partitionEventsPerTurn) {
-      this.#told++
+    if (this.#loggedCount < partitionEventsPerTurn) {
+      this.#loggedCount++
       this.#logEvent('info', phrase, { topic, partition, ...fields() })
       return
     }
-    const topics = this.#untold.get(phrase) ?? new Map<string, number[]>()
-    this.#untold.set(phrase, topics)
+    const topics = this.#summarized.get(phrase) ?? new Map<string, number[]>()
+    this.#summarized.set(phrase, topics)
     const partitions = topics.get(topic)
     if (partitions === undefined) topics.set(topic, [partition])
     else partitions.push(partition)
@@ -41,17 +41,17 @@ export class PartitionEvents {
 
   stop(): void {
     this.#endOfTurn.stop()
-    this.#end()
+    this.#logSummary()
   }
 
-  #end(): void {
-    for (const [event, topics] of this.#untold) {
+  #logSummary(): void {
+    for (const [event, topics] of this.#summarized) {
       const count = [...topics.values()].reduce((sum, { length }) => sum + length, 0)
       const partitions = [...topics].map(([topic, numbers]) => `${topic} ${rangesOf(numbers)}`)
       this.#logEvent('info', 'and others', { event, count, partitions: partitions.join('; ') })
     }
-    this.#untold.clear()
-    this.#told = 0
+    this.#summarized.clear()
+    this.#loggedCount = 0
   }
 }
 

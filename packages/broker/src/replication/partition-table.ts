@@ -1,6 +1,11 @@
-import { ByPartition, partitionKey } from '@trimaran/common'
-import type { LeaderEpoch, TopicId } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import {
+  ByPartition,
+  type ClusterError,
+  type LeaderEpoch,
+  partitionKey,
+  type TopicId,
+} from '@trimaran/common'
+import { emptyImage, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
 import type { CurrentLeader } from './types.ts'
@@ -11,17 +16,13 @@ export class PartitionTable {
   /** Partitions that this broker has by the metadata, but whose log is damaged: they are not served. */
   readonly damaged = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
-  readonly highWatermarkMoved = new Set<Partition>()
+  readonly checkpointDue = new Set<Partition>()
   /** Partitions whose topic asks for flushes by time or by count. By default there are none. */
-  readonly flushedInTime = new Set<Partition>()
+  readonly flushedPeriodically = new Set<Partition>()
   /** The newest metadata. */
-  image: Image
+  image: Image = emptyImage
   /** What iteration goes over; null after a change, until it is needed again. */
   #all: readonly Partition[] | null = null
-
-  constructor(image: Image) {
-    this.image = image
-  }
 
   get size(): number {
     return this.#partitions.size
@@ -34,21 +35,21 @@ export class PartitionTable {
   add(partition: Partition): void {
     this.#partitions.set(partition.topicId, partition.partition, partition)
     this.#all = null
-    this.configured(partition)
+    this.updateFlushSchedule(partition)
   }
 
-  configured(partition: Partition): void {
+  updateFlushSchedule(partition: Partition): void {
     const { flushMs, flushMessages } = partition.config.log
     const isFlushed = Math.min(flushMs, flushMessages) < Number.MAX_SAFE_INTEGER
-    if (isFlushed) this.flushedInTime.add(partition)
-    else this.flushedInTime.delete(partition)
+    if (isFlushed) this.flushedPeriodically.add(partition)
+    else this.flushedPeriodically.delete(partition)
   }
 
   remove(partition: Partition): void {
     if (!this.#partitions.delete(partition.topicId, partition.partition)) return
     this.#all = null
-    this.highWatermarkMoved.delete(partition)
-    this.flushedInTime.delete(partition)
+    this.checkpointDue.delete(partition)
+    this.flushedPeriodically.delete(partition)
   }
 
   /** Iterates over the partitions as they are now, so the loop may add and remove some. */
@@ -57,8 +58,33 @@ export class PartitionTable {
     return this.#all.values()
   }
 
-  ofTopic(topicId: TopicId): Iterable<Partition> {
-    return this.#partitions.ofTopic(topicId)
+  /** Counts the partitions by their state. It visits all of them, so it is for metrics and not for requests. */
+  count() {
+    let leaderCount = 0
+    let offlineReplicaCount = this.damaged.size
+    let underReplicatedPartitions = 0
+    let underMinIsrPartitionCount = 0
+    let atMinIsrPartitionCount = 0
+    let maxLag = 0
+    for (const { leading, following, failure } of this) {
+      if (failure) offlineReplicaCount++
+      if (following) maxLag = Math.max(maxLag, following.lag)
+      if (!leading) continue
+      leaderCount++
+      const inSync = leading.isrState.isr.size
+      if (leading.isUnderReplicated) underReplicatedPartitions++
+      if (inSync < leading.effectiveMinIsr) underMinIsrPartitionCount++
+      if (inSync === leading.effectiveMinIsr) atMinIsrPartitionCount++
+    }
+    return {
+      partitionCount: this.size,
+      leaderCount,
+      offlineReplicaCount,
+      underReplicatedPartitions,
+      underMinIsrPartitionCount,
+      atMinIsrPartitionCount,
+      maxLag,
+    }
   }
 
   /** Why a partition that is not hosted here cannot be served. */
@@ -84,4 +110,8 @@ export function leaderEpochError(partition: Partition, currentLeaderEpoch: Leade
   return currentLeaderEpoch < partition.leaderEpoch
     ? errorCodes.FENCED_LEADER_EPOCH
     : errorCodes.UNKNOWN_LEADER_EPOCH
+}
+
+export function readErrorCode(error: ClusterError): number {
+  return error.code === 'CORRUPT' ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
 }

@@ -1,38 +1,21 @@
-import { OffsetWaiters, assert, noLeader } from '@trimaran/common'
-import type { BrokerId, ClusterError, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import {
+  assert,
+  type BrokerId,
+  type ClusterError,
+  type LeaderEpoch,
+  type Offset,
+  type TopicId,
+} from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
-import { endOffsetAtLeader } from './epoch-ends.ts'
-import type { EpochEnd } from './epoch-ends.ts'
-import type { FollowerPosition } from './follower-position.ts'
-import type { PartitionFollower } from './follower.ts'
-import type { PartitionLeader } from './leader.ts'
-import type { ParkedDeletion, ParkedFetch, ProducePart } from './purgatory.ts'
+import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
+import type { FollowerState } from './follower/follower-state.ts'
+import type { FollowerPosition } from './leader/follower-position.ts'
+import type { LeaderState } from './leader/leader-state.ts'
+import { PartitionWaiters } from './partition-waiters.ts'
 import type { CurrentLeader, HostedPartition, TopicReplicaConfig } from './types.ts'
 
 const noPositions: readonly FollowerPosition[] = []
-const noFetches: ReadonlySet<ParkedFetch> = new Set()
-const noDeletions: ReadonlySet<ParkedDeletion> = new Set()
-
-/** Settles one partition of a parked produce; `errorCode` is 0 if its records are acknowledged. */
-export type FailProducePart = (part: ProducePart, errorCode: number) => void
-
-/** What all replicas on a broker share. */
-export interface PartitionOwner {
-  readonly settleProduce: FailProducePart
-  /** Partitions whose high watermark has moved since the last checkpoint. */
-  readonly highWatermarkMoved?: Set<Partition>
-}
-
-/** Requests that wait for a partition. Each list is made when needed, because most partitions never have one. */
-interface Waiting {
-  produces: OffsetWaiters<ProducePart> | null
-  localProduces: OffsetWaiters<ProducePart> | null
-  fetches: Set<ParkedFetch> | null
-  deletions: Set<ParkedDeletion> | null
-  /** The error of the produces that fail. */
-  failureCode: number
-}
 
 /**
  * A replica on this broker: its log, its role in the current leader epoch, its high watermark, and the requests that
@@ -40,28 +23,30 @@ interface Waiting {
  */
 export class Partition implements HostedPartition {
   readonly log: PartitionLog
-  readonly #owner: PartitionOwner
+  /** The broker's partitions whose high watermark has moved since the last checkpoint. */
+  readonly #checkpointDue: Set<Partition>
   image: PartitionImage
   config: TopicReplicaConfig
-  leading: PartitionLeader | null = null
-  following: PartitionFollower | null = null
+  leading: LeaderState | null = null
+  following: FollowerState | null = null
   failure: ClusterError | null = null
   /** The followers' positions, one per fetch session with this partition. A new array replaces it at each change. */
   positions: readonly FollowerPosition[] = noPositions
+  /** Null until a request parks here, which on most partitions never happens. */
+  waiters: PartitionWaiters | null = null
   isFlushing = false
   #highWatermark: Offset
-  #waiting: Waiting | null = null
 
   constructor(options: {
-    readonly owner: PartitionOwner
+    readonly checkpointDue: Set<Partition>
     readonly log: PartitionLog
     readonly image: PartitionImage
     readonly config: TopicReplicaConfig
     readonly highWatermark: Offset
   }) {
-    const { log, owner } = options
+    const { log, checkpointDue } = options
     this.log = log
-    this.#owner = owner
+    this.#checkpointDue = checkpointDue
     this.image = options.image
     this.config = options.config
     // A checkpoint may be ahead of a log that lost its tail, or behind one whose head is gone.
@@ -69,7 +54,7 @@ export class Partition implements HostedPartition {
       log.logStartOffset,
       Math.min(options.highWatermark, log.logEndOffset),
     )
-    if (this.#highWatermark !== options.highWatermark) owner.highWatermarkMoved?.add(this)
+    if (this.#highWatermark !== options.highWatermark) checkpointDue.add(this)
   }
 
   get topicId(): TopicId {
@@ -80,12 +65,6 @@ export class Partition implements HostedPartition {
   }
   get partition(): number {
     return this.log.partition
-  }
-  get fetches(): ReadonlySet<ParkedFetch> {
-    return this.#waiting?.fetches ?? noFetches
-  }
-  get deletions(): ReadonlySet<ParkedDeletion> {
-    return this.#waiting?.deletions ?? noDeletions
   }
 
   get role(): 'leader' | 'follower' | 'offline' {
@@ -131,9 +110,6 @@ export class Partition implements HostedPartition {
   get currentLeader(): CurrentLeader {
     return { leaderId: this.image.leader, leaderEpoch: this.image.leaderEpoch }
   }
-  get hasLeader(): boolean {
-    return this.image.leader !== noLeader
-  }
   /** flush.messages=1: nothing is claimed before it is on the device. */
   get fsyncsBeforeAck(): boolean {
     return this.config.log.flushMessages === 1
@@ -168,16 +144,16 @@ export class Partition implements HostedPartition {
     if (offset === this.#highWatermark) return false
     assert(offset > this.#highWatermark, 'the high watermark never falls within an epoch')
     this.#highWatermark = offset
-    this.#owner.highWatermarkMoved?.add(this)
+    this.#checkpointDue.add(this)
     this.checkOrder()
     return true
   }
 
   /** Brings the high watermark back within the log after the log was truncated or has begun anew. */
-  truncated(): void {
+  clampHighWatermark(): void {
     const { logStartOffset, logEndOffset } = this.log
     this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset))
-    this.#owner.highWatermarkMoved?.add(this)
+    this.#checkpointDue.add(this)
     this.checkOrder()
   }
 
@@ -189,75 +165,8 @@ export class Partition implements HostedPartition {
     assert(this.#highWatermark <= logEndOffset, 'high watermark ≤ log end')
   }
 
-  #toWait(): Waiting {
-    this.#waiting ??= {
-      produces: null,
-      localProduces: null,
-      fetches: null,
-      deletions: null,
-      failureCode: 0,
-    }
-    return this.#waiting
-  }
-
-  /** Parks a produce with acks=all until the high watermark has reached `endOffset`. */
-  park(endOffset: Offset, part: ProducePart): void {
-    const waiting = this.#toWait()
-    waiting.produces ??= this.#newWaiters(waiting)
-    waiting.produces.park(endOffset, part)
-  }
-
-  /** Parks a produce with acks=0 or 1 until this replica may claim everything below `endOffset`. */
-  parkLocally(endOffset: Offset, part: ProducePart): void {
-    const waiting = this.#toWait()
-    waiting.localProduces ??= this.#newWaiters(waiting)
-    waiting.localProduces.park(endOffset, part)
-  }
-
-  settleProduces(): void {
-    this.#waiting?.produces?.advance(this.#highWatermark)
-  }
-
-  settleLocalProduces(): void {
-    this.#waiting?.localProduces?.advance(this.claimableEndOffset)
-  }
-
-  failProduces(errorCode: number): void {
-    const waiting = this.#waiting
-    if (waiting === null) return
-    waiting.failureCode = errorCode
-    waiting.produces?.failAll()
-    waiting.localProduces?.failAll()
-  }
-
-  #newWaiters(waiting: Waiting): OffsetWaiters<ProducePart> {
-    return new OffsetWaiters((part, outcome) =>
-      this.#owner.settleProduce(part, outcome === 'passed' ? 0 : waiting.failureCode),
-    )
-  }
-
-  addFetch(fetch: ParkedFetch): void {
-    const waiting = this.#toWait()
-    waiting.fetches ??= new Set()
-    waiting.fetches.add(fetch)
-  }
-
-  removeFetch(fetch: ParkedFetch): void {
-    const waiting = this.#waiting
-    if (waiting?.fetches?.delete(fetch) === true && waiting.fetches.size === 0)
-      waiting.fetches = null
-  }
-
-  addDeletion(deletion: ParkedDeletion): void {
-    const waiting = this.#toWait()
-    waiting.deletions ??= new Set()
-    waiting.deletions.add(deletion)
-  }
-
-  removeDeletion(deletion: ParkedDeletion): void {
-    const waiting = this.#waiting
-    if (waiting?.deletions?.delete(deletion) === true && waiting.deletions.size === 0)
-      waiting.deletions = null
+  ensureWaiters(): PartitionWaiters {
+    return (this.waiters ??= new PartitionWaiters())
   }
 
   addPosition(position: FollowerPosition): void {

@@ -18,45 +18,34 @@ import {
   type PartitionImage,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ControllerChannel, ReplicaFetchRequest, ReplicaFetchResponse } from '../channels.ts'
 import { BrokerMetrics } from '../metrics.ts'
-import { ConsumerReads } from './consumer-reads.ts'
+import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
-import { DamagedReplicas } from './damaged-replicas.ts'
-import { Deletions } from './deletions.ts'
+import { DamagedReplicas } from './damage/damaged-replicas.ts'
+import { LeaderlessCopies } from './damage/leaderless-copies.ts'
+import { LostReplicas } from './damage/lost-replicas.ts'
 import { Flusher } from './flusher.ts'
-import { FollowerSide } from './follower-side.ts'
-import { Housekeeping } from './housekeeping.ts'
-import { LeaderSide } from './leader-side.ts'
-import { isCounted } from './isr.ts'
-import { LeaderlessCopies } from './leaderless-copies.ts'
-import { LostReplicas } from './lost-replicas.ts'
-import { PartitionTable } from './partition-table.ts'
+import { FollowerSide } from './follower/follower-side.ts'
+import { isInIsrOrElr } from './isr.ts'
+import { RecordDeletions } from './leader/delete-records.ts'
+import { LeaderSide } from './leader/leader-side.ts'
+import { Produces } from './leader/produce.ts'
+import { ReplicaFetches } from './leader/replica-fetch.ts'
 import { PartitionEvents } from './partition-events.ts'
-import { type PartitionOwner, Partition } from './partition.ts'
-import { statusOf } from './status.ts'
-import { compactNow, expiredBelow } from './upkeep-now.ts'
+import { PartitionTable } from './partition-table.ts'
+import { Partition } from './partition.ts'
 import { Turns } from './turns.ts'
 import type {
-  AppendRequest,
-  AppendResult,
-  DeleteRecordsRequest,
   DeleteRecordsResult,
-  FetchRequest,
-  FetchResult,
   HostedPartition,
   LeadershipListener,
-  ListOffsetRequest,
-  ListOffsetResult,
   LogDirDescription,
-  OffsetForLeaderEpochRequest,
-  OffsetForLeaderEpochResult,
-  ProducersResult,
   ReplicaManagerOptions,
-  Replicas,
   ReplicationStatus,
-  Waiting,
 } from './types.ts'
+import { DeletedTopics } from './upkeep/deleted-topics.ts'
+import { Housekeeping } from './upkeep/housekeeping.ts'
+import { compactNow, expiredBelow } from './upkeep/upkeep-now.ts'
 
 /** The part of a metadata delta that concerns replicas. */
 export interface ReplicaDelta {
@@ -72,30 +61,28 @@ const registrationCheckMs = 20
 
 /**
  * The replicas of this broker. The metadata says which ones there are and which broker leads each. This class carries
- * that out, and passes requests to the side that serves them.
+ * that out, and wires the parts together. Requests go straight to the part that serves them: the four public fields.
  *
  * The broker leads and follows nothing before the metadata has its present incarnation. A leadership from before a
  * restart belongs to a log that may have been longer, so it must not continue in the same epoch.
  */
-export class ReplicaManager implements Replicas {
+export class ReplicaManager {
+  readonly produces: Produces
+  readonly reads: ConsumerReads
+  readonly replicaFetches: ReplicaFetches
+  readonly recordDeletions: RecordDeletions
   readonly #options: ReplicaManagerOptions
   readonly #context: ReplicationContext
-  readonly #table = new PartitionTable(emptyImage)
-  readonly #reads: ConsumerReads
+  readonly #table = new PartitionTable()
   readonly #leaderSide: LeaderSide
   readonly #followerSide: FollowerSide
   readonly #housekeeping: Housekeeping
-  readonly #deletions: Deletions
+  readonly #deletedTopics: DeletedTopics
   readonly #lost: LostReplicas
   readonly #leaderless: LeaderlessCopies
   readonly #damage: DamagedReplicas
   readonly #listeners = new Set<LeadershipListener>()
   readonly #turns: Turns
-  readonly #owner: PartitionOwner = {
-    settleProduce: (part, errorCode) =>
-      part.produce.settle(this.#context.timers, part.index, errorCode),
-    highWatermarkMoved: this.#table.highWatermarkMoved,
-  }
   #isStarted = false
   #isStopped = false
   #cancelRegistrationCheck: (() => void) | null = null
@@ -113,46 +100,39 @@ export class ReplicaManager implements Replicas {
       logEvent,
       metrics: options.metrics ?? new BrokerMetrics().replication,
       events: new PartitionEvents(clock, logEvent),
-      brokerEpoch: () => options.epochs.brokerEpoch(),
+      controller: options.controller,
+      brokerEpoch: options.brokerEpoch,
+      takeOffline: (partition, error) => this.#takeOffline(partition, error),
     }
     this.#context = context
-    const storageFailed = (partition: Partition, error: ClusterError): void =>
-      this.#storageFailed(partition, error)
     const flusher = new Flusher({
-      durable: (partition, wasUnwritten) => {
-        if (partition.leading) this.#leaderSide.durable(partition)
-        else this.#followerSide.durable(partition, wasUnwritten)
+      onDurable: (partition, wasUnwritten) => {
+        if (partition.leading) this.#leaderSide.onDurable(partition)
+        else this.#followerSide.onDurable(partition, wasUnwritten)
       },
-      failed: storageFailed,
+      onFailure: context.takeOffline,
     })
-    this.#reads = new ConsumerReads(context)
-    const fetches = this.#reads.purgatory
-    const controller: ControllerChannel = options.controller
-    this.#leaderSide = new LeaderSide({ context, controller, fetches, flusher, storageFailed })
-    const { peers } = options
-    this.#followerSide = new FollowerSide({ context, peers, fetches, flusher, storageFailed })
-    const leaderSide = this.#leaderSide
-    this.#housekeeping = new Housekeeping({ context, logs, leaderSide, flusher, storageFailed })
+    this.reads = new ConsumerReads(context)
+    this.#leaderSide = new LeaderSide(context, this.reads.purgatory, flusher)
+    this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, options.peers)
+    this.produces = new Produces(context, this.#leaderSide)
+    this.replicaFetches = new ReplicaFetches(context, this.#leaderSide)
+    this.recordDeletions = new RecordDeletions(context, this.#leaderSide)
+    this.#housekeeping = new Housekeeping({ context, logs, leaderSide: this.#leaderSide, flusher })
     this.#turns = new Turns({
       clock,
       stepsPerTurn: options.replicasPerTurn ?? replicasPerTurn,
-      turnEnded: () => this.#followerSide.send(),
+      onTurnEnd: () => this.#followerSide.send(),
     })
-    this.#deletions = new Deletions({ context, controller })
-    this.#lost = new LostReplicas({ context, controller })
-    this.#damage = new DamagedReplicas({
-      context,
-      lost: this.#lost,
-      unfollow: partition => this.#followerSide.unfollow(partition),
-    })
-    this.#leaderless = new LeaderlessCopies({
-      context,
-      controller,
-      isDamaged: (topicId, partition) => this.#damage.has(topicId, partition),
-    })
+    this.#deletedTopics = new DeletedTopics(context)
+    this.#lost = new LostReplicas(context)
+    this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide)
+    this.#leaderless = new LeaderlessCopies(context, (topicId, partition) =>
+      this.#damage.has(topicId, partition),
+    )
     logs.onDamage((topicId, number, error) => {
       const partition = this.#table.get(topicId, number)
-      if (partition) this.#damage.found(partition, error)
+      if (partition) this.#damage.onDamage(partition, error)
     })
   }
 
@@ -194,9 +174,9 @@ export class ReplicaManager implements Replicas {
     }
     const hosted = new Set<string>()
     for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) {
-      hosted.add(`${topicId}/${partition.partition}`)
+      hosted.add(partitionKey(topicId, partition.partition))
     }
-    this.#options.logs.strays((topicId, partition) => hosted.has(`${topicId}/${partition}`))
+    this.#options.logs.strays((topicId, partition) => hosted.has(partitionKey(topicId, partition)))
     this.#housekeeping.start()
     yield* this.#apply(changes, new Set(), false)
   }
@@ -211,18 +191,18 @@ export class ReplicaManager implements Replicas {
     for (const { topicId, partition } of changes.deletes) yield this.#delete(topicId, partition)
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
-      this.#deletions.acknowledge(topicId)
+      this.#deletedTopics.acknowledge(topicId)
     }
     for (const local of changes.leaders) yield this.#lead(local)
     for (const local of changes.followers) yield this.#follow(local)
     if (changedConfigs.size > 0) yield* this.#reconfigure(changedConfigs)
     if (!areBrokersChanged) return
-    this.#leaderSide.brokersChanged()
-    this.#damage.brokersChanged()
+    this.#leaderSide.onBrokersChange()
+    this.#damage.onBrokersChange()
   }
 
   #lead({ topicId, topicName, image }: LocalPartition): void {
-    this.#leaderless.changed(topicId, image)
+    this.#leaderless.onMetadata(topicId, image)
     const partition = this.#host(topicId, topicName, image)
     if (!partition) return
     if (partition.failure) {
@@ -231,7 +211,7 @@ export class ReplicaManager implements Replicas {
       return
     }
     if (partition.leading?.leaderEpoch === image.leaderEpoch) {
-      this.#leaderSide.metadata(partition, image)
+      this.#leaderSide.onMetadata(partition, image)
       this.#damage.handOver(partition)
       return
     }
@@ -240,8 +220,7 @@ export class ReplicaManager implements Replicas {
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     this.#leaderSide.lead(partition, image)
     this.#damage.handOver(partition)
-    const name = { topic: topicName, partition: image.partition }
-    this.#context.events.tell('partition leader', name, () => ({
+    this.#context.events.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
       partitionEpoch: image.partitionEpoch,
       logEndOffset: partition.logEndOffset,
@@ -249,7 +228,7 @@ export class ReplicaManager implements Replicas {
       isr: image.isr,
     }))
     for (const listener of this.#listeners) {
-      listener.elected(topicName, image.partition, image.leaderEpoch)
+      listener.onElected(topicName, image.partition, image.leaderEpoch)
     }
   }
 
@@ -260,7 +239,7 @@ export class ReplicaManager implements Replicas {
       this.#beginAnew(topicId, topicName, image.partition)
     }
     const partition = this.#host(topicId, topicName, image)
-    this.#leaderless.changed(topicId, image)
+    this.#leaderless.onMetadata(topicId, image)
     if (!partition) return
     const before = partition.following
     const { partitionEpoch } = partition.image
@@ -276,17 +255,17 @@ export class ReplicaManager implements Replicas {
       return
     }
     this.#followerSide.unfollow(partition)
-    if (partition.hasLeader) this.#followerSide.follow(partition)
+    if (image.leader !== noLeader) this.#followerSide.follow(partition)
     // Consumers and followers may wait here with another leader epoch. They are answered.
-    this.#reads.purgatory.wake(partition)
-    this.#leaderSide.sessions.changed(partition.positions)
+    this.reads.purgatory.wake(partition)
+    this.#leaderSide.sessions.wake(partition.positions)
   }
 
   /** Returns null if the partition's log is damaged. */
   #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
     const known = this.#table.get(topicId, image.partition)
     if (known) return known
-    if (this.#isDamaged(topicId, topicName, image)) return null
+    if (this.#mustStayOffline(topicId, topicName, image)) return null
     const { logs } = this.#options
     const config = this.#context.config.topic(this.#table.image, topicName)
     const number = image.partition
@@ -295,14 +274,14 @@ export class ReplicaManager implements Replicas {
       logs.create({ topicId, topicName, partition: number, config: config.log })
     log.config = config.log
     const partition = new Partition({
-      owner: this.#owner,
+      checkpointDue: this.#table.checkpointDue,
       log,
       image,
       config,
       highWatermark: logs.highWatermark(topicName, number) ?? 0,
     })
     this.#table.add(partition)
-    this.#leaderSide.sessions.hosted(partition)
+    this.#leaderSide.sessions.onHosted(partition)
     return partition
   }
 
@@ -311,7 +290,7 @@ export class ReplicaManager implements Replicas {
    * and no replica may while there is no leader to fetch from. It stays offline and asks the controller to take it out
    * of both. Once it is in neither and another broker leads, it fetches everything again.
    */
-  #isDamaged(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
+  #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
     const { logs, brokerId } = this.#options
     const key = partitionKey(topicId, image.partition)
     const damaged = [...logs.damaged()].find(
@@ -319,7 +298,7 @@ export class ReplicaManager implements Replicas {
     )
     this.#table.damaged.delete(key)
     if (!damaged) return false
-    if (isCounted(image, brokerId) || image.leader === noLeader) {
+    if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.damaged.add(key)
       const fields = { topic: topicName, partition: image.partition, err: damaged.error }
       this.#context.logEvent('error', 'partition offline', fields)
@@ -333,7 +312,7 @@ export class ReplicaManager implements Replicas {
   /** `err` is passed only if the damage has not been logged yet. */
   #beginAnew(topicId: TopicId, topic: string, partition: number, err?: ClusterError): void {
     this.#options.logs.setAside(topicId, partition)
-    this.#damage.begun(topicId, partition)
+    this.#damage.onSetAside(topicId, partition)
     const fields = { topic, partition, ...(err && { err }) }
     this.#context.logEvent('warn', 'damaged replica begins anew', fields)
   }
@@ -344,8 +323,8 @@ export class ReplicaManager implements Replicas {
     this.#followerSide.unfollow(partition)
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     this.#table.remove(partition)
-    this.#leaderSide.sessions.unhosted(partition)
-    this.#reads.purgatory.wake(partition)
+    this.#leaderSide.sessions.onUnhosted(partition)
+    this.reads.purgatory.wake(partition)
   }
 
   #delete(topicId: TopicId, number: number): void {
@@ -362,7 +341,7 @@ export class ReplicaManager implements Replicas {
     if (!partition.leading) return
     this.#leaderSide.resign(partition, errorCode)
     for (const listener of this.#listeners) {
-      listener.resigned(partition.topicName, partition.partition)
+      listener.onResigned(partition.topicName, partition.partition)
     }
   }
 
@@ -375,15 +354,15 @@ export class ReplicaManager implements Replicas {
       if (!isBrokerWide && !changedConfigs.has(configKey('topic', partition.topicName))) continue
       partition.config = config.topic(image, partition.topicName)
       partition.log.config = partition.config.log
-      this.#table.configured(partition)
+      this.#table.updateFlushSchedule(partition)
       // A follower may have waited for an fsync that the new configuration does not ask for, so it fetches again.
       this.#followerSide.renew(partition)
-      yield this.#leaderSide.configured(partition)
+      yield this.#leaderSide.onConfigChange(partition)
     }
   }
 
   /** Takes this partition offline; the others go on. A failure of the whole directory shows in `logs.failed`. */
-  #storageFailed(partition: Partition, error: ClusterError): void {
+  #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
     this.#context.logEvent('error', 'partition offline', {
@@ -393,12 +372,12 @@ export class ReplicaManager implements Replicas {
     })
     this.#followerSide.unfollow(partition)
     this.#resign(partition, errorCodes.KAFKA_STORAGE_ERROR)
-    this.#reads.purgatory.wake(partition)
-    this.#leaderSide.sessions.changed(partition.positions)
+    this.reads.purgatory.wake(partition)
+    this.#leaderSide.sessions.wake(partition.positions)
     this.#lost.giveUp(partition.topicId, partition.partition)
   }
 
-  // Requests
+  // What the rest of the broker reads and asks for
 
   partition(topicId: TopicId, partition: number): HostedPartition | undefined {
     return this.#table.get(topicId, partition)
@@ -408,47 +387,7 @@ export class ReplicaManager implements Replicas {
     return this.#table
   }
 
-  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
-    const leading = this.#table.get(topicId, partition)?.leading
-    if (!leading) return []
-    return leading.progress
-      .filter(({ brokerId }) => leading.isrState.isr.has(brokerId))
-      .filter(each => each.logStartOffset <= offset && offset <= each.logEndOffset)
-      .toSorted((a, b) => b.logEndOffset - a.logEndOffset)
-      .map(({ brokerId }) => brokerId)
-  }
-
-  append(request: AppendRequest): Promise<readonly AppendResult[]> {
-    return this.#leaderSide.append(request)
-  }
-
-  fetch(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]> {
-    return this.#reads.fetch(request, waiting)
-  }
-
-  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
-    return this.#leaderSide.replicaFetch(request)
-  }
-
-  listOffset(request: ListOffsetRequest): ListOffsetResult {
-    return this.#reads.listOffset(request)
-  }
-
-  offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult {
-    return this.#reads.offsetForLeaderEpoch(request)
-  }
-
-  producers(topicId: TopicId, partition: number): ProducersResult {
-    return this.#reads.producers(topicId, partition)
-  }
-
-  deleteRecords(request: DeleteRecordsRequest): Promise<DeleteRecordsResult> {
-    return this.#leaderSide.deleteRecords(request)
-  }
-
-  // Retention and compaction at once, instead of when they are due
-
-  /** Applies retention as the next periodic check would. */
+  /** Applies retention now, as the next periodic check would. */
   retain(): void {
     if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
   }
@@ -457,7 +396,7 @@ export class ReplicaManager implements Replicas {
   expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     const partition = this.#table.get(topicId, number)
     const offset = partition ? expiredBelow(partition, this.#context.clock.wallMs()) : 0
-    return this.deleteRecords({ topicId, partition: number, offset, timeoutMs })
+    return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
   }
 
   /** Compacts this broker's replica at least up to `upTo`, even if by the topic's settings it is not worth it yet. */
@@ -482,18 +421,21 @@ export class ReplicaManager implements Replicas {
     return { errorCode, replicas, volume }
   }
 
+  /** Returns a function that removes the listener. */
   onLeadership(listener: LeadershipListener): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
   status(): ReplicationStatus {
-    const { counts, sessions } = this.#leaderSide
-    return statusOf(this.#table, {
-      ...counts,
-      parkedFetches: this.#reads.purgatory.size,
+    const { isrChanges, sessions } = this.#leaderSide
+    return {
+      ...isrChanges.counts,
+      parkedProduces: this.produces.parkedCount,
+      parkedFetches: this.reads.purgatory.size,
       fetchSessions: sessions.size,
-    })
+      ...this.#table.count(),
+    }
   }
 
   /** Answers everything parked, stops fetching and writes the high watermarks down. The logs stay open. */
@@ -503,12 +445,12 @@ export class ReplicaManager implements Replicas {
     this.#cancelRegistrationCheck?.()
     this.#turns.stop()
     this.#housekeeping.stop()
-    this.#deletions.stop()
+    this.#deletedTopics.stop()
     this.#lost.stop()
     this.#leaderless.stop()
     this.#followerSide.stop()
     for (const partition of this.#table) this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
-    this.#reads.purgatory.stop()
+    this.reads.purgatory.stop()
     this.#leaderSide.stop()
     if (this.#isStarted) this.#housekeeping.checkpoint()
     this.#context.timers.stop()

@@ -7,23 +7,23 @@ import type { Clock } from '@trimaran/common'
 export class Turns {
   readonly #clock: Clock
   readonly #stepsPerTurn: number
-  readonly #turnEnded: () => void
+  readonly #onTurnEnd: () => void
   readonly #waiting: Iterator<void>[] = []
   #stepsLeft: number
   #cancel: (() => void) | null = null
   #isTaking = false
   #isStopped = false
 
-  /** `turnEnded` is called after the steps of each `run` and of each later turn. */
+  /** `onTurnEnd` is called after the steps of each `run` and of each later turn. */
   constructor(options: {
     readonly clock: Clock
     readonly stepsPerTurn: number
-    readonly turnEnded: () => void
+    readonly onTurnEnd: () => void
   }) {
     this.#clock = options.clock
     this.#stepsPerTurn = options.stepsPerTurn
     this.#stepsLeft = options.stepsPerTurn
-    this.#turnEnded = options.turnEnded
+    this.#onTurnEnd = options.onTurnEnd
   }
 
   get isIdle(): boolean {
@@ -55,7 +55,7 @@ export class Turns {
     } finally {
       this.#isTaking = false
     }
-    this.#turnEnded()
+    this.#onTurnEnd()
     if (this.#stepsLeft === this.#stepsPerTurn) return
     this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
       this.#cancel = null

@@ -12,12 +12,7 @@ import type {
 import type { LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader } from '@trimaran/protocol'
-import type {
-  ControllerChannel,
-  ReplicaFetchChannel,
-  ReplicaFetchRequest,
-  ReplicaFetchResponse,
-} from '../channels.ts'
+import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 
 export interface ReplicaManagerOptions {
@@ -31,7 +26,7 @@ export interface ReplicaManagerOptions {
   readonly logEvent: LogEvent
   readonly metrics?: ReplicationMetrics
   /** The incarnation this broker is registered as; −1 before the first registration. */
-  readonly epochs: { brokerEpoch(): BrokerEpoch }
+  readonly brokerEpoch: () => BrokerEpoch
   /** Replicas that metadata may change in one turn of the event loop. Simulations set few, to reach the limit. */
   readonly replicasPerTurn?: number
 }
@@ -67,6 +62,11 @@ export interface TopicReplicaConfig {
   readonly minInsyncReplicas: number
 }
 
+export interface PartitionName {
+  readonly topicId: TopicId
+  readonly partition: number
+}
+
 /** A replica of a partition on this broker, to be read and never kept past the current call. */
 export interface HostedPartition {
   readonly topicId: TopicId
@@ -96,15 +96,15 @@ export interface CurrentLeader {
   readonly leaderEpoch: LeaderEpoch
 }
 
+/** With 0 and 1 a produce waits for the leader's own disk, with −1 (all) for the high watermark. */
+export type Acks = 0 | 1 | -1
+
 export interface AppendRequest {
-  /** 0 and 1 wait for the leader's own log (`Partition.claimableEndOffset`), −1 for the high watermark. */
-  readonly acks: number
+  readonly acks: Acks
   readonly timeoutMs: number
   readonly partitions: readonly AppendPartition[]
 }
-export interface AppendPartition {
-  readonly topicId: TopicId
-  readonly partition: number
+export interface AppendPartition extends PartitionName {
   /** Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it in place. */
   readonly batch: Uint8Array
   readonly header: BatchHeader
@@ -137,9 +137,7 @@ export interface FetchRequest {
   /** Served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
 }
-export interface FetchPartition {
-  readonly topicId: TopicId
-  readonly partition: number
+export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset
   /** −1: not checked. */
   readonly currentLeaderEpoch: LeaderEpoch
@@ -164,15 +162,13 @@ export interface FetchResult {
 }
 
 /** A requester that may go away while its request is parked. A `ConnectionContext` is one. */
-export interface Waiting {
+export interface Requester {
   readonly closed: boolean
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
 }
 
-export interface ListOffsetRequest {
-  readonly topicId: TopicId
-  readonly partition: number
+export interface ListOffsetRequest extends PartitionName {
   /** Unix milliseconds, or one of `listOffsetTimestamps`. */
   readonly timestamp: number
   readonly isolation: Isolation
@@ -194,9 +190,7 @@ export interface ListOffsetResult {
   readonly leaderEpoch: LeaderEpoch
 }
 
-export interface OffsetForLeaderEpochRequest {
-  readonly topicId: TopicId
-  readonly partition: number
+export interface OffsetForLeaderEpochRequest extends PartitionName {
   /** −1: not checked. */
   readonly currentLeaderEpoch: LeaderEpoch
   readonly leaderEpoch: LeaderEpoch
@@ -213,9 +207,7 @@ export interface ProducersResult {
   readonly producers: Iterable<Readonly<ProducerEntry>>
 }
 
-export interface DeleteRecordsRequest {
-  readonly topicId: TopicId
-  readonly partition: number
+export interface DeleteRecordsRequest extends PartitionName {
   /** New log start; −1: the high watermark. */
   readonly offset: Offset
   readonly timeoutMs: number
@@ -243,8 +235,8 @@ export interface LogDirDescription {
 
 /** Called synchronously at the moment at which this broker gains or loses a leadership. Must not throw. */
 export interface LeadershipListener {
-  elected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void
-  resigned(topicName: string, partition: number): void
+  onElected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void
+  onResigned(topicName: string, partition: number): void
 }
 
 /** Gauges and counters under the names of Kafka's beans in camelCase. */
@@ -263,26 +255,4 @@ export interface ReplicationStatus {
   readonly fetchSessions: number
   /** The largest number of records that a local follower is behind its leader's high watermark. */
   readonly maxLag: number
-}
-
-/** What the rest of the broker sees of replication. `ReplicaManager` implements it. */
-export interface Replicas {
-  partition(topicId: TopicId, partition: number): HostedPartition | undefined
-  partitions(): Iterable<HostedPartition>
-  /** In-sync followers from which a consumer can read on at `offset`, the furthest first; none if not led here. */
-  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[]
-  /** Appends synchronously and in order; only the answer waits. Never rejects. */
-  append(request: AppendRequest): Promise<readonly AppendResult[]>
-  /** Waits for minBytes or an error. At maxWaitMs, or if the connection closes, it has what there is. Never rejects. */
-  fetch(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]>
-  /** The leader's side of followers' fetches. Never rejects. */
-  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>
-  listOffset(request: ListOffsetRequest): ListOffsetResult
-  offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult
-  producers(topicId: TopicId, partition: number): ProducersResult
-  deleteRecords(request: DeleteRecordsRequest): Promise<DeleteRecordsResult>
-  describeLogDirs(): Promise<LogDirDescription>
-  /** Returns a function that removes the listener. */
-  onLeadership(listener: LeadershipListener): () => void
-  status(): ReplicationStatus
 }

@@ -143,7 +143,12 @@ function endOf(
   timestamp: number,
 ): number | null {
   const isolation = 'readUncommitted'
-  const found = broker?.replicas.listOffset({ ...at, timestamp, isolation, currentLeaderEpoch: -1 })
+  const found = broker?.replicas.reads.listOffset({
+    ...at,
+    timestamp,
+    isolation,
+    currentLeaderEpoch: -1,
+  })
   return found?.errorCode === errorCodes.NONE ? found.offset : null
 }
 

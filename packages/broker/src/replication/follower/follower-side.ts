@@ -1,40 +1,38 @@
-import { ClusterError } from '@trimaran/common'
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, ClusterError } from '@trimaran/common'
 import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
-import type { ReplicaFetchChannel, ReplicaFetchResult } from '../channels.ts'
-import type { ReplicationContext } from './context.ts'
-import { ReplicaFetcher } from './fetcher.ts'
-import type { Applied } from './fetcher.ts'
-import type { Flusher } from './flusher.ts'
-import { PartitionFollower } from './follower.ts'
-import type { FetchPosition, FollowerAction } from './follower.ts'
-import type { Partition } from './partition.ts'
-import type { FetchPurgatory } from './purgatory.ts'
-
-export interface FollowerSideOptions {
-  readonly context: ReplicationContext
-  readonly peers: ReplicaFetchChannel
-  readonly fetches: FetchPurgatory
-  readonly flusher: Flusher
-  readonly storageFailed: (partition: Partition, error: ClusterError) => void
-}
+import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
+import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Flusher } from '../flusher.ts'
+import type { Partition } from '../partition.ts'
+import { type Applied, ReplicaFetcher } from './fetcher.ts'
+import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
 
 /** What this broker does as a follower: one fetcher per leader broker, and what their answers mean to the logs. */
 export class FollowerSide {
   readonly #context: ReplicationContext
-  readonly #options: FollowerSideOptions
+  readonly #peers: ReplicaFetchChannel
+  readonly #consumers: FetchPurgatory
+  readonly #flusher: Flusher
   readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
 
-  constructor(options: FollowerSideOptions) {
-    this.#context = options.context
-    this.#options = options
+  constructor(
+    context: ReplicationContext,
+    consumers: FetchPurgatory,
+    flusher: Flusher,
+    peers: ReplicaFetchChannel,
+  ) {
+    this.#context = context
+    this.#consumers = consumers
+    this.#flusher = flusher
+    this.#peers = peers
   }
 
   /** Follows the leader that `partition.image` names. The caller calls `send` after the last partition. */
   follow(partition: Partition): void {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.image
-    const follower = new PartitionFollower(leader, leaderEpoch)
+    const follower = new FollowerState(leader, leaderEpoch)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
   }
@@ -58,7 +56,7 @@ export class FollowerSide {
   }
 
   /** Records of a followed log have been written or synced. */
-  durable(partition: Partition, wasUnwritten: boolean): void {
+  onDurable(partition: Partition, wasUnwritten: boolean): void {
     if (wasUnwritten || partition.fsyncsBeforeAck) this.renew(partition)
   }
 
@@ -76,21 +74,13 @@ export class FollowerSide {
   #fetcher(leader: BrokerId): ReplicaFetcher {
     const known = this.#fetchers.get(leader)
     if (known) return known
-    const { context, peers } = this.#options
-    const fetcher = new ReplicaFetcher({
+    const fetcher = new ReplicaFetcher(this.#context, {
       leader,
-      brokerId: context.brokerId,
-      brokerEpoch: context.brokerEpoch,
-      clock: context.clock,
-      random: context.random,
-      timers: context.timers,
-      peers,
-      config: context.config,
-      logEvent: context.logEvent,
+      peers: this.#peers,
+      flusher: this.#flusher,
       apply: (partition, follower, asked, result) =>
         this.#apply(partition, follower, asked, result),
-      flush: partition => this.#options.flusher.request(partition),
-      late: (partition, follower, result) => this.#takeHighWatermark(partition, follower, result),
+      applyLate: (partition, follower, result) => this.#applyLate(partition, follower, result),
     })
     this.#fetchers.set(leader, fetcher)
     return fetcher
@@ -98,7 +88,7 @@ export class FollowerSide {
 
   #apply(
     partition: Partition,
-    follower: PartitionFollower,
+    follower: FollowerState,
     asked: FetchPosition,
     result: ReplicaFetchResult,
   ): Applied {
@@ -108,7 +98,7 @@ export class FollowerSide {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (error.code !== 'CORRUPT') {
-        this.#options.storageFailed(partition, error)
+        this.#context.takeOffline(partition, error)
         return 'stop'
       }
       // The records were damaged on the leader's disk or on the way. This partition waits, the others go on (KIP-461).
@@ -117,24 +107,24 @@ export class FollowerSide {
     }
   }
 
-  #perform(partition: Partition, follower: PartitionFollower, action: FollowerAction): Applied {
+  #perform(partition: Partition, follower: FollowerState, action: FollowerAction): Applied {
     switch (action.kind) {
       case 'discard':
         return 'again'
       case 'error':
         return 'backOff'
       case 'truncate': {
-        this.#noteLoss(partition, action.toOffset)
+        this.#logIfCommitted(partition, action.toOffset)
         const endBefore = partition.logEndOffset
         partition.log.truncateTo(action.toOffset)
-        this.#cut(partition, endBefore)
+        this.#afterTruncation(partition, endBefore)
         return 'again'
       }
       case 'restart': {
-        this.#noteLoss(partition, action.atOffset)
+        this.#logIfCommitted(partition, action.atOffset)
         const endBefore = partition.logEndOffset
         partition.log.truncateFullyAndStartAt(action.atOffset)
-        this.#cut(partition, endBefore)
+        this.#afterTruncation(partition, endBefore)
         return 'again'
       }
       case 'append':
@@ -144,7 +134,7 @@ export class FollowerSide {
 
   #append(
     partition: Partition,
-    follower: PartitionFollower,
+    follower: FollowerState,
     action: FollowerAction & { readonly kind: 'append' },
   ): Applied {
     const { log } = partition
@@ -155,7 +145,7 @@ export class FollowerSide {
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
       log.appendAsFollower(records)
     }
-    this.#raise(partition, follower, action.highWatermark)
+    this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark)
     const startMoves = startOffset > log.logStartOffset
     if (startMoves) {
@@ -164,42 +154,42 @@ export class FollowerSide {
     }
     if (records.length === 0) return startMoves ? 'again' : 'idle'
     if (!partition.claimsLater) return 'again'
-    this.#options.flusher.request(partition)
+    this.#flusher.request(partition)
     return 'flushing'
   }
 
   /** An answer without a divergence shows that the log was the leader's up to there. Within an epoch it stays so. */
-  #takeHighWatermark(
-    partition: Partition,
-    follower: PartitionFollower,
-    result: ReplicaFetchResult,
-  ): void {
+  #applyLate(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
     if (result.errorCode !== errorCodes.NONE || result.diverging) return
     if (result.leaderEpoch === follower.leaderEpoch)
-      this.#raise(partition, follower, result.highWatermark)
+      this.#raiseHighWatermark(partition, follower, result.highWatermark)
   }
 
-  #raise(partition: Partition, follower: PartitionFollower, leaders: number): void {
+  #raiseHighWatermark(
+    partition: Partition,
+    follower: FollowerState,
+    leaderHighWatermark: number,
+  ): void {
     const { highWatermark, logEndOffset } = partition
-    follower.lag = Math.max(0, leaders - logEndOffset)
-    const raised = follower.highWatermark(highWatermark, leaders, logEndOffset)
-    if (partition.raiseHighWatermark(raised)) this.#options.fetches.wake(partition)
+    follower.lag = Math.max(0, leaderHighWatermark - logEndOffset)
+    const raised = follower.highWatermark(highWatermark, leaderHighWatermark, logEndOffset)
+    if (partition.raiseHighWatermark(raised)) this.#consumers.wake(partition)
   }
 
-  #cut(partition: Partition, endBefore: number): void {
-    partition.truncated()
+  #afterTruncation(partition: Partition, endBefore: number): void {
+    partition.clampHighWatermark()
     this.#log('info', 'follower truncated its log', partition, {
       from: endBefore,
       to: partition.logEndOffset,
     })
-    this.#options.fetches.wake(partition)
+    this.#consumers.wake(partition)
   }
 
   /**
    * Everything below the follower's high watermark was committed. A leader that lacks some of it was elected uncleanly,
    * or the whole ISR has lost it. The follower has to truncate all the same, but it logs the loss.
    */
-  #noteLoss(partition: Partition, toOffset: number): void {
+  #logIfCommitted(partition: Partition, toOffset: number): void {
     const { highWatermark, image } = partition
     if (toOffset >= highWatermark) return
     const level = image.recovering ? 'warn' : 'error'

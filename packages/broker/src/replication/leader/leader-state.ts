@@ -1,9 +1,15 @@
-import { assert, must } from '@trimaran/common'
-import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset, PartitionEpoch } from '@trimaran/common'
+import {
+  assert,
+  type BrokerEpoch,
+  type BrokerId,
+  type LeaderEpoch,
+  must,
+  type Offset,
+  type PartitionEpoch,
+} from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { committedIsr, isCounted, maximalIsr, proposedIsr } from './isr.ts'
-import type { IsrState } from './isr.ts'
+import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
 /** What a leader knows of another replica. Lives as long as the leader epoch. */
 export interface ReplicaProgress {
@@ -53,10 +59,9 @@ export interface LeaderContext {
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
 }
 
-export interface PartitionLeaderOptions {
+export interface LeaderStateOptions {
   readonly context: LeaderContext
   readonly image: PartitionImage
-  readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   /** How far the leader counts its own log for the high watermark: see `Partition.claimableEndOffset`. */
   readonly durableEndOffset: Offset
@@ -75,7 +80,7 @@ export interface PartitionLeaderOptions {
  * end of a replica counts only once it has fetched from there in this epoch. The high watermark moves only while the
  * ISR is large enough (KIP-966), and it never falls.
  */
-export class PartitionLeader {
+export class LeaderState {
   /** The log end at the election. A replica that fetched up to here has everything that earlier leaders committed. */
   readonly epochStartOffset: Offset
   readonly #context: LeaderContext
@@ -91,7 +96,7 @@ export class PartitionLeader {
   #highWatermark: Offset
   #proposal: IsrProposal | null = null
 
-  constructor(options: PartitionLeaderOptions) {
+  constructor(options: LeaderStateOptions) {
     const { context, image } = options
     const { me } = context
     assert(image.leader === me, 'a leader is elected by the metadata')
@@ -106,9 +111,9 @@ export class PartitionLeader {
     this.#highWatermark = options.highWatermark
     this.#state = committedIsr(image.isr)
     this.#maximal = maximalIsr(this.#state)
-    this.#takeReplicas(image, options.nowMs)
-    this.#noteLeft()
-    this.#advance(options.nowMs)
+    this.#updateReplicas(image, options.nowMs)
+    this.#markOutsiders()
+    this.#advanceHighWatermark(options.nowMs)
   }
 
   get leaderEpoch(): LeaderEpoch {
@@ -152,28 +157,28 @@ export class PartitionLeader {
     return proposal
   }
 
-  appended(logEndOffset: Offset, durable: Offset, nowMs: number): void {
+  onAppend(logEndOffset: Offset, durable: Offset, nowMs: number): void {
     assert(logEndOffset >= this.#logEndOffset, 'a leader never truncates its log')
     // Fetches name only what changed, so a replica that had everything until this append was in sync until now.
     for (const replica of this.#others) {
       if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
     }
     this.#logEndOffset = logEndOffset
-    this.durable(durable, nowMs)
+    this.onDurable(durable, nowMs)
   }
 
   /** A write or an fsync has ended, so that the leader may count more of its own log. */
-  durable(endOffset: Offset, nowMs: number): void {
+  onDurable(endOffset: Offset, nowMs: number): void {
     assert(endOffset <= this.#logEndOffset, 'no more is durable than there is')
     if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset
-    this.#advance(nowMs)
+    this.#advanceHighWatermark(nowMs)
   }
 
   /**
    * A replica has fetched at `fetchOffset` in this leader epoch, and its log agrees with the leader's up to there.
    * False: the broker is no replica, or the fetch is from an earlier incarnation, whose claims do not count (KIP-903).
    */
-  followerFetched(
+  onFollowerFetch(
     brokerId: BrokerId,
     fetch: {
       readonly brokerEpoch: BrokerEpoch
@@ -202,9 +207,9 @@ export class PartitionLeader {
     replica.logStartOffset = fetch.logStartOffset
     replica.lastFetchMs = nowMs
     replica.leaderEndAtLastFetch = this.#logEndOffset
-    if (isLost && this.#state.kind === 'committed') this.#strikeLost()
+    if (isLost && this.#state.kind === 'committed') this.#removeLost()
     this.#expand(replica)
-    this.#advance(nowMs)
+    this.#advanceHighWatermark(nowMs)
     return true
   }
 
@@ -212,19 +217,19 @@ export class PartitionLeader {
   tick(nowMs: number): void {
     this.#shrink(nowMs)
     for (const replica of this.#others) this.#expand(replica)
-    this.#advance(nowMs)
+    this.#advanceHighWatermark(nowMs)
   }
 
   /** The partition has changed within the leader epoch. Metadata older than the controller's last answer is ignored. */
-  metadata(image: PartitionImage, nowMs: number): void {
+  onMetadata(image: PartitionImage, nowMs: number): void {
     assert(image.leaderEpoch === this.leaderEpoch, 'another leader epoch is another leader')
     if (image.partitionEpoch < this.#partitionEpoch) return
     const isNewer = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
-    this.#takeReplicas(image, nowMs)
-    if (isNewer) this.#noteLeft()
+    this.#updateReplicas(image, nowMs)
+    if (isNewer) this.#markOutsiders()
     if (image.partitionEpoch > this.#partitionEpoch) this.#commit(image.isr, image.partitionEpoch)
-    this.#advance(nowMs)
+    this.#advanceHighWatermark(nowMs)
   }
 
   /**
@@ -232,27 +237,28 @@ export class PartitionLeader {
    * that it was outside must not bring it back: see `#expand`. One metadata delta may hold several changes and does not
    * show which replicas have just left, so this applies to all that are outside.
    */
-  #noteLeft(): void {
+  #markOutsiders(): void {
     const image = this.#image
     for (const replica of this.#others) {
-      if (!isCounted(image, replica.brokerId)) replica.leftInPartitionEpoch = image.partitionEpoch
+      if (!isInIsrOrElr(image, replica.brokerId))
+        replica.leftInPartitionEpoch = image.partitionEpoch
     }
   }
 
-  configured(minInsyncReplicas: number, nowMs: number): void {
+  setMinInsyncReplicas(minInsyncReplicas: number, nowMs: number): void {
     this.#minInsyncReplicas = minInsyncReplicas
-    this.#advance(nowMs)
+    this.#advanceHighWatermark(nowMs)
   }
 
   /**
-   * The controller has answered a proposal. `certain` means that no earlier attempt at it can still reach a controller.
+   * The controller has answered a proposal. `isCertain` means that no earlier attempt at it can still reach a controller.
    * 'retry' means that the outcome is open: the change stays pending, and the caller sends the same proposal again
    * until an answer or the metadata settles it.
    */
-  answered(
+  onAnswer(
     proposal: IsrProposal,
     answer: AlterPartitionAnswer,
-    certain: boolean,
+    isCertain: boolean,
     nowMs: number,
   ): 'committed' | 'rejected' | 'retry' | 'stale' {
     // The metadata was faster than this answer and has settled the proposal.
@@ -263,14 +269,14 @@ export class PartitionLeader {
         if (answer.leaderEpoch !== this.leaderEpoch) return 'retry'
         if (answer.partitionEpoch < this.#partitionEpoch) return 'retry'
         this.#commit(answer.isr, answer.partitionEpoch)
-        this.#advance(nowMs)
+        this.#advanceHighWatermark(nowMs)
         return 'committed'
       case errorCodes.INELIGIBLE_REPLICA:
       case errorCodes.OPERATION_NOT_ATTEMPTED:
-        if (!certain && this.#mayComeTrue(proposal)) return 'retry'
+        if (!isCertain && this.#mayStillBeGranted(proposal)) return 'retry'
         this.#state = { kind: 'committed', isr: this.#state.isr }
         this.#maximal = maximalIsr(this.#state)
-        this.#advance(nowMs)
+        this.#advanceHighWatermark(nowMs)
         return 'rejected'
       default:
         // This includes stale epochs: newer metadata is on its way, or the controller that answered is an old one.
@@ -288,11 +294,11 @@ export class PartitionLeader {
     this.#state = committedIsr(isr)
     this.#maximal = maximalIsr(this.#state)
     this.#proposal = null
-    this.#strikeLost()
+    this.#removeLost()
   }
 
   /** Proposes to remove ISR members that have lost their log: without all committed records they must not lead. */
-  #strikeLost(): void {
+  #removeLost(): void {
     const { isr } = this.#state
     const removing = new Set<BrokerId>()
     for (const { brokerId, logEndOffset } of this.#others) {
@@ -302,7 +308,7 @@ export class PartitionLeader {
     if (removing.size > 0) this.#propose({ kind: 'pendingShrink', isr, removing })
   }
 
-  #takeReplicas({ replicas, isr }: PartitionImage, nowMs: number): void {
+  #updateReplicas({ replicas, isr }: PartitionImage, nowMs: number): void {
     const me = this.#context.me
     this.#others = replicas
       .filter(brokerId => brokerId !== me)
@@ -354,7 +360,7 @@ export class PartitionLeader {
     }
   }
 
-  #advance(nowMs: number): void {
+  #advanceHighWatermark(nowMs: number): void {
     if (!this.hasEnoughReplicas) return
     let committed = this.#durableEndOffset
     for (const brokerId of this.#maximal) {
@@ -381,7 +387,7 @@ export class PartitionLeader {
    * because the leader waits for more replicas than that. A larger one does, unless it names an incarnation that is
    * over.
    */
-  #mayComeTrue(proposal: IsrProposal): boolean {
+  #mayStillBeGranted(proposal: IsrProposal): boolean {
     const state = this.#state
     if (state.kind !== 'pendingExpand') return false
     const adding = proposal.newIsr.find(({ brokerId }) => brokerId === state.adding)

@@ -1,16 +1,11 @@
 import {
   backoffMs,
-  type BrokerEpoch,
   type BrokerId,
   ByPartition,
-  type Clock,
   ClusterError,
   giveBack,
-  type LogEvent,
   partitionKey,
-  type Random,
   type Timer,
-  type TimerQueue,
 } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type {
@@ -18,34 +13,28 @@ import type {
   ReplicaFetchPartition,
   ReplicaFetchResponse,
   ReplicaFetchResult,
-} from '../channels.ts'
-import type { FetchPosition, PartitionFollower } from './follower.ts'
-import type { Partition } from './partition.ts'
-import type { ReplicaConfig } from './types.ts'
+} from '../../channels.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Flusher } from '../flusher.ts'
+import type { Partition } from '../partition.ts'
+import type { PartitionName } from '../types.ts'
+import type { FetchPosition, FollowerState } from './follower-state.ts'
 
-export interface ReplicaFetcherOptions {
+interface ReplicaFetcherOptions {
   readonly leader: BrokerId
-  readonly brokerId: BrokerId
-  readonly brokerEpoch: () => BrokerEpoch
-  readonly clock: Clock
-  readonly random: Random
-  readonly timers: TimerQueue
   readonly peers: ReplicaFetchChannel
-  readonly config: ReplicaConfig
-  readonly logEvent: LogEvent
+  readonly flusher: Flusher
   /** Carries out on the partition's log what follows from the answer. */
   readonly apply: (
     partition: Partition,
-    follower: PartitionFollower,
+    follower: FollowerState,
     asked: FetchPosition,
     result: ReplicaFetchResult,
   ) => Applied
-  /** Makes the whole log durable, and then has `resume` called. */
-  readonly flush: (partition: Partition) => void
   /** Handles an answer to an earlier position, of which only the leader's high watermark still counts. */
-  readonly late: (
+  readonly applyLate: (
     partition: Partition,
-    follower: PartitionFollower,
+    follower: FollowerState,
     result: ReplicaFetchResult,
   ) => void
 }
@@ -62,7 +51,7 @@ export type Applied = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
 
 interface Followed {
   readonly partition: Partition
-  readonly follower: PartitionFollower
+  readonly follower: FollowerState
   /** The position that the last fetch named, by which the answer is judged; null: none in this session yet. */
   asked: FetchPosition | null
   /** Session epoch of the request that named it last: answers to earlier ones are about an older position (B17). */
@@ -74,16 +63,16 @@ interface Followed {
 }
 
 /** Pause after a first failure, short to find a moved leader. It doubles up to replica.fetch.backoff.ms. */
-const firstBackOffMs = 20
+const backOffFirstMs = 20
 /**
  * How long the next fetch waits until the records of the last answer are written. A healthy disk needs much less, and
  * then one fetch claims all of them. If a disk is slow, the other partitions go on after this time.
  */
-const landingMaxMs = 20
+const writeWaitMaxMs = 20
 /** Bytes of records from one leader that wait in memory for the disk. Above this, the leader gets no more fetches. */
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** int32 on the wire. */
-const maxSessionEpoch = 2 ** 31 - 1
+const sessionEpochMax = 2 ** 31 - 1
 
 /**
  * Fetches all partitions that this broker follows from one leader broker, in one incremental session. The next fetch
@@ -91,13 +80,14 @@ const maxSessionEpoch = 2 ** 31 - 1
  * overtakes the parked one, which the leader then ends. At most two fetches are in flight.
  */
 export class ReplicaFetcher {
+  readonly #context: ReplicationContext
   readonly #options: ReplicaFetcherOptions
   readonly #followed = new ByPartition<Followed>()
   readonly #changed = new Set<Followed>()
-  readonly #forgotten = new Map<string, { readonly topicId: string; readonly partition: number }>()
+  readonly #forgotten = new Map<string, PartitionName>()
   /** Partitions whose records from the last answer are being written. They are claimed only after that. */
-  readonly #landing = new Set<Followed>()
-  #landingTimer: Timer | null = null
+  readonly #beingWritten = new Set<Followed>()
+  #writeTimer: Timer | null = null
   #unwrittenBytes = 0
   #sessionId = 0
   /** The session epoch of the next request. */
@@ -107,7 +97,8 @@ export class ReplicaFetcher {
   #backOff: Timer | null = null
   #isStopped = false
 
-  constructor(options: ReplicaFetcherOptions) {
+  constructor(context: ReplicationContext, options: ReplicaFetcherOptions) {
+    this.#context = context
     this.#options = options
     this.#newSession()
   }
@@ -117,7 +108,7 @@ export class ReplicaFetcher {
   }
 
   /** Begins to fetch the partition. If it was fetched already, it starts again with its new leader epoch. */
-  add(partition: Partition, follower: PartitionFollower): void {
+  add(partition: Partition, follower: FollowerState): void {
     this.#detach(partition)
     const followed: Followed = {
       partition,
@@ -132,14 +123,13 @@ export class ReplicaFetcher {
     this.#changed.add(followed)
     this.#forgotten.delete(partitionKey(partition.topicId, partition.partition))
     // New metadata may mean that the leader is back, so the pause after a failure ends.
-    if (this.#backOff) this.#options.timers.cancel(this.#backOff)
+    if (this.#backOff) this.#context.timers.cancel(this.#backOff)
     this.#backOff = null
   }
 
   remove(partition: Partition): void {
     const followed = this.#detach(partition)
-    if (!followed) return
-    if (!followed.asked) return
+    if (!followed?.asked) return
     const { topicId, partition: number } = partition
     this.#forgotten.set(partitionKey(topicId, number), { topicId, partition: number })
   }
@@ -148,38 +138,38 @@ export class ReplicaFetcher {
   resume(partition: Partition): void {
     const followed = this.#find(partition)
     if (!followed) return
-    this.#written(followed)
+    this.#markWritten(followed)
     if (followed.backOff) return
     this.#changed.add(followed)
-    if (this.#landing.delete(followed)) this.#sendWhenLanded()
+    if (this.#beingWritten.delete(followed)) this.#sendWhenWritten()
     else this.send()
   }
 
-  #written(followed: Followed): void {
+  #markWritten(followed: Followed): void {
     this.#unwrittenBytes -= followed.unwrittenBytes
     followed.unwrittenBytes = 0
   }
 
   /** Sends the next fetch when all records of the last answer are written, so that one fetch claims them all. */
-  #sendWhenLanded(): void {
-    const { timers, clock } = this.#options
-    if (this.#landing.size > 0) {
-      this.#landingTimer ??= timers.at(clock.monotonicMs() + landingMaxMs, () => {
-        this.#landingTimer = null
-        this.#landing.clear()
+  #sendWhenWritten(): void {
+    const { timers, clock } = this.#context
+    if (this.#beingWritten.size > 0) {
+      this.#writeTimer ??= timers.at(clock.monotonicMs() + writeWaitMaxMs, () => {
+        this.#writeTimer = null
+        this.#beingWritten.clear()
         this.send()
       })
       return
     }
-    if (this.#landingTimer) timers.cancel(this.#landingTimer)
-    this.#landingTimer = null
+    if (this.#writeTimer) timers.cancel(this.#writeTimer)
+    this.#writeTimer = null
     this.send()
   }
 
   stop(): void {
     this.#isStopped = true
-    if (this.#landingTimer) this.#options.timers.cancel(this.#landingTimer)
-    if (this.#backOff) this.#options.timers.cancel(this.#backOff)
+    if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer)
+    if (this.#backOff) this.#context.timers.cancel(this.#backOff)
     for (const { partition } of this.#followed.values()) this.#detach(partition)
   }
 
@@ -188,8 +178,9 @@ export class ReplicaFetcher {
     if (this.#isStopped || this.#backOff || this.#unwrittenBytes > unwrittenBytesMax) return
     if (this.#inFlight > 1 || (this.#inFlight === 1 && this.#changed.size === 0)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
-    const { brokerId, brokerEpoch, peers, leader, config } = this.#options
-    if (this.#sessionEpoch > maxSessionEpoch) this.#beginAnew()
+    const { brokerId, brokerEpoch, config } = this.#context
+    const { peers, leader } = this.#options
+    if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew()
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
     const partitions = this.#nameChanged(sessionEpoch)
@@ -209,11 +200,11 @@ export class ReplicaFetcher {
     this.#inFlight++
     peers.fetch(leader, request).then(
       response => {
-        if (sessionId === this.#sessionId) this.#answered(response, sessionEpoch)
+        if (sessionId === this.#sessionId) this.#onResponse(response, sessionEpoch)
       },
       (error: unknown) => {
         if (!(error instanceof ClusterError)) throw error
-        if (sessionId === this.#sessionId) this.#failed({ err: error })
+        if (sessionId === this.#sessionId) this.#onFailure({ err: error })
       },
     )
   }
@@ -224,7 +215,7 @@ export class ReplicaFetcher {
       const { partition, follower } = followed
       // Only durable records may be claimed, whichever process wrote them. The flusher resumes the partition.
       if (!partition.mayClaimAll) {
-        this.#options.flush(partition)
+        this.#options.flusher.request(partition)
         continue
       }
       const asked = follower.nextFetch(partition.log)
@@ -236,41 +227,37 @@ export class ReplicaFetcher {
         ...asked,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
-        maxBytes: this.#options.config.replicaFetchMaxBytes,
+        maxBytes: this.#context.config.replicaFetchMaxBytes,
       })
     }
     this.#changed.clear()
     return named
   }
 
-  #answered(response: ReplicaFetchResponse, sessionEpoch: number): void {
+  #onResponse(response: ReplicaFetchResponse, sessionEpoch: number): void {
     this.#inFlight--
     if (this.#isStopped) return
     if (response.sessionUnknown) {
-      this.#failed({ reason: 'session unknown' })
+      this.#onFailure({ reason: 'session unknown' })
       return
     }
     this.#failures = 0
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has taken the records, or does not want them.
     for (const { records } of response.partitions) giveBack(records)
-    this.#sendWhenLanded()
+    this.#sendWhenWritten()
   }
 
   #apply(result: ReplicaFetchResult, sessionEpoch: number): void {
     const followed = this.#followed.get(result.topicId, result.partition)
     if (!followed?.asked || followed.backOff) return
+    const { partition, follower, asked } = followed
     // A later fetch has named the partition, so this answer is to an earlier position.
     if (followed.askedIn > sessionEpoch) {
-      this.#options.late(followed.partition, followed.follower, result)
+      this.#options.applyLate(partition, follower, result)
       return
     }
-    const applied = this.#options.apply(
-      followed.partition,
-      followed.follower,
-      followed.asked,
-      result,
-    )
+    const applied = this.#options.apply(partition, follower, asked, result)
     switch (applied) {
       case 'again':
         followed.failures = 0
@@ -281,8 +268,8 @@ export class ReplicaFetcher {
         return
       case 'flushing':
         followed.failures = 0
-        this.#landing.add(followed)
-        this.#written(followed)
+        this.#beingWritten.add(followed)
+        this.#markWritten(followed)
         followed.unwrittenBytes = result.records.length
         this.#unwrittenBytes += result.records.length
         return
@@ -290,13 +277,13 @@ export class ReplicaFetcher {
         this.#backOffFrom(followed, result.errorCode)
         return
       case 'stop':
-        this.#detach(followed.partition)
+        this.#detach(partition)
         return
     }
   }
 
   #backOffFrom(followed: Followed, errorCode: number): void {
-    const { timers, clock, logEvent } = this.#options
+    const { timers, clock, logEvent } = this.#context
     const { partition } = followed
     logEvent('debug', 'replica fetch of a partition failed', {
       topic: partition.topicName,
@@ -313,10 +300,10 @@ export class ReplicaFetcher {
   }
 
   /** The link or the session is gone, and with it what the leader knew, so a new session names every partition. */
-  #failed(fields: Record<string, unknown>): void {
-    const { timers, clock, leader, logEvent } = this.#options
+  #onFailure(fields: Record<string, unknown>): void {
+    const { timers, clock, logEvent } = this.#context
     if (this.#isStopped) return
-    logEvent('debug', 'replica fetch failed', { leader, ...fields })
+    logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
     this.#beginAnew()
     if (this.#backOff) timers.cancel(this.#backOff)
     this.#backOff = timers.at(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
@@ -326,9 +313,9 @@ export class ReplicaFetcher {
   }
 
   #delayMs(failures: number): number {
-    const maxMs = this.#options.config.replicaFetchBackoffMs
-    const delayMs = backoffMs(firstBackOffMs, failures, maxMs)
-    return delayMs + this.#options.random.between(0, Math.ceil(delayMs / 4))
+    const maxMs = this.#context.config.replicaFetchBackoffMs
+    const delayMs = backoffMs(backOffFirstMs, failures, maxMs)
+    return delayMs + this.#context.random.between(0, Math.ceil(delayMs / 4))
   }
 
   #beginAnew(): void {
@@ -341,7 +328,7 @@ export class ReplicaFetcher {
   }
 
   #newSession(): void {
-    this.#sessionId = this.#options.random.between(1, maxSessionEpoch)
+    this.#sessionId = this.#context.random.between(1, sessionEpochMax)
     this.#sessionEpoch = 0
     this.#inFlight = 0
   }
@@ -349,11 +336,11 @@ export class ReplicaFetcher {
   #detach(partition: Partition): Followed | undefined {
     const followed = this.#find(partition)
     if (!followed) return undefined
-    if (followed.backOff) this.#options.timers.cancel(followed.backOff)
+    if (followed.backOff) this.#context.timers.cancel(followed.backOff)
     this.#followed.delete(partition.topicId, partition.partition)
     this.#changed.delete(followed)
-    this.#landing.delete(followed)
-    this.#written(followed)
+    this.#beingWritten.delete(followed)
+    this.#markWritten(followed)
     return followed
   }
 

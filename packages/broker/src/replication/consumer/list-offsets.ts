@@ -1,7 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { Partition } from './partition.ts'
-import { listOffsetTimestamps } from './types.ts'
-import type { ListOffsetRequest, ListOffsetResult } from './types.ts'
+import type { Partition } from '../partition.ts'
+import { type ListOffsetRequest, type ListOffsetResult, listOffsetTimestamps } from '../types.ts'
 
 const noOffset = { offset: -1, timestampMs: -1, leaderEpoch: -1 } as const
 

@@ -1,12 +1,14 @@
 import { type ClusterError, noLeader, partitionKey, type TopicId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
-import type { ReplicationContext } from './context.ts'
-import { isCounted } from './isr.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { FollowerSide } from '../follower/follower-side.ts'
+import { isInIsrOrElr } from '../isr.ts'
+import type { Partition } from '../partition.ts'
+import type { PartitionName } from '../types.ts'
 import type { LostReplicas } from './lost-replicas.ts'
-import type { Partition } from './partition.ts'
 
 /** A damaged partition is copied anew at most once an hour: if the copy is damaged too, the disk is to blame. */
-const onceInMs = 3_600_000
+const copyIntervalMinMs = 3_600_000
 
 /**
  * Replicas in whose log a read has met damaged bytes. Checksums keep such bytes from being served, and other replicas
@@ -23,31 +25,27 @@ const onceInMs = 3_600_000
 export class DamagedReplicas {
   readonly #context: ReplicationContext
   readonly #lost: LostReplicas
-  readonly #unfollow: (partition: Partition) => void
-  readonly #damaged = new Map<string, Pick<Partition, 'topicId' | 'partition'>>()
+  readonly #followerSide: FollowerSide
+  readonly #damaged = new Map<string, PartitionName>()
   /** When each replica last began anew. */
-  readonly #begunMs = new Map<string, number>()
+  readonly #setAsideMs = new Map<string, number>()
 
-  constructor(options: {
-    readonly context: ReplicationContext
-    readonly lost: LostReplicas
-    readonly unfollow: (partition: Partition) => void
-  }) {
-    this.#context = options.context
-    this.#lost = options.lost
-    this.#unfollow = options.unfollow
+  constructor(context: ReplicationContext, lost: LostReplicas, followerSide: FollowerSide) {
+    this.#context = context
+    this.#lost = lost
+    this.#followerSide = followerSide
   }
 
   has(topicId: TopicId, partition: number): boolean {
     return this.#damaged.size > 0 && this.#damaged.has(partitionKey(topicId, partition))
   }
 
-  found(partition: Partition, error: ClusterError): void {
+  onDamage(partition: Partition, error: ClusterError): void {
     const { topicId, topicName, partition: number } = partition
     const key = partitionKey(topicId, number)
     if (partition.failure || this.#damaged.has(key)) return
-    const begunMs = this.#begunMs.get(key) ?? -Infinity
-    if (this.#context.clock.monotonicMs() < begunMs + onceInMs) return
+    const setAsideMs = this.#setAsideMs.get(key) ?? -Infinity
+    if (this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs) return
     this.#damaged.set(key, { topicId, partition: number })
     this.#context.logEvent('error', 'replica damaged', {
       topic: topicName,
@@ -61,19 +59,19 @@ export class DamagedReplicas {
 
   /** True if the replica is damaged and in the ISR or the ELR, where others count on its records. */
   mustLeave(topicId: TopicId, image: PartitionImage): boolean {
-    return this.has(topicId, image.partition) && isCounted(image, this.#context.brokerId)
+    return this.has(topicId, image.partition) && isInIsrOrElr(image, this.#context.brokerId)
   }
 
   /** Gives the replica up if it is in the ISR or the ELR. Called when that may be new, or another one can take over. */
   handOver(partition: Partition): void {
     const { topicId, image } = partition
     if (!this.mustLeave(topicId, image)) return
-    this.#unfollow(partition)
+    this.#followerSide.unfollow(partition)
     this.#lost.giveUp(topicId, image.partition, { isServing: true })
   }
 
   /** A member of the ELR may be up again, and able to lead. */
-  brokersChanged(): void {
+  onBrokersChange(): void {
     for (const { topicId, partition: number } of this.#damaged.values()) {
       const partition = this.#context.table.get(topicId, number)
       if (partition?.leading) this.handOver(partition)
@@ -88,17 +86,16 @@ export class DamagedReplicas {
     return isLedElsewhere && !this.mustLeave(partition.topicId, image)
   }
 
-  /** The log was set aside. */
-  begun(topicId: TopicId, partition: number): void {
+  onSetAside(topicId: TopicId, partition: number): void {
     const key = partitionKey(topicId, partition)
     this.#damaged.delete(key)
-    this.#begunMs.set(key, this.#context.clock.monotonicMs())
+    this.#setAsideMs.set(key, this.#context.clock.monotonicMs())
   }
 
   /** The replica is gone. */
   forget(topicId: TopicId, partition: number): void {
     const key = partitionKey(topicId, partition)
     this.#damaged.delete(key)
-    this.#begunMs.delete(key)
+    this.#setAsideMs.delete(key)
   }
 }

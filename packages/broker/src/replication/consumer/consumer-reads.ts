@@ -1,15 +1,20 @@
-import { ClusterError, emptyBytes, giveBack, noEpoch, Slots } from '@trimaran/common'
-import type { Offset, TopicId } from '@trimaran/common'
+import {
+  type BrokerId,
+  ClusterError,
+  emptyBytes,
+  giveBack,
+  noEpoch,
+  type Offset,
+  Slots,
+  type TopicId,
+} from '@trimaran/common'
 import type { ColdRead, PartitionLog, ReadLimits } from '@trimaran/log'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
-import type { ReplicationContext } from './context.ts'
-import { divergenceOf } from './epoch-ends.ts'
-import { ColdPace } from './cold-pace.ts'
-import { readErrorCode } from './leader-side.ts'
-import { listOffset, listOffsetError } from './list-offsets.ts'
-import { leaderEpochError } from './partition-table.ts'
-import type { Partition } from './partition.ts'
-import { FetchPurgatory } from './purgatory.ts'
+import type { ReplicationContext } from '../context.ts'
+import { divergenceOf } from '../epoch-ends.ts'
+import { leaderEpochError, readErrorCode } from '../partition-table.ts'
+import type { PartitionWaiters } from '../partition-waiters.ts'
+import type { Partition } from '../partition.ts'
 import type {
   FetchPartition,
   FetchRequest,
@@ -19,8 +24,11 @@ import type {
   OffsetForLeaderEpochRequest,
   OffsetForLeaderEpochResult,
   ProducersResult,
-  Waiting,
-} from './types.ts'
+  Requester,
+} from '../types.ts'
+import { ColdPace } from './cold-pace.ts'
+import { FetchPurgatory } from './fetch-purgatory.ts'
+import { listOffset, listOffsetError } from './list-offsets.ts'
 
 /**
  * Fetches of old records that are served at a time. Each holds as much memory as one answer. The others wait, so that
@@ -44,17 +52,18 @@ export class ConsumerReads {
     )
   }
 
-  fetch(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]> {
+  /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
+  fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
     const cold = this.#coldReads(request)
-    if (cold.length === 0) return this.#fetchNow(request, waiting)
+    if (cold.length === 0) return this.#fetchNow(request, requester)
     return this.#coldSlots
       .run(async () => {
         await this.#coldPace.turn(cold.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0))
         for (const { load } of cold) {
           // If a load fails, the read below fails as well and reports the error.
-          if (!waiting.closed) await load().catch(() => null)
+          if (!requester.closed) await load().catch(() => null)
         }
-        const answer = this.#fetchNow(request, waiting)
+        const answer = this.#fetchNow(request, requester)
         for (const { release } of cold) release()
         // In an object, so that the answer is not awaited here: a fetch that parks must not keep its slot.
         return { answer }
@@ -78,16 +87,16 @@ export class ConsumerReads {
     return cold
   }
 
-  #fetchNow(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]> {
-    const force = request.maxWaitMs <= 0 || waiting.closed
+  #fetchNow(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
+    const force = request.maxWaitMs <= 0 || requester.closed
     const results = this.#attempt(request, force)
     if (results) return Promise.resolve(results)
-    const partitions: Partition[] = []
+    const parkedAt: PartitionWaiters[] = []
     for (const { topicId, partition } of request.partitions) {
       const hosted = this.#context.table.get(topicId, partition)
-      if (hosted) partitions.push(hosted)
+      if (hosted) parkedAt.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park(request, partitions, waiting)
+    return this.purgatory.park(request, parkedAt, requester)
   }
 
   listOffset(request: ListOffsetRequest): ListOffsetResult {
@@ -120,6 +129,17 @@ export class ConsumerReads {
     if (!partition) return { errorCode, producers: [] }
     if (!partition.leading) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, producers: [] }
     return { errorCode, producers: partition.log.producers() }
+  }
+
+  /** Lists the in-sync followers from which a consumer can read on at `offset`, the furthest first. */
+  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
+    const leading = this.#context.table.get(topicId, partition)?.leading
+    if (!leading) return []
+    return leading.progress
+      .filter(({ brokerId }) => leading.isrState.isr.has(brokerId))
+      .filter(each => each.logStartOffset <= offset && offset <= each.logEndOffset)
+      .toSorted((a, b) => b.logEndOffset - a.logEndOffset)
+      .map(({ brokerId }) => brokerId)
   }
 
   /** Returns null if there is too little to answer with and no reason to answer early. */

@@ -1,20 +1,16 @@
-import { noLeader, partitionKey } from '@trimaran/common'
-import type { TopicId } from '@trimaran/common'
-import { isBrokerActive } from '@trimaran/metadata'
-import type { PartitionImage } from '@trimaran/metadata'
+import { noLeader, partitionKey, type TopicId } from '@trimaran/common'
+import { isBrokerActive, type PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ControllerChannel } from '../channels.ts'
-import type { ReplicationContext } from './context.ts'
-import { isCounted } from './isr.ts'
-import { UntilHeard } from './until-heard.ts'
+import type { ReplicationContext } from '../context.ts'
+import { isInIsrOrElr } from '../isr.ts'
+import { type NextRequest, RequestLoop } from '../request-loop.ts'
+import type { PartitionName } from '../types.ts'
 
 const timeoutMs = 5_000
 /** Partitions in one request. The rest follow when it is answered. */
-const maxPartitionsPerRequest = 1_000
+const partitionsPerRequestMax = 1_000
 
-interface LostReplica {
-  readonly topicId: TopicId
-  readonly partition: number
+interface LostReplica extends PartitionName {
   /** The replica still serves. As the leader it gives up only if another one can lead, or there would be no leader. */
   readonly isServing: boolean
 }
@@ -27,63 +23,61 @@ interface LostReplica {
  */
 export class LostReplicas {
   readonly #context: ReplicationContext
-  readonly #controller: ControllerChannel
   readonly #lost = new Map<string, LostReplica>()
-  readonly #untilHeard: UntilHeard
+  readonly #loop: RequestLoop
 
-  constructor(options: {
-    readonly context: ReplicationContext
-    readonly controller: ControllerChannel
-  }) {
-    this.#context = options.context
-    this.#controller = options.controller
-    this.#untilHeard = new UntilHeard(options.context.clock, () => this.#tell())
+  constructor(context: ReplicationContext) {
+    this.#context = context
+    this.#loop = new RequestLoop(context.clock, () => this.#send())
   }
 
   giveUp(topicId: TopicId, partition: number, { isServing = false } = {}): void {
     this.#lost.set(partitionKey(topicId, partition), { topicId, partition, isServing })
-    this.#untilHeard.request()
+    this.#loop.schedule()
   }
 
   stop(): void {
-    this.#untilHeard.stop()
+    this.#loop.stop()
   }
 
   /** Returns null if there is nothing to ask for: without a leader, this replica may be the best there is. */
-  #counted({ topicId, partition, isServing }: LostReplica): PartitionImage | null {
+  #imageToLeave({ topicId, partition, isServing }: LostReplica): PartitionImage | null {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
     if (image === undefined || image.leader === noLeader) return null
-    if (image.leader === brokerId) return isServing && !this.#hasHeir(image) ? null : image
-    return isCounted(image, brokerId) ? image : null
+    if (image.leader === brokerId) return isServing && !this.#hasSuccessor(image) ? null : image
+    return isInIsrOrElr(image, brokerId) ? image : null
   }
 
   /** True if another replica has every committed record and could lead at once. */
-  #hasHeir({ isr, elr = [] }: PartitionImage): boolean {
+  #hasSuccessor({ isr, elr = [] }: PartitionImage): boolean {
     const { brokers } = this.#context.table.image
     return isr.length > 1 || elr.some(id => isBrokerActive(brokers.get(id)))
   }
 
-  #tell(): Promise<boolean> | null {
-    for (const [key, lost] of this.#lost) if (!this.#counted(lost)) this.#lost.delete(key)
-    const partitions = [...this.#lost.values()].slice(0, maxPartitionsPerRequest).flatMap(lost => {
-      const image = this.#counted(lost)
-      return image ? [this.#item(lost.topicId, image)] : []
+  #send(): Promise<NextRequest> | null {
+    for (const [key, lost] of this.#lost) if (!this.#imageToLeave(lost)) this.#lost.delete(key)
+    const partitions = [...this.#lost.values()].slice(0, partitionsPerRequestMax).flatMap(lost => {
+      const image = this.#imageToLeave(lost)
+      return image ? [this.#changeWithoutMe(lost.topicId, image)] : []
     })
-    if (partitions.length === 0) return null
+    if (partitions.length === 0) {
+      this.#loop.forgetFailures()
+      return null
+    }
     const { brokerId, brokerEpoch } = this.#context
     const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
-    return this.#controller.request('alterPartition', request, timeoutMs).then(answer => {
-      let isHeard = answer.errorCode === errorCodes.NONE
+    return this.#context.controller.request('alterPartition', request, timeoutMs).then(answer => {
+      let isAccepted = answer.errorCode === errorCodes.NONE
       for (const { topicId, partition, errorCode } of answer.partitions) {
         if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition))
-        else isHeard = false
+        else isAccepted = false
       }
-      return isHeard
+      return isAccepted ? 'now' : 'afterPause'
     })
   }
 
-  #item(topicId: TopicId, image: PartitionImage) {
+  #changeWithoutMe(topicId: TopicId, image: PartitionImage) {
     const { table, brokerId } = this.#context
     return {
       topicId,

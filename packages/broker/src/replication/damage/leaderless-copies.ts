@@ -1,13 +1,13 @@
 import { ClusterError, EndOfTurn, noLeader, partitionKey, type TopicId } from '@trimaran/common'
 import type { ControllerRequests, PartitionImage } from '@trimaran/metadata'
-import type { ControllerChannel } from '../channels.ts'
-import type { ReplicationContext } from './context.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { PartitionName } from '../types.ts'
 
 const timeoutMs = 5_000
 /** Reports are repeated this often, because a new active controller does not know what its predecessor was told. */
 const repeatMs = 1_000
 /** One request names no more partitions than this; the rest follows when it is answered. */
-const maxPartitionsPerRequest = 1_000
+const partitionsPerRequestMax = 1_000
 
 type Report = ControllerRequests['reportReplicas']['request']['partitions'][number]
 
@@ -17,31 +17,25 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
  */
 export class LeaderlessCopies {
   readonly #context: ReplicationContext
-  readonly #controller: ControllerChannel
   readonly #isDamaged: (topicId: TopicId, partition: number) => boolean
-  readonly #leaderless = new Map<
-    string,
-    { readonly topicId: TopicId; readonly partition: number }
-  >()
+  readonly #leaderless = new Map<string, PartitionName>()
   readonly #endOfTurn: EndOfTurn
   #isInFlight = false
   #cancelRepeat: (() => void) | null = null
   #isStopped = false
 
-  constructor(options: {
-    readonly context: ReplicationContext
-    readonly controller: ControllerChannel
-    /** True if a read has met damage while the log was open. */
-    readonly isDamaged: (topicId: TopicId, partition: number) => boolean
-  }) {
-    this.#context = options.context
-    this.#controller = options.controller
-    this.#isDamaged = options.isDamaged
-    this.#endOfTurn = new EndOfTurn(options.context.clock, () => this.#tell())
+  /** `isDamaged` tells whether a read has met damage while the log was open. */
+  constructor(
+    context: ReplicationContext,
+    isDamaged: (topicId: TopicId, partition: number) => boolean,
+  ) {
+    this.#context = context
+    this.#isDamaged = isDamaged
+    this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report())
   }
 
   /** The metadata has news of a partition that has a replica here. */
-  changed(topicId: TopicId, { partition, leader }: PartitionImage): void {
+  onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
     const key = partitionKey(topicId, partition)
     if (leader !== noLeader) {
       if (this.#leaderless.size > 0) this.#leaderless.delete(key)
@@ -61,7 +55,7 @@ export class LeaderlessCopies {
     this.#cancelRepeat?.()
   }
 
-  #tell(): void {
+  #report(): void {
     if (this.#isInFlight || this.#isStopped) return
     this.#cancelRepeat?.()
     this.#cancelRepeat = null
@@ -72,18 +66,18 @@ export class LeaderlessCopies {
       this.#isInFlight = false
       if (this.#isStopped) return
       const { clock } = this.#context
-      this.#cancelRepeat = clock.wakeAt(clock.monotonicMs() + repeatMs, () => this.#tell())
+      this.#cancelRepeat = clock.wakeAt(clock.monotonicMs() + repeatMs, () => this.#report())
     })
   }
 
   /** Lost answers and refusals need no care, because everything is reported again. */
   async #send(reports: readonly Report[]): Promise<void> {
     const { brokerId, brokerEpoch } = this.#context
-    for (let at = 0; at < reports.length && !this.#isStopped; at += maxPartitionsPerRequest) {
-      const partitions = reports.slice(at, at + maxPartitionsPerRequest)
+    for (let at = 0; at < reports.length && !this.#isStopped; at += partitionsPerRequestMax) {
+      const partitions = reports.slice(at, at + partitionsPerRequestMax)
       const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
       try {
-        await this.#controller.request('reportReplicas', request, timeoutMs)
+        await this.#context.controller.request('reportReplicas', request, timeoutMs)
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
         return
@@ -92,7 +86,7 @@ export class LeaderlessCopies {
   }
 
   /** Returns null if the partition is gone. */
-  #reportOf({ topicId, partition: number }: Pick<Report, 'topicId' | 'partition'>): Report | null {
+  #reportOf({ topicId, partition: number }: PartitionName): Report | null {
     const { table } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[number]
     if (image === undefined) return null

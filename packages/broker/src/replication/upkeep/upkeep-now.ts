@@ -1,7 +1,7 @@
-import { pause, type Offset } from '@trimaran/common'
+import { type Offset, pause } from '@trimaran/common'
 import { forEachBatch } from '@trimaran/protocol'
-import type { ReplicationContext } from './context.ts'
-import type { Partition } from './partition.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
 
 /** How often the high watermark is looked at. When there is news, a follower's fetch takes no longer than this. */
 const lookAgainMs = 5

@@ -1,35 +1,31 @@
 import { ClusterError, type Timer } from '@trimaran/common'
 import type { CompactionPass } from '@trimaran/log'
-import type { ReplicationContext } from './context.ts'
-import type { Partition } from './partition.ts'
-
-export interface CleanerOptions {
-  readonly context: ReplicationContext
-  /** The pause between rounds. */
-  readonly backoffMs: number
-  readonly storageFailed: (partition: Partition, error: ClusterError) => void
-}
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
 
 /**
  * Compacts the logs of topics with `cleanup.policy=compact`: one log at a time, so that there is one table of keys, and
  * one step per turn of the event loop, so that requests go on in between. Every replica compacts on its own.
  */
 export class Cleaner {
-  readonly #options: CleanerOptions
+  readonly #context: ReplicationContext
   #timer: Timer | null = null
   #isStopped = false
 
-  constructor(options: CleanerOptions) {
-    this.#options = options
+  constructor(context: ReplicationContext) {
+    this.#context = context
   }
 
+  /** Schedules the next round over all logs, unless the cleaner is switched off. */
   start(): void {
-    this.#after(this.#options.backoffMs, () => this.#clean([...this.#options.context.table], 0))
+    const { config, table } = this.#context
+    if (config.cleanerBackoffMs === null) return
+    this.#after(config.cleanerBackoffMs, () => this.#clean([...table], 0))
   }
 
   stop(): void {
     this.#isStopped = true
-    if (this.#timer !== null) this.#options.context.timers.cancel(this.#timer)
+    if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
   }
 
   #clean(partitions: readonly Partition[], from: number): void {
@@ -44,7 +40,7 @@ export class Cleaner {
   }
 
   #begin(partition: Partition): CompactionPass | null {
-    const { clock } = this.#options.context
+    const { clock } = this.#context
     const { isr, replicas } = partition.image
     const areAllInSync = isr.length === replicas.length
     return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync)
@@ -66,9 +62,9 @@ export class Cleaner {
       return work()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (error.code !== 'CORRUPT') this.#options.storageFailed(partition, error)
+      if (error.code !== 'CORRUPT') this.#context.takeOffline(partition, error)
       else {
-        this.#options.context.logEvent('error', 'damaged log is not compacted', {
+        this.#context.logEvent('error', 'damaged log is not compacted', {
           topic: partition.topicName,
           partition: partition.partition,
           err: error,
@@ -80,7 +76,7 @@ export class Cleaner {
 
   #after(delayMs: number, run: () => void): void {
     if (this.#isStopped) return
-    const { clock, timers } = this.#options.context
+    const { clock, timers } = this.#context
     this.#timer = timers.at(clock.monotonicMs() + delayMs, run)
   }
 }

@@ -1,17 +1,16 @@
 import { ClusterError, type Timer } from '@trimaran/common'
 import type { CheckpointEntry, LogDirectory } from '@trimaran/log'
+import type { ReplicationContext } from '../context.ts'
+import type { Flusher } from '../flusher.ts'
+import type { LeaderSide } from '../leader/leader-side.ts'
+import type { Partition } from '../partition.ts'
 import { Cleaner } from './cleaner.ts'
-import type { ReplicationContext } from './context.ts'
-import type { Flusher } from './flusher.ts'
-import type { LeaderSide } from './leader-side.ts'
-import type { Partition } from './partition.ts'
 
-export interface HousekeepingOptions {
+interface HousekeepingOptions {
   readonly context: ReplicationContext
   readonly logs: LogDirectory
   readonly leaderSide: LeaderSide
   readonly flusher: Flusher
-  readonly storageFailed: (partition: Partition, error: ClusterError) => void
 }
 
 /** How often under-replicated partitions are checked: an ISR change that was refused may be granted later. */
@@ -25,14 +24,12 @@ const logsPerTurn = 64
 export class Housekeeping {
   readonly #options: HousekeepingOptions
   readonly #timers = new Set<Timer>()
-  readonly #cleaner: Cleaner | null
+  readonly #cleaner: Cleaner
   #isStopped = false
 
   constructor(options: HousekeepingOptions) {
     this.#options = options
-    const { context, storageFailed } = options
-    const backoffMs = context.config.cleanerBackoffMs
-    this.#cleaner = backoffMs === null ? null : new Cleaner({ context, backoffMs, storageFailed })
+    this.#cleaner = new Cleaner(options.context)
   }
 
   start(): void {
@@ -46,14 +43,14 @@ export class Housekeeping {
     this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
     this.#every(config.retentionCheckIntervalMs, () => this.retain())
     this.#every(flushCheckMs, () =>
-      this.#spread(table.flushedInTime, partition => this.#flushIfDue(partition)),
+      this.#spread(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
     )
-    this.#cleaner?.start()
+    this.#cleaner.start()
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#cleaner?.stop()
+    this.#cleaner.stop()
     for (const timer of this.#timers) this.#options.context.timers.cancel(timer)
   }
 
@@ -66,20 +63,20 @@ export class Housekeeping {
   checkpoint(): void {
     const { logs, context } = this.#options
     const entries: CheckpointEntry[] = []
-    const { highWatermarkMoved } = context.table
-    for (const { topicName, partition, highWatermark } of highWatermarkMoved) {
+    const { checkpointDue } = context.table
+    for (const { topicName, partition, highWatermark } of checkpointDue) {
       entries.push({ topicName, partition, offset: highWatermark })
     }
-    this.#whole(() => logs.checkpointHighWatermarks(entries))
-    highWatermarkMoved.clear()
+    this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries))
+    checkpointDue.clear()
   }
 
   #checkpointRecoveryPoints(): void {
-    this.#whole(() => this.#options.logs.checkpointRecoveryPoints())
+    this.#tryCheckpoint(() => this.#options.logs.checkpointRecoveryPoints())
   }
 
   /** Failures of the directory itself show in `logs.failed`, which stops the node. */
-  #whole(job: () => void): void {
+  #tryCheckpoint(job: () => void): void {
     try {
       job()
     } catch (error) {
@@ -95,7 +92,7 @@ export class Housekeeping {
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
-    if (removed > 0) leaderSide.sessions.changed(partition.positions)
+    if (removed > 0) leaderSide.sessions.wake(partition.positions)
   }
 
   #flushIfDue(partition: Partition): void {
@@ -104,9 +101,8 @@ export class Housekeeping {
   }
 
   #spread(among: Iterable<Partition>, job: (partition: Partition) => void): void {
-    const { storageFailed } = this.#options
     const partitions = [...among]
-    const some = (from: number): void => {
+    const runFrom = (from: number): void => {
       if (this.#isStopped) return
       for (const partition of partitions.slice(from, from + logsPerTurn)) {
         if (partition.failure) continue
@@ -114,13 +110,13 @@ export class Housekeeping {
           job(partition)
         } catch (error) {
           if (!(error instanceof ClusterError)) throw error
-          storageFailed(partition, error)
+          this.#options.context.takeOffline(partition, error)
         }
       }
       const next = from + logsPerTurn
-      if (next < partitions.length) this.#after(0, () => some(next))
+      if (next < partitions.length) this.#after(0, () => runFrom(next))
     }
-    some(0)
+    runFrom(0)
   }
 
   #every(intervalMs: number, job: () => void): void {

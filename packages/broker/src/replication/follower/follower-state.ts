@@ -1,8 +1,7 @@
 import type { BrokerId, LeaderEpoch, Offset } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicaFetchResult } from '../channels.ts'
-import { truncationOffset } from './epoch-ends.ts'
-import type { EpochView } from './epoch-ends.ts'
+import type { ReplicaFetchResult } from '../../channels.ts'
+import { type EpochView, truncationOffset } from '../epoch-ends.ts'
 
 /** The position that a fetch names, and with it what the follower claims to have. */
 export interface FetchPosition {
@@ -31,7 +30,7 @@ export type FollowerAction =
  * The follower of a partition in one leader epoch. It judges the leader's answer by the position that the fetch named.
  * It takes a high watermark only together with records that continue its log, never with a divergence (B05).
  */
-export class PartitionFollower {
+export class FollowerState {
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   /** Records behind the leader's high watermark when it answered last. */

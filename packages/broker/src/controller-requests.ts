@@ -1,1 +1,0 @@
-export type { ControllerRequests, Outcome, QuorumReplica } from '@trimaran/metadata'

@@ -1,0 +1,65 @@
+import type { Image } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import type { DeleteRecordsRequest, DeleteRecordsResult } from '../types.ts'
+import type { LeaderSide } from './leader-side.ts'
+
+/** Serves DeleteRecords: moves the start of the leader's log, and answers when all live followers have moved theirs. */
+export class RecordDeletions {
+  readonly #context: ReplicationContext
+  readonly #leaderSide: LeaderSide
+
+  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+    this.#context = context
+    this.#leaderSide = leaderSide
+  }
+
+  delete(request: DeleteRecordsRequest): Promise<DeleteRecordsResult> {
+    const { table, clock, timers } = this.#context
+    const partition = table.get(request.topicId, request.partition)
+    const failed = (errorCode: number): Promise<DeleteRecordsResult> =>
+      Promise.resolve({ errorCode, lowWatermark: -1 })
+    if (!partition) return failed(table.errorOfMissing(request.topicId, request.partition))
+    if (partition.failure) return failed(errorCodes.KAFKA_STORAGE_ERROR)
+    if (!partition.leading) return failed(errorCodes.NOT_LEADER_OR_FOLLOWER)
+    const offset = request.offset === -1 ? partition.highWatermark : request.offset
+    if (offset < 0 || offset > partition.highWatermark)
+      return failed(errorCodes.OFFSET_OUT_OF_RANGE)
+    if (offset > partition.logStartOffset) {
+      partition.log.incrementLogStartOffset(offset)
+      partition.checkOrder()
+      this.#leaderSide.wakeReaders(partition)
+    }
+    const waiters = partition.ensureWaiters()
+    return new Promise(resolve => {
+      const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
+        deletion.settle({ errorCode: errorCodes.REQUEST_TIMED_OUT, lowWatermark: -1 }),
+      )
+      const deletion = {
+        offset,
+        settle: (result: DeleteRecordsResult): void => {
+          timers.cancel(timer)
+          waiters.removeDeletion(deletion)
+          resolve(result)
+        },
+      }
+      waiters.addDeletion(deletion)
+      settleDeletions(partition, table.image)
+    })
+  }
+}
+
+/** Answers the parked deletions that every unfenced replica has carried out, as its last fetch shows. */
+export function settleDeletions(partition: Partition, image: Image): void {
+  const deletions = partition.waiters?.deletions
+  if (!deletions || !partition.leading) return
+  let lowWatermark = partition.logStartOffset
+  for (const { brokerId, logStartOffset } of partition.leading.progress) {
+    const isAlive = image.brokers.get(brokerId)?.fenced === false
+    if (isAlive) lowWatermark = Math.min(lowWatermark, logStartOffset)
+  }
+  for (const { offset, settle } of deletions) {
+    if (lowWatermark >= offset) settle({ errorCode: errorCodes.NONE, lowWatermark })
+  }
+}

@@ -1,0 +1,121 @@
+import type {
+  BrokerEpoch,
+  BrokerId,
+  LeaderEpoch,
+  Offset,
+  PartitionEpoch,
+  Timer,
+  TopicId,
+} from '@trimaran/common'
+import type { ColdRead } from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
+import type {
+  ReplicaFetchPartition,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  ReplicaFetchResult,
+} from '../../channels.ts'
+
+/** A leader keeps one session for each broker that fetches from it. */
+export interface FetchSession {
+  readonly replicaId: BrokerId
+  readonly sessionId: number
+  brokerEpoch: BrokerEpoch
+  /** The number of the last fetch in this session. */
+  epoch: number
+  readonly positions: Set<FollowerPosition>
+  /** The positions that may have news. Only these are read for the next answer. */
+  queue: FollowerPosition[]
+  /** Positions whose follower has newer metadata. They are read again with new metadata, or at the deadline. */
+  readonly awaitingMetadata: Set<FollowerPosition>
+  parked: ParkedReplicaFetch | null
+}
+
+export interface ParkedReplicaFetch {
+  readonly request: ReplicaFetchRequest
+  readonly read: ReadPosition
+  readonly answer: (response: ReplicaFetchResponse) => void
+  readonly deadlineTimer: Timer
+  /** This timer runs while a new high watermark waits for records to travel with. */
+  lingerTimer: Timer | null
+}
+
+/** The room that an answer has left. */
+export interface Room {
+  readonly maxBytes: number
+  /** True while the answer is empty. It then takes one batch of any size. */
+  readonly minOneBatch: boolean
+  /** True if the fetch cannot wait any longer. */
+  readonly isDeadline: boolean
+}
+
+/**
+ * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer.
+ */
+export type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
+export type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer
+
+/** One follower's position in one partition, as its fetches have named it. */
+export class FollowerPosition {
+  readonly session: FetchSession
+  readonly topicId: TopicId
+  readonly partition: number
+  currentLeaderEpoch: LeaderEpoch
+  partitionEpoch: PartitionEpoch
+  fetchOffset: Offset
+  lastFetchedEpoch: LeaderEpoch
+  logStartOffset: Offset
+  maxBytes: number
+  /** The high watermark that the follower was told last; −1: none that it is sure to remember. */
+  sentHighWatermark: Offset = -1
+  sentLogStartOffset: Offset = -1
+  /** Records, a divergence or an error was sent. Nothing more is sent until the follower names the partition again. */
+  isAnswered = false
+  /** True while the position is in its session's queue. */
+  isQueued = false
+  /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
+  isCounted = false
+  /** Set if the records at the fetch offset may have left the page cache: they are being loaded, or wait to be read. */
+  cold: { readonly read: ColdRead; isLoaded: boolean } | null = null
+
+  constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId) {
+    this.session = session
+    this.topicId = topicId
+    this.partition = named.partition
+    this.currentLeaderEpoch = named.currentLeaderEpoch
+    this.partitionEpoch = named.partitionEpoch
+    this.fetchOffset = named.fetchOffset
+    this.lastFetchedEpoch = named.lastFetchedEpoch
+    this.logStartOffset = named.logStartOffset
+    this.maxBytes = named.maxBytes
+  }
+
+  /** The follower has named this partition in a later fetch. */
+  update(named: ReplicaFetchPartition): void {
+    // In a new leader epoch the follower may have truncated its log, and lowered its high watermark with it.
+    if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
+    this.currentLeaderEpoch = named.currentLeaderEpoch
+    this.partitionEpoch = named.partitionEpoch
+    if (named.fetchOffset !== this.fetchOffset) this.releaseCold()
+    this.fetchOffset = named.fetchOffset
+    this.lastFetchedEpoch = named.lastFetchedEpoch
+    this.logStartOffset = named.logStartOffset
+    this.maxBytes = named.maxBytes
+    this.isAnswered = false
+    this.isCounted = false
+  }
+
+  /** Gives back what was loaded for the position. */
+  releaseCold(): void {
+    this.cold?.read.release()
+    this.cold = null
+  }
+
+  markSent(result: ReplicaFetchResult): void {
+    const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging
+    this.sentHighWatermark = continuesLog ? result.highWatermark : -1
+    this.sentLogStartOffset = result.logStartOffset
+    this.isAnswered = result.records.length > 0 || !continuesLog
+  }
+}

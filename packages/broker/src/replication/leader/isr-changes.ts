@@ -1,0 +1,164 @@
+import { ClusterError, partitionKey } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { type NextRequest, RequestLoop } from '../request-loop.ts'
+import type { PartitionName } from '../types.ts'
+import type { AlterPartitionAnswer, IsrProposal, LeaderState } from './leader-state.ts'
+
+interface Item {
+  readonly partition: Partition
+  readonly proposal: IsrProposal
+  /** When the last attempt ended without an answer; −∞: none did. */
+  lostAtMs: number
+}
+
+/** A leader whose answer is lost cannot change its ISR for this long (B10). A commit takes milliseconds. */
+const alterPartitionTimeoutMs = 5_000
+/** Six timeouts. After this time a lost request cannot be on any wire or in any queue. */
+const lostAttemptMaxMs = 30_000
+const retryPause = { firstMs: 50, limitMs: 1_000 }
+/**
+ * Partitions in one request. The controller decides all of them in one turn, at some 20 µs each, and every node applies
+ * the result in one turn. A broker that comes back joins thousands of ISRs.
+ */
+const partitionsPerRequestMax = 500
+
+/**
+ * ISR changes on their way to the controller: at most one per partition, batched, one request in flight. A change is
+ * asked for again until an answer or newer metadata settles it; asking twice is safe, because the partition epoch lets
+ * only the first one pass.
+ */
+export class IsrChanges {
+  readonly counts = { isrShrinks: 0, isrExpands: 0, failedIsrUpdates: 0 }
+  readonly #context: ReplicationContext
+  readonly #applyDecisions: (partition: Partition) => void
+  readonly #items = new Map<Partition, Item>()
+  readonly #loop: RequestLoop
+
+  /** `applyDecisions` is called after a partition's `LeaderState` has been given the controller's answer. */
+  constructor(context: ReplicationContext, applyDecisions: (partition: Partition) => void) {
+    this.#context = context
+    this.#applyDecisions = applyDecisions
+    this.#loop = new RequestLoop(context.clock, () => this.#send(), retryPause)
+  }
+
+  /** Queues a proposal. An earlier one for the partition is settled by now, and is replaced. */
+  submit(partition: Partition, proposal: IsrProposal): void {
+    this.#context.events.log('isr change proposed', partition, () => ({
+      leaderEpoch: proposal.leaderEpoch,
+      partitionEpoch: proposal.partitionEpoch,
+      isr: [...partition.isr],
+      newIsr: proposal.newIsr.map(({ brokerId }) => brokerId),
+    }))
+    this.#items.set(partition, { partition, proposal, lostAtMs: -Infinity })
+    this.#loop.schedule()
+  }
+
+  /** The leader has learned the committed ISR, from an answer or from the metadata. */
+  onCommitted(partition: Partition, leader: LeaderState, sizeBefore: number): void {
+    const { size } = leader.isrState.isr
+    if (size < sizeBefore) this.counts.isrShrinks++
+    else if (size > sizeBefore) this.counts.isrExpands++
+    // Parked produces cannot be acknowledged before the ISR grows again, so their producers are told at once.
+    if (!leader.hasEnoughReplicas)
+      partition.waiters?.failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
+  }
+
+  /** The metadata has settled the proposal, or this broker has stopped leading the partition. */
+  withdraw(partition: Partition): void {
+    this.#items.delete(partition)
+  }
+
+  /** Tries again at once: the metadata has changed, so the controller may be reachable and may decide differently. */
+  retryNow(): void {
+    this.#loop.retryNow()
+  }
+
+  stop(): void {
+    this.#loop.stop()
+    this.#items.clear()
+  }
+
+  #send(): Promise<NextRequest> | null {
+    if (this.#items.size === 0) return null
+    const items = [...this.#items.values()].slice(0, partitionsPerRequestMax)
+    const brokerEpoch = this.#context.brokerEpoch()
+    const { brokerId, controller } = this.#context
+    const request = {
+      brokerId,
+      brokerEpoch,
+      partitions: items.map(({ partition, proposal }) => ({
+        topicId: partition.topicId,
+        partition: partition.partition,
+        leaderEpoch: proposal.leaderEpoch,
+        partitionEpoch: proposal.partitionEpoch,
+        newIsr: proposal.newIsr.map(member =>
+          member.brokerId === brokerId ? { brokerId, brokerEpoch } : member,
+        ),
+        recovering: false,
+      })),
+    }
+    return controller.request('alterPartition', request, alterPartitionTimeoutMs).then(
+      ({ errorCode, partitions }) =>
+        errorCode === errorCodes.NONE
+          ? this.#onResponse(items, partitions)
+          : this.#onFailure(items, { errorCode }),
+      (error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        // NOT_CONTROLLER means that nothing was done. After any other failure the request may have been carried out.
+        if (error.code !== 'NOT_CONTROLLER') {
+          const nowMs = this.#context.clock.monotonicMs()
+          for (const item of items) item.lostAtMs = nowMs
+        }
+        return this.#onFailure(items, { err: error })
+      },
+    )
+  }
+
+  #onFailure(items: readonly Item[], cause: Record<string, unknown>): NextRequest {
+    const fields = { count: items.length, ...cause }
+    if (!this.#loop.isStopped)
+      this.#context.logEvent('debug', 'isr changes wait for a controller', fields)
+    return 'afterPause'
+  }
+
+  #onResponse(
+    items: readonly Item[],
+    answers: readonly (PartitionName & AlterPartitionAnswer)[],
+  ): NextRequest {
+    const byKey = new Map(answers.map(each => [partitionKey(each.topicId, each.partition), each]))
+    let mustRetry = false
+    for (const item of items) {
+      const { partition } = item
+      if (this.#items.get(partition) !== item) continue
+      const answer = byKey.get(partitionKey(partition.topicId, partition.partition))
+      if (!answer || !this.#settle(item, answer)) mustRetry = true
+      // The answer may have led to the next proposal already, which must stay.
+      else if (this.#items.get(partition) === item) this.#items.delete(partition)
+    }
+    if (mustRetry) return 'afterPause'
+    return this.#items.size > 0 ? 'endOfTurn' : 'whenScheduled'
+  }
+
+  /** Gives the answer to the partition's leader. Returns false if the proposal has to be sent again. */
+  #settle({ partition, proposal, lostAtMs }: Item, answer: AlterPartitionAnswer): boolean {
+    const leader = partition.leading
+    if (leader?.leaderEpoch !== proposal.leaderEpoch) return true
+    const { clock, events } = this.#context
+    const { errorCode, partitionEpoch, isr } = answer
+    const nowMs = clock.monotonicMs()
+    const sizeBefore = leader.isrState.isr.size
+    const isCertain = nowMs - lostAtMs > lostAttemptMaxMs
+    const outcome = leader.onAnswer(proposal, answer, isCertain, nowMs)
+    if (outcome === 'committed') {
+      events.log('isr change committed', partition, () => ({ partitionEpoch, isr }))
+      this.onCommitted(partition, leader, sizeBefore)
+    } else if (outcome === 'rejected') {
+      this.counts.failedIsrUpdates++
+      events.log('isr change rejected', partition, () => ({ errorCode }))
+    }
+    this.#applyDecisions(partition)
+    return outcome !== 'retry'
+  }
+}

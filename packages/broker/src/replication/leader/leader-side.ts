@@ -1,0 +1,146 @@
+import { must } from '@trimaran/common'
+import type { PartitionImage } from '@trimaran/metadata'
+import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Flusher } from '../flusher.ts'
+import type { Partition } from '../partition.ts'
+import { FetchSessions } from './fetch-sessions.ts'
+import { IsrChanges } from './isr-changes.ts'
+import { type LeaderContext, LeaderState } from './leader-state.ts'
+
+/**
+ * Runs the partitions that this broker leads. Each method passes one event to the partition's `LeaderState`, which
+ * decides, and then calls `applyDecisions`, which acts: it sends ISR changes and raises the high watermark.
+ */
+export class LeaderSide {
+  readonly sessions: FetchSessions
+  readonly isrChanges: IsrChanges
+  /** Partitions led here with fewer in-sync than assigned replicas. Time or a returning broker can change their ISR. */
+  readonly underReplicated = new Set<Partition>()
+  readonly #context: ReplicationContext
+  readonly #leaderContext: LeaderContext
+  readonly #consumers: FetchPurgatory
+  readonly #flusher: Flusher
+
+  constructor(context: ReplicationContext, consumers: FetchPurgatory, flusher: Flusher) {
+    this.#context = context
+    this.#consumers = consumers
+    this.#flusher = flusher
+    this.#leaderContext = {
+      me: context.brokerId,
+      lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
+      broker: brokerId => context.table.image.brokers.get(brokerId),
+    }
+    this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
+    this.sessions = new FetchSessions(context)
+  }
+
+  /** Carries out what the `LeaderState` has decided. This is the one place where records become committed. */
+  applyDecisions(partition: Partition): void {
+    const { leading } = partition
+    if (!leading) return
+    if (leading.isUnderReplicated) this.underReplicated.add(partition)
+    else this.underReplicated.delete(partition)
+    const proposal = leading.takeProposal()
+    if (proposal) this.isrChanges.submit(partition, proposal)
+    if (!partition.raiseHighWatermark(leading.highWatermark)) return
+    partition.waiters?.acknowledgeCommitted(partition.highWatermark)
+    this.#consumers.wake(partition)
+    this.sessions.wakeSoon(partition.positions)
+  }
+
+  /** Records were appended to the log. The followers may fetch them while the leader's own disk still writes. */
+  onAppend(partition: Partition, nowMs: number): void {
+    partition.leading?.onAppend(partition.logEndOffset, partition.claimableEndOffset, nowMs)
+    if (partition.claimsLater) this.#flusher.request(partition)
+    this.sessions.wake(partition.positions)
+    this.applyDecisions(partition)
+  }
+
+  /** The leader's own disk has written or synced more records. */
+  onDurable(partition: Partition): void {
+    partition.waiters?.acknowledgeDurable(partition.claimableEndOffset)
+    partition.leading?.onDurable(partition.claimableEndOffset, this.#context.clock.monotonicMs())
+    this.applyDecisions(partition)
+  }
+
+  /** Begins to lead the partition in the leader epoch of `image`. */
+  lead(partition: Partition, image: PartitionImage): void {
+    const context = this.#context
+    const { log } = partition
+    partition.image = image
+    partition.leading = new LeaderState({
+      context: this.#leaderContext,
+      image,
+      logEndOffset: log.logEndOffset,
+      durableEndOffset: partition.claimableEndOffset,
+      highWatermark: partition.highWatermark,
+      minInsyncReplicas: partition.config.minInsyncReplicas,
+      nowMs: context.clock.monotonicMs(),
+    })
+    if (partition.fsyncsBeforeAck) this.#flusher.request(partition)
+    this.wakeReaders(partition)
+  }
+
+  /** The ISR or the replicas have changed within the leader epoch. */
+  onMetadata(partition: Partition, image: PartitionImage): void {
+    const leader = must(partition.leading, 'only a leader goes on leading')
+    partition.image = image
+    const before = leader.partitionEpoch
+    const sizeBefore = leader.isrState.isr.size
+    leader.onMetadata(image, this.#context.clock.monotonicMs())
+    if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition)
+    this.isrChanges.onCommitted(partition, leader, sizeBefore)
+    this.applyDecisions(partition)
+    // The set of replicas may have changed, so positions that waited for metadata are read again.
+    this.sessions.wake(partition.positions)
+  }
+
+  /** Fails everything that is parked. Whether its records survive is up to the next leader. */
+  resign(partition: Partition, errorCode: number): void {
+    if (!partition.leading) return
+    partition.leading = null
+    this.isrChanges.withdraw(partition)
+    this.underReplicated.delete(partition)
+    partition.waiters?.failProduces(errorCode)
+    partition.waiters?.failDeletions(errorCode)
+    this.wakeReaders(partition)
+  }
+
+  onConfigChange(partition: Partition): void {
+    partition.leading?.setMinInsyncReplicas(
+      partition.config.minInsyncReplicas,
+      this.#context.clock.monotonicMs(),
+    )
+    if (partition.leading && partition.fsyncsBeforeAck) this.#flusher.request(partition)
+    this.applyDecisions(partition)
+  }
+
+  /** Brokers came, went, were fenced or unfenced. */
+  onBrokersChange(): void {
+    this.sessions.closeDeparted()
+    this.tick(this.underReplicated)
+    this.isrChanges.retryNow()
+  }
+
+  /** Checks which followers have to leave or may join the ISR by now. */
+  tick(partitions: Iterable<Partition>): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    for (const partition of partitions) {
+      partition.leading?.tick(nowMs)
+      this.applyDecisions(partition)
+    }
+  }
+
+  /** The role or the log start has changed, so the parked fetches of followers and consumers are read again. */
+  wakeReaders(partition: Partition): void {
+    this.applyDecisions(partition)
+    this.sessions.wake(partition.positions)
+    this.#consumers.wake(partition)
+  }
+
+  stop(): void {
+    this.isrChanges.stop()
+    this.sessions.stop()
+  }
+}

@@ -1,0 +1,195 @@
+import { ClusterError, type Offset, type Timer, type TimerQueue } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { ProducePart } from '../partition-waiters.ts'
+import type { Partition } from '../partition.ts'
+import type { Acks, AppendPartition, AppendRequest, AppendResult } from '../types.ts'
+import type { LeaderSide } from './leader-side.ts'
+
+/**
+ * Appends the batches of producers and coordinators to the logs that this broker leads.
+ *
+ * A produce that cannot be acknowledged at once is parked in the `PartitionWaiters` of each of its partitions.
+ * `LeaderSide` acknowledges it there when the high watermark (acks=all) or the leader's disk (acks=0 and 1) has reached
+ * its last record, and fails it when the leadership ends.
+ */
+export class Produces {
+  readonly #context: ReplicationContext
+  readonly #leaderSide: LeaderSide
+  parkedCount = 0
+
+  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+    this.#context = context
+    this.#leaderSide = leaderSide
+  }
+
+  /** Appends all batches before it returns, in their order. Only the answer waits, and it never rejects. */
+  append(request: AppendRequest): Promise<readonly AppendResult[]> {
+    const results: AppendResult[] = []
+    for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
+    const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
+    const produce = this.#newParkedProduce(results, request.acks, resolve)
+    let hasFollowers = false
+    // No closure in this loop: it would hold the batches while the produce is parked. A produce with acks=0 is parked
+    // too: its connection takes more requests only when the disk has this one.
+    for (const [index, part] of request.partitions.entries()) {
+      const partition = this.#context.table.get(part.topicId, part.partition)
+      const result = results[index] as AppendResult
+      if (partition && result.errorCode === errorCodes.NONE) {
+        park(partition, result.lastOffset + 1, request.acks, produce, index)
+        hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1
+      }
+    }
+    if (!produce.isPending) return Promise.resolve(results)
+    this.parkedCount++
+    // The timeout covers replication only: with `timeoutMs` 0 the produce still waits for the leader's own disk.
+    if (request.acks === -1 && hasFollowers) {
+      produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
+    }
+    return promise
+  }
+
+  #appendBatch(part: AppendPartition, acks: Acks): AppendResult {
+    const { table, clock, metrics } = this.#context
+    const partition = table.get(part.topicId, part.partition)
+    if (!partition) {
+      return refused(
+        table.errorOfMissing(part.topicId, part.partition),
+        table.currentLeader(part.topicId, part.partition),
+      )
+    }
+    const { log, leading } = partition
+    if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR)
+    if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+    if (part.leaderEpoch !== undefined && part.leaderEpoch !== leading.leaderEpoch) {
+      return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+    }
+    if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
+    const endBefore = log.logEndOffset
+    const startMs = clock.monotonicMs()
+    try {
+      const appended = log.appendAsLeader(part.batch, leading.leaderEpoch)
+      if (appended.kind === 'rejected') {
+        return { ...refused(appended.errorCode), errorMessage: appended.errorMessage }
+      }
+      // The log does not grow if the batch is a producer's retry of one that it has.
+      if (log.logEndOffset !== endBefore) {
+        const nowMs = clock.monotonicMs()
+        metrics.appendTime.record(nowMs - startMs)
+        metrics.batchBytes.record(part.batch.length)
+        metrics.batchRecords.record(part.header.recordCount)
+        this.#leaderSide.onAppend(partition, nowMs)
+      }
+      return {
+        errorCode: errorCodes.NONE,
+        errorMessage: null,
+        baseOffset: appended.baseOffset,
+        lastOffset: appended.lastOffset,
+        logAppendTimeMs: appended.logAppendTimeMs,
+        logStartOffset: log.logStartOffset,
+      }
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#context.takeOffline(partition, error)
+      return refused(errorCodes.KAFKA_STORAGE_ERROR)
+    }
+  }
+
+  #newParkedProduce(
+    results: AppendResult[],
+    acks: Acks,
+    resolve: (results: readonly AppendResult[]) => void,
+  ): ParkedProduce {
+    const { clock, timers, metrics } = this.#context
+    const parkedMs = clock.monotonicMs()
+    return new ParkedProduce(timers, results, answer => {
+      this.parkedCount--
+      if (acks === -1 && answer.every(isAcknowledged))
+        metrics.replicationTime.record(clock.monotonicMs() - parkedMs)
+      resolve(answer)
+    })
+  }
+}
+
+/** Parks one partition of the produce, unless `acks` is met already. A retried batch waits like its original. */
+function park(
+  partition: Partition,
+  endOffset: Offset,
+  acks: Acks,
+  produce: ParkedProduce,
+  index: number,
+): void {
+  if (!partition.leading) {
+    // Another batch of the same request has made the log fail.
+    produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR)
+  } else if (acks === -1) {
+    if (partition.highWatermark < endOffset)
+      partition.ensureWaiters().parkUntilCommitted(endOffset, produce.waitFor(index))
+  } else if (partition.claimableEndOffset < endOffset) {
+    partition.ensureWaiters().parkUntilDurable(endOffset, produce.waitFor(index))
+  }
+}
+
+/** An appended produce that waits for all its partitions. Its results say success until one of them fails. */
+class ParkedProduce {
+  readonly #timers: TimerQueue
+  readonly #results: AppendResult[]
+  readonly #pending = new Set<number>()
+  readonly #answer: (results: readonly AppendResult[]) => void
+  #timer: Timer | null = null
+
+  constructor(
+    timers: TimerQueue,
+    results: AppendResult[],
+    answer: (results: readonly AppendResult[]) => void,
+  ) {
+    this.#timers = timers
+    this.#results = results
+    this.#answer = answer
+  }
+
+  waitFor(index: number): ProducePart {
+    this.#pending.add(index)
+    return { produce: this, index }
+  }
+
+  /** Answers at the deadline with REQUEST_TIMED_OUT for what is missing then; the records stay appended. */
+  startTimer(deadlineMs: number): void {
+    this.#timer = this.#timers.at(deadlineMs, () => {
+      for (const index of this.#pending) {
+        this.settle(index, errorCodes.REQUEST_TIMED_OUT)
+      }
+    })
+  }
+
+  get isPending(): boolean {
+    return this.#pending.size > 0
+  }
+
+  /** Notes the error of one partition, without answering the produce. */
+  fail(index: number, errorCode: number): void {
+    this.#results[index] = { ...(this.#results[index] as AppendResult), errorCode }
+  }
+
+  settle(index: number, errorCode: number): void {
+    if (!this.#pending.delete(index)) return
+    if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)
+    if (this.#pending.size > 0) return
+    if (this.#timer) this.#timers.cancel(this.#timer)
+    this.#answer(this.#results)
+  }
+}
+
+function refused(errorCode: number, currentLeader?: AppendResult['currentLeader']): AppendResult {
+  const result: AppendResult = {
+    errorCode,
+    errorMessage: null,
+    baseOffset: -1,
+    lastOffset: -1,
+    logAppendTimeMs: -1,
+    logStartOffset: -1,
+  }
+  return currentLeader ? { ...result, currentLeader } : result
+}
+
+const isAcknowledged = (result: AppendResult): boolean => result.errorCode === errorCodes.NONE

@@ -1,0 +1,166 @@
+import { ClusterError, emptyBytes } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
+import type {
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  ReplicaFetchResult,
+} from '../../channels.ts'
+import type { ReplicationContext } from '../context.ts'
+import { divergenceOf } from '../epoch-ends.ts'
+import { leaderEpochError, readErrorCode } from '../partition-table.ts'
+import type { Partition } from '../partition.ts'
+import { settleDeletions } from './delete-records.ts'
+import type { FetchSessions } from './fetch-sessions.ts'
+import type { FollowerPosition, PositionAnswer, ReadPosition, Room } from './follower-position.ts'
+import type { LeaderSide } from './leader-side.ts'
+
+/**
+ * Serves the fetches of followers. A fetch does two things. Its offsets acknowledge the records below them, which may
+ * raise high watermarks (`#count`). And it asks for the records that follow (`#read`). `FetchSessions` remembers the
+ * followers' positions from one fetch to the next, and decides when a fetch is answered.
+ */
+export class ReplicaFetches {
+  readonly #context: ReplicationContext
+  readonly #leaderSide: LeaderSide
+  readonly #sessions: FetchSessions
+
+  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+    this.#context = context
+    this.#leaderSide = leaderSide
+    this.#sessions = leaderSide.sessions
+  }
+
+  /** The answer carries every error, so the promise never rejects. */
+  fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
+    const session = this.#sessions.open(request)
+    if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
+    for (const named of request.partitions) {
+      const partition = this.#context.table.get(named.topicId, named.partition)
+      const position = this.#sessions.updatePosition(session, named, partition)
+      if (partition) this.#count(partition, position)
+    }
+    return this.#sessions.park(session, request, this.#read)
+  }
+
+  /** Counts the records below the position as replicated, provided that the two logs agree up to there. */
+  #count(partition: Partition, position: FollowerPosition): void {
+    const leader = partition.leading
+    if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
+    if (findDivergence(partition, position)) return
+    const { clock, table } = this.#context
+    const { session, partitionEpoch, fetchOffset, logStartOffset } = position
+    const fetch = { brokerEpoch: session.brokerEpoch, partitionEpoch, fetchOffset, logStartOffset }
+    position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs())
+    this.#leaderSide.applyDecisions(partition)
+    settleDeletions(partition, table.image)
+  }
+
+  readonly #read: ReadPosition = (position, room) => {
+    const { table } = this.#context
+    const partition = table.get(position.topicId, position.partition)
+    if (!partition) {
+      if (!room.isDeadline) return 'awaitsMetadata'
+      const errorCode = table.errorOfMissing(position.topicId, position.partition)
+      return resultOf(position, null, { errorCode })
+    }
+    const errorCode = errorOf(partition, position)
+    if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isDeadline) return 'awaitsMetadata'
+    if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode })
+    // The follower may have named the position before this broker knew that it leads.
+    if (!position.isCounted) this.#count(partition, position)
+    const diverging = findDivergence(partition, position)
+    if (diverging === 'outOfRange')
+      return resultOf(position, partition, { errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
+    if (diverging) return resultOf(position, partition, { diverging })
+    return this.#readRecords(partition, position, room)
+  }
+
+  #readRecords(partition: Partition, position: FollowerPosition, room: Room): PositionAnswer {
+    const { log } = partition
+    let records = emptyBytes
+    if (position.fetchOffset < log.logEndOffset) {
+      if (!this.#ensureLoaded(log, position)) return 'nothingNew'
+      const maxBytes = Math.min(position.maxBytes, room.maxBytes)
+      try {
+        records = log.read(position.fetchOffset, {
+          maxBytes,
+          endOffset: log.logEndOffset,
+          minOneBatch: room.minOneBatch,
+        })
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error
+        return resultOf(position, partition, { errorCode: readErrorCode(error) })
+      } finally {
+        position.releaseCold()
+      }
+      if (records.length === 0) return 'noRoom'
+    }
+    const isNews =
+      records.length > 0 ||
+      position.sentHighWatermark !== partition.highWatermark ||
+      position.sentLogStartOffset !== log.logStartOffset
+    return isNews ? resultOf(position, partition, { records }) : 'nothingNew'
+  }
+
+  /**
+   * Returns true if the records can be read now. Records that have left the page cache are first loaded off the event
+   * loop, so that nothing else waits for the device.
+   */
+  #ensureLoaded(log: PartitionLog, position: FollowerPosition): boolean {
+    if (position.cold !== null) return position.cold.isLoaded
+    const read = log.coldRead(position.fetchOffset, position.maxBytes)
+    if (read === null) return true
+    const cold = { read, isLoaded: false }
+    position.cold = cold
+    const onLoaded = (): void => {
+      cold.isLoaded = true
+      if (position.cold === cold) this.#sessions.wake([position])
+      else read.release()
+    }
+    // If the load fails, the read that follows fails as well and reports the error.
+    read.load().then(onLoaded, onLoaded)
+    return false
+  }
+}
+
+function errorOf(partition: Partition, position: FollowerPosition): number {
+  if (partition.failure) return errorCodes.KAFKA_STORAGE_ERROR
+  const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
+  if (epochError !== errorCodes.NONE) return epochError
+  if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER
+  // A follower that is no replica here was assigned by newer metadata, or was removed.
+  const isReplica = partition.replicas.includes(position.session.replicaId)
+  return isReplica ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH
+}
+
+/** Where the follower's log diverges from this one; null if they agree up to its fetch offset. */
+function findDivergence(
+  partition: Partition,
+  position: FollowerPosition,
+): ReplicaFetchResult['diverging'] | 'outOfRange' {
+  const { log } = partition
+  if (position.fetchOffset < log.logStartOffset) return 'outOfRange'
+  const diverging = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition)
+  if (diverging === 'unknown') return 'outOfRange'
+  if (diverging) return diverging
+  return position.fetchOffset > log.logEndOffset ? 'outOfRange' : null
+}
+
+/** `partition` is null if this broker does not host it. */
+function resultOf(
+  position: FollowerPosition,
+  partition: Partition | null,
+  found: Partial<Pick<ReplicaFetchResult, 'errorCode' | 'diverging' | 'records'>>,
+): ReplicaFetchResult {
+  return {
+    topicId: position.topicId,
+    partition: position.partition,
+    errorCode: found.errorCode ?? errorCodes.NONE,
+    leaderEpoch: partition?.leaderEpoch ?? -1,
+    highWatermark: partition?.highWatermark ?? -1,
+    logStartOffset: partition?.logStartOffset ?? -1,
+    diverging: found.diverging ?? null,
+    records: found.records ?? emptyBytes,
+  }
+}

@@ -1,0 +1,96 @@
+import { type Offset, OffsetWaiters, type Timer } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { DeleteRecordsResult, FetchRequest, FetchResult } from './types.ts'
+
+/** One partition of a parked produce, with its index in the request. */
+export interface ProducePart {
+  readonly produce: { settle(index: number, errorCode: number): void }
+  readonly index: number
+}
+
+/** A consumer's fetch that waits for more records. */
+export interface ParkedFetch {
+  readonly request: FetchRequest
+  /** The waiters of each partition that the request names. */
+  readonly parkedAt: readonly PartitionWaiters[]
+  readonly answer: (results: readonly FetchResult[]) => void
+  timer: Timer | null
+  unsubscribe: () => void
+}
+
+/** A DeleteRecords that waits until no live replica begins below its offset. */
+export interface ParkedDeletion {
+  readonly offset: Offset
+  readonly settle: (result: DeleteRecordsResult) => void
+}
+
+/**
+ * The requests of clients that are parked on one partition. Each list is made when it is first needed.
+ *
+ * The listener limits the requests in flight per connection, and each parks once, so the lists are bounded. A part of a
+ * produce that has timed out stays until the high watermark moves, but it holds no batch.
+ */
+export class PartitionWaiters {
+  fetches: Set<ParkedFetch> | null = null
+  deletions: Set<ParkedDeletion> | null = null
+  #untilCommitted: OffsetWaiters<ProducePart> | null = null
+  #untilDurable: OffsetWaiters<ProducePart> | null = null
+  /** The error that `failProduces` is handing out. */
+  #failureCode: number = errorCodes.NONE
+
+  /** Parks a produce with acks=all until the high watermark has reached `endOffset`. */
+  parkUntilCommitted(endOffset: Offset, part: ProducePart): void {
+    this.#untilCommitted ??= this.#newList()
+    this.#untilCommitted.park(endOffset, part)
+  }
+
+  /** Parks a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`. */
+  parkUntilDurable(endOffset: Offset, part: ProducePart): void {
+    this.#untilDurable ??= this.#newList()
+    this.#untilDurable.park(endOffset, part)
+  }
+
+  acknowledgeCommitted(highWatermark: Offset): void {
+    this.#untilCommitted?.advance(highWatermark)
+  }
+
+  acknowledgeDurable(endOffset: Offset): void {
+    this.#untilDurable?.advance(endOffset)
+  }
+
+  failProduces(errorCode: number): void {
+    this.#failureCode = errorCode
+    this.#untilCommitted?.failAll()
+    this.#untilDurable?.failAll()
+  }
+
+  addFetch(fetch: ParkedFetch): void {
+    this.fetches ??= new Set()
+    this.fetches.add(fetch)
+  }
+
+  removeFetch(fetch: ParkedFetch): void {
+    this.fetches?.delete(fetch)
+    if (this.fetches?.size === 0) this.fetches = null
+  }
+
+  addDeletion(deletion: ParkedDeletion): void {
+    this.deletions ??= new Set()
+    this.deletions.add(deletion)
+  }
+
+  removeDeletion(deletion: ParkedDeletion): void {
+    this.deletions?.delete(deletion)
+    if (this.deletions?.size === 0) this.deletions = null
+  }
+
+  failDeletions(errorCode: number): void {
+    for (const deletion of this.deletions ?? []) deletion.settle({ errorCode, lowWatermark: -1 })
+  }
+
+  #newList(): OffsetWaiters<ProducePart> {
+    return new OffsetWaiters(({ produce, index }, outcome) =>
+      produce.settle(index, outcome === 'passed' ? errorCodes.NONE : this.#failureCode),
+    )
+  }
+}

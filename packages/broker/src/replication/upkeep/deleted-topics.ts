@@ -1,0 +1,44 @@
+import type { TopicId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import { type NextRequest, RequestLoop } from '../request-loop.ts'
+
+const timeoutMs = 5_000
+
+/**
+ * Tells the controller which removed topics have no replica on this broker any more. It repeats that until the
+ * controller has accepted it: the metadata names a topic again after a restart, but not after a lost request.
+ */
+export class DeletedTopics {
+  readonly #context: ReplicationContext
+  readonly #topicIds = new Set<TopicId>()
+  readonly #loop: RequestLoop
+
+  constructor(context: ReplicationContext) {
+    this.#context = context
+    this.#loop = new RequestLoop(context.clock, () => this.#send())
+  }
+
+  acknowledge(topicId: TopicId): void {
+    this.#topicIds.add(topicId)
+    this.#loop.schedule()
+  }
+
+  stop(): void {
+    this.#loop.stop()
+  }
+
+  #send(): Promise<NextRequest> | null {
+    if (this.#topicIds.size === 0) return null
+    const topicIds = [...this.#topicIds]
+    const { brokerId, brokerEpoch } = this.#context
+    const request = { brokerId, brokerEpoch: brokerEpoch(), topicIds }
+    return this.#context.controller
+      .request('replicasDeleted', request, timeoutMs)
+      .then(({ errorCode }) => {
+        if (errorCode !== errorCodes.NONE) return 'afterPause'
+        for (const topicId of topicIds) this.#topicIds.delete(topicId)
+        return 'now'
+      })
+  }
+}
