@@ -6,7 +6,7 @@ import { defaultLogConfig, LogDirectory } from '@trimaran/log'
 import { unwritten } from '@trimaran/log/testing'
 import { crc32c, encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { ReplicaManager, type AppendPartition, type ReplicaConfig } from '../src/index.ts'
-import { ControllerStandIn } from '../test/replication-controller.ts'
+import { IsrController } from '../test/support/isr-controller.ts'
 
 const topicId: TopicId = 'ordersAAAAAAAAAAAAAAAA'
 const brokerIds = [1, 2, 3]
@@ -32,20 +32,14 @@ const config: ReplicaConfig = {
 
 /** A leader and two followers with logs on the lab's disk, connected without a delay. Broker 1 leads everything. */
 class Trio {
-  readonly #controller = new ControllerStandIn((delta, image) => {
-    for (const manager of this.#managers.values()) manager.onMetadata(delta, image)
-  })
+  readonly #controller = new IsrController()
   readonly #managers = new Map<BrokerId, ReplicaManager>()
   readonly #directories: LogDirectory[] = []
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
 
   constructor(lab: Lab, name: string, partitionCount: number) {
     for (const brokerId of brokerIds) this.#add(lab, name, brokerId)
-    for (const brokerId of brokerIds) {
-      const brokerEpoch = this.#controller.register(brokerId, true)
-      this.#epochs.set(brokerId, brokerEpoch)
-      this.#controller.unfence(brokerId, brokerEpoch)
-    }
+    for (const id of brokerIds) this.#epochs.set(id, this.#controller.register(id))
     this.#controller.createTopic(
       topicId,
       'orders',
@@ -64,23 +58,18 @@ class Trio {
       configFor: () => defaultLogConfig,
     })
     this.#directories.push(logs)
-    const ask = (kind: string, request: unknown): Promise<unknown> =>
-      Promise.resolve(
-        kind === 'alterPartition'
-          ? this.#controller.alterPartition(request as never)
-          : { errorCode: 0, errorMessage: null },
-      )
     const manager = new ReplicaManager({
       brokerId,
       clock,
       random: new Prng(brokerId),
       logs,
-      controller: { request: (kind, request) => ask(kind, request) as never },
+      controller: this.#controller,
       peers: { fetch: (leader, request) => this.#manager(leader).replicaFetches.fetch(request) },
       config,
       logEvent,
       brokerEpoch: () => this.#epochs.get(brokerId) ?? -1,
     })
+    this.#controller.publishers.push(manager)
     this.#managers.set(brokerId, manager)
   }
 

@@ -15,7 +15,7 @@ type Requests = ControllerRequests
 type Kind = keyof Requests
 type Answers = { [K in Kind]: (request: Requests[K]['request']) => Requests[K]['response'] }
 
-function deletionRecords(topic: TopicImage): MetadataRecord[] {
+export function deletionRecords(topic: TopicImage): MetadataRecord[] {
   const partitionsOf = new Map<BrokerId, number[]>()
   for (const { partition, replicas } of topic.partitions) {
     for (const id of replicas) partitionsOf.set(id, [...(partitionsOf.get(id) ?? []), partition])
@@ -72,9 +72,12 @@ export class StandInController implements ControllerChannel {
     return answer(request)
   }
 
-  /** Records of one topic; `replicas` per partition. */
-  topicRecords(name: string, replicas: readonly (readonly BrokerId[])[]): MetadataRecord[] {
-    const topicId = this.#newTopicId()
+  /** Returns the records that create a topic. `replicas` has a list for each partition. */
+  topicRecords(
+    name: string,
+    replicas: readonly (readonly BrokerId[])[],
+    topicId = this.#newTopicId(),
+  ): MetadataRecord[] {
     return [
       { kind: 'topic', topicId, name },
       ...replicas.map((ids, partition): MetadataRecord =>

@@ -1,6 +1,6 @@
 import { ClusterError, Prng, must, type BrokerId, type LogEvent } from '@trimaran/common'
 import { LogDirectory } from '@trimaran/log'
-import { MemoryDisk } from './memory-disk.ts'
+import { SimDisk } from '@trimaran/log/testing'
 import type { TopicImage } from '@trimaran/metadata'
 import { encodeBatch } from '@trimaran/protocol'
 import { Broker, brokerConfig, type ReplicaFetchChannel } from '../../src/index.ts'
@@ -127,7 +127,7 @@ export class TestCluster {
       },
     )
     const logs = LogDirectory.open({
-      disk: new MemoryDisk(),
+      disk: new SimDisk({ random: new Prng(nodeId) }),
       directory: 'data',
       clock,
       configFor: name => topicReplicaConfig(controller.image, config, nodeId, name).log,

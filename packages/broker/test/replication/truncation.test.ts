@@ -1,10 +1,10 @@
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { ReplicaFetchResult } from '../src/channels.ts'
-import { divergenceOf, endOffsetAtLeader } from '../src/replication/epoch-ends.ts'
-import type { EpochView } from '../src/replication/epoch-ends.ts'
-import { FollowerState } from '../src/replication/follower/follower-state.ts'
+import type { ReplicaFetchResult } from '../../src/channels.ts'
+import { divergenceOf, endOffsetAtLeader } from '../../src/replication/epoch-ends.ts'
+import type { EpochView } from '../../src/replication/epoch-ends.ts'
+import { FollowerState } from '../../src/replication/follower/follower-state.ts'
 
 /** A log of one-record batches, with the epoch and the writer of each record. */
 class ModelLog implements EpochView {

@@ -4,8 +4,8 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { SimDisk } from '@trimaran/log/testing'
 import { encodeBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Flusher } from '../src/replication/flusher.ts'
-import { Partition } from '../src/replication/partition.ts'
+import { Flusher } from '../../src/replication/flusher.ts'
+import { Partition } from '../../src/replication/partition.ts'
 
 const topicId = 'topicAAAAAAAAAAAAAAAAA'
 

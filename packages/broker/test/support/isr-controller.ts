@@ -1,45 +1,23 @@
-import { noLeader } from '@trimaran/common'
-import type { BrokerEpoch, BrokerId, TopicId } from '@trimaran/common'
-import { Delta, emptyImage, partitionOf } from '@trimaran/metadata'
-import type { ControllerRequests, Image, MetadataRecord, PartitionImage } from '@trimaran/metadata'
+import { type BrokerEpoch, type BrokerId, noLeader, type TopicId } from '@trimaran/common'
+import {
+  type ControllerRequests,
+  type MetadataRecord,
+  type PartitionImage,
+  partitionOf,
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import { StandInController } from './stand-in-controller.ts'
 
 type AlterPartition = ControllerRequests['alterPartition']
 
-/** The controller's rules about leaders and ISRs, without a quorum, time or a network: every commit is instantaneous. */
-export class ControllerStandIn {
-  image: Image = emptyImage
-  readonly #publish: (delta: Delta, image: Image) => void
-
-  constructor(publish: (delta: Delta, image: Image) => void) {
-    this.#publish = publish
-  }
-
-  commit(records: readonly MetadataRecord[]): void {
-    if (records.length === 0) return
-    const delta = new Delta(this.image)
-    for (const record of records) delta.replay(record)
-    this.image = delta.apply(this.image.endOffset + 1)
-    this.#publish(delta, this.image)
+/** Adds the controller's rules about leaders and ISRs to the stand-in. The test registers and fences the brokers. */
+export class IsrController extends StandInController {
+  override readonly overrides = {
+    alterPartition: (request: AlterPartition['request']) => this.#alterPartition(request),
   }
 
   createTopic(topicId: TopicId, name: string, assignments: readonly (readonly BrokerId[])[]): void {
-    this.commit([
-      { kind: 'topic', topicId, name },
-      ...assignments.map((replicas, partition): MetadataRecord => ({
-        kind: 'partition',
-        topicId,
-        partition,
-        replicas,
-        isr: replicas,
-        addingReplicas: [],
-        removingReplicas: [],
-        leader: replicas[0] as BrokerId,
-        leaderEpoch: 0,
-        partitionEpoch: 0,
-        recovering: false,
-      })),
-    ])
+    this.commit(this.topicRecords(name, assignments, topicId))
   }
 
   partitions(): { readonly topicId: TopicId; readonly image: PartitionImage }[] {
@@ -48,19 +26,10 @@ export class ControllerStandIn {
     )
   }
 
-  /** Registers a new, fenced incarnation. `isClean` means that its log has lost nothing. */
-  register(brokerId: BrokerId, isClean: boolean): BrokerEpoch {
-    this.fence(brokerId)
+  /** Registers and unfences a broker. */
+  register(brokerId: BrokerId): BrokerEpoch {
     const brokerEpoch = this.image.endOffset + 1
-    const records: MetadataRecord[] = []
-    for (const { topicId, image } of this.partitions()) {
-      const isr = image.isr.filter(id => id !== brokerId)
-      // After an unclean stop the broker leaves the ISR, unless it is the only member (KIP-966).
-      if (isClean || isr.length === 0 || !image.isr.includes(brokerId)) continue
-      records.push({ kind: 'partitionChange', topicId, partition: image.partition, isr })
-    }
     this.commit([
-      ...records,
       {
         kind: 'registerBroker',
         brokerId,
@@ -73,6 +42,7 @@ export class ControllerStandIn {
         logDirs: [],
       },
     ])
+    this.unfence(brokerId)
     return brokerEpoch
   }
 
@@ -94,9 +64,10 @@ export class ControllerStandIn {
     this.commit([...records, { ...fenced, fenced: true, inControlledShutdown: null }])
   }
 
-  unfence(brokerId: BrokerId, brokerEpoch: BrokerEpoch): void {
+  unfence(brokerId: BrokerId): void {
     const broker = this.image.brokers.get(brokerId)
-    if (broker?.epoch !== brokerEpoch || !broker.fenced) return
+    if (!broker?.fenced) return
+    const brokerEpoch = broker.epoch
     const records: MetadataRecord[] = [
       { kind: 'brokerChange', brokerId, brokerEpoch, fenced: false, inControlledShutdown: null },
     ]
@@ -109,7 +80,7 @@ export class ControllerStandIn {
     this.commit(records)
   }
 
-  alterPartition(request: AlterPartition['request']): AlterPartition['response'] {
+  #alterPartition(request: AlterPartition['request']): AlterPartition['response'] {
     const broker = this.image.brokers.get(request.brokerId)
     if (broker?.epoch !== request.brokerEpoch) {
       return { errorCode: errorCodes.STALE_BROKER_EPOCH, errorMessage: null, partitions: [] }

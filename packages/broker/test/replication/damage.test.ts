@@ -1,19 +1,17 @@
 /** Reads meet damaged bytes while the broker runs. */
+import { type BrokerId, ClusterError } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { ClusterError, partitionKey } from '@trimaran/common'
-import type { BrokerId } from '@trimaran/common'
-import { startedCluster, topicId, watch } from './replication-cluster.ts'
-import type { Cluster } from './replication-cluster.ts'
+import { type Cluster, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
 
 const rot = new ClusterError('CORRUPT', 'simulated: checksum mismatch')
-const key = partitionKey(topicId, 0)
 
 interface AskedBy {
   readonly brokerId: BrokerId
 }
 
 const findDamage = (cluster: Cluster, at: BrokerId): void =>
-  cluster.node(at).logs.foundDamage(topicId, 0, rot)
+  cluster.node(at).reportDamage(topicId, 0, rot)
 
 async function withRecords(count: number): Promise<Cluster> {
   const cluster = await startedCluster()
@@ -26,13 +24,13 @@ test('a damaged leader hands over, begins anew and is in sync again', async () =
   const cluster = await withRecords(3)
   findDamage(cluster, 1)
   await cluster.clock.run(1_000)
-  expect(cluster.node(2).manager.partition(topicId, 0)).toMatchObject({
+  expect(cluster.replica(2)).toMatchObject({
     role: 'leader',
     isr: [2, 3, 1],
     logEndOffset: 3,
   })
-  expect(cluster.node(1).logs.aside).toEqual([key])
-  expect(cluster.node(1).manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 3 })
+  expect(cluster.node(1).retired('stray')).toBe(1)
+  expect(cluster.replica(1)).toMatchObject({ logEndOffset: 3 })
 })
 
 test('without another one in sync it goes on, and hands over as soon as there is one', async () => {
@@ -41,32 +39,32 @@ test('without another one in sync it goes on, and hands over as soon as there is
   await cluster.clock.run(100)
   findDamage(cluster, 1)
   await cluster.clock.run(10_000)
-  expect(cluster.node(1).manager.partition(topicId, 0)).toMatchObject({ role: 'leader', isr: [1] })
-  expect(cluster.asked.filter(({ kind }) => kind === 'alterPartition')).toEqual([])
-  expect(await cluster.read(1, 0)).toMatchObject({ errorCode: 0, highWatermark: 3 })
-  cluster.controller.unfence(2, cluster.node(2).brokerEpoch)
+  expect(cluster.replica(1)).toMatchObject({ role: 'leader', isr: [1] })
+  expect(cluster.controller.log.filter(({ kind }) => kind === 'alterPartition')).toEqual([])
+  expect(await cluster.read(1, 0)).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 3 })
+  cluster.controller.unfence(2)
   await cluster.clock.run(5_000)
-  expect(cluster.node(2).manager.partition(topicId, 0)).toMatchObject({
+  expect(cluster.replica(2)).toMatchObject({
     role: 'leader',
     isr: [2, 1],
   })
-  expect(cluster.node(1).logs.aside).toEqual([key])
+  expect(cluster.node(1).retired('stray')).toBe(1)
 })
 
 test('alone in sync it hands over to who is eligible, as soon as that one is up', async () => {
   const cluster = await withRecords(3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1], elr: [2] })
   cluster.controller.fence(2)
-  cluster.controllerFailure = new ClusterError('NOT_CONTROLLER', 'only asked')
+  cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'only asked')
   findDamage(cluster, 1)
   await cluster.clock.run(1_000)
   const givesUp = () =>
-    cluster.asked.filter(
+    cluster.controller.log.filter(
       ({ kind, request }) =>
         kind === 'alterPartition' && JSON.stringify(request).includes('"newIsr":[]'),
     )
   expect(givesUp()).toEqual([])
-  cluster.controller.unfence(2, cluster.node(2).brokerEpoch)
+  cluster.controller.unfence(2)
   await cluster.clock.run(100)
   expect(givesUp()).not.toEqual([])
 })
@@ -78,47 +76,47 @@ test('a damaged follower of an idle partition leaves the ISR at once, and then b
   cluster.tamper = (response, to) => (to === 3 ? promise.then(() => response) : response)
   findDamage(cluster, 3)
   await cluster.clock.run(1)
-  expect(cluster.node(1).manager.partition(topicId, 0)?.isr).toEqual([1, 2])
-  expect(cluster.node(3).logs.aside).toEqual([key])
+  expect(cluster.replica(1)?.isr).toEqual([1, 2])
+  expect(cluster.node(3).retired('stray')).toBe(1)
   const appended = watch(cluster.append(1))
   await cluster.clock.run(100)
-  expect(appended.value).toMatchObject({ errorCode: 0 })
+  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
   resolve()
   await cluster.clock.run(1_000)
-  expect(cluster.node(3).manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 4 })
-  expect(cluster.node(1).manager.partition(topicId, 0)?.isr).toEqual([1, 2, 3])
+  expect(cluster.replica(3)).toMatchObject({ logEndOffset: 4 })
+  expect(cluster.replica(1)?.isr).toEqual([1, 2, 3])
 })
 
 test('a damaged follower asks until a controller hears it, and keeps its log until then', async () => {
   const cluster = await withRecords(3)
-  cluster.controllerFailure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
+  cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
   findDamage(cluster, 3)
   await cluster.clock.run(10_000)
-  expect(cluster.node(3).logs.aside).toEqual([])
-  cluster.controllerFailure = null
+  expect(cluster.node(3).retired('stray')).toBe(0)
+  cluster.controller.failure = null
   await cluster.clock.run(10_000)
-  expect(cluster.node(3).logs.aside).toEqual([key])
+  expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
 test('whoever is eligible to lead (ELR) keeps a damaged log until the controller has struck it out', async () => {
   const cluster = await withRecords(3)
   cluster.node(3).isCutOff = true
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 2], elr: [3] })
-  cluster.controllerFailure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
+  cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
   findDamage(cluster, 3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1] })
   await cluster.clock.run(10_000)
-  expect(cluster.node(3).logs.aside).toEqual([])
-  const asked = cluster.asked.filter(({ request }) => (request as AskedBy).brokerId === 3)
+  expect(cluster.node(3).retired('stray')).toBe(0)
+  const asked = cluster.controller.log.filter(({ request }) => (request as AskedBy).brokerId === 3)
   expect(asked.at(-1)).toMatchObject({ request: { partitions: [{ newIsr: [{ brokerId: 1 }] }] } })
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, elr: [] })
   await cluster.clock.run(100)
-  expect(cluster.node(3).logs.aside).toEqual([key])
+  expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
 test('a damaged follower on which nobody counts follows on until somebody does, and then leaves', async () => {
   const cluster = await withRecords(3)
-  const { manager, logs, brokerEpoch } = cluster.node(3)
+  const { manager } = cluster.node(3)
   cluster.controller.fence(3)
   await cluster.clock.run(1_000)
   expect(manager.partition(topicId, 0)?.isr).toEqual([1, 2])
@@ -127,10 +125,10 @@ test('a damaged follower on which nobody counts follows on until somebody does, 
   await cluster.clock.run(1_000)
   // The leader may be about to take replica 3 into the ISR, where one with an empty log could be elected.
   expect(manager.partition(topicId, 0)).toMatchObject({ isr: [1, 2], logEndOffset: 4 })
-  expect(logs.aside).toEqual([])
-  cluster.controller.unfence(3, brokerEpoch)
+  expect(cluster.node(3).retired('stray')).toBe(0)
+  cluster.controller.unfence(3)
   await cluster.clock.run(60_000)
-  expect(logs.aside).toEqual([key])
+  expect(cluster.node(3).retired('stray')).toBe(1)
   expect(manager.partition(topicId, 0)).toMatchObject({ isr: [1, 2, 3], logEndOffset: 4 })
 })
 
@@ -141,8 +139,8 @@ test('a damaged follower that is elected leads until another one is in sync', as
   await cluster.clock.run(1_000)
   const leader = cluster.controller.image.topicsById.get(topicId)?.partitions[0]?.leader as BrokerId
   expect([1, 2]).toContain(leader)
-  expect(cluster.node(leader).manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 3 })
-  expect(cluster.node(3).logs.aside).toEqual([key])
+  expect(cluster.replica(leader)).toMatchObject({ logEndOffset: 3 })
+  expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
 test('who finds damage in the new copy, too, keeps it for an hour: more copies would only fill the disk', async () => {
@@ -152,12 +150,12 @@ test('who finds damage in the new copy, too, keeps it for an hour: more copies w
   findDamage(cluster, 1)
   findDamage(cluster, 2)
   await cluster.clock.run(60_000)
-  expect(cluster.node(1).logs.aside).toEqual([key])
-  expect(cluster.node(2).logs.aside).toEqual([key])
+  expect(cluster.node(1).retired('stray')).toBe(1)
+  expect(cluster.node(2).retired('stray')).toBe(1)
   await cluster.clock.run(3_600_000)
-  expect(cluster.node(3).manager.partition(topicId, 0)).toMatchObject({ role: 'leader' })
+  expect(cluster.replica(3)).toMatchObject({ role: 'leader' })
   findDamage(cluster, 1)
   void cluster.append(3, { acks: 1 })
   await cluster.clock.run(60_000)
-  expect(cluster.node(1).logs.aside).toEqual([key, key])
+  expect(cluster.node(1).retired('stray')).toBe(2)
 })

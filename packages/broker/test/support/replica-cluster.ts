@@ -1,23 +1,27 @@
-import { Prng } from '@trimaran/common'
-import type { BrokerEpoch, BrokerId, ClusterError } from '@trimaran/common'
+import { type BrokerEpoch, type BrokerId, type LogEvent, must, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { defaultLogConfig } from '@trimaran/log'
-import type { LogConfig } from '@trimaran/log'
-import { Delta, deltaBetween, emptyImage } from '@trimaran/metadata'
-import type { Image, MetadataRecord } from '@trimaran/metadata'
+import {
+  type DamageListener,
+  defaultLogConfig,
+  type LogConfig,
+  LogDirectory,
+  type PartitionLog,
+} from '@trimaran/log'
+import type { MetadataRecord } from '@trimaran/metadata'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
-import type { ReplicaFetchRequest, ReplicaFetchResponse } from '../src/channels.ts'
-import { ReplicaManager } from '../src/replication/replica-manager.ts'
+import type { ReplicaFetchRequest, ReplicaFetchResponse } from '../../src/channels.ts'
+import { ReplicaManager } from '../../src/replication/replica-manager.ts'
 import type {
   Acks,
   AppendPartition,
   AppendResult,
   FetchRequest,
   FetchResult,
+  HostedPartition,
   ReplicaConfig,
-} from '../src/replication/types.ts'
-import { ControllerStandIn } from './replication-controller.ts'
-import { MemoryLogs } from './replication-memory-log.ts'
+} from '../../src/replication/types.ts'
+import { IsrController } from './isr-controller.ts'
+import { SlowDisk } from './slow-disk.ts'
 
 export const topicId = 'ordersAAAAAAAAAAAAAAAA'
 
@@ -25,7 +29,7 @@ export const replicaConfig = (
   log: Partial<LogConfig> = {},
   minInsyncReplicas = 2,
 ): ReplicaConfig => ({
-  topic: () => ({ log: { ...defaultLogConfig, ...log }, minInsyncReplicas }),
+  topic: () => ({ log: { ...defaultLogConfig, retentionMs: -1, ...log }, minInsyncReplicas }),
   replicaLagTimeMaxMs: 30_000,
   replicaFetchWaitMaxMs: 500,
   replicaFetchMinBytes: 1,
@@ -38,11 +42,14 @@ export const replicaConfig = (
   cleanerBackoffMs: null,
 })
 
-export class ClusterNode {
+class ClusterNode {
   readonly id: BrokerId
-  readonly logs = new MemoryLogs()
+  readonly disk = new SlowDisk({ random: new Prng(1) })
+  readonly logs: LogDirectory
+  /** Reports damage to the manager, as a read does that meets it. */
+  reportDamage: DamageListener = () => {}
   readonly manager: ReplicaManager
-  readonly events: { readonly phrase: string; readonly fields: Record<string, unknown> }[] = []
+  readonly phrases: string[] = []
   brokerEpoch: BrokerEpoch = -1
   /** Changes of the metadata that a test holds back; null: they arrive at once. */
   held: (() => void)[] | null = null
@@ -50,17 +57,40 @@ export class ClusterNode {
 
   constructor(id: BrokerId, cluster: Cluster, config: ReplicaConfig) {
     this.id = id
+    const { clock, controller } = cluster
+    const logEvent: LogEvent = (_level, phrase) => this.phrases.push(phrase)
+    const configFor = () => defaultLogConfig
+    this.logs = LogDirectory.open({
+      disk: this.disk,
+      directory: 'data',
+      clock,
+      logEvent,
+      configFor,
+    })
+    this.logs.onDamage = listener => (this.reportDamage = listener)
     this.manager = new ReplicaManager({
       brokerId: id,
-      clock: cluster.clock,
+      clock,
       random: new Prng(id),
-      logs: this.logs.directory,
-      controller: { request: (kind, request) => cluster.ask(kind, request) as never },
+      logs: this.logs,
+      controller,
       peers: { fetch: (leader, request) => cluster.fetch(this, leader, request) },
       config,
-      logEvent: (_level, phrase, fields) => this.events.push({ phrase, fields: { ...fields } }),
+      logEvent,
       brokerEpoch: () => this.brokerEpoch,
     })
+    controller.publishers.push({
+      onMetadata: (delta, image) => {
+        const deliver = (): void => this.manager.onMetadata(delta, image)
+        if (this.held) this.held.push(deliver)
+        else deliver()
+      },
+    })
+  }
+
+  /** Counts the logs that were set aside (`stray`) or deleted, by the names of their directories. */
+  retired(suffix: 'stray' | 'delete'): number {
+    return this.disk.list('data').filter(name => name.endsWith(suffix)).length
   }
 }
 
@@ -68,15 +98,12 @@ export class ClusterNode {
 export class Cluster {
   readonly clock = new SimClock()
   readonly nodes: readonly ClusterNode[]
-  readonly controller: ControllerStandIn
-  readonly asked: { readonly kind: string; readonly request: unknown }[] = []
+  readonly controller = new IsrController()
   readonly fetches: {
     readonly from: BrokerId
     readonly request: ReplicaFetchRequest
     response: ReplicaFetchResponse | null
   }[] = []
-  /** If set, every request to the controller fails with this error. */
-  controllerFailure: ClusterError | null = null
   /** Changes the answers to fetches on their way. */
   tamper: (
     response: ReplicaFetchResponse,
@@ -85,19 +112,29 @@ export class Cluster {
 
   constructor(config: ReplicaConfig = replicaConfig()) {
     this.nodes = [1, 2, 3].map(id => new ClusterNode(id, this, config))
-    this.controller = new ControllerStandIn((delta, image) => this.#publish(delta, image))
   }
 
   node(id: BrokerId): ClusterNode {
     return this.nodes[id - 1] as ClusterNode
   }
 
+  replica(id: BrokerId, partition = 0): HostedPartition | undefined {
+    return this.node(id).manager.partition(topicId, partition)
+  }
+
+  log(id: BrokerId, partition = 0): PartitionLog {
+    return must(this.node(id).logs.log(topicId, partition), `node ${id} has the log`)
+  }
+
+  /** Cuts brokers off from their peers, and waits until their parked fetches have ended. */
+  async cutOff(...ids: readonly BrokerId[]): Promise<void> {
+    for (const id of ids) this.node(id).isCutOff = true
+    await this.clock.run(600)
+  }
+
   /** Registers and unfences all brokers, and creates the topic `orders`. */
   async start(assignments: readonly (readonly BrokerId[])[] = [[1, 2, 3]]): Promise<void> {
-    for (const node of this.nodes) {
-      node.brokerEpoch = this.controller.register(node.id, true)
-      this.controller.unfence(node.id, node.brokerEpoch)
-    }
+    for (const node of this.nodes) node.brokerEpoch = this.controller.register(node.id)
     this.controller.createTopic(topicId, 'orders', assignments)
     await this.clock.run(10)
   }
@@ -166,14 +203,6 @@ export class Cluster {
     return result as FetchResult
   }
 
-  ask(kind: string, request: unknown): Promise<unknown> {
-    this.asked.push({ kind, request })
-    if (this.controllerFailure) return Promise.reject(this.controllerFailure)
-    if (kind === 'alterPartition')
-      return Promise.resolve(this.controller.alterPartition(request as never))
-    return Promise.resolve({ errorCode: 0, errorMessage: null })
-  }
-
   async fetch(
     from: ClusterNode,
     leader: BrokerId,
@@ -182,25 +211,9 @@ export class Cluster {
     if (from.isCutOff || this.node(leader).isCutOff) return new Promise(() => {})
     const fetch: (typeof this.fetches)[number] = { from: from.id, request, response: null }
     this.fetches.push(fetch)
-    fetch.response = await this.tamper(
-      await this.node(leader).manager.replicaFetches.fetch(request),
-      from.id,
-    )
+    const response = await this.node(leader).manager.replicaFetches.fetch(request)
+    fetch.response = await this.tamper(response, from.id)
     return fetch.response
-  }
-
-  #publish(delta: Delta, image: Image): void {
-    for (const node of this.nodes) {
-      const deliver = (): void => node.manager.onMetadata(delta, image)
-      if (node.held) node.held.push(deliver)
-      else deliver()
-    }
-  }
-
-  /** Gives the whole metadata to a manager that takes the place of a node's own, as after a restart. */
-  snapshotTo(manager: ReplicaManager): void {
-    const { image } = this.controller
-    manager.onMetadata(deltaBetween(emptyImage, image), image)
   }
 }
 
@@ -224,8 +237,8 @@ export function watch<T>(promise: Promise<T>): { value: T | undefined } {
   return watched
 }
 
-export async function startedCluster(config?: ReplicaConfig): Promise<Cluster> {
+export async function startedCluster(config?: ReplicaConfig, partitionCount = 1): Promise<Cluster> {
   const cluster = new Cluster(config)
-  await cluster.start()
+  await cluster.start(Array.from({ length: partitionCount }, () => [1, 2, 3]))
   return cluster
 }

@@ -2,8 +2,11 @@ import type { BrokerEpoch, BrokerId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { LeaderState } from '../src/replication/leader/leader-state.ts'
-import type { LeaderContext, LeaderStateOptions } from '../src/replication/leader/leader-state.ts'
+import { LeaderState } from '../../src/replication/leader/leader-state.ts'
+import type {
+  LeaderContext,
+  LeaderStateOptions,
+} from '../../src/replication/leader/leader-state.ts'
 
 const image = (overrides: Partial<PartitionImage> = {}): PartitionImage => ({
   partition: 0,

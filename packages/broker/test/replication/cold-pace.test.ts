@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ColdPace } from '../src/replication/consumer/cold-pace.ts'
+import { ColdPace } from '../../src/replication/consumer/cold-pace.ts'
 import { TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 

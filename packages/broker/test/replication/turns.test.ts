@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { PartitionEvents, partitionEventsPerTurn } from '../src/replication/partition-events.ts'
-import { Turns } from '../src/replication/turns.ts'
+import { PartitionEvents, partitionEventsPerTurn } from '../../src/replication/partition-events.ts'
+import { Turns } from '../../src/replication/turns.ts'
 
 function open(stepsPerTurn: number) {
   const clock = new SimClock()

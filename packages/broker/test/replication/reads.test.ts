@@ -1,0 +1,291 @@
+import { ClusterError, must } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { highWatermarkLingerMs } from '../../src/replication/leader/fetch-sessions.ts'
+import { batchOf, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
+
+test('a consumer sees nothing at or above the high watermark, and gets it as soon as it is committed', async () => {
+  const cluster = await startedCluster()
+  await cluster.cutOff(2)
+  void cluster.append(1)
+  const read = watch(cluster.read(1, 0, { maxWaitMs: 10_000 }))
+  await cluster.clock.run(100)
+  expect(read.value).toBeUndefined()
+  cluster.controller.fence(2)
+  await cluster.clock.run(1)
+  expect(read.value).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 1 })
+  expect(readBatchHeader(read.value!.records, 0).baseOffset).toBe(0)
+})
+
+test('a fetch waits for its least bytes, but not longer than it said', async () => {
+  const cluster = await startedCluster()
+  const askedFor = batchOf(1).length + 1
+  const read = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: askedFor }))
+  void cluster.append(1)
+  await cluster.clock.run(299)
+  expect(read.value).toBeUndefined()
+  await cluster.clock.run(1)
+  expect(read.value?.records.length).toBe(askedFor - 1)
+  const second = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: askedFor }))
+  void cluster.append(1)
+  await cluster.clock.run(2)
+  expect(second.value?.records.length).toBe(2 * (askedFor - 1))
+})
+
+test('a follower that is far behind gets what one message between nodes holds, answer after answer', async () => {
+  const cluster = await startedCluster()
+  const sizes: number[] = []
+  cluster.tamper = (response, to) => {
+    for (const { records } of response.partitions)
+      if (to === 2 && records.length > 0) sizes.push(records.length)
+    return response
+  }
+  for (let count = 0; count < 30; count++) void cluster.append(1, { acks: 1, records: 3000 })
+  await cluster.clock.run(10)
+  expect(cluster.replica(2)?.logEndOffset).toBe(90_000)
+  expect(sizes.length).toBeGreaterThan(2)
+  expect(Math.max(...sizes)).toBeGreaterThan(800 * 1024)
+  expect(Math.max(...sizes)).toBeLessThanOrEqual(960 * 1024)
+})
+
+test('a fetch whose connection closes is parked no more', async () => {
+  const cluster = await startedCluster()
+  let close = () => {}
+  const waiting = {
+    closed: false,
+    onClose: (listener: () => void) => {
+      close = listener
+      return () => {}
+    },
+  }
+  const part = {
+    topicId,
+    partition: 0,
+    fetchOffset: 0,
+    currentLeaderEpoch: -1,
+    lastFetchedEpoch: -1,
+    maxBytes: 1,
+  }
+  const limits = { maxWaitMs: 1e6, minBytes: 1, maxBytes: 1, allowFollower: false }
+  void cluster
+    .node(1)
+    .manager.reads.fetch({ ...limits, isolation: 'readUncommitted', partitions: [part] }, waiting)
+  expect(cluster.node(1).manager.status().parkedFetches).toBe(1)
+  close()
+  expect(cluster.node(1).manager.status().parkedFetches).toBe(0)
+})
+
+test('followers serve consumers that may read from them, up to their own high watermark', async () => {
+  const cluster = await startedCluster()
+  void cluster.append(1)
+  await cluster.clock.run(10 + highWatermarkLingerMs)
+  expect(await cluster.read(2, 0)).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
+  expect((await cluster.read(2, 0, { allowFollower: true })).records.length).toBeGreaterThan(0)
+  expect(await cluster.read(2, 5, { allowFollower: true })).toMatchObject({
+    errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
+  })
+  expect(await cluster.read(1, 5)).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
+})
+
+test('who asks with another leader epoch is fenced or told to wait (P9)', async () => {
+  const cluster = await startedCluster()
+  cluster.elect(1)
+  expect(await cluster.read(1, 0, { currentLeaderEpoch: 0 })).toMatchObject({
+    errorCode: errorCodes.FENCED_LEADER_EPOCH,
+  })
+  expect(await cluster.read(1, 0, { currentLeaderEpoch: 2 })).toMatchObject({
+    errorCode: errorCodes.UNKNOWN_LEADER_EPOCH,
+  })
+  const { manager } = cluster.node(1)
+  const asked = { topicId, partition: 0, isolation: 'readUncommitted' as const, timestamp: -1 }
+  expect(manager.reads.listOffset({ ...asked, currentLeaderEpoch: 0 }).errorCode).toBe(
+    errorCodes.FENCED_LEADER_EPOCH,
+  )
+  expect(
+    manager.reads.offsetForLeaderEpoch({
+      topicId,
+      partition: 0,
+      currentLeaderEpoch: 2,
+      leaderEpoch: 0,
+    }).errorCode,
+  ).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
+})
+
+test('a new leader does not say where the log ends before its high watermark has reached its epoch (KIP-207)', async () => {
+  const cluster = await startedCluster()
+  void cluster.append(1)
+  await cluster.clock.run(10)
+  cluster.node(1).isCutOff = true
+  void cluster.append(1)
+  const { manager } = cluster.node(3)
+  const latest = {
+    topicId,
+    partition: 0,
+    isolation: 'readUncommitted' as const,
+    timestamp: -1,
+    currentLeaderEpoch: -1,
+  }
+  cluster.node(1).isCutOff = false
+  await cluster.clock.run(1)
+  // Broker 3 has the second record, and has not heard that it is committed.
+  expect(manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 2, highWatermark: 1 })
+  cluster.elect(3)
+  expect(manager.reads.listOffset(latest)).toMatchObject({
+    errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
+    offset: -1,
+  })
+  await cluster.clock.run(10)
+  expect(manager.reads.listOffset(latest)).toMatchObject({
+    errorCode: errorCodes.NONE,
+    offset: 2,
+    leaderEpoch: 1,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: -2 })).toMatchObject({
+    offset: 0,
+    leaderEpoch: 0,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: -3 })).toMatchObject({
+    offset: 0,
+    timestampMs: 1_000,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: 1_000 })).toMatchObject({
+    offset: 0,
+    timestampMs: 1_000,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: 9_999 })).toMatchObject({
+    errorCode: errorCodes.NONE,
+    offset: -1,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: -5 })).toMatchObject({
+    errorCode: errorCodes.NONE,
+    offset: -1,
+  })
+  expect(manager.reads.listOffset({ ...latest, timestamp: -9 }).errorCode).toBe(
+    errorCodes.UNSUPPORTED_VERSION,
+  )
+})
+
+test('the end of an epoch is known even when it left no record', async () => {
+  const cluster = await startedCluster()
+  void cluster.append(1)
+  await cluster.clock.run(10)
+  cluster.elect(1)
+  cluster.elect(1)
+  const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
+  const { manager } = cluster.node(1)
+  const endOf = (leaderEpoch: number) =>
+    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+  expect(endOf(0)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
+  expect(endOf(1)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
+  expect(endOf(2)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 2, endOffset: 1 })
+  expect(endOf(3)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: -1, endOffset: -1 })
+})
+
+test('a leader whose log was emptied before its election knows where earlier epochs end, as with Kafka', async () => {
+  const cluster = await startedCluster()
+  void cluster.append(1)
+  await cluster.clock.run(10)
+  cluster.elect(1)
+  const { manager, logs } = cluster.node(3)
+  // A follower that has lost its disk does this when its leader's log begins after deleted records.
+  must(logs.log(topicId, 0), 'node 3 has the log').truncateFullyAndStartAt(1)
+  cluster.elect(3)
+  const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
+  const endOf = (leaderEpoch: number) =>
+    manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
+  expect(endOf(0)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
+  expect(endOf(1)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 1, endOffset: 1 })
+  expect(endOf(2)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 2, endOffset: 1 })
+  expect(endOf(3)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: -1, endOffset: -1 })
+  const earliest = { ...asked, isolation: 'readUncommitted' as const, timestamp: -2 }
+  expect(manager.reads.listOffset(earliest)).toMatchObject({ offset: 1, leaderEpoch: 2 })
+  expect(await cluster.read(3, 1, { lastFetchedEpoch: 0 })).toMatchObject({
+    errorCode: errorCodes.NONE,
+    diverging: null,
+  })
+  expect(await cluster.read(3, 2, { lastFetchedEpoch: 0 })).toMatchObject({
+    diverging: { epoch: 0, endOffset: 1 },
+  })
+})
+
+/** Makes reads below an offset wait for `load`, as if the records had left the page cache. */
+function makeCold(log: PartitionLog, below: number, load: () => Promise<void>) {
+  const cold = { releases: 0 }
+  const release = () => void cold.releases++
+  log.coldRead = offset => (offset < below ? { sizeBytes: 1, load, release } : null)
+  return cold
+}
+
+test('reads from far behind are loaded first, two fetches at a time, while others are answered', async () => {
+  const cluster = await startedCluster()
+  for (let count = 0; count < 10; count++) void cluster.append(1)
+  await cluster.clock.run(10)
+  const loads: (() => void)[] = []
+  const cold = makeCold(cluster.log(1), 5, () => new Promise(resolve => loads.push(resolve)))
+  const behind = [0, 1, 2].map(offset => watch(cluster.read(1, offset)))
+  const atEnd = watch(cluster.read(1, 7))
+  await cluster.clock.run(0)
+  expect(readBatchHeader(atEnd.value!.records, 0).baseOffset).toBe(7)
+  expect(behind.map(({ value }) => value)).toEqual([undefined, undefined, undefined])
+  expect(loads).toHaveLength(2)
+  loads[0]?.()
+  await cluster.clock.run(0)
+  expect(readBatchHeader(behind[0]!.value!.records, 0).baseOffset).toBe(0)
+  expect(loads).toHaveLength(3)
+  loads[1]?.()
+  loads[2]?.()
+  await cluster.clock.run(0)
+  expect(behind.every(({ value }) => value?.errorCode === errorCodes.NONE)).toBe(true)
+  expect(cold.releases).toBe(3)
+})
+
+test('what could not be loaded is read all the same', async () => {
+  const cluster = await startedCluster()
+  void cluster.append(1)
+  await cluster.clock.run(10)
+  makeCold(cluster.log(1), 5, () => Promise.reject(new ClusterError('DISK_FAILED', 'for once')))
+  const read = watch(cluster.read(1, 0))
+  await cluster.clock.run(0)
+  expect(read.value).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 1 })
+})
+
+test('for a follower from far behind records are loaded first, and it gets others meanwhile', async () => {
+  const cluster = await startedCluster()
+  const loads: (() => void)[] = []
+  const cold = makeCold(cluster.log(1), 1, () => new Promise(resolve => loads.push(resolve)))
+  void cluster.append(1)
+  await cluster.clock.run(600)
+  expect(loads).toHaveLength(2)
+  expect(cluster.replica(2)?.logEndOffset).toBe(0)
+  const answered = cluster.fetches.filter(({ response }) => response !== null)
+  expect(answered.length, 'the fetch of each follower has ended at its deadline').toBe(2)
+  for (const load of loads) load()
+  await cluster.clock.run(10)
+  expect(cold.releases).toBe(2)
+  for (const nodeId of [2, 3]) expect(cluster.replica(nodeId)?.logEndOffset).toBe(1)
+})
+
+test.each(['leaves the cluster', 'follows the partition no more'])(
+  'records that were loaded for a follower are given back when it %s',
+  async what => {
+    const cluster = await startedCluster()
+    const cold = makeCold(cluster.log(1), 1, () => new Promise(() => {}))
+    void cluster.append(1)
+    await cluster.clock.run(600)
+    expect(cold.releases).toBe(0)
+    const { brokerEpoch } = cluster.node(3)
+    if (what === 'leaves the cluster')
+      cluster.commit({ kind: 'unregisterBroker', brokerId: 3, brokerEpoch })
+    else
+      cluster.commit({
+        kind: 'partitionChange',
+        topicId,
+        partition: 0,
+        replicas: [1, 2],
+        isr: [1, 2],
+      })
+    await cluster.clock.run(600)
+    expect(cold.releases).toBe(1)
+  },
+)
