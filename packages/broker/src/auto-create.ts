@@ -11,8 +11,8 @@ import {
   transactionStateTopic,
 } from './topics.ts'
 
-/** Creations in flight, since clients may ask for ever new names: 1000 names of at most 249 characters. */
-const maxInFlight = 1000
+/** Clients may ask for any number of names, so creations in flight are limited. A name has up to 249 characters. */
+const inFlightMax = 1000
 /** A creation that failed is not tried again before this time. Clients ask every tenth of a second. */
 const retryAfterMs = 250
 
@@ -61,7 +61,7 @@ export class TopicAutoCreator {
   create(topic: TopicToCreate): Promise<boolean> {
     const underWay = this.#inFlight.get(topic.name)
     if (underWay !== undefined) return underWay
-    if (this.#inFlight.size >= maxInFlight) return Promise.resolve(false)
+    if (this.#inFlight.size >= inFlightMax) return Promise.resolve(false)
     const created = this.#send(topic)
     this.#inFlight.set(topic.name, created)
     void created.then(isThere => {

@@ -33,10 +33,18 @@ const replicaGauges: readonly (readonly [name: string, count: CountOf, help: str
   [
     'UnderReplicatedPartitions',
     'underReplicatedPartitions',
-    'Led here with fewer in sync than assigned',
+    'Partitions led here with fewer in-sync than assigned replicas',
   ],
-  ['UnderMinIsrPartitionCount', 'underMinIsrPartitionCount', 'Led here, below min.insync.replicas'],
-  ['AtMinIsrPartitionCount', 'atMinIsrPartitionCount', 'Led here, exactly at min.insync.replicas'],
+  [
+    'UnderMinIsrPartitionCount',
+    'underMinIsrPartitionCount',
+    'Partitions led here that are below min.insync.replicas',
+  ],
+  [
+    'AtMinIsrPartitionCount',
+    'atMinIsrPartitionCount',
+    'Partitions led here that are exactly at min.insync.replicas',
+  ],
 ]
 const replicaCounters: readonly (readonly [name: string, count: CountOf, help: string])[] = [
   ['IsrShrinksPerSec', 'isrShrinks', 'Replicas that fell out of sync'],
@@ -129,7 +137,10 @@ function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatu
     () => groups().partitions,
   )
   registry.gauge(
-    groupBean('NumPartitionsLoading', 'Of these, still being read'),
+    groupBean(
+      'NumPartitionsLoading',
+      'Partitions of the offsets topic that are still being loaded',
+    ),
     () => groups().loadingPartitions,
   )
 }

@@ -50,7 +50,7 @@ export interface BrokerOptions {
   readonly replicasPerTurn?: number
 }
 
-/** For /status, the CLI and tests. */
+/** /status, the CLI and tests show this summary. */
 export interface BrokerStatus {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -63,7 +63,7 @@ export interface BrokerStatus {
 
 /**
  * The data plane of one node: takes requests of clients and peers, follows the metadata, holds its place in the
- * cluster. Composition only; the rules are in what it composes.
+ * cluster. This class only wires the parts together, and has no rules of its own.
  */
 export class Broker implements MetadataPublisher {
   readonly metrics: BrokerMetrics
@@ -162,7 +162,7 @@ export class Broker implements MetadataPublisher {
     return this.#lifecycle.state
   }
 
-  /** What ApiVersions answers. */
+  /** ApiVersions answers with this list. */
   get advertised(): Dispatcher<BrokerServices>['advertised'] {
     return this.#dispatcher.advertised
   }
@@ -180,7 +180,7 @@ export class Broker implements MetadataPublisher {
   onMetadata(delta: Delta, image: Image): void {
     this.#image = image
     this.#replicas.onMetadata(delta, image)
-    this.#groups.onMetadata(delta, image)
+    this.#groups.onMetadata(delta)
     for (const topic of delta.removedTopics.values()) {
       if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name)
     }
@@ -206,7 +206,7 @@ export class Broker implements MetadataPublisher {
     return this.#lifecycle.controlledShutdown()
   }
 
-  /** Serves no more and closes its logs cleanly. */
+  /** Stops serving and answers everything that is parked. The node closes the logs afterwards. */
   stop(): Promise<void> {
     this.#stopped ??= this.#stop()
     return this.#stopped
@@ -233,7 +233,7 @@ export class Broker implements MetadataPublisher {
     return this.#replicas
   }
 
-  /** Replicas on this broker, to be read at once. */
+  /** The replicas change in place, so callers read them at once. */
   partitions(): Iterable<HostedPartition> {
     return this.#replicas.partitions()
   }

@@ -8,7 +8,7 @@ import type {
 } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 
-/** The way to the active controller, wherever it is; finds it again after it moved. */
+/** Sends requests to the active controller, and finds it again after it has moved. */
 export interface ControllerChannel {
   /**
    * Resolves with the controller's answer. Rejects with ClusterError NOT_CONTROLLER, RPC_UNAVAILABLE or RPC_TIMEOUT when
@@ -55,7 +55,7 @@ export interface ReplicaFetchPartition {
 }
 export interface ReplicaFetchResponse {
   readonly sessionUnknown: boolean
-  /** Only those with records, an error, a divergence, or another high watermark or log start than told before. */
+  /** A partition is listed only with records, an error, a divergence, or a new high watermark or log start. */
   readonly partitions: readonly ReplicaFetchResult[]
 }
 export interface ReplicaFetchResult {

@@ -1,7 +1,7 @@
-/** What the listener knows of one client connection. Handlers may keep state by `id` until `onClose`. */
+/** The listener describes a client connection with this. Handlers may keep state by `id` until `onClose`. */
 export interface ConnectionContext {
   readonly id: number
-  /** The listener it came in on: Metadata answers with the endpoints of the same one. */
+  /** The listener that accepted the connection. Metadata answers with the endpoints of the same one. */
   readonly listenerName: string
   readonly remoteAddress: string
   readonly closed: boolean

@@ -33,7 +33,7 @@ export type SessionFetch =
   | { readonly kind: 'full'; readonly session: ConsumerSession | null }
   | { readonly kind: 'incremental'; readonly session: ConsumerSession }
 
-/** What one consumer reads here. */
+/** Remembers which partitions one consumer reads from this broker, and from which offsets. */
 export class ConsumerSession {
   readonly sessionId: number
   /** True from request version 13 on, where topics are named by id. A session never changes over. */
@@ -41,7 +41,7 @@ export class ConsumerSession {
   /** The next request must have this epoch. */
   nextEpoch = 1
   lastUsedMs: number
-  /** In the order of service. A partition that has delivered records goes to the end. */
+  /** The partitions are served in this order. A partition that has delivered records goes to the end. */
   readonly #partitions = new Map<string, SessionPartition>()
 
   constructor(sessionId: number, usesTopicIds: boolean, nowMs: number) {
@@ -72,8 +72,11 @@ export class ConsumerSession {
         else {
           const { topic: name, topicId } = topic
           this.#partitions.set(key, {
-            ...{ topic: name, topicId: topicId as TopicId },
-            ...{ asked, highWatermark: -1, logStartOffset: -1 },
+            topic: name,
+            topicId: topicId as TopicId,
+            asked,
+            highWatermark: -1,
+            logStartOffset: -1,
           })
         }
       }

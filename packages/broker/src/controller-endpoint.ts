@@ -36,7 +36,7 @@ export class ControllerEndpoint {
     this.#dispatcher = new Dispatcher(services, controllerHandlers)
   }
 
-  /** What ApiVersions answers. */
+  /** ApiVersions answers with this list. */
   get advertised(): Dispatcher<ControllerServices>['advertised'] {
     return this.#dispatcher.advertised
   }

@@ -32,7 +32,7 @@ interface Entry<S> {
   readonly metrics: RequestMetrics
 }
 
-/** `S`: what its handlers may use. */
+/** `S` is the type of the services that the handlers may use. */
 export class Dispatcher<S extends AdminServices> {
   readonly #services: S
   readonly #entries = new Map<number, Entry<S>>()
@@ -51,7 +51,7 @@ export class Dispatcher<S extends AdminServices> {
     this.#advertised = advertised([...this.#entries.values()].map(entry => entry.handler))
   }
 
-  /** What ApiVersions answers: all of it works. */
+  /** ApiVersions answers with this list, which is made from the table of handlers. */
   get advertised(): readonly AdvertisedApi[] {
     return this.#advertised
   }

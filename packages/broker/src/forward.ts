@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 
 /** The longest time that a client may wait for the controller, whatever its request says. */
-const maxForwardMs = 5 * 60_000
+const forwardMaxMs = 5 * 60_000
 
 /** An answer of the controller, or the error code that says why there is none. */
 export type Forwarded<K extends keyof ControllerRequests> =
@@ -21,7 +21,7 @@ export async function forward<K extends keyof ControllerRequests>(
   request: ControllerRequests[K]['request'],
   timeoutMs: number,
 ): Promise<Forwarded<K>> {
-  const boundedMs = Math.min(Math.max(timeoutMs, 1), maxForwardMs)
+  const boundedMs = Math.min(Math.max(timeoutMs, 1), forwardMaxMs)
   try {
     return { kind: 'answered', response: await controller.request(kind, request, boundedMs) }
   } catch (error) {

@@ -21,8 +21,8 @@ import type { HostedPartition, Requester } from './replication/types.ts'
 import { consumerOffsetsTopic } from './topics.ts'
 
 /**
- * How long an append waits for the replicas before `#decided` takes over. By then the records are in the log, and only
- * the loss of the leadership ends the wait for them.
+ * How long an append waits for the replicas before `#awaitOutcome` takes over. By then the records are in the log, and
+ * only the loss of the leadership ends the wait for them.
  */
 const appendTimeoutMs = 30_000
 /** How often the high watermark is checked for records whose append has timed out. */
@@ -73,7 +73,7 @@ export class Groups {
   }
 
   /** A deleted topic takes the offsets of all groups with it, even if a new topic has its name by now. */
-  onMetadata(delta: Delta, _image: Image): void {
+  onMetadata(delta: Delta): void {
     for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic.name)
   }
 
@@ -84,7 +84,7 @@ export class Groups {
   }
 }
 
-/** `__consumer_offsets` through the replica manager, like any acks=all produce, but with outcomes that are certain. */
+/** Appends to `__consumer_offsets` like an acks=all produce, but waits past any timeout for a certain outcome. */
 class ReplicatedOffsetsLog implements OffsetsLog {
   readonly #options: GroupsOptions
   #stopped = false
@@ -126,7 +126,7 @@ class ReplicatedOffsetsLog implements OffsetsLog {
       default:
         // Without an offset the batch never got into the log. With one it is there, and its outcome is open.
         if (baseOffset < 0) return { kind: 'refused', errorCode }
-        return this.#decided({
+        return this.#awaitOutcome({
           topicId,
           partition,
           leaderEpoch,
@@ -181,7 +181,7 @@ class ReplicatedOffsetsLog implements OffsetsLog {
   }
 
   /** Waits until the records are committed or the leadership is lost, however long that takes. */
-  async #decided(record: {
+  async #awaitOutcome(record: {
     readonly topicId: TopicId
     readonly partition: number
     readonly leaderEpoch: LeaderEpoch

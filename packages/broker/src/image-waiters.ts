@@ -2,9 +2,9 @@ import type { Clock } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
 /** A broker is at most a few heartbeats behind the controller. After this time a client is answered all the same. */
-const maxWaitMs = 1000
+const waitMaxMs = 1000
 /** Every waiter is tested at each new image. If there are this many, further admin clients get their answer at once. */
-const maxWaiters = 100
+const waitersMax = 100
 
 interface Waiter {
   readonly isMet: (image: Image) => boolean
@@ -23,7 +23,7 @@ export class ImageWaiters {
   }
 
   until(isMet: (image: Image) => boolean): Promise<void> {
-    if (isMet(this.#image()) || this.#waiting.size >= maxWaiters) return Promise.resolve()
+    if (isMet(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const settle = (): void => {
       cancel()
@@ -31,7 +31,7 @@ export class ImageWaiters {
       resolve()
     }
     const waiter: Waiter = { isMet, settle }
-    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + maxWaitMs, settle)
+    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMaxMs, settle)
     this.#waiting.add(waiter)
     return promise
   }

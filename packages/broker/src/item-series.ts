@@ -7,7 +7,7 @@ export interface ItemFamily<T> {
   readonly help: string
   /** The name of Kafka's bean for the same, if there is one. */
   readonly beanName?: string
-  /** Undefined: this broker cannot know it. */
+  /** Returns undefined if this broker cannot know the value. */
   readonly value: (item: T) => number | undefined
   /** False for ids, which have no sum. */
   readonly hasSum?: false

@@ -72,10 +72,10 @@ export class BrokerLifecycle {
   #fenced = true
   #image: Image | null = null
   /** Another broker is in controlled shutdown, which ends when the controller has heard that all others know. */
-  #othersLeave = false
+  #isAnotherLeaving = false
   #busy = false
   /** Something has happened while a request was under way, so the next one follows at once. */
-  #again = false
+  #isNextDue = false
   #failures = 0
   #cancelTimer: (() => void) | null = null
   #leaving: { readonly settle: () => void; readonly promise: Promise<void> } | null = null
@@ -94,7 +94,7 @@ export class BrokerLifecycle {
     return this.#brokerEpoch
   }
 
-  /** By the controller's last answer. */
+  /** True if the controller's last answer said that this broker is fenced. */
   get isFenced(): boolean {
     return this.#fenced
   }
@@ -102,7 +102,7 @@ export class BrokerLifecycle {
   start(): void {
     if (this.#state !== 'notRunning') return
     this.#become('starting')
-    this.#act()
+    this.#sendNext()
   }
 
   /**
@@ -112,18 +112,18 @@ export class BrokerLifecycle {
   onMetadata(image: Image): void {
     const before = this.#image
     this.#image = image
-    if (before?.brokers !== image.brokers) this.#othersLeave = this.#isLeftByOthers(image)
+    if (before?.brokers !== image.brokers) this.#isAnotherLeaving = this.#isLeftByOthers(image)
     if (this.#state === 'notRunning' || this.#state === 'shuttingDown') return
     if (this.#brokerEpoch === noEpoch) return
     const me = this.#options.registration.brokerId
     const changed = before?.brokers.get(me) !== image.brokers.get(me)
     const waitsForMetadata = this.#fenced || this.#state === 'pendingControlledShutdown'
-    if (changed || waitsForMetadata || this.#othersLeave) this.#act()
+    if (changed || waitsForMetadata || this.#isAnotherLeaving) this.#sendNext()
   }
 
   /** A new controller knows only the brokers that it has heard from, so this one sends a heartbeat at once. */
   controllerMoved(): void {
-    if (this.#brokerEpoch !== noEpoch) this.#act()
+    if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
 
   #isLeftByOthers({ brokers }: Image): boolean {
@@ -149,7 +149,7 @@ export class BrokerLifecycle {
     this.#cancelDeadline = clock.wakeAt(clock.monotonicMs() + controlledShutdownMaxMs, () => {
       this.#finish('took too long')
     })
-    this.#act()
+    this.#sendNext()
     return promise
   }
 
@@ -179,17 +179,17 @@ export class BrokerLifecycle {
     return this.#state === 'shuttingDown' || this.#state === 'notRunning'
   }
 
-  /** Sends what is next, one request at a time. */
-  #act(): void {
+  /** Sends the registration or the next heartbeat. One request is in flight at a time. */
+  #sendNext(): void {
     if (this.#isOver()) return
     if (this.#busy) {
-      this.#again = true
+      this.#isNextDue = true
       return
     }
     this.#cancelTimer?.()
     this.#cancelTimer = null
     this.#busy = true
-    this.#again = false
+    this.#isNextDue = false
     const request = this.#brokerEpoch === noEpoch ? this.#register() : this.#heartbeat()
     void request.then(
       succeeded => this.#answered(succeeded),
@@ -205,7 +205,7 @@ export class BrokerLifecycle {
       return
     }
     this.#failures = 0
-    if (this.#again) this.#act()
+    if (this.#isNextDue) this.#sendNext()
     else this.#wakeIn(this.#intervalMs())
   }
 
@@ -226,7 +226,7 @@ export class BrokerLifecycle {
     const { clock } = this.#options
     this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
       this.#cancelTimer = null
-      this.#act()
+      this.#sendNext()
     })
   }
 
@@ -252,7 +252,7 @@ export class BrokerLifecycle {
     this.#brokerEpoch = answer.brokerEpoch
     this.#options.logEvent('info', 'broker registered', { brokerEpoch: answer.brokerEpoch })
     // The first heartbeat does not wait for the interval, because it lifts the fence.
-    this.#again = true
+    this.#isNextDue = true
     return true
   }
 

@@ -56,19 +56,19 @@ export const leaderFamilies: readonly ItemFamily<Led>[] = [
   {
     name: 'kafka_cluster_partition_underreplicated',
     beanName: 'UnderReplicated',
-    help: '1: fewer in sync than assigned',
+    help: '1 if fewer replicas are in sync than assigned',
     value: underReplicated,
   },
   {
     name: 'kafka_cluster_partition_underminisr',
     beanName: 'UnderMinIsr',
-    help: '1: fewer in sync than min.insync.replicas',
+    help: '1 if fewer replicas are in sync than min.insync.replicas',
     value: each => flag(each.inSyncCount < each.partition.effectiveMinIsr),
   },
   {
     name: 'kafka_cluster_partition_atminisr',
     beanName: 'AtMinIsr',
-    help: '1: as many in sync as min.insync.replicas',
+    help: '1 if as many replicas are in sync as min.insync.replicas',
     value: each => flag(each.inSyncCount === each.partition.effectiveMinIsr),
   },
   {
@@ -99,12 +99,12 @@ export const leaderFamilies: readonly ItemFamily<Led>[] = [
   },
   {
     name: 'kafka_topic_partition_leader_is_preferred',
-    help: '1: the first replica leads',
+    help: '1 if the first replica leads',
     value: each => flag(each.partition.leader === each.partition.replicas[0]),
   },
   {
     name: 'kafka_topic_partition_under_replicated_partition',
-    help: '1: fewer in sync than assigned',
+    help: '1 if fewer replicas are in sync than assigned',
     value: underReplicated,
   },
 ]

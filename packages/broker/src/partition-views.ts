@@ -4,7 +4,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { notAsked } from './authorized-operations.ts'
 import { endpointOf, internalTopics, isAlive } from './topics.ts'
 
-/** What Metadata and DescribeTopicPartitions tell of every partition. */
+/** Metadata and DescribeTopicPartitions both report these fields of a partition. */
 export interface PartitionView {
   readonly errorCode: number
   readonly partitionIndex: number
@@ -12,7 +12,7 @@ export interface PartitionView {
   readonly leaderEpoch: number
   readonly replicaNodes: readonly BrokerId[]
   readonly isrNodes: readonly BrokerId[]
-  /** Down or not reachable on the client's listener, in assignment order. */
+  /** The replicas that are down or not reachable on the client's listener, in assignment order. */
   readonly offlineReplicas: readonly BrokerId[]
 }
 
@@ -71,7 +71,7 @@ const errorOfLeader = {
   down: errorCodes.LEADER_NOT_AVAILABLE,
 } as const
 
-/** What both answer for a topic that is not there or not to be told of. */
+/** Both apis answer this for a topic that they cannot describe. */
 export const failedTopic = <N extends string | null>(
   errorCode: number,
   name: N,

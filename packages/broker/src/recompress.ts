@@ -7,7 +7,7 @@ import {
   type BatchHeader,
 } from '@trimaran/protocol'
 
-/** `compression.type` of a topic: `producer` keeps what comes. */
+/** `compression.type` of a topic: `producer` keeps the codec that the producer chose. */
 export type CompressionType = 'producer' | 'uncompressed' | 'gzip' | 'snappy' | 'lz4' | 'zstd'
 
 export type Recompressed =

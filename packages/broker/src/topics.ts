@@ -5,21 +5,21 @@ export const consumerOffsetsTopic = '__consumer_offsets'
 export const transactionStateTopic = '__transaction_state'
 /** The quorum's own log: no topic that a client could read or write, but a name that DescribeQuorum knows. */
 export const clusterMetadataTopic = '__cluster_metadata'
-/** Clients read them; only brokers write them. */
+/** Clients may read these topics, but only brokers write them. */
 export const internalTopics: ReadonlySet<string> = new Set([
   consumerOffsetsTopic,
   transactionStateTopic,
 ])
 
-const maxTopicNameLength = 249
+const topicNameLengthMax = 249
 const topicNamePattern = /^[a-zA-Z0-9._-]+$/
 
 /** Returns null if a topic may have this name. */
 export function topicNameProblem(name: string): string | null {
   if (name === '') return 'the empty string is not allowed'
   if (name === '.' || name === '..') return "'.' or '..' is not allowed"
-  if (name.length > maxTopicNameLength)
-    return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${maxTopicNameLength}`
+  if (name.length > topicNameLengthMax)
+    return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${topicNameLengthMax}`
   if (!topicNamePattern.test(name)) {
     return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`
   }

@@ -33,7 +33,7 @@ test('a topic is created through any broker, and that broker knows it when it an
   const topic = cluster.topic('orders')
   expect(answer.topics[0]).toMatchObject({
     name: 'orders',
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     topicId: topic.id,
     numPartitions: 3,
     replicationFactor: 2,
@@ -51,7 +51,7 @@ test('a topic is created through any broker, and that broker knows it when it an
   )
 })
 
-test('what concerns thousands of partitions is asked of the controller in parts', async () => {
+test('a request about thousands of partitions goes to the controller in parts', async () => {
   const { controller } = cluster
   const sizes: number[] = []
   const request = controller.request.bind(controller)
@@ -65,18 +65,18 @@ test('what concerns thousands of partitions is asked of the controller in parts'
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  expect(created.topics.filter(topic => topic.errorCode === 0)).toHaveLength(97)
+  expect(created.topics.filter(topic => topic.errorCode === errorCodes.NONE)).toHaveLength(97)
   expect(sizes).toEqual([25, 25, 25, 20, 1, 1])
   sizes.length = 0
   const removed = await client.call(apis.deleteTopics, 6, {
     topics: topics.map(({ name }) => ({ name, topicId: zeroUuid })),
     timeoutMs: 10_000,
   })
-  expect(removed.responses.filter(topic => topic.errorCode === 0)).toHaveLength(95)
+  expect(removed.responses.filter(topic => topic.errorCode === errorCodes.NONE)).toHaveLength(95)
   expect(sizes).toEqual([25, 25, 25, 20])
 })
 
-test('when the controller is lost in the middle, what it did is told, and the rest is not tried', async () => {
+test('when the controller is lost in the middle, the finished parts are reported, and the rest is not tried', async () => {
   const { controller } = cluster
   const request = controller.request.bind(controller)
   let asked = 0
@@ -118,7 +118,7 @@ test('validateOnly creates nothing', async () => {
     timeoutMs: 1000,
     validateOnly: true,
   })
-  expect(answer.topics[0]?.errorCode).toBe(0)
+  expect(answer.topics[0]?.errorCode).toBe(errorCodes.NONE)
   expect(cluster.controller.image.topicsByName.size).toBe(0)
 })
 
@@ -225,7 +225,7 @@ test('DescribeConfigs tells value, source and synonyms of a topic', async () => 
     includeSynonyms: true,
     includeDocumentation: true,
   })
-  expect(answer.results[0]).toMatchObject({ errorCode: 0, resourceName: 'orders' })
+  expect(answer.results[0]).toMatchObject({ errorCode: errorCodes.NONE, resourceName: 'orders' })
   const [config] = answer.results[0]?.configs ?? []
   expect(config).toMatchObject({
     name: 'retention.ms',
@@ -288,7 +288,12 @@ test('single configurations are altered by operation', async () => {
     validateOnly: false,
   })
   expect(answer.responses).toEqual([
-    { errorCode: 0, errorMessage: null, resourceType: topicResource, resourceName: 'orders' },
+    {
+      errorCode: errorCodes.NONE,
+      errorMessage: null,
+      resourceType: topicResource,
+      resourceName: 'orders',
+    },
   ])
   const request = cluster.controller.log.findLast(entry => entry.kind === 'alterConfigs')?.request
   expect(request).toMatchObject({
@@ -306,7 +311,7 @@ test('single configurations are altered by operation', async () => {
   })
 })
 
-test('alterations that cannot be meant are refused, each resource for itself', async () => {
+test('invalid alterations are refused, each resource separately', async () => {
   const set = (name: string, value: string | null = '1', configOperation = 0) => ({
     name,
     configOperation,
@@ -354,7 +359,9 @@ test('AlterConfigs replaces all overrides', async () => {
       resources: [{ resourceType: topicResource, resourceName: 'orders', configs }],
       validateOnly: false,
     })
-  expect((await alter([{ name: 'retention.ms', value: '9' }])).responses[0]?.errorCode).toBe(0)
+  expect((await alter([{ name: 'retention.ms', value: '9' }])).responses[0]?.errorCode).toBe(
+    errorCodes.NONE,
+  )
   const overrides = cluster.controller.image.configs.get('topic:orders')
   expect([...(overrides ?? [])]).toEqual([['retention.ms', '9']])
   const noValue = await alter([{ name: 'retention.ms', value: null }])
@@ -376,11 +383,11 @@ test('elections are asked of the controller and grouped by topic', async () => {
     [1, errorCodes.ELECTION_NOT_NEEDED],
   ])
   cluster.controller.overrides.electLeaders = () => ({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     errorMessage: null,
     partitions: [
       { topic: 'a', partition: 0, errorCode: errorCodes.ELECTION_NOT_NEEDED, errorMessage: null },
-      { topic: 'a', partition: 1, errorCode: 0, errorMessage: null },
+      { topic: 'a', partition: 1, errorCode: errorCodes.NONE, errorMessage: null },
     ],
   })
   const all = await elect(1, null)
@@ -406,9 +413,9 @@ test('a reassignment is asked of the controller, and listed by this broker when 
   await cluster.addTopic('a', [[1], [2]])
   const answer = await reassign([['a', 1, [1]]], false)
   expect(answer).toMatchObject({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     allowReplicationFactorChange: false,
-    responses: [{ name: 'a', partitions: [{ partitionIndex: 1, errorCode: 0 }] }],
+    responses: [{ name: 'a', partitions: [{ partitionIndex: 1, errorCode: errorCodes.NONE }] }],
   })
   expect(cluster.controller.log.at(-1)?.request).toEqual({
     allowReplicationFactorChange: false,
@@ -421,13 +428,15 @@ test('a reassignment is asked of the controller, and listed by this broker when 
   expect(listed.topics[0]?.partitions).toEqual([
     { partitionIndex: 1, replicas: [2, 1], addingReplicas: [1], removingReplicas: [2] },
   ])
-  expect((await reassign([['a', 1, null]])).responses[0]?.partitions[0]?.errorCode).toBe(0)
+  expect((await reassign([['a', 1, null]])).responses[0]?.partitions[0]?.errorCode).toBe(
+    errorCodes.NONE,
+  )
   expect(cluster.controller.log.at(-1)?.request).toMatchObject({
     partitions: [{ replicas: null }],
   })
 })
 
-test('a reassignment that names a partition twice does neither, and the others', async () => {
+test('a reassignment that names a partition twice refuses that one and moves the others', async () => {
   await cluster.addTopic('a', [[1], [2]])
   const answer = await reassign([
     ['a', 0, [2]],
@@ -445,7 +454,7 @@ test('a reassignment that names a partition twice does neither, and the others',
   ])
 })
 
-test('a large reassignment is asked in parts; a controller that is lost in the middle is told', async () => {
+test('a large reassignment is sent in parts, and the loss of the controller in between is reported', async () => {
   await cluster.addTopic(
     'wide',
     Array.from({ length: partitionsPerForwardMax + 1 }, () => [1]),
@@ -466,8 +475,10 @@ test('a large reassignment is asked in parts; a controller that is lost in the m
   const asked = { timeoutMs: 1000, topics: [{ name: 'wide', partitions }] }
   const answer = await client.call(apis.alterPartitionReassignments, 0, asked)
   expect(sizes).toEqual([partitionsPerForwardMax, 1])
-  expect(answer.errorCode).toBe(0)
-  expect(answer.responses[0]?.partitions.filter(each => each.errorCode !== 0)).toEqual([
+  expect(answer.errorCode).toBe(errorCodes.NONE)
+  expect(
+    answer.responses[0]?.partitions.filter(each => each.errorCode !== errorCodes.NONE),
+  ).toEqual([
     {
       partitionIndex: partitionsPerForwardMax,
       errorCode: errorCodes.REQUEST_TIMED_OUT,
@@ -480,89 +491,7 @@ test('a large reassignment is asked in parts; a controller that is lost in the m
   expect(nothing).toMatchObject({ errorCode: errorCodes.REQUEST_TIMED_OUT, responses: [] })
 })
 
-test('the quorum is described by who leads it', async () => {
-  const answer = await client.call(apis.describeQuorum, 2, {
-    topics: [
-      {
-        topicName: '__cluster_metadata',
-        partitions: [{ partitionIndex: 0 }, { partitionIndex: 1 }],
-      },
-      { topicName: 'orders', partitions: [{ partitionIndex: 0 }] },
-    ],
-  })
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({
-    errorCode: 0,
-    leaderId: 1,
-    leaderEpoch: 7,
-  })
-  expect(answer.topics[0]?.partitions[1]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  expect(answer.topics[1]?.partitions[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  expect(answer.nodes).toEqual([
-    { nodeId: 4, listeners: [{ name: 'CONTROLLER', host: 'node4', port: 9093 }] },
-    { nodeId: 1, listeners: [{ name: 'CONTROLLER', host: 'node1', port: 9093 }] },
-  ])
-})
-
-const addVoter = (
-  listeners: readonly { name: string; host: string; port: number }[],
-  voterId = 4,
-) =>
-  client.call(apis.addRaftVoter, 1, {
-    clusterId: null,
-    timeoutMs: 1000,
-    voterId,
-    voterDirectoryId: 'AAAAAAAAAAAAAAAAAAAAAQ',
-    listeners: [...listeners],
-    ackWhenCommitted: true,
-  })
-
-test('a voter is added where its controller listener is, whatever else it names', async () => {
-  const others = { name: 'PLAINTEXT', host: 'a', port: 1 }
-  const quorum = { name: 'CONTROLLER', host: 'b', port: 2 }
-  expect(await addVoter([others, quorum])).toMatchObject({ errorCode: 0, errorMessage: 'b:2' })
-  expect(await addVoter([others])).toMatchObject({ errorCode: 0, errorMessage: 'a:1' })
-  expect((await addVoter([quorum], 1)).errorCode).toBe(errorCodes.DUPLICATE_VOTER)
-})
-
-test.each([
-  ['soon', 3, errorCodes.NONE],
-  ['not in time', Infinity, errorCodes.REQUEST_TIMED_OUT],
-])('a replica that is ready %s is waited for before it is made a voter', async (_, at, outcome) => {
-  const { controller } = cluster
-  const request = controller.request.bind(controller)
-  let asked = 0
-  controller.request = (kind, body, timeoutMs) => {
-    if (kind !== 'addRaftVoter' || ++asked >= at) return request(kind, body, timeoutMs)
-    const notYet = { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage: 'start it first' }
-    return Promise.resolve(notYet as never)
-  }
-  const answer = addVoter([{ name: 'CONTROLLER', host: 'b', port: 2 }])
-  await cluster.clock.run(600)
-  expect((await answer).errorCode).toBe(outcome)
-  expect(asked).toBe(Math.min(at, 6))
-})
-
-test('a voter that nobody could reach is none', async () => {
-  for (const listeners of [
-    [],
-    [{ name: 'CONTROLLER', host: '', port: 9093 }],
-    [{ name: 'CONTROLLER', host: 'a\nb', port: 9093 }],
-    [{ name: 'CONTROLLER', host: 'a'.repeat(256), port: 9093 }],
-    [{ name: 'CONTROLLER', host: 'a', port: 0 }],
-  ]) {
-    expect((await addVoter(listeners)).errorCode).toBe(errorCodes.INVALID_REQUEST)
-  }
-})
-
-test('a voter is removed by its id and its directory', async () => {
-  const directory = 'AAAAAAAAAAAAAAAAAAAAAQ'
-  const remove = (voterId: number) =>
-    client.call(apis.removeRaftVoter, 0, { clusterId: null, voterId, voterDirectoryId: directory })
-  expect(await remove(1)).toMatchObject({ errorCode: 0, errorMessage: directory })
-  expect((await remove(4)).errorCode).toBe(errorCodes.VOTER_NOT_FOUND)
-})
-
-test('an answer does not grow by asking for the same again', async () => {
+test('an item that a request repeats is answered once', async () => {
   const many = <T>(item: T): T[] => Array.from({ length: 5000 }, () => item)
   const quorum = await client.call(apis.describeQuorum, 2, {
     topics: many({

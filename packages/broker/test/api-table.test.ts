@@ -54,7 +54,7 @@ const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [81, [0, 0]],
 ])
 
-test('what is advertised is what Kafka 4.3.1 advertises for the same keys', () => {
+test('the broker advertises the versions that Kafka 4.3.1 advertises for the same keys', () => {
   const ours = cluster
     .broker(1)
     .advertised.map(api => [api.apiKey, [api.minVersion, api.maxVersion]])
@@ -89,7 +89,7 @@ for (const [apiKey, [advertisedMin, max]] of kafka) {
   }
 }
 
-test('ApiVersions v3 keeps the name of the client and refuses one that is none', async () => {
+test('ApiVersions v3 keeps the name of the client and refuses a malformed one', async () => {
   const client = cluster.client()
   await client.call(apis.apiVersions, 3, {
     clientSoftwareName: 'kafkajs',

@@ -31,7 +31,7 @@ test('a broker knows its state, and metrics show it', async () => {
   await cluster.stop()
 })
 
-test('the metrics of a topic go with it', async () => {
+test('the metrics of a topic are deleted with it', async () => {
   const cluster = await TestCluster.start()
   await cluster.addTopic('orders', [[1]])
   const client = cluster.client()
@@ -48,7 +48,7 @@ test('the metrics of a topic go with it', async () => {
   await cluster.stop()
 })
 
-test('a broker leaves in order and is then done', async () => {
+test('a broker completes a controlled shutdown', async () => {
   const cluster = await TestCluster.start()
   const left = cluster.broker(1).controlledShutdown()
   await cluster.clock.run(200)
@@ -59,7 +59,7 @@ test('a broker leaves in order and is then done', async () => {
   expect(cluster.controller.count('heartbeat')).toBe(beats)
 })
 
-test('a topic that cannot be created is not asked for with every question', async () => {
+test('a topic that cannot be created is not requested again for every Metadata request', async () => {
   const cluster = await TestCluster.start()
   cluster.controller.overrides.createTopics = ({ topics }) => ({
     topics: topics.map(({ name }) => ({
@@ -102,7 +102,7 @@ test('a bug in a handler ends the connection, a broken invariant is told to the 
   await cluster.stop()
 })
 
-test('the configuration has the defaults of Kafka and refuses what is none', () => {
+test('the configuration has the defaults of Kafka and refuses invalid values', () => {
   const config = brokerConfig(new Map(), identity)
   expect(config).toMatchObject({
     autoCreateTopicsEnable: true,

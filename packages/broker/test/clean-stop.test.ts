@@ -1,10 +1,10 @@
 import { Prng } from '@trimaran/common'
-import { defaultLogConfig, LogDirectory } from '@trimaran/log'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { defaultLogConfig, LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
+import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Broker, brokerConfig } from '../src/index.ts'
-import type { ControllerChannel } from '../src/index.ts'
+import { Broker, brokerConfig, type ControllerChannel } from '../src/index.ts'
 
 const disk = new SimDisk({ random: new Prng(1) })
 const clock = new SimClock()
@@ -40,7 +40,7 @@ test('a stop before the registration leaves the clean stop before it valid', asy
   const registered = brokerOn(first, {
     request: (() =>
       Promise.resolve({
-        errorCode: 0,
+        errorCode: errorCodes.NONE,
         errorMessage: null,
         brokerEpoch: 7,
       })) as unknown as ControllerChannel['request'],

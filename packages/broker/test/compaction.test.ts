@@ -120,7 +120,7 @@ test('an answer never has emptied batches alone while records follow them', asyn
   await cluster.stop()
 })
 
-test('an emptied batch at the end of a log is given out, but wakes nobody', async () => {
+test('an emptied batch at the end of a log is served, but wakes no consumer', async () => {
   const cluster = await emptied(null)
   const { id } = cluster.topic('latest')
   const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]

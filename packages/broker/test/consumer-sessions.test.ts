@@ -3,7 +3,7 @@ import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { ConsumerSessions } from '../src/consumer-sessions.ts'
 import type { TestClient } from './support/client.ts'
-import { TestCluster, batchOf } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from './support/test-cluster.ts'
 
 /** Fetch sessions (KIP-227) and reads from a near replica (KIP-392). */
 
@@ -89,14 +89,14 @@ test('in a session a fetch names what has changed, and an answer what is new', a
   expect(last.sessionId).toBe(sessionId)
 })
 
-test('an error is told each time, and its end, too', async () => {
+test('a session reports an error in every answer, and also when it has ended', async () => {
   const { sessionId } = await ask(fetchOf({ 0: 0 }, inSession(0, 0)))
   const bad = fetchOf({ 0: 99 }, inSession(sessionId, 1))
   expect((await ask(bad)).partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   const again = await ask(fetchOf({}, inSession(sessionId, 2)))
   expect(again.partitions[0]?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   const good = await ask(fetchOf({ 0: 0 }, inSession(sessionId, 3)))
-  expect(good.partitions[0]).toMatchObject({ errorCode: 0, highWatermark: 0 })
+  expect(good.partitions[0]).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 0 })
   expect((await ask(fetchOf({}, inSession(sessionId, 4)))).told).toEqual([])
 })
 
@@ -107,11 +107,11 @@ test('a request out of order is refused, and the session goes on; one that ended
   expect(await codeOf(sessionId, 7)).toBe(errorCodes.INVALID_FETCH_SESSION_EPOCH)
   expect(await codeOf(sessionId, 1)).toBe(0)
   const closing = await ask(fetchOf({ 0: 0 }, inSession(sessionId, -1)))
-  expect(closing).toMatchObject({ errorCode: 0, sessionId: 0, told: ['0:none'] })
+  expect(closing).toMatchObject({ errorCode: errorCodes.NONE, sessionId: 0, told: ['0:none'] })
   expect(await codeOf(sessionId, 2)).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
 })
 
-test('a client that begins a session with each fetch holds one, and the slots have an end', async () => {
+test('a client that begins a session with each fetch holds one, and the number of sessions is limited', async () => {
   const sessions = new Set<number>()
   for (let at = 0; at < 5; at++) {
     sessions.add((await ask(fetchOf({ 0: 0 }, inSession(0, 0)))).sessionId)
@@ -133,7 +133,7 @@ test('a client that begins a session with each fetch holds one, and the slots ha
   await few.stop()
 })
 
-test('sessions that nobody uses give way where partitions are remembered, too', async () => {
+test('idle sessions are also evicted at the limit of remembered partitions', async () => {
   const { clock } = cluster
   const sessions = new ConsumerSessions({ clock, random: new Prng(1), slots: 1000 })
   const begin = (partitionCount: number): boolean => {

@@ -78,7 +78,7 @@ test('a negative correlation id is echoed', async () => {
   expect(readAnswer(apis.metadata, 1, answer ?? [], -5).brokers).toHaveLength(1)
 })
 
-test('an ApiVersions of tomorrow is answered in the oldest encoding with what there is (KIP-511)', async () => {
+test('an unknown version of ApiVersions gets the served versions in the oldest encoding (KIP-511)', async () => {
   const answer = await client.raw(header(18, 99, ...noClientId, 0))
   const body = readAnswer(apis.apiVersions, 0, answer ?? [], 77)
   expect(body.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)

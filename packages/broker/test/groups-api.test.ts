@@ -53,7 +53,7 @@ test('the first FindCoordinator has __consumer_offsets created, once, as it is c
 test.each(versions(0, 3))('FindCoordinator v%i answers one key', async version => {
   const { cluster } = await started()
   const found = await cluster.client().call(apis.findCoordinator, version, { key: 'g', keyType: 0 })
-  expect(found).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9092 })
+  expect(found).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1, host: 'host1', port: 9092 })
 })
 
 test('coordinators of transactions and of unknown types are refused for good', async () => {
@@ -80,23 +80,28 @@ test('with too few brokers for the replication factor there is no coordinator, u
   expect(enough.topic(consumerOffsetsTopic).partitions[0]?.replicas).toHaveLength(3)
 })
 
-test.each(versions(0, 9))('a consumer lives with JoinGroup v%i', async version => {
+test.each(versions(0, 9))('a consumer takes part in a group with JoinGroup v%i', async version => {
   const { consumer } = await started()
   const joined = await consumer.join(version)
   expect(joined).toMatchObject({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     generationId: 1,
     protocolName: 'range',
     leader: joined.memberId,
   })
   expect(joined.memberId).toMatch(/^test-/)
   const synced = await consumer.sync(Math.min(version, 5), joined)
-  expect(synced).toMatchObject({ errorCode: 0, assignment: new Uint8Array([1, 2, 3]) })
+  expect(synced).toMatchObject({
+    errorCode: errorCodes.NONE,
+    assignment: new Uint8Array([1, 2, 3]),
+  })
   const member = { groupId: 'g', generationId: 1, memberId: joined.memberId, groupInstanceId: null }
-  expect((await consumer.call(apis.heartbeat, Math.min(version, 4), member)).errorCode).toBe(0)
+  expect((await consumer.call(apis.heartbeat, Math.min(version, 4), member)).errorCode).toBe(
+    errorCodes.NONE,
+  )
   const committing = { generationIdOrMemberEpoch: 1, memberId: joined.memberId }
   const committed = await consumer.commit(Math.max(version, 2), 42, committing)
-  expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(0)
+  expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.NONE)
   expect(await consumer.committed()).toBe(42)
   const leaving = { memberId: joined.memberId, groupInstanceId: null, reason: null }
   const left = await consumer.call(apis.leaveGroup, Math.min(version, 5), {
@@ -104,9 +109,9 @@ test.each(versions(0, 9))('a consumer lives with JoinGroup v%i', async version =
     memberId: joined.memberId,
     members: [leaving],
   })
-  expect(left.errorCode).toBe(0)
+  expect(left.errorCode).toBe(errorCodes.NONE)
   const { groups } = await consumer.call(apis.describeGroups, 6, { groups: ['g'] })
-  expect(groups[0]).toMatchObject({ errorCode: 0, groupState: 'Empty' })
+  expect(groups[0]).toMatchObject({ errorCode: errorCodes.NONE, groupState: 'Empty' })
 })
 
 test('metrics count the groups of this broker by state, and the partitions that hold them', async () => {
@@ -159,7 +164,7 @@ test.each(versions(0, 2))(
   },
 )
 
-test.each(versions(2, 10))('OffsetCommit v%i: what does not exist fails alone', async version => {
+test.each(versions(2, 10))('OffsetCommit v%i: only the unknown partitions fail', async version => {
   const { cluster, consumer } = await started()
   const orders = topicOffsets(cluster, 'orders', 7)
   const topics = [
@@ -176,7 +181,7 @@ test.each(versions(2, 10))('OffsetCommit v%i: what does not exist fails alone', 
     [{ partitionIndex: 0, errorCode: unknown }],
     [
       { partitionIndex: 99, errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION },
-      { partitionIndex: 0, errorCode: 0 },
+      { partitionIndex: 0, errorCode: errorCodes.NONE },
     ],
   ])
   expect(await consumer.committed()).toBe(7)
@@ -200,7 +205,7 @@ test.each(versions(1, 7))('OffsetFetch v%i answers one group', async version => 
     topics,
     requireStable: false,
   })
-  expect(fetched.errorCode).toBe(0)
+  expect(fetched.errorCode).toBe(errorCodes.NONE)
   expect(
     fetched.topics[0]?.partitions.map(each => [
       each.partitionIndex,
@@ -273,14 +278,14 @@ test('before there is a coordinator OffsetFetch says so, in v1 on every partitio
   expect(await consumer.committed()).toBe(NOT_COORDINATOR)
 })
 
-test('DescribeGroups shows members once the group is stable, and what is not there', async () => {
+test('DescribeGroups shows members once the group is stable, and reports unknown groups', async () => {
   const { consumer } = await started()
   const joined = await consumer.join(9)
   await consumer.sync(5, joined)
   const request = { groups: ['g', 'nobody'], includeAuthorizedOperations: true }
   const { groups } = await consumer.call(apis.describeGroups, 6, request)
   expect(groups[0]).toMatchObject({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     groupState: 'Stable',
     protocolType: 'consumer',
     protocolData: 'range',
@@ -300,7 +305,7 @@ test('DescribeGroups shows members once the group is stable, and what is not the
     groupState: 'Dead',
   })
   const before = await consumer.call(apis.describeGroups, 5, request)
-  expect(before.groups[1]).toMatchObject({ errorCode: 0, groupState: 'Dead' })
+  expect(before.groups[1]).toMatchObject({ errorCode: errorCodes.NONE, groupState: 'Dead' })
 })
 
 test('ListGroups filters by state and type', async () => {
@@ -317,7 +322,7 @@ test('ListGroups filters by state and type', async () => {
   expect(await list([], ['consumer'])).toEqual([])
 })
 
-test('DeleteGroups and OffsetDelete', async () => {
+test('DeleteGroups deletes groups, and OffsetDelete single offsets', async () => {
   const { consumer } = await started()
   await consumer.commit(9, 1, { groupId: 'simple' })
   await consumer.sync(5, await consumer.join(9))
@@ -326,7 +331,7 @@ test('DeleteGroups and OffsetDelete', async () => {
     topics: [{ name: 'orders', partitions: [{ partitionIndex: 0 }, { partitionIndex: 9 }] }],
   }
   const removed = await consumer.call(apis.offsetDelete, 0, remove)
-  expect(removed.errorCode).toBe(0)
+  expect(removed.errorCode).toBe(errorCodes.NONE)
   expect(removed.topics[0]?.partitions.map(each => each.errorCode)).toEqual([
     0,
     errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
@@ -340,7 +345,7 @@ test('DeleteGroups and OffsetDelete', async () => {
     groupsNames: ['simple', 'g', 'nobody', 'g'],
   })
   expect(results).toEqual([
-    { groupId: 'simple', errorCode: 0 },
+    { groupId: 'simple', errorCode: errorCodes.NONE },
     { groupId: 'g', errorCode: errorCodes.NON_EMPTY_GROUP },
     { groupId: 'nobody', errorCode: errorCodes.GROUP_ID_NOT_FOUND },
   ])
@@ -374,7 +379,7 @@ test('a deleted topic takes the offsets of groups with it', async () => {
   expect(await consumer.committed()).toBe(-1)
 })
 
-test('what is in __consumer_offsets is readable by any consumer', async () => {
+test('__consumer_offsets is readable by any consumer', async () => {
   const { cluster, consumer } = await started()
   await consumer.commit(9, 11)
   const topicId = cluster.topic(consumerOffsetsTopic).id
@@ -427,7 +432,9 @@ test('a group and its offsets survive the fail-over to another broker, members g
   const joined = await old.join(9)
   await old.sync(5, joined)
   const member = { generationIdOrMemberEpoch: 1, memberId: joined.memberId }
-  expect((await old.commit(9, 42, member)).topics[0]?.partitions[0]?.errorCode).toBe(0)
+  expect((await old.commit(9, 42, member)).topics[0]?.partitions[0]?.errorCode).toBe(
+    errorCodes.NONE,
+  )
   const after = before === 1 ? 2 : 1
   const { id: topicId } = cluster.topic(consumerOffsetsTopic)
   cluster.controller.commit([
@@ -438,12 +445,14 @@ test('a group and its offsets survive the fail-over to another broker, members g
   const now = new GroupClient(cluster, cluster.client(after))
   expect(await now.committed()).toBe(42)
   const beat = { groupId: 'g', generationId: 1, memberId: joined.memberId, groupInstanceId: null }
-  expect((await now.call(apis.heartbeat, 4, beat)).errorCode).toBe(0)
-  expect((await now.commit(9, 43, member)).topics[0]?.partitions[0]?.errorCode).toBe(0)
+  expect((await now.call(apis.heartbeat, 4, beat)).errorCode).toBe(errorCodes.NONE)
+  expect((await now.commit(9, 43, member)).topics[0]?.partitions[0]?.errorCode).toBe(
+    errorCodes.NONE,
+  )
   expect(await now.committed()).toBe(43)
 })
 
-test('a commit that the replicas do not get in time is answered, is not told, and counts when they are back', async () => {
+test('a commit that the replicas do not get in time is answered, stays invisible, and counts when they are back', async () => {
   const cluster = await TestCluster.start({
     brokerCount: 2,
     properties: {

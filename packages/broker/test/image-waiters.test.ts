@@ -19,7 +19,7 @@ function given() {
   return { clock, waiters, publish, wait }
 }
 
-test('who waits for metadata goes on when they show it', async () => {
+test('a waiter goes on when the metadata shows its change', async () => {
   const { clock, publish, wait } = given()
   const waiting = wait(5)
   publish(4)
@@ -30,7 +30,7 @@ test('who waits for metadata goes on when they show it', async () => {
   expect(waiting.done).toBe(true)
 })
 
-test('metadata that do not come keep nobody for long', async () => {
+test('a waiter goes on after a time limit if its change does not come', async () => {
   const { clock, wait } = given()
   const waiting = wait(5)
   await clock.run(1000)
@@ -45,7 +45,7 @@ test('more waiters than there is room for are not kept waiting', async () => {
   expect(all.at(-1)?.done).toBe(true)
 })
 
-test('a broker that stops lets everybody go', async () => {
+test('a broker that stops releases all waiters', async () => {
   const { clock, waiters, wait } = given()
   const waiting = wait(5)
   waiters.stop()

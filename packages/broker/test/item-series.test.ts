@@ -30,7 +30,7 @@ const valuesIn = (text: string, name: string): readonly (readonly [string, numbe
     value,
   ])
 
-test('a partition is told by its leader, and its log by every replica', () => {
+test('a partition is reported by its leader, and its log by every replica', () => {
   const text = partitionsText([hosted('orders', 0), hosted('orders', 1, false)])
   expect(valuesIn(text, 'kafka_log_log_size')).toEqual([
     ['orders 0', 100],
@@ -45,7 +45,7 @@ test('a partition is told by its leader, and its log by every replica', () => {
   expect(told('kafka_cluster_partition_atminisr')).toEqual([['orders 0', 1]])
 })
 
-test('the partitions of ten thousand are added up by topic, and those of too many topics all together', () => {
+test('ten thousand partitions are added up by topic, and those of too many topics all together', () => {
   const ofTopics = (count: number): string =>
     partitionsText(Array.from({ length: 10_000 }, (_, at) => hosted(`topic-${at % count}`, at)))
   const some = ofTopics(100)

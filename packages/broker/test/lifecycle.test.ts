@@ -1,9 +1,9 @@
 import { ClusterError, Prng, zeroUuid } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ControllerChannel } from '../src/channels.ts'
 import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle.ts'
-import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { StandInController } from './support/stand-in-controller.ts'
 
 function given() {
@@ -64,11 +64,11 @@ test('a new controller hears of a broker at once, and not an interval later', as
   expect(controller.count('heartbeat')).toBe(before + 1)
 })
 
-test('caught up but still fenced is recovery', async () => {
+test('a broker that has caught up but is still fenced is in recovery', async () => {
   const { clock, controller, states, lifecycle } = given()
   let isFenced = true
   controller.overrides.heartbeat = () => ({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     errorMessage: null,
     isCaughtUp: true,
     isFenced,
@@ -102,7 +102,7 @@ test('a broker that finds itself fenced asks to come back at once', async () => 
   expect(controller.image.brokers.get(1)?.fenced).toBe(false)
 })
 
-test('without a controller it asks again, ever more slowly but at least each two seconds', async () => {
+test('without a controller a broker asks again, ever more slowly but at least each two seconds', async () => {
   const { clock, controller, lifecycle } = given()
   controller.failure = new ClusterError('NOT_CONTROLLER', 'election under way')
   lifecycle.start()
@@ -159,7 +159,7 @@ test('a controlled shutdown ends when the controller has moved everything away',
   await clock.run(0)
   let leads = true
   controller.overrides.heartbeat = () => ({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     errorMessage: null,
     isCaughtUp: true,
     isFenced: false,
@@ -198,7 +198,7 @@ test('a broker that never became a member leaves at once', async () => {
   expect(lifecycle.state).toBe('shuttingDown')
 })
 
-test('while another broker leaves, it is told at once how far the metadata is applied here: it waits for that', async () => {
+test('while another broker leaves, this one reports its metadata offset at once, because the shutdown waits for that', async () => {
   const { clock, controller, lifecycle } = given()
   lifecycle.start()
   await clock.run(0)

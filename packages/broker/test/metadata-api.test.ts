@@ -13,7 +13,7 @@ afterEach(() => cluster.stop())
 
 const everything = { topics: null, allowAutoTopicCreation: false }
 
-test('brokers are told by the listener the client came in on', async () => {
+test('brokers are listed with their endpoints on the listener the client came in on', async () => {
   const inside = await cluster.client(1, 'PLAINTEXT').call(apis.metadata, 12, everything)
   expect(inside.brokers.map(b => [b.nodeId, b.host, b.port])).toEqual([
     [1, 'host1', 9092],
@@ -25,7 +25,7 @@ test('brokers are told by the listener the client came in on', async () => {
   expect(inside.clusterId).toBe('cluster-of-the-test')
 })
 
-test('a leader without the listener of the client is told as such from v6', async () => {
+test('a leader without the listener of the client is LISTENER_NOT_FOUND from v6', async () => {
   await cluster.addTopic('orders', [[1]])
   const client = cluster.client(1, 'ELSEWHERE')
   const newer = await client.call(apis.metadata, 6, everything)
@@ -60,7 +60,11 @@ test('a topic is found by its id from v12 on, and refused by it before', async (
   const client = cluster.client()
   const byId = { topics: [{ name: null, topicId: topic.id }], allowAutoTopicCreation: false }
   const found = await client.call(apis.metadata, 12, byId)
-  expect(found.topics[0]).toMatchObject({ errorCode: 0, name: 'orders', topicId: topic.id })
+  expect(found.topics[0]).toMatchObject({
+    errorCode: errorCodes.NONE,
+    name: 'orders',
+    topicId: topic.id,
+  })
   const refused = await client.call(apis.metadata, 10, byId)
   expect(refused.topics[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
   const unknown = await client.call(apis.metadata, 12, {
@@ -70,13 +74,13 @@ test('a topic is found by its id from v12 on, and refused by it before', async (
   expect(unknown.topics[0]).toMatchObject({ errorCode: errorCodes.UNKNOWN_TOPIC_ID, name: null })
 })
 
-test('partitions show leader, epoch, replicas, ISR and who is offline', async () => {
+test('partitions show leader, epoch, replicas, ISR and offline replicas', async () => {
   await cluster.addTopic('orders', [[1, 2, 3]])
   cluster.fence(3)
   const answer = await cluster.client().call(apis.metadata, 12, everything)
   expect(answer.topics[0]?.partitions).toEqual([
     {
-      errorCode: 0,
+      errorCode: errorCodes.NONE,
       partitionIndex: 0,
       leaderId: 1,
       leaderEpoch: 0,
@@ -110,7 +114,7 @@ test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
   })
 })
 
-test('an unknown topic is created once however many ask, and there for the next question', async () => {
+test('an unknown topic is created once however many clients ask, and exists at the next request', async () => {
   const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
   const first = await Promise.all(
     [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 12, ask)),
@@ -121,7 +125,7 @@ test('an unknown topic is created once however many ask, and there for the next 
   await cluster.clock.run(10)
   expect(cluster.controller.count('createTopics')).toBe(1)
   const second = await cluster.client(2).call(apis.metadata, 12, ask)
-  expect(second.topics[0]).toMatchObject({ errorCode: 0, name: 'fresh' })
+  expect(second.topics[0]).toMatchObject({ errorCode: errorCodes.NONE, name: 'fresh' })
 })
 
 test('a topic that a client names gets the number of partitions that is set for the broker that it asked', async () => {
@@ -132,7 +136,7 @@ test('a topic that a client names gets the number of partitions that is set for 
   await own.stop()
 })
 
-test('nothing is created when the client or the broker says no, or the name is none', async () => {
+test('nothing is created when the client or the broker says no, or the name is invalid', async () => {
   const client = cluster.client()
   const asked = (name: string, allowAutoTopicCreation: boolean) =>
     client.call(apis.metadata, 12, {
@@ -181,7 +185,7 @@ test('the offsets topic is created with its own settings', async () => {
   expect(answer.topics[0]?.isInternal).toBe(true)
 })
 
-test('authorized operations are told to who asks', async () => {
+test('authorized operations are reported on request', async () => {
   await cluster.addTopic('orders')
   const client = cluster.client()
   const asked = {
@@ -206,13 +210,17 @@ test('a topic named many times is answered once', async () => {
   expect(answer.topics).toHaveLength(1)
 })
 
-test('DescribeCluster shows brokers, and fenced ones to who asks', async () => {
+test('DescribeCluster shows brokers, and fenced ones on request', async () => {
   cluster.fence(3)
   const client = cluster.client(1)
   const plain = await client.call(apis.describeCluster, 2, {
     includeClusterAuthorizedOperations: true,
   })
-  expect(plain).toMatchObject({ errorCode: 0, clusterId: 'cluster-of-the-test', controllerId: 1 })
+  expect(plain).toMatchObject({
+    errorCode: errorCodes.NONE,
+    clusterId: 'cluster-of-the-test',
+    controllerId: 1,
+  })
   expect(plain.brokers.map(b => b.brokerId)).toEqual([1, 2])
   expect(plain.clusterAuthorizedOperations).toBe(clusterOperations)
   const all = await client.call(apis.describeCluster, 2, {
@@ -255,7 +263,7 @@ test('DescribeTopicPartitions pages through sorted topics with a cursor', async 
   expect(pages).toEqual([[['a', [0, 1]]], [['b', [0, 1]]], [['b', [2]]]])
 })
 
-test('DescribeTopicPartitions shows who is eligible to lead without being in sync (KIP-966)', async () => {
+test('DescribeTopicPartitions shows the replicas that are eligible to lead without being in sync (KIP-966)', async () => {
   await cluster.addTopic('orders', [[1, 2, 3]])
   const topicId = cluster.topic('orders').id
   cluster.controller.commit([
@@ -273,7 +281,7 @@ test('DescribeTopicPartitions shows who is eligible to lead without being in syn
   })
 })
 
-test('DescribeTopicPartitions answers what is not there, and refuses a cursor elsewhere', async () => {
+test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outside the request', async () => {
   await cluster.addTopic('a', [[1]])
   const client = cluster.client()
   const topics = [{ name: 'nope' }, { name: 'a/b' }, { name: 'a' }, { name: 'a' }]
@@ -329,7 +337,7 @@ test('ListPartitionReassignments lists what is being moved and nothing else', as
     timeoutMs: 100,
     topics: null,
   })
-  expect(none).toMatchObject({ errorCode: 0, topics: [] })
+  expect(none).toMatchObject({ errorCode: errorCodes.NONE, topics: [] })
   cluster.controller.commit([
     {
       kind: 'partitionChange',

@@ -69,7 +69,7 @@ test('all that a broker counts is text that Prometheus takes, with help', () => 
   expect(readPrometheusText(metrics.registry.prometheusText()).size).toBeGreaterThan(15)
 })
 
-test('what is not Prometheus text is not taken for it', () => {
+test('the parser of these tests refuses invalid Prometheus text', () => {
   const head = '# HELP a_b A thing\n# TYPE a_b '
   const buckets = 'a_b_bucket{le="1"} 2\na_b_bucket{le="2"} 1\na_b_bucket{le="+Inf"} 2\n'
   for (const [what, text] of [

@@ -2,7 +2,7 @@ import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { TestClient } from './support/client.ts'
-import { TestCluster, batchOf } from './support/test-cluster.ts'
+import { batchOf, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
 let client: TestClient
@@ -33,8 +33,8 @@ async function offsetAt(version: number, timestamp: number, partitionIndex = 0, 
 
 test('latest and earliest are the ends of the log in every version', async () => {
   for (let version = 1; version <= 11; version++) {
-    expect(await offsetAt(version, -1)).toMatchObject({ errorCode: 0, offset: 3 })
-    expect(await offsetAt(version, -2)).toMatchObject({ errorCode: 0, offset: 0 })
+    expect(await offsetAt(version, -1)).toMatchObject({ errorCode: errorCodes.NONE, offset: 3 })
+    expect(await offsetAt(version, -2)).toMatchObject({ errorCode: errorCodes.NONE, offset: 0 })
   }
 })
 
@@ -46,25 +46,25 @@ test('special timestamps are known from their version on', async () => {
     [-6, 11],
   ] as const) {
     expect((await offsetAt(since - 1, timestamp))?.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
-    expect((await offsetAt(since, timestamp))?.errorCode).toBe(0)
+    expect((await offsetAt(since, timestamp))?.errorCode).toBe(errorCodes.NONE)
   }
   expect((await offsetAt(11, -7))?.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
 })
 
 test('a timestamp finds the first record at or after it, or none', async () => {
   expect(await offsetAt(5, 1_700_000_001_000)).toMatchObject({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     offset: 0,
     timestamp: 1_700_000_001_000,
   })
   expect(await offsetAt(5, 1_700_000_001_001)).toMatchObject({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     offset: -1,
     timestamp: -1,
   })
 })
 
-test('what is not there is told per partition, and what is asked twice is refused', async () => {
+test('each unknown partition gets an error, and one that is named twice is refused', async () => {
   expect((await offsetAt(5, -1, 7))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect((await offsetAt(5, -1, 0, 'nope'))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   const partition = { partitionIndex: 0, timestamp: -1 }
@@ -78,7 +78,7 @@ test('what is not there is told per partition, and what is asked twice is refuse
   ])
 })
 
-test('the end of a leader epoch is told to who asks, with its own epoch checked', async () => {
+test('the end of a leader epoch is reported, after a check of the epoch that the client knows', async () => {
   cluster.controller.commit([
     { kind: 'partitionChange', topicId: topic.id, partition: 0, leader: -1 },
   ])
@@ -91,14 +91,18 @@ test('the end of a leader epoch is told to who asks, with its own epoch checked'
     })
     return answer.topics[0]?.partitions[0]
   }
-  expect(await ask(0)).toMatchObject({ errorCode: 0, leaderEpoch: 0, endOffset: 3 })
-  expect(await ask(2_147_483_647)).toMatchObject({ errorCode: 0, leaderEpoch: -1, endOffset: -1 })
+  expect(await ask(0)).toMatchObject({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 3 })
+  expect(await ask(2_147_483_647)).toMatchObject({
+    errorCode: errorCodes.NONE,
+    leaderEpoch: -1,
+    endOffset: -1,
+  })
   expect((await ask(0, 0))?.errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
   expect((await ask(0, 9))?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
   expect((await ask(0, -1, 5))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
-test('DeleteRecords moves the log start and refuses what it cannot', async () => {
+test('DeleteRecords moves the log start and refuses invalid requests', async () => {
   const remove = async (offset: number, name = 'orders') => {
     const answered = client.call(apis.deleteRecords, 2, {
       topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
@@ -107,7 +111,7 @@ test('DeleteRecords moves the log start and refuses what it cannot', async () =>
     await cluster.clock.run(1500)
     return (await answered).topics[0]?.partitions[0]
   }
-  expect(await remove(2)).toMatchObject({ errorCode: 0, lowWatermark: 2 })
+  expect(await remove(2)).toMatchObject({ errorCode: errorCodes.NONE, lowWatermark: 2 })
   expect(await offsetAt(5, -2)).toMatchObject({ offset: 2 })
   expect((await remove(100))?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   expect((await remove(0, 'nope'))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
@@ -117,7 +121,7 @@ test('DeleteRecords moves the log start and refuses what it cannot', async () =>
   )
 })
 
-test('DeleteRecords leaves a topic alone whose policy is compact, and none that deletes, too', async () => {
+test('DeleteRecords refuses a topic that only compacts, but not one that also deletes', async () => {
   const remove = async (policy: string) => {
     cluster.setTopicConfig('orders', 'cleanup.policy', policy)
     await cluster.clock.run(10)
@@ -136,14 +140,21 @@ test('DeleteRecords leaves a topic alone whose policy is compact, and none that 
   expect(await offsetAt(5, -2)).toEqual(before)
   const end = (await offsetAt(5, -1))?.offset
   expect(end).toBeGreaterThan(before?.offset as number)
-  expect(await remove('compact,delete')).toMatchObject({ errorCode: 0, lowWatermark: end })
+  expect(await remove('compact,delete')).toMatchObject({
+    errorCode: errorCodes.NONE,
+    lowWatermark: end,
+  })
 })
 
 test('DescribeLogDirs shows replicas with their sizes, all or those asked for', async () => {
   await cluster.addTopic('payments', [[1], [1]])
   const all = await client.call(apis.describeLogDirs, 5, { topics: null })
   expect(all.results).toHaveLength(1)
-  expect(all.results[0]).toMatchObject({ errorCode: 0, logDir: '/data/1', isCordoned: false })
+  expect(all.results[0]).toMatchObject({
+    errorCode: errorCodes.NONE,
+    logDir: '/data/1',
+    isCordoned: false,
+  })
   const sizes = new Map(
     all.results[0]?.topics.map(t => [t.name, t.partitions.map(p => p.partitionSize)]),
   )
@@ -169,7 +180,7 @@ test('producer ids are handed out with epoch 0, transactional ids refused', asyn
     })
   const first = await ask(null)
   const second = await ask(null)
-  expect(first).toMatchObject({ errorCode: 0, producerEpoch: 0 })
+  expect(first).toMatchObject({ errorCode: errorCodes.NONE, producerEpoch: 0 })
   expect(second.producerId).not.toBe(first.producerId)
   expect((await ask('')).errorCode).toBe(errorCodes.INVALID_REQUEST)
   expect((await ask('t')).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)

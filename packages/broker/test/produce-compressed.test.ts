@@ -43,7 +43,7 @@ test('a compressed batch that no consumer can read is refused', async () => {
   expect(await outcomes(cluster, unreadable())).toEqual([errorCodes.INVALID_RECORD])
 })
 
-test('it may be stored unseen, unless its topic needs what is in it', async () => {
+test('a compressed batch may be stored uninspected, unless its topic needs its records checked', async () => {
   await using cluster = await TestCluster.start({
     properties: { 'compressed.batches.inspect': 'false' },
   })
@@ -60,7 +60,7 @@ test('it may be stored unseen, unless its topic needs what is in it', async () =
   }
 })
 
-test('the batches of one request unpack to so much together, and no more', async () => {
+test('the batches of one request share one limit of unpacked bytes', async () => {
   await using cluster = await TestCluster.start()
   await cluster.addTopic('orders', Array<number[]>(10).fill([1]))
   const large = encodeBatch({

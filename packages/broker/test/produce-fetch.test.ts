@@ -1,19 +1,19 @@
 import { concatBytes, passOn, zeroUuid } from '@trimaran/common'
-import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import type { TopicImage } from '@trimaran/metadata'
 import {
   apis,
   decodeBatch,
   errorCodes,
-  readBatchHeader,
   type IncomingResponseOf,
   type OutgoingRequestOf,
+  readBatchHeader,
 } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { CloseConnection } from '../src/index.ts'
-import { requestFrame, TestConnection, type TestClient } from './support/client.ts'
-import { TestCluster, batchOf, settled } from './support/test-cluster.ts'
+import { requestFrame, type TestClient, TestConnection } from './support/client.ts'
+import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
 let client: TestClient
@@ -103,7 +103,7 @@ function valuesIn(records: Uint8Array | null | undefined): string[] {
   return values
 }
 
-test('a request is garbage while its answer waits for the followers', async () => {
+test('a request can be garbage-collected while its answer waits for the followers', async () => {
   cluster.unreachable.add(2)
   cluster.unreachable.add(3)
   await cluster.clock.run(10)
@@ -139,12 +139,12 @@ for (const version of [3, 5, 7, 8, 9, 12, 13]) {
     const answer = await calledInTime(
       client.call(apis.produce, version, produceOf(batchOf(['a', 'b']), { acks: -1 })),
     )
-    expect(firstProduced(answer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
+    expect(firstProduced(answer)).toMatchObject({ errorCode: errorCodes.NONE, baseOffset: 0 })
     await cluster.clock.run(1000)
     for (const fetchVersion of [4, 6, 7, 11, 12, 13, 16, 18]) {
       const read = await calledInTime(client.call(apis.fetch, fetchVersion, fetchOf()))
       expect(firstFetched(read)).toMatchObject({
-        errorCode: 0,
+        errorCode: errorCodes.NONE,
         highWatermark: 2,
         lastStableOffset: 2,
       })
@@ -154,7 +154,7 @@ for (const version of [3, 5, 7, 8, 9, 12, 13]) {
   })
 }
 
-test('requests of one connection are appended in their order though nobody waits', async () => {
+test('requests of one connection are appended in their order although none waits for the one before', async () => {
   const answers = ['a', 'b', 'c', 'd'].map(value =>
     client.call(apis.produce, 9, produceOf(batchOf([value]), { acks: -1 })),
   )
@@ -280,7 +280,7 @@ test('records of a compacted topic need keys, and the faulty ones are listed fro
   expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_RECORD)
   expect(firstProduced(answer)?.recordErrors.map(error => error.batchIndex)).toEqual([0, 1])
   const keyed = await client.call(apis.produce, 8, produceOf(batchOf(['a'], { key: 'k' })))
-  expect(firstProduced(keyed)?.errorCode).toBe(0)
+  expect(firstProduced(keyed)?.errorCode).toBe(errorCodes.NONE)
 })
 
 test('timestamps out of bounds are refused', async () => {
@@ -337,7 +337,7 @@ test('a leader tells once what it remembers of each producer', async () => {
   const { topics } = await client.call(apis.describeProducers, 0, request)
   expect(topics[0]?.partitions).toMatchObject([
     {
-      errorCode: 0,
+      errorCode: errorCodes.NONE,
       activeProducers: [{ producerId: 9, producerEpoch: 2, lastSequence: 1, coordinatorEpoch: -1 }],
     },
     { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, activeProducers: [] },
@@ -346,7 +346,7 @@ test('a leader tells once what it remembers of each producer', async () => {
   expect(follower.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
 })
 
-test('who asks a follower is told the leader and where it is (KIP-951)', async () => {
+test('a client that asks a follower is told the leader and where it is (KIP-951)', async () => {
   const follower = cluster.client(2, 'OUTSIDE')
   const produced = await follower.call(apis.produce, 10, produceOf(batchOf(['a'])))
   expect(firstProduced(produced)).toMatchObject({
@@ -405,7 +405,10 @@ test('a fetch waits for data and is answered as soon as there is some', async ()
 test('a fetch that waits in vain is answered empty after maxWaitMs', async () => {
   const waiting = client.call(apis.fetch, 12, fetchOf({ maxWaitMs: 500 }))
   await cluster.clock.run(500)
-  expect(firstFetched(await waiting)).toMatchObject({ errorCode: 0, highWatermark: 0 })
+  expect(firstFetched(await waiting)).toMatchObject({
+    errorCode: errorCodes.NONE,
+    highWatermark: 0,
+  })
 })
 
 test('a connection that closes lets go of its parked fetch', async () => {
@@ -438,7 +441,7 @@ test('the first batch is whole however little was asked for', async () => {
   const nothing = await calledInTime(
     client.call(apis.fetch, 12, fetchOf({ maxBytes: -1, minBytes: -5, maxWaitMs: -7 })),
   )
-  expect(firstFetched(nothing)?.errorCode).toBe(0)
+  expect(firstFetched(nothing)?.errorCode).toBe(errorCodes.NONE)
 })
 
 test('fetch.max.bytes caps what one answer holds', async () => {
@@ -493,7 +496,7 @@ test('a fetch in a session that was never made is told so', async () => {
     expect(answer.errorCode).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
   }
   const fresh = await client.call(apis.fetch, 12, fetchOf({ sessionId: 77, sessionEpoch: 0 }))
-  expect(fresh.errorCode).toBe(0)
+  expect(fresh.errorCode).toBe(errorCodes.NONE)
 })
 
 test('a client cannot pass for a replica', async () => {
@@ -574,7 +577,7 @@ test('a produce that was not replicated in time is no measurement of replication
   expect(cluster.broker(1).metrics.replication.replicationTime.count).toBe(0)
 })
 
-test('how long a request waited for its turn is counted where the listener says since when', async () => {
+test('how long a request waited for its turn is measured if the listener gives its time of arrival', async () => {
   const nowMs = cluster.clock.monotonicMs()
   const connection = Object.assign(new TestConnection(), { requestSinceMs: nowMs - 40 })
   const request = { clientSoftwareName: 'a', clientSoftwareVersion: '1' }

@@ -20,7 +20,7 @@ test('no producer id is given twice, across blocks', async () => {
   expect(controller.count('allocateProducerIds')).toBe(3)
 })
 
-test('all who wait for the first block share one request', async () => {
+test('all producers that wait for the first block share one request', async () => {
   const { controller, ids } = given()
   const all = await Promise.all(Array.from({ length: 50 }, () => ids.next()))
   expect(new Set(all.map(next => (next.kind === 'assigned' ? next.producerId : -1))).size).toBe(50)
@@ -44,10 +44,10 @@ test('without a controller the client is told to come back', async () => {
   expect((await ids.next()).kind).toBe('assigned')
 })
 
-test('an empty block is no answer', async () => {
+test('an empty block counts as a failure', async () => {
   const { controller, ids } = given()
   controller.overrides.allocateProducerIds = () => ({
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     errorMessage: null,
     firstProducerId: 0,
     count: 0,

@@ -33,7 +33,7 @@ test.each([
   },
 )
 
-test('what a batch becomes must not be larger than the topic allows', () => {
+test('a recompressed batch must not be larger than the topic allows', () => {
   const packed = stored('gzip', {})
   const becomes = (maxMessageBytes: number) =>
     recompress(packed, readBatchHeader(packed, 0), {

@@ -24,7 +24,7 @@ const manager = at('replica-manager.ts')
 const flusher = at('flusher.ts')
 const partition = at('partition.ts')
 
-/** Followers, leaders, high watermarks, what consumers see. */
+/** These mutations break the rules of leaders, followers, high watermarks and reads. */
 export const replicationMutations = {
   B01: {
     row: 'B01',
@@ -210,7 +210,7 @@ export const replicationMutations = {
   },
   B75: {
     row: 'B75',
-    rule: 'a broker that does not lead answers with an error that producers take for the end (KAFKA-14034)',
+    rule: 'a broker that does not lead answers with an error that producers treat as fatal (KAFKA-14034)',
     edits: [
       produce(
         'if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)',
@@ -220,7 +220,7 @@ export const replicationMutations = {
   },
   acksBelowMinIsr: {
     row: null,
-    rule: 'what waits for the ISR is acknowledged when the ISR becomes too small',
+    rule: 'a parked produce is acknowledged when the ISR becomes too small',
     edits: [
       isrChanges('failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)', 'failProduces(0)'),
     ],
@@ -232,7 +232,7 @@ export const replicationMutations = {
   },
   elrReturns: {
     row: null,
-    rule: 'who has left the ELR comes back into the ISR with a fetch from before that',
+    rule: 'a replica that has left the ELR comes back into the ISR with a fetch from before that',
     edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
   },
 } as const satisfies Record<string, Mutation>

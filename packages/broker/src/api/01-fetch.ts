@@ -27,7 +27,7 @@ type Response = ResponseOf<typeof apis.fetch>
 type PartitionAnswer = Response['responses'][number]['partitions'][number]
 
 /** Longer waits end after this time, because a connection that is silent for ten minutes is closed. */
-const maxWaitMs = 5 * 60_000
+const waitMaxMs = 5 * 60_000
 /**
  * Bytes of records in one answer, whatever the client asks for. Reading 55 MiB (`fetch.max.bytes`) in one go would
  * block the event loop. The next fetch goes on where this answer ends.
@@ -72,7 +72,7 @@ export const fetch = handler({
     )
     const results = await context.replicas.reads.fetch(
       {
-        maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), maxWaitMs),
+        maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
         maxBytes,
         isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',

@@ -16,10 +16,10 @@ import { handler, type AdminContext, type Handler, type VersionRange } from './h
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 /** KIP-511 sets no limit. A longer text is taken for malformed. */
-const maxSoftwareLength = 256
+const softwareLengthMax = 256
 
 const isSoftwareText = (text: string): boolean =>
-  text.length <= maxSoftwareLength && softwarePattern.test(text)
+  text.length <= softwareLengthMax && softwarePattern.test(text)
 
 export interface AdvertisedApi {
   readonly apiKey: number

@@ -14,7 +14,7 @@ import { forward, type Forwarded, inParts } from '../forward.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { tellChange } from './told-changes.ts'
+import { logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createTopics>
 type TopicRequest = Request['topics'][number]
@@ -72,7 +72,7 @@ async function create(
     for (const { name } of part) answers.set(name, failed(name, errorCode, errorMessage))
   }
   if (request.validateOnly) return
-  tellChange(context, 'topics created', created)
+  logChange(context, 'topics created', created)
   await context.imageWaiters.until(image => created.every(name => image.topicsByName.has(name)))
 }
 

@@ -12,7 +12,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.deleteTopics>
 type Answer = ResponseOf<typeof apis.deleteTopics>['responses'][number]
@@ -51,7 +51,7 @@ export const deleteTopics = handler({
 
 const byName = (name: string): Asked => ({ name, topicId: zeroUuid })
 
-/** Returns the same for a topic, whether the request has its name or its id. */
+/** Returns the same key for a topic, whether the request has its name or its id. */
 function resolvedId({ name, topicId }: Asked, context: AdminContext): string {
   if (name === null) return topicId
   return context.image().topicsByName.get(name)?.id ?? `name ${name}`
@@ -90,7 +90,7 @@ async function remove(
     const { errorCode, errorMessage } = forwarded
     for (const topic of part) answers.push(failed(topic, errorCode, errorMessage))
   }
-  tellChange(
+  logChange(
     context,
     'topics deleted',
     doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ''),

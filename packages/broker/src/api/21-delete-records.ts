@@ -2,7 +2,7 @@
  * DeleteRecords v0–2: moves the log start forward; offset −1 means the high watermark (KIP-107). Answered by the leader
  * when the live replicas have followed; a partition named twice is INVALID_REQUEST.
  *
- * Internal topics refuse it with INVALID_TOPIC_EXCEPTION: their records are the coordinators' memory. Topics that only
+ * Internal topics refuse it with INVALID_TOPIC_EXCEPTION: their records are the coordinators' state. Topics that only
  * compact refuse it with POLICY_VIOLATION: each of their records is the one value of its key.
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
@@ -10,18 +10,18 @@ import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, partitionOf } from '../topics.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 type PartitionRequest = RequestOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
 type PartitionAnswer = ResponseOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
 
-const maxTimeoutMs = 5 * 60_000
+const timeoutMaxMs = 5 * 60_000
 
 export const deleteRecords = handler({
   api: apis.deleteRecords,
   versions: { min: 0, max: 2 },
   handle: async (request, context) => {
-    const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs)
+    const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs)
     const duplicates = duplicatesOf(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),
@@ -39,7 +39,7 @@ export const deleteRecords = handler({
         ),
       })),
     )
-    tellChange(
+    logChange(
       context,
       'records deleted',
       topics.flatMap(({ name, partitions }) =>

@@ -10,7 +10,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { forward } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]
@@ -60,7 +60,7 @@ async function grow(
   if (!validateOnly) {
     const done = new Set(doneOf(results).map(({ name }) => name))
     const grown = topics.filter(({ name }) => done.has(name))
-    tellChange(
+    logChange(
       context,
       'partitions added',
       grown.map(({ name, count }) => `${name} to ${count}`),

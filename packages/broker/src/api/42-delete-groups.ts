@@ -4,7 +4,7 @@
  */
 import { apis } from '@trimaran/protocol'
 import { handler } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 export const deleteGroups = handler({
   api: apis.deleteGroups,
@@ -14,7 +14,7 @@ export const deleteGroups = handler({
     const results = await Promise.all(
       groupIds.map(async groupId => ({ groupId, ...(await context.groups.deleteGroup(groupId)) })),
     )
-    tellChange(
+    logChange(
       context,
       'groups deleted',
       doneOf(results).map(({ groupId }) => groupId),

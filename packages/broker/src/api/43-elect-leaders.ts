@@ -7,7 +7,7 @@
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.electLeaders>
 type Response = ResponseOf<typeof apis.electLeaders>
@@ -43,7 +43,7 @@ export const electLeaders = handler({
       return failed(partitions, forwarded.errorCode, forwarded.errorMessage)
     const { errorCode, errorMessage, partitions: results } = forwarded.response
     if (errorCode !== errorCodes.NONE) return failed(partitions, errorCode, errorMessage)
-    tellChange(
+    logChange(
       context,
       'leaders elected',
       doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`),

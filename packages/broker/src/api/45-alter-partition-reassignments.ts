@@ -14,7 +14,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { doneOf, tellChange } from './told-changes.ts'
+import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>
 type TopicAnswer = ResponseOf<typeof apis.alterPartitionReassignments>['responses'][number]
@@ -109,7 +109,7 @@ async function reassign(
   }
   const done = new Set(doneOf(answers).map(keyOf))
   const begun = wanted.filter(each => done.has(keyOf(each)))
-  tellChange(
+  logChange(
     context,
     'partitions reassigned',
     begun.map(({ topic, partition, replicas }) =>
@@ -138,7 +138,7 @@ function isTarget(
   return staying.join() === target.join()
 }
 
-/** In the order of the request. */
+/** Groups the answers by topic, in the order of the request. */
 function byTopic(request: Request, answers: readonly Answer[]): TopicAnswer[] {
   const topics = new Map<string, TopicAnswer['partitions'][number][]>()
   for (const { name } of request.topics) topics.set(name, [])

@@ -25,7 +25,7 @@ export interface QuorumView {
   readonly voters: readonly (HostPort & { readonly nodeId: NodeId })[]
 }
 
-/** What the handlers of a controller listener may use. */
+/** The handlers of a controller listener may use these services. */
 export interface ControllerServices extends AdminServices {
   quorum(): QuorumView
 }

@@ -4,7 +4,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { tellChange } from './told-changes.ts'
+import { logChange } from './audit-log.ts'
 
 export const unregisterBroker = handler({
   api: apis.unregisterBroker,
@@ -18,7 +18,7 @@ export const unregisterBroker = handler({
       context.config.requestTimeoutMs,
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
-    if (errorCode === errorCodes.NONE) tellChange(context, 'broker unregistered', [`${brokerId}`])
+    if (errorCode === errorCodes.NONE) logChange(context, 'broker unregistered', [`${brokerId}`])
     return { throttleTimeMs: 0, errorCode, errorMessage }
   },
   errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),

@@ -11,11 +11,11 @@ import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { forward, type Forwarded } from '../forward.ts'
 import { controllerListener } from './55-describe-quorum.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { tellChange } from './told-changes.ts'
+import { logChange } from './audit-log.ts'
 
 type Listener = RequestOf<typeof apis.addRaftVoter>['listeners'][number]
 
-/** RFC 1035: longer is no host name. */
+/** RFC 1035 allows no longer host name. */
 const hostLengthMax = 255
 const askAgainMs = 100
 const readyWaitMaxMs = 5_000
@@ -39,7 +39,7 @@ export const addRaftVoter = handler({
       context,
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
-    if (errorCode === errorCodes.NONE) tellChange(context, 'voter added', [`${voterId}`])
+    if (errorCode === errorCodes.NONE) logChange(context, 'voter added', [`${voterId}`])
     return { throttleTimeMs: 0, errorCode, errorMessage }
   },
   errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),

@@ -5,7 +5,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { handler, type AdminContext } from './handler.ts'
-import { tellChange } from './told-changes.ts'
+import { logChange } from './audit-log.ts'
 
 export const removeRaftVoter = handler({
   api: apis.removeRaftVoter,
@@ -19,7 +19,7 @@ export const removeRaftVoter = handler({
       context.config.requestTimeoutMs,
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
-    if (errorCode === errorCodes.NONE) tellChange(context, 'voter removed', [`${voterId}`])
+    if (errorCode === errorCodes.NONE) logChange(context, 'voter removed', [`${voterId}`])
     return { throttleTimeMs: 0, errorCode, errorMessage }
   },
   errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),

@@ -1,10 +1,10 @@
-/** What IncrementalAlterConfigs and AlterConfigs share: resources, refusals, the way to the controller. */
+/** IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards their changes. */
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { forward } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
-import { tellConfigChange } from './told-changes.ts'
+import { logConfigChange } from './audit-log.ts'
 
 export const resourceTypes = {
   topic: 2,
@@ -104,7 +104,7 @@ async function send(
   for (const [at, { errorCode }] of outcomes.entries()) {
     const resource = resources[at]
     if (errorCode !== errorCodes.NONE || validateOnly || resource === undefined) continue
-    tellConfigChange(context, before, resource)
+    logConfigChange(context, before, resource)
   }
   return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
     errorCode,

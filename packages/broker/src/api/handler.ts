@@ -12,7 +12,7 @@ import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 
-/** What the handlers of admin requests need. Every node has it, with and without the broker role. */
+/** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
 export interface AdminServices {
   readonly nodeId: BrokerId
   readonly clusterId: string
@@ -26,7 +26,7 @@ export interface AdminServices {
   readonly metrics: BrokerMetrics
 }
 
-/** What every handler of a broker may use, whatever the request. One object per broker. */
+/** Every handler of a broker may use these services. There is one such object per broker. */
 export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random

@@ -45,7 +45,7 @@ import { removeRaftVoter } from './81-remove-raft-voter.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
 /**
- * What Apache's tools may ask of the controller listener as well. Each node forwards what changes the cluster to the
+ * Apache's tools may send these to the controller listener too. Each node forwards what changes the cluster to the
  * active controller, where Kafka answers NOT_CONTROLLER and is asked again.
  */
 const adminHandlers: readonly Handler<AdminContext>[] = [
@@ -100,7 +100,7 @@ export const controllerHandlers: readonly Handler<ControllerServices & RequestOr
   describeControllers,
 ]
 
-/** What an api answers when a request fails as a whole, by api key. */
+/** Maps each api key to the response for a request that fails as a whole. */
 export const errorResponses: ReadonlyMap<number, Handler['errorResponse']> = new Map(
   [...handlers, apiVersions(() => [])].map(({ api, errorResponse }) => [api.key, errorResponse]),
 )

@@ -1,16 +1,16 @@
 import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 
-/** A leader epoch, and the offset behind its last record. −1, −1: not known. */
+/** A leader epoch, and the offset after its last record. Both are −1 if the epoch is unknown. */
 export interface EpochEnd {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
 }
 
-/** What truncation must know of a log: a PartitionLog is one for a follower, a Partition for a leader. */
+/** Truncation needs this much of a log. A follower passes its `PartitionLog`, a leader its `Partition`. */
 export interface EpochView {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** −1: no epoch known. */
+  /** It is −1 if the log knows no epoch. */
   readonly latestEpoch: LeaderEpoch
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd
 }

@@ -7,7 +7,7 @@ interface Name {
   readonly partition: number
 }
 
-/** Events logged one by one per turn. At some 20 µs a line, thousands would block the event loop. */
+/** This many events per turn get a line of their own. At some 20 µs a line, thousands would block the event loop. */
 export const partitionEventsPerTurn = 20
 
 /**

@@ -10,7 +10,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
 import type { CurrentLeader } from './types.ts'
 
-/** The replicas on this broker, by topic id: a topic that was removed and created again is another one (B72). */
+/** The replicas on this broker, by topic id: a topic that was removed and created again is a different topic. */
 export class PartitionTable {
   readonly #partitions = new ByPartition<Partition>()
   /** Partitions that this broker has by the metadata, but whose log is damaged: they are not served. */
@@ -21,7 +21,7 @@ export class PartitionTable {
   readonly flushedPeriodically = new Set<Partition>()
   /** The newest metadata. */
   image: Image = emptyImage
-  /** What iteration goes over; null after a change, until it is needed again. */
+  /** Iteration goes over this copy, which is made again after a change. */
   #all: readonly Partition[] | null = null
 
   get size(): number {
@@ -87,7 +87,7 @@ export class PartitionTable {
     }
   }
 
-  /** Why a partition that is not hosted here cannot be served. */
+  /** Returns the error for a request about a partition that is not hosted here. */
   errorOfMissing(topicId: TopicId, partition: number): number {
     if (this.damaged.has(partitionKey(topicId, partition))) return errorCodes.KAFKA_STORAGE_ERROR
     const topic = this.image.topicsById.get(topicId)

@@ -110,11 +110,14 @@ export class Partition implements HostedPartition {
   get currentLeader(): CurrentLeader {
     return { leaderId: this.image.leader, leaderEpoch: this.image.leaderEpoch }
   }
-  /** flush.messages=1: nothing is claimed before it is on the device. */
+  /** With flush.messages=1 a record counts only after an fsync. */
   get fsyncsBeforeAck(): boolean {
     return this.config.log.flushMessages === 1
   }
-  /** The end of what this replica may claim: as a leader for the high watermark, as a follower by its fetch offset. */
+  /**
+   * To claim a record is to count it as stored here: a leader does so for the high watermark, a follower by fetching
+   * past it. A replica may claim only the records below this offset, which its disk has.
+   */
   get claimableEndOffset(): Offset {
     return this.fsyncsBeforeAck ? this.log.recoveryPoint : this.log.writtenEndOffset
   }
@@ -131,7 +134,7 @@ export class Partition implements HostedPartition {
     return leading ? endOffsetAtLeader(epoch, log, leading) : log.endOffsetForEpoch(epoch)
   }
 
-  /** The leader epoch of the record at `offset`, or of the one that will be there; −1: not known. */
+  /** Returns the leader epoch of the record at `offset`, or of the one that will be there, or −1 if it is unknown. */
   leaderEpochAt(offset: Offset): LeaderEpoch {
     const { leading, log } = this
     return leading && offset >= leading.epochStartOffset
@@ -139,7 +142,7 @@ export class Partition implements HostedPartition {
       : log.leaderEpochAt(offset)
   }
 
-  /** True if it rose. */
+  /** Returns true if the high watermark has risen. */
   raiseHighWatermark(offset: Offset): boolean {
     if (offset === this.#highWatermark) return false
     assert(offset > this.#highWatermark, 'the high watermark never falls within an epoch')

@@ -187,7 +187,7 @@ export class ReplicaManager {
     changedConfigs: ReadonlySet<string>,
     areBrokersChanged: boolean,
   ): Generator<void> {
-    // Deletions come first: a new topic of the same name may be in the delta, and takes the same directories (B72).
+    // Deletions come first: a new topic of the same name may be in the delta, and takes the same directories.
     for (const { topicId, partition } of changes.deletes) yield this.#delete(topicId, partition)
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
@@ -261,7 +261,7 @@ export class ReplicaManager {
     this.#leaderSide.sessions.wake(partition.positions)
   }
 
-  /** Returns null if the partition's log is damaged. */
+  /** Finds or creates the replica. Returns null if its log is damaged. */
   #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
     const known = this.#table.get(topicId, image.partition)
     if (known) return known

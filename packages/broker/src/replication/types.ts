@@ -41,7 +41,7 @@ export interface ReplicaConfig {
   readonly replicaFetchWaitMaxMs: number
   /** replica.fetch.min.bytes (1) */
   readonly replicaFetchMinBytes: number
-  /** replica.fetch.max.bytes (1048576): of one partition */
+  /** replica.fetch.max.bytes (1048576), which applies to each partition */
   readonly replicaFetchMaxBytes: number
   /** replica.fetch.response.max.bytes (10485760) */
   readonly replicaFetchResponseMaxBytes: number
@@ -67,17 +67,17 @@ export interface PartitionName {
   readonly partition: number
 }
 
-/** A replica of a partition on this broker, to be read and never kept past the current call. */
+/** A replica of a partition on this broker. It changes in place, so callers read it at once and do not keep it. */
 export interface HostedPartition {
   readonly topicId: TopicId
   readonly topicName: string
   readonly partition: number
-  /** Offline: its log failed, or there is no leader to follow. */
+  /** A replica is offline if its log has failed, or if there is no leader to follow. */
   readonly role: 'leader' | 'follower' | 'offline'
-  /** −1: none known. */
+  /** It is −1 if no leader is known. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
-  /** Committed by the controller. */
+  /** The ISR that the controller has committed, without a pending change. */
   readonly isr: readonly BrokerId[]
   readonly isrState: 'committed' | 'pendingShrink' | 'pendingExpand'
   readonly replicas: readonly BrokerId[]
@@ -108,10 +108,10 @@ export interface AppendPartition extends PartitionName {
   /** Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it in place. */
   readonly batch: Uint8Array
   readonly header: BatchHeader
-  /** Given by the group coordinator. The append is refused unless this is the current leader epoch. */
+  /** Coordinators set this. The append is refused unless this is the current leader epoch. */
   readonly leaderEpoch?: LeaderEpoch
 }
-/** One per partition of the request, in its order. */
+/** There is one result per partition of the request, in the same order. */
 export interface AppendResult {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -134,18 +134,18 @@ export interface FetchRequest {
   readonly isolation: Isolation
   /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
   readonly allowFollower: boolean
-  /** Served in this order until maxBytes is used up. */
+  /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
 }
 export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset
-  /** −1: not checked. */
+  /** The value −1 skips the check of the leader epoch. */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** −1: not checked for divergence. */
+  /** The value −1 skips the check for divergence. */
   readonly lastFetchedEpoch: LeaderEpoch
   readonly maxBytes: number
 }
-/** One per partition of the request, in its order. */
+/** There is one result per partition of the request, in the same order. */
 export interface FetchResult {
   readonly errorCode: number
   readonly highWatermark: Offset
@@ -172,7 +172,7 @@ export interface ListOffsetRequest extends PartitionName {
   /** Unix milliseconds, or one of `listOffsetTimestamps`. */
   readonly timestamp: number
   readonly isolation: Isolation
-  /** −1: not checked. */
+  /** The value −1 skips the check of the leader epoch. */
   readonly currentLeaderEpoch: LeaderEpoch
 }
 export const listOffsetTimestamps = {
@@ -184,14 +184,14 @@ export const listOffsetTimestamps = {
 } as const
 export interface ListOffsetResult {
   readonly errorCode: number
-  /** −1: no such record, or an error. */
+  /** It is −1 if there is no such record, and with an error. */
   readonly offset: Offset
   readonly timestampMs: number
   readonly leaderEpoch: LeaderEpoch
 }
 
 export interface OffsetForLeaderEpochRequest extends PartitionName {
-  /** −1: not checked. */
+  /** The value −1 skips the check of the leader epoch. */
   readonly currentLeaderEpoch: LeaderEpoch
   readonly leaderEpoch: LeaderEpoch
 }
@@ -208,7 +208,7 @@ export interface ProducersResult {
 }
 
 export interface DeleteRecordsRequest extends PartitionName {
-  /** New log start; −1: the high watermark. */
+  /** The log is to start here. The value −1 stands for the high watermark. */
   readonly offset: Offset
   readonly timeoutMs: number
 }
@@ -229,7 +229,7 @@ export interface LogDirDescription {
     /** By how much a follower's log end is behind its leader's high watermark; 0 on the leader. */
     readonly offsetLag: Offset
   }[]
-  /** The volume that holds the directory; null: its size cannot be told. */
+  /** The volume that holds the directory, or null if its size is unknown. */
   readonly volume: VolumeSize | null
 }
 

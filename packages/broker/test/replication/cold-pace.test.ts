@@ -35,7 +35,7 @@ test('beside producers a node reads 64 MB of old records a second', async () => 
   await reader
 })
 
-test('without a load to make room for nobody who reads old records waits', async () => {
+test('readers of old records do not wait while there is no other load', async () => {
   for (const appendedBytesPerMs of [0, 3_900]) {
     const { clock, pace } = await paceBeside(appendedBytesPerMs)
     const nowMs = clock.monotonicMs()

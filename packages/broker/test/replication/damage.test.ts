@@ -33,7 +33,7 @@ test('a damaged leader hands over, begins anew and is in sync again', async () =
   expect(cluster.replica(1)).toMatchObject({ logEndOffset: 3 })
 })
 
-test('without another one in sync it goes on, and hands over as soon as there is one', async () => {
+test('a damaged leader goes on while no other replica is in sync, and hands over as soon as there is one', async () => {
   const cluster = await withRecords(3)
   for (const id of [2, 3]) cluster.controller.fence(id)
   await cluster.clock.run(100)
@@ -51,7 +51,7 @@ test('without another one in sync it goes on, and hands over as soon as there is
   expect(cluster.node(1).retired('stray')).toBe(1)
 })
 
-test('alone in sync it hands over to who is eligible, as soon as that one is up', async () => {
+test('a damaged leader that is alone in the ISR hands over to an ELR member, as soon as that one is up', async () => {
   const cluster = await withRecords(3)
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1], elr: [2] })
   cluster.controller.fence(2)
@@ -98,7 +98,7 @@ test('a damaged follower asks until a controller hears it, and keeps its log unt
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('whoever is eligible to lead (ELR) keeps a damaged log until the controller has struck it out', async () => {
+test('an ELR member keeps a damaged log until the controller has removed it from the ELR', async () => {
   const cluster = await withRecords(3)
   cluster.node(3).isCutOff = true
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 2], elr: [3] })
@@ -114,7 +114,7 @@ test('whoever is eligible to lead (ELR) keeps a damaged log until the controller
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('a damaged follower on which nobody counts follows on until somebody does, and then leaves', async () => {
+test('a damaged follower outside the ISR and the ELR goes on until it is in one of them, and then leaves', async () => {
   const cluster = await withRecords(3)
   const { manager } = cluster.node(3)
   cluster.controller.fence(3)
@@ -143,7 +143,7 @@ test('a damaged follower that is elected leads until another one is in sync', as
   expect(cluster.node(3).retired('stray')).toBe(1)
 })
 
-test('who finds damage in the new copy, too, keeps it for an hour: more copies would only fill the disk', async () => {
+test('a replica whose new copy is damaged as well keeps it for an hour: more copies would only fill the disk', async () => {
   const cluster = await withRecords(3)
   findDamage(cluster, 1)
   await cluster.clock.run(1_000)

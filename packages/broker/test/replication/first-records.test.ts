@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { unwrittenBytesMax } from '../../src/replication/follower/fetcher.ts'
 import { Cluster, startedCluster, watch } from '../support/replica-cluster.ts'
 
-test('first records that are not on the disk yet are acknowledged by nobody, neither for acks 1 nor for all', async () => {
+test('first records that are not on the disk yet are not acknowledged, neither for acks 1 nor for all', async () => {
   const cluster = await startedCluster()
   const endWrites = cluster.node(1).disk.hold('writes')
   const all = watch(cluster.append(1))

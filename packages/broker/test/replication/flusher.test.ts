@@ -55,7 +55,7 @@ async function syncNames(syncs: (() => void)[]): Promise<void> {
   await new Promise(resolve => setImmediate(resolve))
 }
 
-test('what is appended during a flush shares the next one', async () => {
+test('records that are appended during a flush share the next one', async () => {
   const { log, partition, syncs, append } = open()
   let flushes = 0
   const flusher = new Flusher({ onDurable: () => flushes++, onFailure: () => {} })

@@ -54,7 +54,7 @@ test('a follower with flush.messages=1 claims nothing before its fsync', async (
   expect(all.value).toMatchObject({ errorCode: errorCodes.NONE })
 })
 
-test('nor what an earlier life of its process left in the page cache, when it follows again', async () => {
+test('a follower with flush.messages=1 syncs what an earlier process left in the page cache before it claims it', async () => {
   const cluster = await startedCluster(replicaConfig({ flushMessages: 1 }))
   // These records go past the managers, so nothing syncs them.
   for (const id of [1, 2]) cluster.log(id).appendAsLeader(batchOf(1), 0)

@@ -2,10 +2,10 @@ import type { BrokerEpoch, BrokerId } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { LeaderState } from '../../src/replication/leader/leader-state.ts'
-import type {
-  LeaderContext,
-  LeaderStateOptions,
+import {
+  type LeaderContext,
+  LeaderState,
+  type LeaderStateOptions,
 } from '../../src/replication/leader/leader-state.ts'
 
 const image = (overrides: Partial<PartitionImage> = {}): PartitionImage => ({
@@ -121,7 +121,7 @@ test('the effective minimum is at most the replication factor', () => {
   expect(leader.highWatermark).toBe(10)
 })
 
-test('a leader counts for itself only what it may', () => {
+test('a leader counts its own log only as far as it is durable', () => {
   const leader = leaderOf({ image: { replicas: [1], isr: [1] }, minInsyncReplicas: 1 })
   leader.onAppend(20, 10, 1)
   expect(leader.highWatermark).toBe(10)
@@ -212,7 +212,7 @@ test('a replica that loses its log on its way into the ISR leaves it again at on
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
 
-test('who has left the ISR comes back only with a fetch that was sent after that', () => {
+test('a replica that has left the ISR comes back only with a fetch that was sent after that', () => {
   const leader = leaderOf({ image: { isr: [1, 2, 3] } })
   fetched(leader, 2, 10, 0, 10)
   fetched(leader, 3, 10, 0, 10)
@@ -226,7 +226,7 @@ test('who has left the ISR comes back only with a fetch that was sent after that
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2, 3])
 })
 
-test('so does who has left the ELR', () => {
+test('a replica that has left the ELR joins only with a later fetch', () => {
   const fenced = new Set([3])
   const leader = leaderOf({ image: { isr: [1, 2], elr: [3] }, fenced })
   fetched(leader, 3, 10, 0, 10)
@@ -239,12 +239,12 @@ test('so does who has left the ELR', () => {
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2, 3])
 })
 
-test('so does who was in the ELR for so short a time that the metadata never said so', () => {
+test('a replica whose time in the ELR the leader never saw joins only with a later fetch', () => {
   const fenced = new Set<BrokerId>()
   const leader = leaderOf({ image: { isr: [1, 2] }, fenced })
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
-  const granted = { errorCode: 0, leaderEpoch: 0, partitionEpoch: 11, isr: [1] }
+  const granted = { errorCode: errorCodes.NONE, leaderEpoch: 0, partitionEpoch: 11, isr: [1] }
   leader.onAnswer(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
   // Replica 2 knows that it is in the ELR, and the leader does not. It is fenced for a moment, then its log is damaged.
   fenced.add(2)
@@ -257,7 +257,7 @@ test('so does who was in the ELR for so short a time that the metadata never sai
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
 
-test('and who had left before this leader heard of its own election', () => {
+test('a replica that left before the leader learned of its election joins only with a later fetch', () => {
   const leader = leaderOf({ image: { isr: [1, 2], partitionEpoch: 12 } })
   fetched(leader, 3, 10, 0, 11)
   expect(leader.takeProposal()).toBe(null)
@@ -298,7 +298,7 @@ test('a fenced replica joins once it is unfenced (B08)', () => {
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
-test('what an earlier incarnation claims counts for nothing (B09)', () => {
+test('a fetch from an earlier incarnation does not count (B09)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   expect(
     leader.onFollowerFetch(
@@ -351,7 +351,7 @@ test('a refusal settles nothing while an earlier attempt may still be accepted',
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
-test('a refusal settles it when the incarnation that was to join is over', () => {
+test('a refusal settles a proposal when the incarnation that was to join is over', () => {
   let epoch = epochOf(3)
   const broker = () => ({ epoch, fenced: false, inControlledShutdown: false })
   const leader = leaderOf({ image: { isr: [1, 2] }, broker })
@@ -395,7 +395,7 @@ test('metadata before the answer settles the change, and the answer is stale (B1
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
 })
 
-test('the answer before the metadata settles it, and the same metadata changes nothing (B11)', () => {
+test('the answer before the metadata settles the change, and the same metadata changes nothing (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   leader.onAnswer(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
@@ -413,7 +413,7 @@ test('a fenced member leaves the ISR at once through the metadata, and the high 
   expect(leader.highWatermark).toBe(10)
 })
 
-test('one change is out at a time', () => {
+test('one ISR change is pending at a time', () => {
   const leader = leaderOf({ image: { isr: [1] }, minInsyncReplicas: 1 })
   fetched(leader, 2, 10)
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
@@ -452,7 +452,7 @@ test('a replica that stopped on its way into the ISR is waited for no longer tha
   expect(leader.highWatermark).toBe(20)
 })
 
-test('a broker that is no replica has no say', () => {
+test('a fetch from a broker that is not a replica does not count', () => {
   const leader = leaderOf()
   expect(fetched(leader, 9, 10)).toBe(false)
 })

@@ -91,7 +91,7 @@ test('at the deadline a parked produce is answered with a timeout', async () => 
   expect(cluster.node(1).manager.status().parkedProduces).toBe(0)
 })
 
-test('a leader that lost its leadership says so to everyone who waits', async () => {
+test('a leader that lost its leadership fails all parked requests', async () => {
   const cluster = await startedCluster()
   await cluster.cutOff(2)
   const produce = watch(cluster.append(1))
@@ -179,7 +179,7 @@ test('a leader whose log failed gives its leadership up, however often it has to
   expect(cluster.controller.log.length).toBe(asked)
 })
 
-test('a damaged log that the metadata makes a leader is no leader for long', async () => {
+test('a replica that is elected with a damaged log gives its leadership up', async () => {
   const cluster = new Cluster()
   const damaged = damageAtStart(cluster.node(1).logs)
   await cluster.start()
@@ -199,7 +199,7 @@ test('what one turn of the event loop appends travels to a follower in one answe
   cluster.fetches.length = 0
   const appends = [0, 1, 0, 1, 0].map(partition => watch(cluster.append(1, { partition })))
   await cluster.clock.run(1)
-  expect(appends.every(({ value }) => value?.errorCode === 0)).toBe(true)
+  expect(appends.every(({ value }) => value?.errorCode === errorCodes.NONE)).toBe(true)
   const first = cluster.fetches.find(({ from }) => from === 2)
   expect(first?.request.partitions.map(({ fetchOffset }) => fetchOffset).toSorted()).toEqual([2, 3])
 })
@@ -219,7 +219,7 @@ test('a fetch names what changed, whatever else is followed', async () => {
   cluster.fetches.length = 0
   const appended = watch(cluster.append(1, { partition: 17 }))
   await cluster.clock.run(1)
-  expect(appended.value?.errorCode).toBe(0)
+  expect(appended.value?.errorCode).toBe(errorCodes.NONE)
   for (const { request, response } of cluster.fetches) {
     expect(request.partitions.length).toBeLessThanOrEqual(1)
     expect(response?.partitions.length ?? 0).toBeLessThanOrEqual(1)
@@ -230,7 +230,7 @@ test('followers hear of the high watermark without waiting for records', async (
   const cluster = await startedCluster()
   const appended = watch(cluster.append(1))
   await cluster.clock.run(10)
-  expect(appended.value?.errorCode).toBe(0)
+  expect(appended.value?.errorCode).toBe(errorCodes.NONE)
   await cluster.clock.run(highWatermarkLingerMs)
   for (const { manager } of cluster.nodes)
     expect(manager.partition(topicId, 0)?.highWatermark).toBe(1)
@@ -326,7 +326,7 @@ test('DeleteRecords waits until the live followers begin there, too', async () =
   const cluster = await startedCluster()
   const appends = [1, 2, 3].map(() => watch(cluster.append(1)))
   await cluster.clock.run(10)
-  expect(appends.every(({ value }) => value?.errorCode === 0)).toBe(true)
+  expect(appends.every(({ value }) => value?.errorCode === errorCodes.NONE)).toBe(true)
   const deletion = { topicId, partition: 0, timeoutMs: 1_000 }
   const deleted = watch(cluster.node(1).manager.recordDeletions.delete({ ...deletion, offset: 2 }))
   expect(
@@ -410,7 +410,7 @@ test('nothing is led before the metadata has this incarnation of the broker', as
   expect(node!.manager.partition(topicId, 0)?.role).toBe('leader')
 })
 
-test('what a broker has of a partition without a leader is told at once, and until there is one', async () => {
+test('a broker reports its copy of a leaderless partition at once, and again until there is a leader', async () => {
   const cluster = await startedCluster()
   void cluster.append(1, { records: 3 })
   await cluster.clock.run(10)
@@ -498,7 +498,7 @@ test('a shutdown answers everything that is parked', async () => {
   expect(await cluster.append(1)).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('listeners hear who leads, in which epoch, and who does not any more', async () => {
+test('listeners are told when this broker is elected, in which epoch, and when it resigns', async () => {
   const cluster = new Cluster()
   const heard: string[] = []
   const stop = cluster.node(1).manager.onLeadership({

@@ -18,7 +18,7 @@ test('a consumer sees nothing at or above the high watermark, and gets it as soo
   expect(readBatchHeader(read.value!.records, 0).baseOffset).toBe(0)
 })
 
-test('a fetch waits for its least bytes, but not longer than it said', async () => {
+test('a fetch waits for minBytes, but no longer than maxWaitMs', async () => {
   const cluster = await startedCluster()
   const askedFor = batchOf(1).length + 1
   const read = watch(cluster.read(1, 0, { maxWaitMs: 300, minBytes: askedFor }))
@@ -88,7 +88,7 @@ test('followers serve consumers that may read from them, up to their own high wa
   expect(await cluster.read(1, 5)).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
 })
 
-test('who asks with another leader epoch is fenced or told to wait (P9)', async () => {
+test('a request with another leader epoch is fenced or told to wait (P9)', async () => {
   const cluster = await startedCluster()
   cluster.elect(1)
   expect(await cluster.read(1, 0, { currentLeaderEpoch: 0 })).toMatchObject({
@@ -240,7 +240,7 @@ test('reads from far behind are loaded first, two fetches at a time, while other
   expect(cold.releases).toBe(3)
 })
 
-test('what could not be loaded is read all the same', async () => {
+test('old records that could not be loaded in advance are read all the same', async () => {
   const cluster = await startedCluster()
   void cluster.append(1)
   await cluster.clock.run(10)

@@ -2,8 +2,11 @@ import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import type { ReplicaFetchResult } from '../../src/channels.ts'
-import { divergenceOf, endOffsetAtLeader } from '../../src/replication/epoch-ends.ts'
-import type { EpochView } from '../../src/replication/epoch-ends.ts'
+import {
+  divergenceOf,
+  endOffsetAtLeader,
+  type EpochView,
+} from '../../src/replication/epoch-ends.ts'
 import { FollowerState } from '../../src/replication/follower/follower-state.ts'
 
 /** A log of one-record batches, with the epoch and the writer of each record. */
@@ -131,14 +134,14 @@ test('truncation never cuts to the high watermark: what the leader has stays (B0
   expect(truncate(withWriters([1, 1, 1]), withWriters([1, 1, 1, 1])).truncatedTo).toBe(3)
 })
 
-test('an answer to another position or epoch says nothing (B17)', () => {
+test('an answer to another position or epoch is discarded (B17)', () => {
   const log = withWriters([1, 1])
   const core = new FollowerState(1, 9)
   const asked = core.nextFetch(log)
   const result: ReplicaFetchResult = {
     topicId: 't',
     partition: 0,
-    errorCode: 0,
+    errorCode: errorCodes.NONE,
     leaderEpoch: 9,
     highWatermark: 2,
     logStartOffset: 0,

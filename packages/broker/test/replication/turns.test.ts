@@ -14,7 +14,7 @@ function open(stepsPerTurn: number) {
   return { clock, done, turns, steps, turnCount: () => turnCount }
 }
 
-test('what is small is done at once', () => {
+test('small work is done at once', () => {
   const { done, turns, steps } = open(3)
   turns.run(steps('a', 2))
   expect(done).toEqual(['a0', 'a1'])
@@ -38,7 +38,7 @@ test('one turn takes no more steps than it may, and everything is done in its or
   expect(done.slice(7)).toEqual(['c0', 'c1', 'c2'])
 })
 
-test('work that a step brings waits for the work it is part of', () => {
+test('work that a step adds waits until the current work is finished', () => {
   const { done, turns, steps } = open(10)
   const outer = function* (): Generator<void> {
     yield turns.run(steps('inner', 2))
@@ -48,7 +48,7 @@ test('work that a step brings waits for the work it is part of', () => {
   expect(done).toEqual(['outer', 'inner0', 'inner1'])
 })
 
-test('what is stopped takes no step any more', () => {
+test('no step is taken after a stop', () => {
   const { clock, done, turns, steps } = open(1)
   turns.run(steps('a', 5))
   turns.stop()
@@ -57,7 +57,7 @@ test('what is stopped takes no step any more', () => {
   expect(done).toEqual(['a0'])
 })
 
-test('what happens to thousands of partitions at once is told of the first, and the others are named together', () => {
+test('an event of thousands of partitions is logged singly for the first ones, and in one line for the rest', () => {
   const clock = new SimClock()
   const lines: unknown[] = []
   const events = new PartitionEvents(clock, (_level, phrase, fields) =>

@@ -51,7 +51,7 @@ export class TestClient {
     this.connection = connection
   }
 
-  /** Null: no answer. */
+  /** Resolves with null if the broker sends no answer. */
   async ask<A extends Api>(
     api: A,
     version: number,

@@ -1,12 +1,12 @@
-import { ClusterError, Prng, must, type BrokerId, type LogEvent } from '@trimaran/common'
+import { type BrokerId, ClusterError, type LogEvent, must, Prng } from '@trimaran/common'
+import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
 import type { TopicImage } from '@trimaran/metadata'
-import { encodeBatch } from '@trimaran/protocol'
+import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { Broker, brokerConfig, type ReplicaFetchChannel } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
 import { TestClient, TestConnection } from './client.ts'
-import { SimClock, settled } from '@trimaran/common/testing/sim-clock'
 import { StandInController } from './stand-in-controller.ts'
 
 const directoryIdOf = (id: BrokerId): string => `directory${String(id).padStart(12, '0')}A`
@@ -44,7 +44,7 @@ export class TestCluster {
     return new TestClient(this.broker(id), new TestConnection(++this.#connections, listenerName))
   }
 
-  /** `replicas` per partition; the first of each leads. */
+  /** `replicas` has a list for each partition. The first broker of a list leads. */
   async addTopic(
     name: string,
     replicas: readonly (readonly BrokerId[])[] = [[1]],
@@ -65,7 +65,7 @@ export class TestCluster {
   fence(brokerId: BrokerId): void {
     const broker = must(this.controller.image.brokers.get(brokerId), `broker ${brokerId}`)
     this.controller.overrides.heartbeat = () => ({
-      errorCode: 0,
+      errorCode: errorCodes.NONE,
       errorMessage: null,
       isCaughtUp: true,
       isFenced: true,

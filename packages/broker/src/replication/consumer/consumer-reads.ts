@@ -32,11 +32,11 @@ import { listOffset, listOffsetError } from './list-offsets.ts'
 
 /**
  * Fetches of old records that are served at a time. Each holds as much memory as one answer. The others wait, so that
- * readers of last week's records do not slow down those who read and write at the end of the log.
+ * readers of last week's records do not slow down clients that read and write at the end of the log.
  */
 const coldFetchesMax = 2
 
-/** Everything that consumers read. What they see ends at the high watermark, or at the last stable offset. */
+/** Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last stable offset. */
 export class ConsumerReads {
   readonly #context: ReplicationContext
   readonly purgatory: FetchPurgatory
@@ -65,13 +65,13 @@ export class ConsumerReads {
         }
         const answer = this.#fetchNow(request, requester)
         for (const { release } of cold) release()
-        // In an object, so that the answer is not awaited here: a fetch that parks must not keep its slot.
+        // The wrapper keeps the answer from being awaited here: a fetch that parks must not keep its slot.
         return { answer }
       })
       .then(({ answer }) => answer)
   }
 
-  /** The cold reads of the request's partitions, in their order, as far as the answer has room. */
+  /** Lists the reads that may miss the page cache ("cold" ones), in the request's order, as far as the answer has room. */
   #coldReads(request: FetchRequest): ColdRead[] {
     const cold: ColdRead[] = []
     let room = request.maxBytes
@@ -178,9 +178,9 @@ export class ConsumerReads {
       // The leader may have this offset already (KIP-392).
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
-    const left = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition)
-    if (left === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    if (left) return { ...resultOf(partition), diverging: left }
+    const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition)
+    if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
+    if (diverging) return { ...resultOf(partition), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const isCommitted = request.isolation === 'readCommitted'
     const endOffset = isCommitted ? partition.lastStableOffset : partition.highWatermark

@@ -12,7 +12,7 @@ const copyIntervalMinMs = 3_600_000
 
 /**
  * Replicas in whose log a read has met damaged bytes. Checksums keep such bytes from being served, and other replicas
- * have them whole. So the log is set aside and fetched anew, but only once nobody counts on this replica:
+ * have them whole. So the log is set aside and fetched anew, but only once no election can choose this replica:
  *
  * - A leader serves the rest of its log until another replica that has every committed record leads.
  * - A follower in the ISR or the ELR stops fetching and asks to be taken out of both.
@@ -20,7 +20,7 @@ const copyIntervalMinMs = 3_600_000
  *   empty log must not be.
  * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays.
  *
- * Bounded by the partitions of the broker.
+ * Each map has at most one entry per partition of the broker.
  */
 export class DamagedReplicas {
   readonly #context: ReplicationContext

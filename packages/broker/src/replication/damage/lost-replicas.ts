@@ -7,7 +7,7 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
 
 const timeoutMs = 5_000
-/** Partitions in one request. The rest follow when it is answered. */
+/** One request names at most this many partitions. The rest follow when it is answered. */
 const partitionsPerRequestMax = 1_000
 
 interface LostReplica extends PartitionName {
@@ -19,7 +19,7 @@ interface LostReplica extends PartitionName {
  * Replicas whose log has failed or is damaged although the metadata counts on them. This broker asks the controller for
  * an ISR without itself. That means: another replica is to lead, and this one leaves the ISR and the ELR. It repeats
  * the request with the newest epochs until the metadata has the change. The leader would notice the loss only when a
- * new record is not fetched. Bounded by the partitions of the broker.
+ * new record is not fetched. There is at most one entry per partition of the broker.
  */
 export class LostReplicas {
   readonly #context: ReplicationContext

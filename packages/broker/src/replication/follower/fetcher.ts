@@ -24,7 +24,7 @@ interface ReplicaFetcherOptions {
   readonly leader: BrokerId
   readonly peers: ReplicaFetchChannel
   readonly flusher: Flusher
-  /** Carries out on the partition's log what follows from the answer. */
+  /** Appends to or truncates the partition's log, as the answer demands. */
   readonly apply: (
     partition: Partition,
     follower: FollowerState,
@@ -40,7 +40,7 @@ interface ReplicaFetcherOptions {
 }
 
 /**
- * What follows from an answer.
+ * Tells the fetcher how to go on with a partition after an answer.
  * - 'again': the next fetch names the partition.
  * - 'idle': the log has not changed, so the leader still knows its position.
  * - 'flushing': the next fetch may name the partition only after `resume`.
@@ -54,7 +54,7 @@ interface Followed {
   readonly follower: FollowerState
   /** The position that the last fetch named, by which the answer is judged; null: none in this session yet. */
   asked: FetchPosition | null
-  /** Session epoch of the request that named it last: answers to earlier ones are about an older position (B17). */
+  /** The session epoch of the last fetch that named the partition. Answers to earlier ones are out of date. */
   askedIn: number
   failures: number
   backOff: Timer | null
@@ -62,7 +62,7 @@ interface Followed {
   unwrittenBytes: number
 }
 
-/** Pause after a first failure, short to find a moved leader. It doubles up to replica.fetch.backoff.ms. */
+/** The first pause is short, so that a moved leader is found soon. It doubles up to replica.fetch.backoff.ms. */
 const backOffFirstMs = 20
 /**
  * How long the next fetch waits until the records of the last answer are written. A healthy disk needs much less, and
@@ -71,7 +71,7 @@ const backOffFirstMs = 20
 const writeWaitMaxMs = 20
 /** Bytes of records from one leader that wait in memory for the disk. Above this, the leader gets no more fetches. */
 export const unwrittenBytesMax = 16 * 1024 * 1024
-/** int32 on the wire. */
+/** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
 
 /**

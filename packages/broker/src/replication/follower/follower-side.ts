@@ -8,7 +8,7 @@ import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
 
-/** What this broker does as a follower: one fetcher per leader broker, and what their answers mean to the logs. */
+/** Runs the partitions that this broker follows. It keeps one fetcher per leader, and applies the answers to the logs. */
 export class FollowerSide {
   readonly #context: ReplicationContext
   readonly #peers: ReplicaFetchChannel

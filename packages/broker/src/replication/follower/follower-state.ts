@@ -11,7 +11,7 @@ export interface FetchPosition {
 }
 
 export type FollowerAction =
-  /** The answer is to another epoch, or to a position that the log has since left, so it does not apply (B17). */
+  /** The answer is to another epoch, or to a position that the log has since left, so it does not apply. */
   | { readonly kind: 'discard' }
   /** The two logs end differently. The follower truncates, then fetches again: there may be more to remove. */
   | { readonly kind: 'truncate'; readonly toOffset: Offset }
@@ -28,12 +28,12 @@ export type FollowerAction =
 
 /**
  * The follower of a partition in one leader epoch. It judges the leader's answer by the position that the fetch named.
- * It takes a high watermark only together with records that continue its log, never with a divergence (B05).
+ * It takes a high watermark only together with records that continue its log, never with a divergence.
  */
 export class FollowerState {
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
-  /** Records behind the leader's high watermark when it answered last. */
+  /** By this many records the log was behind the leader's high watermark at the last answer. */
   lag = 0
 
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
@@ -75,7 +75,7 @@ export class FollowerState {
   }
 
   /** A follower's high watermark is the leader's, limited by its own log end. It falls only with a truncation. */
-  highWatermark(own: Offset, leaders: Offset, logEndOffset: Offset): Offset {
-    return Math.max(own, Math.min(leaders, logEndOffset))
+  highWatermark(own: Offset, ofLeader: Offset, logEndOffset: Offset): Offset {
+    return Math.max(own, Math.min(ofLeader, logEndOffset))
   }
 }

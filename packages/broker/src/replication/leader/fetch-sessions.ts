@@ -21,7 +21,7 @@ export const highWatermarkLingerMs = 50
  * and a large answer keeps the follower's event loop busy. A follower that is behind fetches again at once.
  */
 const answerBytesMax = 960 * 1024
-/** One per other broker of the cluster, and some for those that restarted under another id. */
+/** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
 const sessionsMax = 2048
 
 /**
@@ -123,7 +123,7 @@ export class FetchSessions {
     this.wake(partition.positions)
   }
 
-  /** The partition is going. Its followers are told, and their positions wait in case it comes back. */
+  /** This broker stops hosting the partition. Its followers are told, and their positions wait in case it comes back. */
   onUnhosted(partition: Partition): void {
     const positions = partition.takePositions()
     for (const position of positions) position.releaseCold()

@@ -56,7 +56,7 @@ export interface Room {
 export type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
 export type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer
 
-/** One follower's position in one partition, as its fetches have named it. */
+/** One follower's position in one partition. A fetch names (lists) the partition only if the position has changed. */
 export class FollowerPosition {
   readonly session: FetchSession
   readonly topicId: TopicId
@@ -67,7 +67,7 @@ export class FollowerPosition {
   lastFetchedEpoch: LeaderEpoch
   logStartOffset: Offset
   maxBytes: number
-  /** The high watermark that the follower was told last; −1: none that it is sure to remember. */
+  /** The high watermark that the follower was sent last, or −1 if it may not remember one. */
   sentHighWatermark: Offset = -1
   sentLogStartOffset: Offset = -1
   /** Records, a divergence or an error was sent. Nothing more is sent until the follower names the partition again. */

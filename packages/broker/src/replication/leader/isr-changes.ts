@@ -9,13 +9,13 @@ import type { AlterPartitionAnswer, IsrProposal, LeaderState } from './leader-st
 interface Item {
   readonly partition: Partition
   readonly proposal: IsrProposal
-  /** When the last attempt ended without an answer; −∞: none did. */
+  /** The time at which an attempt last ended without an answer, or −∞ if none did. */
   lostAtMs: number
 }
 
-/** A leader whose answer is lost cannot change its ISR for this long (B10). A commit takes milliseconds. */
+/** A leader whose answer is lost cannot change its ISR for this long. A commit takes milliseconds. */
 const alterPartitionTimeoutMs = 5_000
-/** Six timeouts. After this time a lost request cannot be on any wire or in any queue. */
+/** After this time, which is six timeouts, a lost request cannot be on any wire or in any queue. */
 const lostAttemptMaxMs = 30_000
 const retryPause = { firstMs: 50, limitMs: 1_000 }
 /**
@@ -25,7 +25,7 @@ const retryPause = { firstMs: 50, limitMs: 1_000 }
 const partitionsPerRequestMax = 500
 
 /**
- * ISR changes on their way to the controller: at most one per partition, batched, one request in flight. A change is
+ * Sends the leaders' ISR changes to the controller in batches, with at most one change per partition. A change is
  * asked for again until an answer or newer metadata settles it; asking twice is safe, because the partition epoch lets
  * only the first one pass.
  */

@@ -84,7 +84,7 @@ export class LeaderSide {
 
   /** The ISR or the replicas have changed within the leader epoch. */
   onMetadata(partition: Partition, image: PartitionImage): void {
-    const leader = must(partition.leading, 'only a leader goes on leading')
+    const leader = must(partition.leading, 'this broker leads the partition')
     partition.image = image
     const before = leader.partitionEpoch
     const sizeBefore = leader.isrState.isr.size

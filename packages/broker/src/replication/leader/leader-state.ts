@@ -11,22 +11,22 @@ import type { PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
-/** What a leader knows of another replica. Lives as long as the leader epoch. */
+/** The leader keeps this record of each other replica for the length of its leader epoch. */
 export interface ReplicaProgress {
   readonly brokerId: BrokerId
-  /** Everything below is on that replica; −1 until it fetched in this leader epoch. */
+  /** The replica has every record below this offset. It is −1 until the replica has fetched in this leader epoch. */
   logEndOffset: Offset
   logStartOffset: Offset
-  /** Broker epoch of the incarnation that fetched last; −1: none yet. */
+  /** The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each restart. */
   brokerEpoch: BrokerEpoch
   /** The partition epoch that the replica knew when it last fetched; −1: it has not fetched yet. */
   partitionEpoch: PartitionEpoch
   /** The last partition epoch in which the replica may have left the ISR or the ELR; −1: none in this leader epoch. */
   leftInPartitionEpoch: PartitionEpoch
-  /** When it last had everything that the leader had; −∞: not in this leader epoch, or not since it lost its log. */
+  /** When the replica last had all of the leader's log. It is −∞ if never in this epoch, or after a lost log. */
   lastCaughtUpMs: number
   lastFetchMs: number
-  /** The leader's log end at that fetch. If the next fetch reaches it, the replica was caught up at `lastFetchMs`. */
+  /** The leader's log end at `lastFetchMs`. If the next fetch reaches it, the replica was caught up at that time. */
   leaderEndAtLastFetch: Offset
 }
 
@@ -44,14 +44,14 @@ export interface AlterPartitionAnswer {
   readonly isr: readonly BrokerId[]
 }
 
-/** What a leader needs to know of another broker. `BrokerImage` has it. */
+/** A leader needs these fields of another broker's `BrokerImage`. */
 export interface MemberBroker {
   readonly epoch: BrokerEpoch
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
 }
 
-/** What all leaders on a broker share. */
+/** All partitions that a broker leads share this object. */
 export interface LeaderContext {
   readonly me: BrokerId
   readonly lagTimeMaxMs: number
@@ -63,7 +63,7 @@ export interface LeaderStateOptions {
   readonly context: LeaderContext
   readonly image: PartitionImage
   readonly logEndOffset: Offset
-  /** How far the leader counts its own log for the high watermark: see `Partition.claimableEndOffset`. */
+  /** The leader's own disk has the records below this offset. Only these count for the high watermark. */
   readonly durableEndOffset: Offset
   /** The high watermark that this replica knew as a follower, or has from its checkpoint. */
   readonly highWatermark: Offset
@@ -76,7 +76,8 @@ export interface LeaderStateOptions {
  * committed. It never touches the log: its owner tells it where the log ends, and after every call reads
  * `highWatermark` and takes the proposal, if there is one.
  *
- * The high watermark is the lowest log end among the maximal ISR (isr.ts) and the replicas that are about to join. The
+ * The high watermark is the lowest log end among the maximal ISR and the replicas that are about to join. The
+ * maximal ISR has every replica that the controller may take for in sync, including one that was only proposed. The
  * end of a replica counts only once it has fetched from there in this epoch. The high watermark moves only while the
  * ISR is large enough (KIP-966), and it never falls.
  */
@@ -84,7 +85,7 @@ export class LeaderState {
   /** The log end at the election. A replica that fetched up to here has everything that earlier leaders committed. */
   readonly epochStartOffset: Offset
   readonly #context: LeaderContext
-  /** The other replicas: a handful, so looking through them is cheaper than a map. */
+  /** There are only a few other replicas, so searching an array is cheaper than a map. */
   #others: readonly ReplicaProgress[] = []
   #image: PartitionImage
   #partitionEpoch: PartitionEpoch
@@ -140,7 +141,6 @@ export class LeaderState {
   get isUnderReplicated(): boolean {
     return this.#state.isr.size < this.#image.replicas.length
   }
-  /** What is known of the other replicas. */
   get progress(): readonly Readonly<ReplicaProgress>[] {
     return this.#others
   }
@@ -169,14 +169,14 @@ export class LeaderState {
 
   /** A write or an fsync has ended, so that the leader may count more of its own log. */
   onDurable(endOffset: Offset, nowMs: number): void {
-    assert(endOffset <= this.#logEndOffset, 'no more is durable than there is')
+    assert(endOffset <= this.#logEndOffset, 'the durable end is within the log')
     if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset
     this.#advanceHighWatermark(nowMs)
   }
 
   /**
    * A replica has fetched at `fetchOffset` in this leader epoch, and its log agrees with the leader's up to there.
-   * False: the broker is no replica, or the fetch is from an earlier incarnation, whose claims do not count (KIP-903).
+   * Returns false if the fetch does not count: the broker is not a replica, or has restarted since (KIP-903).
    */
   onFollowerFetch(
     brokerId: BrokerId,
@@ -222,7 +222,7 @@ export class LeaderState {
 
   /** The partition has changed within the leader epoch. Metadata older than the controller's last answer is ignored. */
   onMetadata(image: PartitionImage, nowMs: number): void {
-    assert(image.leaderEpoch === this.leaderEpoch, 'another leader epoch is another leader')
+    assert(image.leaderEpoch === this.leaderEpoch, 'a LeaderState lasts for one leader epoch')
     if (image.partitionEpoch < this.#partitionEpoch) return
     const isNewer = image.partitionEpoch > this.#image.partitionEpoch
     this.#image = image
@@ -233,6 +233,7 @@ export class LeaderState {
   }
 
   /**
+   * The ELR lists the replicas that are out of sync but may still be elected (KIP-966).
    * A replica outside of the ISR and the ELR may have left them because it lost its log. What it fetched before it knew
    * that it was outside must not bring it back: see `#expand`. One metadata delta may hold several changes and does not
    * show which replicas have just left, so this applies to all that are outside.

@@ -129,12 +129,12 @@ function errorOf(partition: Partition, position: FollowerPosition): number {
   const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
   if (epochError !== errorCodes.NONE) return epochError
   if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER
-  // A follower that is no replica here was assigned by newer metadata, or was removed.
+  // A follower that is not among the replicas was assigned by newer metadata, or was removed.
   const isReplica = partition.replicas.includes(position.session.replicaId)
   return isReplica ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH
 }
 
-/** Where the follower's log diverges from this one; null if they agree up to its fetch offset. */
+/** Returns where the follower's log diverges from this one, or null if they agree up to its fetch offset. */
 function findDivergence(
   partition: Partition,
   position: FollowerPosition,

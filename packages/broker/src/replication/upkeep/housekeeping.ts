@@ -17,10 +17,10 @@ interface HousekeepingOptions {
 const underReplicatedCheckMs = 1_000
 /** How often flush.ms and flush.messages are checked. In Kafka this is log.flush.scheduler.interval.ms, by default never. */
 const flushCheckMs = 1_000
-/** Logs looked after in one turn of the event loop: at some 20 µs each the loop stalls for about a millisecond. */
+/** A job visits this many logs per turn of the event loop. At some 20 µs each the loop stalls for about a millisecond. */
 const logsPerTurn = 64
 
-/** Periodic jobs: ISR checks, checkpoints, fsyncs, retention, compaction. Long ones are spread over many turns. */
+/** Runs the periodic jobs: ISR checks, checkpoints, fsyncs, retention, compaction. Long ones take many turns. */
 export class Housekeeping {
   readonly #options: HousekeepingOptions
   readonly #timers = new Set<Timer>()
@@ -54,7 +54,7 @@ export class Housekeeping {
     for (const timer of this.#timers) this.#options.context.timers.cancel(timer)
   }
 
-  /** Removes records that are older, or more, than their topic keeps. */
+  /** Removes the segments that exceed their topic's retention by age or by size. */
   retain(): void {
     this.#spread(this.#options.context.table, partition => this.#retain(partition))
   }

@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
 /** How often the high watermark is looked at. When there is news, a follower's fetch takes no longer than this. */
-const lookAgainMs = 5
+const pollMs = 5
 const readBytesMax = 1024 * 1024
 
 /**
@@ -18,10 +18,10 @@ export async function compactNow(
 ): Promise<void> {
   const { clock } = context
   const { log } = partition
-  while (partition.highWatermark < upTo && !log.isClosed) await pause(clock, lookAgainMs)
+  while (partition.highWatermark < upTo && !log.isClosed) await pause(clock, pollMs)
   const endOffset = log.logEndOffset
   log.roll()
-  while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, lookAgainMs)
+  while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs)
   // A pass ends early when another one, or retention, has changed the log under it.
   while (log.firstDirtyOffset < endOffset && !log.isClosed) {
     const config = { ...log.config, minCleanableDirtyRatio: 0, minCompactionLagMs: 0 }

@@ -8,14 +8,14 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from './handler.ts'
 
-/** Names in one line of the log; a script may create ten thousand topics with one request. */
+/** A line of the log has at most this many names. A script may create ten thousand topics with one request. */
 const namesMax = 100
 
 /**
  * Logs what a client has changed in the cluster, and which client it was, on the broker that was asked. An operator who
  * finds a topic gone in the morning looks for this line.
  */
-export function tellChange(
+export function logChange(
   { logEvent, header, connection }: AdminContext,
   phrase: string,
   names: readonly string[],
@@ -38,7 +38,7 @@ export const doneOf = <T extends { readonly errorCode: number }>(answers: readon
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 
 /** Logs each key with its values before and after, unless it is a secret; null: the default. */
-export function tellConfigChange(
+export function logConfigChange(
   context: AdminContext,
   image: Image,
   { resourceType, resourceName, changes }: ResourceChange,
@@ -50,5 +50,5 @@ export function tellConfigChange(
     return { name, operation, before: overrides?.get(name) ?? null, value }
   })
   const resource = `${resourceType} ${resourceName === '' ? 'default' : resourceName}`
-  tellChange(context, 'settings changed', [resource], { changes: told })
+  logChange(context, 'settings changed', [resource], { changes: told })
 }

@@ -6,7 +6,7 @@ import { TestCluster } from './support/test-cluster.ts'
 const told = (cluster: TestCluster): unknown[] =>
   cluster.events.filter(({ fields }) => 'client' in ((fields ?? {}) as object))
 
-test('what a client changes in the cluster is in the log, with who it was', async () => {
+test('a change of the cluster is logged with the client that made it', async () => {
   await using cluster = await TestCluster.start({ brokerCount: 2 })
   const client = cluster.client(1)
   const who = { clientId: 'test', client: '127.0.0.1' }
