@@ -34,7 +34,7 @@ test('a simulator that dies at once has noticed nothing', async () => {
   }
 })
 
-test('the stored seeds still find their bugs', { timeout: 900_000 }, async () => {
+test('the stored seeds still find their bugs', { timeout: 900_000 }, async ({ annotate }) => {
   const left = [...found]
   const unnoticed: string[] = []
   const work = async (): Promise<void> => {
@@ -42,6 +42,9 @@ test('the stored seeds still find their bugs', { timeout: 900_000 }, async () =>
       const range = { from: next.seeds ?? 1, seeds: seedsMore, nodes: 3, seconds: next.seconds }
       const { seeds } = await find(next.bug, range)
       if (seeds === null) unnoticed.push(next.bug)
+      // Each seed in between costs a simulation in every run of this test, until the bank is renewed.
+      else if (seeds !== next.seeds)
+        await annotate(`${next.bug}: seed ${next.seeds} is stale, ${seeds} notices`)
     }
   }
   await Promise.all(Array.from({ length: workers }, work))
