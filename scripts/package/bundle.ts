@@ -14,6 +14,12 @@ const wholeFolders: Readonly<Record<string, readonly string[]>> = {
   cluster: ['in-process', 'processes'],
 }
 
+/** Every command loads these modules. Within the chunks of their packages they would bring the whole server along. */
+const smallChunks: readonly (readonly [RegExp, string])[] = [
+  [/packages\/common\/src\/tool\.ts$/, 'tool'],
+  [/packages\/cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
+]
+
 /** Libraries that are loaded together, and the name of their module. All others belong to LevelDB. */
 const libraryChunks: readonly (readonly [RegExp, string])[] = [
   [/commander$/, 'commander'],
@@ -31,6 +37,8 @@ const libraryChunks: readonly (readonly [RegExp, string])[] = [
  */
 function chunkOf(id: string): string | null {
   if (entryFiles.has(id)) return null
+  const own = smallChunks.find(([paths]) => paths.test(id))
+  if (own !== undefined) return own[1]
   const library = libraryOf(id)
   if (library !== null) return libraryChunks.find(([names]) => names.test(library))?.[1] ?? 'level'
   const [, name, part] = /packages\/([a-z]+)\/src\/(?:([a-z-]+)\/)?/.exec(id) ?? []

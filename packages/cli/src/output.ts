@@ -1,1 +1,63 @@
-export * from '@trimaran/client/output'
+/** The output of commands: tables for people, one JSON document with `--json`, errors on stderr with an exit code. */
+import { textTable } from '@trimaran/common/text-table'
+import type { ClientError, ClientProblem } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+
+export const printLine = (text = ''): void => {
+  process.stdout.write(`${text}\n`)
+}
+
+/** Resolves when the text is written; to false if the reader of stdout is gone. */
+export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
+  new Promise(settle => {
+    process.stdout.write(text, error => settle(error === null || error === undefined))
+  })
+
+export const printJson = (value: unknown): void => printLine(JSON.stringify(value, null, 2))
+
+const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
+const paint =
+  (code: number) =>
+  (text: string): string =>
+    useColour ? `\u001b[${code}m${text}\u001b[0m` : text
+export const bold = paint(1)
+export const dim = paint(2)
+export const red = paint(31)
+export const green = paint(32)
+export const yellow = paint(33)
+
+export const table = (
+  head: readonly string[],
+  rows: readonly (readonly (string | number)[])[],
+): string => textTable(head, rows, { paintTitle: bold }).join('\n')
+
+/** Returns the message of an error, with advice for the terminal if the client has named its problem. */
+export function messageOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error)
+  // `instanceof ClientError` would make every command load the client.
+  const { problem } = error as Partial<ClientError>
+  const advice = problem === undefined ? null : adviceFor(problem)
+  return advice === null ? error.message : `${error.message} ${advice}`
+}
+
+function adviceFor(problem: ClientProblem): string | null {
+  switch (problem.kind) {
+    case 'unreachable':
+      return 'Is the cluster up, and is --bootstrap-server right?'
+    case 'notABroker':
+      return 'Ask a broker, with --bootstrap-server.'
+    case 'noTopic':
+      return `Create it with: trimaran topics create ${problem.topic}`
+    case 'offsetOutOfRange':
+      return 'Use --from-beginning or another --offset.'
+    case 'refused':
+    case 'badOption':
+      return null
+  }
+}
+
+/** Prints the stack of an unexpected error if TRIMARAN_DEBUG is set. */
+export function printStack(error: unknown): void {
+  if (process.env['TRIMARAN_DEBUG'] === undefined || error instanceof CliError) return
+  if (error instanceof Error) process.stderr.write(`${error.stack}\n`)
+}

@@ -1,5 +1,5 @@
 import { Command, CommanderError } from 'commander'
-import { CliError, exitCodes, red } from './output.ts'
+import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
 import { addAdmin } from './program/admin.ts'
 import { addChaos } from './program/chaos.ts'
 import { addCluster } from './program/cluster.ts'
@@ -20,7 +20,7 @@ export function buildProgram(): Command {
     .description(
       'A Kafka-compatible, Raft-replicated cluster, and the tools for it (and for any Kafka cluster).',
     )
-    .version('0.1.0')
+    .version(productVersion)
     .showHelpAfterError('(add --help for what is possible)')
     .exitOverride()
   for (const add of [
@@ -63,11 +63,9 @@ export async function run(argv: readonly string[]): Promise<number> {
   } catch (error) {
     if (error instanceof CommanderError)
       return error.exitCode === 0 ? exitCodes.done : exitCodes.usage
-    const message = error instanceof Error ? error.message : String(error)
-    process.stderr.write(`${red('error:')} ${message}\n`)
-    if (!(error instanceof CliError) && process.env['TRIMARAN_DEBUG'] !== undefined) {
-      process.stderr.write(`${error instanceof Error ? error.stack : ''}\n`)
-    }
+    const { messageOf, printStack, red } = await import('./output.ts')
+    process.stderr.write(`${red('error:')} ${messageOf(error)}\n`)
+    printStack(error)
     return error instanceof CliError ? error.exitCode : exitCodes.failed
   }
 }

@@ -1,14 +1,13 @@
 import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
-import type { AddressInfo, Socket } from 'node:net'
+import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { apis } from '@trimaran/protocol'
 import { startCluster, type Cluster } from '@trimaran/cluster'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { ClusterClient } from '@trimaran/client'
+import { startTrimaran, type Outcome } from './support/local-cli.ts'
 
 let cluster: Cluster
 

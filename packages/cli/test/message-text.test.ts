@@ -3,11 +3,11 @@ import { Prng } from '@trimaran/common'
 import {
   codecOf,
   groupMetadataValue,
-  type Message,
   ProtocolError,
   Reader,
   versionRange,
   Writer,
+  type Message,
 } from '@trimaran/protocol'
 import { messageText, quoted } from '../src/dump/message-text.ts'
 import { groupMessages } from '../src/dump/messages/group-messages.ts'

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest'
 import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
-import { formatter } from '../src/commands/consume.ts'
 import { serverProperties } from '@trimaran/cluster/processes/node-config'
-import { count, table } from '../src/output.ts'
+import { count } from '@trimaran/common/tool'
+import { formatter } from '../src/commands/consume.ts'
+import { table } from '../src/output.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 

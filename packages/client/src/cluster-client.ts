@@ -10,7 +10,7 @@ import {
   type IncomingResponseOf,
   type Struct,
 } from '@trimaran/protocol'
-import { CliError, exitCodes } from './output.ts'
+import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
 import { ConnectionError, KafkaConnection } from './connection.ts'
 
 /** What a broker knows of the cluster: its brokers, topics, partitions and leaders. */
@@ -45,9 +45,9 @@ export function parseBootstrap(text: string): HostPort[] {
   return text.split(',').map(part => {
     const match = /^\s*(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part)
     if (match === null) {
-      throw new CliError(
+      throw new ClientError(
         `"${part}" is no broker address; it is written host:port, as in localhost:9092.`,
-        exitCodes.usage,
+        { kind: 'badOption' },
       )
     }
     return { host: match[1] ?? match[2] ?? '', port: Number(match[3]) }
@@ -138,10 +138,9 @@ export class ClusterClient {
         failures.push(error.message)
       }
     }
-    throw new CliError(
-      `No broker can be reached (${[...new Set(failures)].join('; ')}). Is the cluster up, and is --bootstrap-server right?`,
-      exitCodes.unreachable,
-    )
+    throw new ClientError(`No broker can be reached (${[...new Set(failures)].join('; ')}).`, {
+      kind: 'unreachable',
+    })
   }
 
   /** Asks this broker last from now on. A leader that is cut off believes for long that it leads. */
@@ -262,9 +261,7 @@ export class ClusterClient {
   /** Kafka's controllers do not serve Metadata. They tell their addresses by DescribeCluster, and nothing of topics. */
   async #controllers(topics: readonly string[] | null): Promise<Metadata> {
     if (topics?.length !== 0)
-      throw new CliError(
-        'Controllers do not tell of topics; ask a broker, with --bootstrap-server.',
-      )
+      throw new ClientError('Controllers do not describe topics.', { kind: 'notABroker' })
     const answer = await this.request(
       apis.describeCluster,
       { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false },
@@ -285,9 +282,7 @@ export class ClusterClient {
       if (topic === undefined || errorCode !== errorCodes.NONE) {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
         if (missing && !allowAutoTopicCreation)
-          throw new CliError(
-            `There is no topic "${name}". Create it with: trimaran topics create ${name}`,
-          )
+          throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
         throw new RetriableError(outcomeText(errorCode), errorInfo(errorCode).retriable)
       }
       return topic
@@ -334,8 +329,8 @@ export class ClusterClient {
   /** If no broker ever answered, the address is wrong. If one did, the cluster restarts, and it is worth waiting. */
   #isOutage(error: unknown): boolean {
     return (
-      error instanceof CliError &&
-      error.exitCode === exitCodes.unreachable &&
+      error instanceof ClientError &&
+      error.problem.kind === 'unreachable' &&
       this.#addresses.size > 0 &&
       !this.#isLeaving
     )
@@ -346,6 +341,26 @@ export class ClusterClient {
     for (const opening of this.#connections.values())
       await opening.then(connection => connection.close()).catch(() => {})
     this.#connections.clear()
+  }
+}
+
+/** Says why an operation has failed, so that the caller can add advice of its own. */
+export type ClientProblem =
+  | { readonly kind: 'refused' | 'badOption' | 'unreachable' | 'notABroker' | 'offsetOutOfRange' }
+  | { readonly kind: 'noTopic'; readonly topic: string }
+
+const exitCodeByKind: Partial<Record<ClientProblem['kind'], ExitCode>> = {
+  badOption: exitCodes.usage,
+  unreachable: exitCodes.unreachable,
+}
+
+/** An operation of a client or of a load has failed. */
+export class ClientError extends CliError {
+  readonly problem: ClientProblem
+
+  constructor(message: string, problem: ClientProblem = { kind: 'refused' }) {
+    super(message, exitCodeByKind[problem.kind])
+    this.problem = problem
   }
 }
 
@@ -360,23 +375,18 @@ export class RetriableError extends Error {
   }
 }
 
-/** Tells the user at the terminal that a request hangs, and where to look. */
-const tellSilence = (request: string): void => {
-  process.stderr.write(
-    `No answer to ${request} yet. A cluster without a majority of its voters changes nothing; ` +
-      'trimaran cluster status, or GET /healthz of a node, says what is wrong.\n',
-  )
-}
-
 /** Runs `work` with a client that is closed afterwards. */
 export async function withClient<T>(
-  options: { readonly bootstrapServer: string } & Pick<ClientOptions, 'retryTimeoutMs'>,
+  options: { readonly bootstrapServer: string } & Pick<
+    ClientOptions,
+    'retryTimeoutMs' | 'onSilence'
+  >,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const { bootstrapServer, retryTimeoutMs: timeoutMs } = options
+  const { bootstrapServer, retryTimeoutMs: timeoutMs, onSilence } = options
   const client = new ClusterClient({
     bootstrapServers: bootstrapServer,
-    onSilence: tellSilence,
+    ...(onSilence === undefined ? {} : { onSilence }),
     ...(timeoutMs === undefined ? {} : { retryTimeoutMs: timeoutMs }),
   })
   try {

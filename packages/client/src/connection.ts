@@ -13,6 +13,7 @@ import {
   type Encodable,
   type Struct,
 } from '@trimaran/protocol'
+import { productVersion } from '@trimaran/common/tool'
 
 /** The broker could not be reached, or the connection broke before the answer. */
 export class ConnectionError extends Error {
@@ -42,7 +43,7 @@ const requestTimeoutMs = 30_000
 /** How a client introduces itself (KIP-511). */
 export const softwareOf = (name: string) => ({
   clientSoftwareName: name,
-  clientSoftwareVersion: '0.1.0',
+  clientSoftwareVersion: productVersion,
 })
 
 /** One connection to one broker: requests in any number, answers matched by correlation id. */

@@ -9,8 +9,7 @@ import {
   errorInfo,
 } from '@trimaran/protocol'
 import { ConnectionError, type KafkaConnection } from './connection.ts'
-import { RetriableError, outcomeText, type ClusterClient } from './cluster-client.ts'
-import { CliError } from './output.ts'
+import { RetriableError, outcomeText, ClientError, type ClusterClient } from './cluster-client.ts'
 
 /** A partition that a member of a group has, or may have. */
 export interface AssignedPartition {
@@ -214,7 +213,7 @@ export class GroupMember {
         members: [{ memberId: this.#memberId, groupInstanceId: null }],
       })
     } catch (error) {
-      if (!(error instanceof ConnectionError) && !(error instanceof CliError)) throw error
+      if (!(error instanceof ConnectionError) && !(error instanceof ClientError)) throw error
     }
   }
 }

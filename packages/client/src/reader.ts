@@ -2,8 +2,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { ConnectionError } from './connection.ts'
 import { fetchedRecords, type AbortedTransaction, type FetchedRecord } from './fetched-records.ts'
-import { outcomeText, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
-import { CliError } from './output.ts'
+import {
+  outcomeText,
+  ClientError,
+  type ClusterClient,
+  type TopicMetadata,
+} from './cluster-client.ts'
 
 /** A record with the topic and partition that it was read from. */
 export interface ConsumedRecord extends FetchedRecord {
@@ -58,7 +62,7 @@ export async function listOffsets(
         if (partition.errorCode === errorCodes.NONE)
           found.set(partition.partitionIndex, partition.offset)
         else if (!errorInfo(partition.errorCode).retriable)
-          throw new CliError(
+          throw new ClientError(
             `${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode)}`,
           )
       }
@@ -264,12 +268,13 @@ export class PartitionReader {
       return
     }
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) {
-      throw new CliError(
-        `Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log; use --from-beginning or another --offset.`,
+      throw new ClientError(
+        `Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log.`,
+        { kind: 'offsetOutOfRange' },
       )
     }
     if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) {
-      throw new CliError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`)
+      throw new ClientError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`)
     }
     this.#stale.add(position.topic)
   }

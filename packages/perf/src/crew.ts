@@ -1,6 +1,6 @@
 import { Worker } from 'node:worker_threads'
 import { beside } from '@trimaran/common'
-import { CliError, type ExitCode } from '@trimaran/client/output'
+import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
 import { moved } from './report.ts'
 import type { Beat } from './tally.ts'
@@ -90,11 +90,9 @@ export class Crew {
         this.#joined(message.membership)
         return
       case 'failed': {
-        const { exitCode } = message
+        const { problem } = message
         fail(
-          exitCode === null
-            ? new Error(message.message)
-            : new CliError(message.message, exitCode as ExitCode),
+          problem === null ? new Error(message.message) : new ClientError(message.message, problem),
         )
         return
       }

@@ -1,6 +1,5 @@
 import { apis, errorCodes, type Api } from '@trimaran/protocol'
-import { ClusterClient, outcomeText, ConnectionError } from '@trimaran/client'
-import { CliError } from '@trimaran/client/output'
+import { ClusterClient, outcomeText, ConnectionError, ClientError } from '@trimaran/client'
 import type { FetchTopic } from './fetch-format.ts'
 import type { Layout } from './load-producer.ts'
 import { notIdempotent, type ProducerIdentity } from './prepared-batch.ts'
@@ -18,7 +17,7 @@ export class LoadCluster {
     this.client = new ClusterClient(options)
   }
 
-  /** @throws CliError if a topic does not exist, with the command that creates it */
+  /** @throws ClientError if a topic does not exist */
   async open(topics: readonly string[]): Promise<void> {
     for (const name of topics) {
       const { topicId } = await this.client.topic(name)
@@ -64,7 +63,7 @@ export class LoadCluster {
     const broker = await this.client.anyBroker()
     const version = broker.versionOf(definition)
     if (version === null || version < min) {
-      throw new CliError(
+      throw new ClientError(
         `${broker.host}:${broker.port} speaks ${definition.name} up to version ${version ?? 'none'}; ${min} at least is needed.`,
       )
     }

@@ -1,6 +1,5 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import { ConnectionError, outcomeText } from '@trimaran/client'
-import { CliError } from '@trimaran/client/output'
+import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
 import {
   FetchRequest,
   topicKey,
@@ -235,7 +234,7 @@ export class LoadConsumer {
       position === undefined
         ? ''
         : `${position.topic.topic}-${position.partition}, offset ${position.nextOffset}: `
-    this.#host.onFatal(new CliError(`${where}${outcomeText(errorCode)}`))
+    this.#host.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`))
   }
 
   #broken(link: Link): void {

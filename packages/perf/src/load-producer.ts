@@ -1,7 +1,6 @@
 import type { HostPort } from '@trimaran/common'
 import { errorCodes, errorInfo, sequenceAfter, BATCH_OVERHEAD } from '@trimaran/protocol'
-import { ConnectionError, outcomeText } from '@trimaran/client'
-import { CliError } from '@trimaran/client/output'
+import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { ProduceFormat } from './produce-format.ts'
@@ -310,7 +309,9 @@ export class LoadProducer {
       },
     )
     if (told !== sendings.length) {
-      this.#host.onFatal(new CliError('A broker answered a produce request without a partition.'))
+      this.#host.onFatal(
+        new ClientError('A broker answered a produce request without a partition.'),
+      )
     }
     this.#host.tally.throttledMs += throttleMs
     this.#release(link, slot)
@@ -341,7 +342,7 @@ export class LoadProducer {
       lane.again.some(other => isBefore(other.sequence, sending.sequence))
     if (!errorInfo(code).retriable && !followsAnother) {
       const text = outcomeText(code, message)
-      this.#host.onFatal(new CliError(`Partition ${lane.partition}: ${text}`))
+      this.#host.onFatal(new ClientError(`Partition ${lane.partition}: ${text}`))
       return
     }
     this.#sendAgain(sending, outcomeText(code, message), nowMs)
@@ -351,7 +352,7 @@ export class LoadProducer {
     const { again } = sending.lane
     if (nowMs - sending.sinceMs > this.#options.deliveryTimeoutMs) {
       this.#host.onFatal(
-        new CliError(
+        new ClientError(
           `Partition ${sending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${why}`,
         ),
       )

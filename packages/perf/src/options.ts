@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs'
 import { compressions, type Compression } from '@trimaran/protocol'
-import { CliError, exitCodes } from '@trimaran/client/output'
-import { parseBootstrap } from '@trimaran/client'
+import { parseBootstrap, ClientError } from '@trimaran/client'
 
 /** What every load needs: the cluster, the threads, the duration. */
 export interface LoadOptions {
@@ -93,7 +92,7 @@ export interface EndToEndOptions extends Omit<
 }
 
 const wrong = (text: string): never => {
-  throw new CliError(text, exitCodes.usage)
+  throw new ClientError(text, { kind: 'badOption' })
 }
 
 function whole(name: string, value: number | undefined, min: number, max = 2 ** 31 - 1): void {
@@ -129,7 +128,7 @@ export type CheckedProduce = Required<
     'partitions' | 'recordSizeBytes' | 'payloadFile' | 'numRecords' | 'durationMs'
   >
 
-/** @throws CliError that says which option is wrong, and why */
+/** @throws ClientError that says which option is wrong, and why */
 export function checkProduce(options: ProduceOptions): CheckedProduce {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
@@ -203,7 +202,7 @@ export type CheckedConsume = Required<
 > &
   Pick<ConsumeOptions, 'group' | 'numRecords' | 'durationMs'>
 
-/** @throws CliError that says which option is wrong, and why */
+/** @throws ClientError that says which option is wrong, and why */
 export function checkConsume(options: ConsumeOptions): CheckedConsume {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
@@ -247,7 +246,7 @@ export const STAMP_BYTES = 16
 
 export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number }
 
-/** @throws CliError that says which option is wrong, and why */
+/** @throws ClientError that says which option is wrong, and why */
 export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
   const checked = checkProduce(options)
   if (checked.throughput === -1)

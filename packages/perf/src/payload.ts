@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { BATCH_OVERHEAD, type Compression } from '@trimaran/protocol'
-import { CliError, exitCodes } from '@trimaran/client/output'
+import { ClientError } from '@trimaran/client'
 import { PreparedBatch } from './prepared-batch.ts'
 
 /** Only this much of a payload file is used. Its values are repeated. */
@@ -40,7 +40,7 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
     at += value.length + delimiter.length
   }
   if (values.length === 0)
-    throw new CliError(`${file} has no line that is not empty.`, exitCodes.usage)
+    throw new ClientError(`${file} has no line that is not empty.`, { kind: 'badOption' })
   return values
 }
 

@@ -1,5 +1,5 @@
 import { apis } from '@trimaran/protocol'
-import { CliError, exitCodes } from '@trimaran/client/output'
+import { ClientError } from '@trimaran/client'
 import { PreparedSource, ScheduledSource, type BatchSource } from './batch-source.ts'
 import { LoadCluster } from './load-cluster.ts'
 import { LoadProducer } from './load-producer.ts'
@@ -56,9 +56,9 @@ export class ProduceWork implements Work {
     const known = this.cluster.partitions(topic)
     const unknown = partitions.find(partition => !known.includes(partition))
     if (unknown !== undefined || partitions.length === 0) {
-      throw new CliError(
+      throw new ClientError(
         `Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`,
-        exitCodes.usage,
+        { kind: 'badOption' },
       )
     }
     const { clientId, acks } = this.#options

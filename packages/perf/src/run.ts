@@ -24,7 +24,7 @@ const retriesOf = (tallies: readonly { readonly retries: number }[]): number =>
 
 /**
  * Produces to a topic of any Kafka cluster. Resolves with what was acknowledged, also if the load was aborted.
- * @throws CliError if an option is wrong, the topic does not exist, or the cluster refuses for good
+ * @throws ClientError if an option is wrong, the topic does not exist, or the cluster refuses for good
  */
 export async function runProduce(options: ProduceOptions): Promise<ProduceReport> {
   const checked = checkProduce(options)
@@ -48,7 +48,7 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
 
 /**
  * Reads topics of any Kafka cluster, alone or as a group; records are counted, not looked at.
- * @throws CliError as `runProduce`
+ * @throws ClientError as `runProduce`
  */
 export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport> {
   const checked = checkConsume(options)
@@ -74,7 +74,7 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
 
 /**
  * Produces records by a schedule, reads them back, and reports both latencies.
- * @throws CliError as `runProduce`; Error if an acknowledged record cannot be read
+ * @throws ClientError as `runProduce`; Error if an acknowledged record cannot be read
  */
 export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndReport> {
   const checked = checkEndToEnd(options)

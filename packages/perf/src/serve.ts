@@ -1,6 +1,6 @@
 /** What a thread of a load does: it opens connections, waits for the start, works, reports and ends. */
 import type { MessagePort } from 'node:worker_threads'
-import { CliError } from '@trimaran/client/output'
+import { ClientError } from '@trimaran/client'
 import { ConsumeWork } from './consume-work.ts'
 import { EndToEndWork } from './end-to-end-work.ts'
 import type { CheckedConsume, CheckedEndToEnd, CheckedProduce } from './options.ts'
@@ -62,7 +62,7 @@ export async function serve(port: MessagePort, assignment: Assignment): Promise<
     })
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error)
-    post({ type: 'failed', message, exitCode: error instanceof CliError ? error.exitCode : null })
+    post({ type: 'failed', message, problem: error instanceof ClientError ? error.problem : null })
   } finally {
     if (tick !== null) clearInterval(tick)
     await work.close().catch(() => {})

@@ -1,3 +1,4 @@
+import type { ClientProblem } from '@trimaran/client'
 import type { TallyData, Beat } from './tally.ts'
 
 /** What a thread does. The orchestrator opens all of them, then starts them together. */
@@ -36,7 +37,7 @@ export type WorkMessage =
   | { readonly type: 'ready' }
   | { readonly type: 'beat'; readonly beat: Beat }
   | { readonly type: 'joined'; readonly membership: Membership }
-  | { readonly type: 'failed'; readonly message: string; readonly exitCode: number | null }
+  | { readonly type: 'failed'; readonly message: string; readonly problem: ClientProblem | null }
   | {
       readonly type: 'done'
       readonly outcome: WorkOutcome

@@ -248,7 +248,9 @@ test('an aborted load ends at once, tells what it has done, and leaves nothing b
 
 test('a topic that does not exist, a partition it does not have, and a cluster that is not there', async () => {
   const options = { bootstrapServers, topic: 'missing', recordSizeBytes: 10, numRecords: 1 }
-  await expect(runProduce(options)).rejects.toThrow(/trimaran topics create missing/)
+  await expect(runProduce(options)).rejects.toMatchObject({
+    problem: { kind: 'noTopic', topic: 'missing' },
+  })
   await topic('small', 2)
   await expect(runProduce({ ...options, topic: 'small', partitions: [5] })).rejects.toThrow(
     /no partition 5; it has 2/,

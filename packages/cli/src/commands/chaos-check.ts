@@ -1,7 +1,8 @@
 import { readHistory } from '@trimaran/chaos/history-file'
 import { judge } from '@trimaran/chaos/history'
 import { verdictLines } from '@trimaran/chaos/report'
-import { exitCodes, printJson, printLine } from '../output.ts'
+import { exitCodes } from '@trimaran/common/tool'
+import { printJson, printLine } from '../output.ts'
 
 /** Judges a history of `chaos run`, or of any other client. */
 export async function check(

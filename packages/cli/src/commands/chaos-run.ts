@@ -10,8 +10,10 @@ import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { stageOf, type Stage, type StageOptions } from '@trimaran/chaos/stage'
-import { outcomeText, withClient } from '@trimaran/client'
-import { CliError, bold, count, dim, exitCodes, printJson, printLine } from '../output.ts'
+import { outcomeText } from '@trimaran/client'
+import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { bold, dim, printJson, printLine } from '../output.ts'
+import { withClient } from '../admin/client.ts'
 
 export interface ChaosRunOptions extends StageOptions {
   readonly scenario: string
@@ -35,9 +37,8 @@ const mentionsMax = 6_000_000
 export async function runVerb(options: ChaosRunOptions): Promise<void> {
   const mentions = options.rate * options.duration * (2 + options.consumers)
   if (mentions > mentionsMax) {
-    throw new CliError(
+    throw new UsageError(
       `${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`,
-      exitCodes.usage,
     )
   }
   const scenario = await scenarioOf(options.scenario)
@@ -94,9 +95,8 @@ async function perform(
   const target = await stage.target(names)
   const missing = scenario.needs.filter(need => !target.can.has(need))
   if (missing.length > 0) {
-    throw new CliError(
+    throw new UsageError(
       `${scenario.name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. A temporary cluster (neither --dir nor -b) can be given everything.`,
-      exitCodes.usage,
     )
   }
   await createTopics(bootstrapServers, topics, target.nodes.length)
@@ -131,11 +131,10 @@ async function scenarioOf(name: string): Promise<Scenario> {
       isScenario,
     )
     if (own !== undefined) return own
-    throw new CliError(`${name} exports no scenario.`, exitCodes.usage)
+    throw new UsageError(`${name} exports no scenario.`)
   }
-  throw new CliError(
+  throw new UsageError(
     `There is no scenario "${name}"; there are ${scenarios.map(scenario => scenario.name).join(', ')}, and files of your own.`,
-    exitCodes.usage,
   )
 }
 

@@ -7,7 +7,8 @@ import { endOfLog } from '@trimaran/cluster/processes/node-log'
 import { fetchText } from '@trimaran/cluster/processes/node-status'
 import { shownSettings } from '@trimaran/cluster/processes/settings'
 import { requireState, type LocalNode } from '@trimaran/cluster/processes/state'
-import { CliError, printJson, printLine } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
+import { printJson, printLine } from '../output.ts'
 
 interface BundleOptions {
   readonly dir: string

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CliError, count, exitCodes, printJson, printLine } from '../output.ts'
+import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { isLed, look, type ClusterView } from '@trimaran/cluster/processes/cluster-view'
 import { requireUsableConfig } from '@trimaran/cluster/processes/node-config'
 import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
@@ -12,6 +12,7 @@ import {
   requireState,
   type LocalCluster,
 } from '@trimaran/cluster/processes/state'
+import { printJson, printLine } from '../output.ts'
 
 interface NodeOptions {
   readonly dir: string
@@ -46,7 +47,7 @@ export async function one(action: string, id: number, options: NodeOptions): Pro
       if (options.wait !== false) await caughtUp(options.dir, state, id)
       break
     default:
-      throw new CliError(`unknown action ${action}`, exitCodes.usage)
+      throw new UsageError(`unknown action ${action}`)
   }
   const now = processState(options.dir, id)
   if (options.json === true) printJson({ id, state: now, pid: readPid(options.dir, id) })

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, withClient, type ClusterClient } from '@trimaran/client'
+import { outcomeText, type ClusterClient } from '@trimaran/client'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
 import {
   bootstrapServersOf,
@@ -10,11 +10,13 @@ import {
   requireState,
   writeState,
 } from '@trimaran/cluster/processes/state'
-import { CliError, bold, count, printJson, printLine } from '../output.ts'
+import { count, CliError } from '@trimaran/common/tool'
+import { bold, printJson, printLine } from '../output.ts'
 import { describedQuorum } from './quorum.ts'
 import { removeVoter } from './quorum-voters.ts'
 import { currentMoves, evacuate } from './reassign-plan.ts'
 import { moveAll } from './reassign.ts'
+import { withClient } from '../admin/client.ts'
 
 interface RemoveOptions {
   readonly dir: string

@@ -10,7 +10,8 @@ import {
 import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { bootstrapServersOf, requireState } from '@trimaran/cluster/processes/state'
-import { bold, count, dim, exitCodes, green, printJson, red, table, yellow } from '../output.ts'
+import { count, exitCodes } from '@trimaran/common/tool'
+import { bold, dim, green, printJson, red, table, yellow } from '../output.ts'
 
 interface StatusOptions {
   readonly dir: string

@@ -1,8 +1,7 @@
 import { rm } from 'node:fs/promises'
-import { CliError, bold, count, dim, printJson, printLine } from '../output.ts'
+import { count, CliError, parseOverrides } from '@trimaran/common/tool'
 import { withEdits } from '@trimaran/cluster/processes/node-config'
 import { fetchStatus, isInternal } from '@trimaran/cluster/processes/node-status'
-import { parseOverrides } from '@trimaran/cluster/processes/overrides'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
 import {
   settingsOf,
@@ -24,6 +23,7 @@ import {
   type LocalNode,
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
+import { bold, dim, printJson, printLine } from '../output.ts'
 
 interface DirectoryOptions {
   readonly dir: string

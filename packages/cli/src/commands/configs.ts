@@ -1,9 +1,10 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { shellWord } from '@trimaran/common'
-import { outcomeText, withClient, type ClusterClient } from '@trimaran/client'
-import type { KafkaConnection } from '@trimaran/client'
-import { CliError, exitCodes, printJson, printLine, table } from '../output.ts'
-import { parseSetting, reportOutcomes } from './topics.ts'
+import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
+import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
+import { printJson, printLine, table } from '../output.ts'
+import { reportOutcomes } from './topics.ts'
+import { withClient } from '../admin/client.ts'
 
 interface CommonOptions {
   readonly bootstrapServer: string
@@ -32,17 +33,14 @@ function resourceOf(kind: string, name: string): Resource {
   if (kind === 'topic' || kind === 'topics') return { resourceType: topicType, resourceName: name }
   if (kind === 'broker' || kind === 'brokers')
     return { resourceType: brokerType, resourceName: name === 'default' ? '' : name }
-  throw new CliError(`"${kind}" has no settings; topics and brokers have.`, exitCodes.usage)
+  throw new UsageError(`"${kind}" has no settings; topics and brokers have.`)
 }
 
 /** Only the broker itself knows its own settings. */
 async function ask(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
   if (resource.resourceType === brokerType && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
-      throw new CliError(
-        `A broker is named by its id, not "${resource.resourceName}".`,
-        exitCodes.usage,
-      )
+      throw new UsageError(`A broker is named by its id, not "${resource.resourceName}".`)
     return client.broker(Number(resource.resourceName))
   }
   return client.anyBroker()
@@ -106,11 +104,13 @@ interface AlterOptions extends CommonOptions {
 export async function alter(kind: string, name: string, options: AlterOptions): Promise<void> {
   const resource = resourceOf(kind, name)
   const configs = [
-    ...options.set.map(setting => ({ ...parseSetting('--set', setting), configOperation: 0 })),
+    ...options.set
+      .map(setting => parseSetting('--set', setting))
+      .map(([key, value]) => ({ name: key, value, configOperation: 0 })),
     ...options.delete.map(key => ({ name: key, value: null, configOperation: 1 })),
   ]
   if (configs.length === 0)
-    throw new CliError('Nothing to change: give --set key=value or --delete key.', exitCodes.usage)
+    throw new UsageError('Nothing to change: give --set key=value or --delete key.')
   await withClient(options, async client => {
     const connection = await ask(client, resource)
     const keys = configs.map(config => config.name)

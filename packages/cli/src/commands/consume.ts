@@ -1,16 +1,17 @@
 import {
-  withClient,
-  type ClusterClient,
   PartitionReader,
   earliest,
   latest,
   listOffsets,
+  type ClusterClient,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { CliError, exitCodes, writeOut } from '../output.ts'
+import { UsageError } from '@trimaran/common/tool'
+import { writeOut } from '../output.ts'
 import { stopSignal } from '../stop-signal.ts'
+import { withClient } from '../admin/client.ts'
 
 interface ConsumeOptions {
   readonly bootstrapServer: string
@@ -61,14 +62,11 @@ export async function consume(topics: readonly string[], options: ConsumeOptions
 
 function checkOptions(topics: readonly string[], options: ConsumeOptions): void {
   if (options.offset !== undefined && options.partition === undefined)
-    throw new CliError('--offset needs --partition.', exitCodes.usage)
+    throw new UsageError('--offset needs --partition.')
   if (options.partition !== undefined && topics.length > 1)
-    throw new CliError('--partition goes with one topic.', exitCodes.usage)
+    throw new UsageError('--partition goes with one topic.')
   if (options.group !== undefined && options.partition !== undefined) {
-    throw new CliError(
-      '--group shares the partitions out itself; leave --partition away.',
-      exitCodes.usage,
-    )
+    throw new UsageError('--group shares the partitions out itself; leave --partition away.')
   }
 }
 
@@ -88,9 +86,8 @@ async function assignedSource(
   for (const topic of topics) {
     const all = (await client.topic(topic)).partitions.map(partition => partition.partitionIndex)
     if (options.partition !== undefined && !all.includes(options.partition)) {
-      throw new CliError(
+      throw new UsageError(
         `${topic} has partitions 0 to ${all.length - 1}, not ${options.partition}.`,
-        exitCodes.usage,
       )
     }
     const wanted = options.partition === undefined ? all : [options.partition]
@@ -215,10 +212,7 @@ function patternFormatter(format: string): (record: ConsumedRecord) => string {
   const unescaped = format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
   for (const [, letter = ''] of unescaped.matchAll(/%(.)/g)) {
     if (fields[letter] === undefined)
-      throw new CliError(
-        `--format does not know %${letter}; it knows %t %p %o %T %k %v %%.`,
-        exitCodes.usage,
-      )
+      throw new UsageError(`--format does not know %${letter}; it knows %t %p %o %T %k %v %%.`)
   }
   return record =>
     unescaped.replaceAll(/%(.)/g, (_, letter: string) => fields[letter]?.(record) ?? '')

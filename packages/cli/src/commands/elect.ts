@@ -1,10 +1,12 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/server/leaderless'
-import { outcomeText, withClient, type ClusterClient } from '@trimaran/client'
+import { outcomeText, type ClusterClient } from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { confirmed } from '../confirm.ts'
-import { CliError, exitCodes, printLine, printJson } from '../output.ts'
+import { printLine, printJson } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
 import { reportOutcomes } from './topics.ts'
+import { withClient } from '../admin/client.ts'
 
 interface ElectOptions {
   readonly bootstrapServer: string
@@ -17,7 +19,7 @@ interface ElectOptions {
 
 export async function elect(options: ElectOptions): Promise<void> {
   if (options.partition !== undefined && options.topic === undefined)
-    throw new CliError('--partition needs --topic.', exitCodes.usage)
+    throw new UsageError('--partition needs --topic.')
   await withClient(options, async client => {
     const { topic } = options
     const partitionsOf = async (name: string): Promise<number[]> =>

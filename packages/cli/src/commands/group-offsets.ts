@@ -1,5 +1,11 @@
-import { fetchCommitted, partitionName, earliest, latest, listOffsets } from '@trimaran/client'
-import type { ClusterClient } from '@trimaran/client'
+import {
+  fetchCommitted,
+  partitionName,
+  earliest,
+  latest,
+  listOffsets,
+  type ClusterClient,
+} from '@trimaran/client'
 
 /** How many records a group is behind. */
 export interface Lag {

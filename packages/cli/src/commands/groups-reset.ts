@@ -1,15 +1,16 @@
 import { apis } from '@trimaran/protocol'
 import {
-  withClient,
-  type ClusterClient,
   commitOffsets,
   fetchCommitted,
   partitionName,
   earliest,
   latest,
   listOffsets,
+  type ClusterClient,
 } from '@trimaran/client'
-import { CliError, count, exitCodes, printJson, printLine, table } from '../output.ts'
+import { count, CliError, UsageError } from '@trimaran/common/tool'
+import { printJson, printLine, table } from '../output.ts'
+import { withClient } from '../admin/client.ts'
 
 export interface ResetOptions {
   readonly bootstrapServer: string
@@ -32,7 +33,7 @@ interface NewOffset {
 
 export async function reset(groupId: string, options: ResetOptions): Promise<void> {
   if ((options.topic === undefined) === (options.allTopics !== true))
-    throw new CliError('Name a --topic, or say --all-topics.', exitCodes.usage)
+    throw new UsageError('Name a --topic, or say --all-topics.')
   const target = targetOf(options)
   await withClient(options, async client => {
     const committed = await fetchCommitted(client, groupId, null)
@@ -99,9 +100,8 @@ function targetOf({ to, by }: ResetOptions): Target {
   if (!Number.isNaN(timestampMs)) return { kind: 'time', timestampMs }
   const offset = to.trim() === '' ? Number.NaN : Number(to)
   if (Number.isInteger(offset) && offset >= 0) return { kind: 'offset', offset }
-  throw new CliError(
+  throw new UsageError(
     `--to is earliest, latest, an offset, or a time as in 2026-12-01T10:00, not "${to}".`,
-    exitCodes.usage,
   )
 }
 

@@ -5,16 +5,12 @@ import {
   errorCodes,
   errorInfo,
 } from '@trimaran/protocol'
-import {
-  RetriableError,
-  outcomeText,
-  withClient,
-  type ClusterClient,
-  partitionName,
-} from '@trimaran/client'
-import { CliError, count, dim, printJson, printLine, table } from '../output.ts'
+import { RetriableError, outcomeText, partitionName, type ClusterClient } from '@trimaran/client'
+import { count, CliError } from '@trimaran/common/tool'
+import { dim, printJson, printLine, table } from '../output.ts'
 import { groupOffsets, lagText, sumOf, type Lag } from './group-offsets.ts'
 import { reportOutcomes } from './topics.ts'
+import { withClient } from '../admin/client.ts'
 
 interface CommonOptions {
   readonly bootstrapServer: string

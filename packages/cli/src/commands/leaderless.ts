@@ -4,9 +4,13 @@ import {
   type KnownCopy,
   type LeaderlessAccount,
 } from '@trimaran/server/leaderless'
-import type { ClusterClient, TopicMetadata } from '@trimaran/client'
-import { ConnectionError, type KafkaConnection } from '@trimaran/client'
-import { CliError } from '../output.ts'
+import {
+  ConnectionError,
+  type ClusterClient,
+  type TopicMetadata,
+  type KafkaConnection,
+} from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
 
 /** The explanation is an extra: it must not hold up the table for long. */
 const timeoutMs = 3000

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { parseBootstrap } from '@trimaran/client'
 import { readState, type LocalNode } from '@trimaran/cluster/processes/state'
-import { CliError, exitCodes } from '../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
 
 /** `fetch` and an `import` of node:http load modules that take more time than the rest of a command. */
 const { get } = process.getBuiltinModule('node:http')
@@ -60,9 +60,8 @@ function profiledNodes({ bootstrapServer, dir }: ProfileOptions): readonly Local
   )
   if (state === null || !isLocal) {
     const what = state === null ? 'there is none' : `the one there is not at ${bootstrapServer}`
-    throw new CliError(
+    throw new UsageError(
       `Profiles are taken of a cluster started by \`trimaran cluster up\`, and in ${resolve(dir)} ${what}. Name its directory with --dir and its nodes with --bootstrap-server.`,
-      exitCodes.usage,
     )
   }
   return state.nodes

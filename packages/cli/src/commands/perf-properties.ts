@@ -1,6 +1,6 @@
 import { compressions, type Compression } from '@trimaran/protocol'
-import { CliError, exitCodes } from '../output.ts'
 import type { ProduceOptions } from '@trimaran/perf'
+import { CliError, UsageError } from '@trimaran/common/tool'
 
 type Properties = Partial<
   Pick<
@@ -20,7 +20,7 @@ type Properties = Partial<
 >
 
 const wrong = (key: string, value: string, allowed: string): CliError =>
-  new CliError(`${key} must be ${allowed}, not "${value}".`, exitCodes.usage)
+  new UsageError(`${key} must be ${allowed}, not "${value}".`)
 
 function whole(key: string, value: string): number {
   if (!/^\d+$/.test(value)) throw wrong(key, value, 'a whole number')
@@ -62,14 +62,12 @@ export function producerProperties(lines: readonly string[]): Properties {
     {},
     ...lines.map(line => {
       const at = line.indexOf('=')
-      if (at < 1)
-        throw new CliError(`"${line}" is no property; it is written key=value.`, exitCodes.usage)
+      if (at < 1) throw new UsageError(`"${line}" is no property; it is written key=value.`)
       const key = line.slice(0, at)
       const read = Object.hasOwn(properties, key) ? properties[key] : undefined
       if (read === undefined) {
-        throw new CliError(
+        throw new UsageError(
           `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(', ')}.`,
-          exitCodes.usage,
         )
       }
       return read(key, line.slice(at + 1))

@@ -1,4 +1,3 @@
-import { CliError, exitCodes, printJson, printLine } from '../output.ts'
 import {
   runConsume,
   runEndToEnd,
@@ -7,6 +6,8 @@ import {
   type LoadReport,
   type Progress,
 } from '@trimaran/perf'
+import { UsageError } from '@trimaran/common/tool'
+import { printJson, printLine } from '../output.ts'
 import { producerProperties } from './perf-properties.ts'
 import { withProfiles, type ProfileOptions } from './perf-profile.ts'
 
@@ -80,9 +81,9 @@ const milliseconds = (seconds: number | undefined): { durationMs?: number } =>
 export async function perfProduce(topic: string, options: PerfProduceOptions): Promise<void> {
   const { numRecords, payloadFile, duration } = options
   if (payloadFile !== undefined && options.recordSize !== undefined)
-    throw new CliError('--record-size and --payload-file exclude each other.', exitCodes.usage)
+    throw new UsageError('--record-size and --payload-file exclude each other.')
   if (numRecords === undefined && duration === undefined)
-    throw new CliError('Say when it ends: --num-records or --duration.', exitCodes.usage)
+    throw new UsageError('Say when it ends: --num-records or --duration.')
   const load = {
     bootstrapServers: options.bootstrapServer,
     ...{ topic, throughput: options.throughput },
@@ -123,9 +124,8 @@ export async function perfConsume(
   const { messages, group, duration, fromBeginning = false } = options
   const hasEnd = messages !== undefined || duration !== undefined
   if (!hasEnd && !fromBeginning) {
-    throw new CliError(
+    throw new UsageError(
       'Say when it ends: --messages, --duration, or --from-beginning to read what is there.',
-      exitCodes.usage,
     )
   }
   const report = await untilInterrupted(signal =>

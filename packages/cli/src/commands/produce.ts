@@ -1,7 +1,9 @@
 import type { Compression } from '@trimaran/protocol'
-import { withClient, Producer, type Delay, type Delivery } from '@trimaran/client'
+import { Producer, type Delay, type Delivery } from '@trimaran/client'
+import { count, CliError, exitCodes } from '@trimaran/common/tool'
 import { linesOf } from '../lines.ts'
-import { CliError, count, dim, exitCodes, printJson } from '../output.ts'
+import { dim, printJson } from '../output.ts'
+import { withClient } from '../admin/client.ts'
 
 interface ProduceOptions {
   readonly bootstrapServer: string

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostPort } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, parseBootstrap, withClient } from '@trimaran/client'
-import type { ClusterClient } from '@trimaran/client'
-import { CliError, bold, count, dim, printJson, printLine } from '../output.ts'
+import { outcomeText, parseBootstrap, type ClusterClient } from '@trimaran/client'
+import { count, CliError } from '@trimaran/common/tool'
+import { bold, dim, printJson, printLine } from '../output.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from './quorum.ts'
+import { withClient } from '../admin/client.ts'
 
 /** Voters of the metadata quorum, added and removed one at a time (KIP-853). */
 

@@ -1,8 +1,9 @@
 import type { HostPort } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, withClient } from '@trimaran/client'
-import type { ClusterClient } from '@trimaran/client'
-import { CliError, bold, dim, printJson, printLine, table } from '../output.ts'
+import { outcomeText, type ClusterClient } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { bold, dim, printJson, printLine, table } from '../output.ts'
+import { withClient } from '../admin/client.ts'
 
 export interface QuorumMember {
   readonly id: number

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import type { Metadata, TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { textOfFile } from '@trimaran/server/text-file'
-import { CliError, exitCodes } from '../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
 
 /** The target of one partition: brokers in the order of preference. The first one is to lead. */
 export interface Move {
@@ -22,29 +22,24 @@ export const planJson = (moves: readonly Move[]): string =>
 export function parseBrokers(option: string, text: string): readonly number[] {
   const brokers = text.split(',').map(part => (part.trim() === '' ? Number.NaN : Number(part)))
   if (brokers.some(id => !Number.isInteger(id) || id < 0)) {
-    throw new CliError(
-      `${option} is written 1,2,3 (broker ids); "${text}" is not.`,
-      exitCodes.usage,
-    )
+    throw new UsageError(`${option} is written 1,2,3 (broker ids); "${text}" is not.`)
   }
   const twice = brokers.find((id, at) => brokers.indexOf(id) !== at)
-  if (twice !== undefined)
-    throw new CliError(`${option} names broker ${twice} twice.`, exitCodes.usage)
+  if (twice !== undefined) throw new UsageError(`${option} names broker ${twice} twice.`)
   return brokers
 }
 
 export function readPlan(file: string): readonly Move[] {
   const bad = (why: string): CliError =>
-    new CliError(
+    new UsageError(
       `${file} is no reassignment file: ${why}. It is written ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
-      exitCodes.usage,
     )
   let text: string
   try {
     text = textOfFile(readFileSync(file))
   } catch (error) {
-    throw new CliError(`${file} cannot be read: ${(error as Error).message}`, exitCodes.usage)
+    throw new UsageError(`${file} cannot be read: ${(error as Error).message}`)
   }
   let document: unknown
   try {
@@ -114,15 +109,14 @@ export function propose(
   const unknown = brokers.find(id => !racks.has(id))
   if (unknown !== undefined) {
     const alive = [...racks.keys()].toSorted((a, b) => a - b).join(',')
-    throw new CliError(`There is no live broker ${unknown}. Alive: ${alive}.`, exitCodes.usage)
+    throw new UsageError(`There is no live broker ${unknown}. Alive: ${alive}.`)
   }
   const list = alternatingRacks(brokers, racks)
   return current.map((move, at) => {
     const factor = replicationFactor ?? move.replicas.length
     if (factor > list.length) {
-      throw new CliError(
+      throw new UsageError(
         `${nameOf(move)} is to have ${factor} replicas, and --brokers names ${list.length}.`,
-        exitCodes.usage,
       )
     }
     const others = list.length - 1

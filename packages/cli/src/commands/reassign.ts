@@ -3,20 +3,21 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import {
   outcomeText,
   RetriableError,
-  withClient,
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import { CliError, count, exitCodes, printJson, printLine, red, table } from '../output.ts'
+import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { printJson, printLine, red, table } from '../output.ts'
 import {
   currentMoves,
-  type Move,
   parseBrokers,
   planJson,
   propose,
   readPlan,
+  type Move,
 } from './reassign-plan.ts'
+import { withClient } from '../admin/client.ts'
 
 interface ReassignOptions {
   readonly bootstrapServer: string
@@ -46,7 +47,7 @@ const modes = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 export async function reassign(topics: readonly string[], options: ReassignOptions): Promise<void> {
   const [mode = 'execute', other] = modes.filter(each => options[each] === true)
   if (other !== undefined)
-    throw new CliError(`--${mode} and --${other} are two things; ask for one.`, exitCodes.usage)
+    throw new UsageError(`--${mode} and --${other} are two things; ask for one.`)
   await withClient(options, async client => {
     switch (mode) {
       case 'generate':
@@ -69,9 +70,8 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
   const [topic] = topics
   if (file !== undefined) {
     if (topic !== undefined || partition !== undefined || replicas !== undefined) {
-      throw new CliError(
+      throw new UsageError(
         '--file says which partitions go where; leave the topic, --partition and --replicas out.',
-        exitCodes.usage,
       )
     }
     return readPlan(file)
@@ -82,10 +82,9 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
     partition === undefined ||
     replicas === undefined
   ) {
-    throw new CliError(
+    throw new UsageError(
       'Say what goes where: TOPIC --partition 0 --replicas 2,3,1 for one partition, --file plan.json ' +
         'for many. --generate makes such a file.',
-      exitCodes.usage,
     )
   }
   return [{ topic, partition, replicas: parseBrokers('--replicas', replicas) }]
@@ -453,7 +452,7 @@ async function cancel(
 ): Promise<void> {
   const { file, partition } = options
   if (partition !== undefined && topics.length !== 1)
-    throw new CliError('--partition needs one topic.', exitCodes.usage)
+    throw new UsageError('--partition needs one topic.')
   const named = file === undefined ? null : new Set(readPlan(file).map(nameOf))
   const moving = [...(await listed(client, null)).values()].filter(
     each =>

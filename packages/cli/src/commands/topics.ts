@@ -1,9 +1,11 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/server/leaderless'
-import { outcomeText, withClient, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { CliError, count, exitCodes, printJson, printLine, red, table, yellow } from '../output.ts'
+import { count, CliError, UsageError, exitCodes, parseSetting } from '@trimaran/common/tool'
+import { printJson, printLine, red, table, yellow } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
+import { withClient } from '../admin/client.ts'
 
 interface CommonOptions {
   readonly bootstrapServer: string
@@ -11,16 +13,6 @@ interface CommonOptions {
 }
 
 const requestTimeoutMs = 30_000
-
-/** `key=value`, as given to `--config` and `--set`. */
-export function parseSetting(
-  option: string,
-  text: string,
-): { readonly name: string; readonly value: string } {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new CliError(`${option} wants key=value, not "${text}".`, exitCodes.usage)
-  return { name: text.slice(0, at), value: text.slice(at + 1) }
-}
 
 /** Reports the outcome of each item. The exit code tells whether some or all of them have failed. */
 export function reportOutcomes(
@@ -64,7 +56,9 @@ interface CreateOptions extends CommonOptions {
 
 export async function create(names: readonly string[], options: CreateOptions): Promise<void> {
   const assignments = parseAssignment(options)
-  const configs = options.config.map(setting => parseSetting('--config', setting))
+  const configs = options.config
+    .map(setting => parseSetting('--config', setting))
+    .map(([name, value]) => ({ name, value }))
   await withClient(options, async client => {
     const answer = await client.administer(
       apis.createTopics,
@@ -120,17 +114,15 @@ function parseAssignment(
 ): { partitionIndex: number; brokerIds: number[] }[] {
   if (options.replicaAssignment === undefined) return []
   if (options.partitions !== undefined || options.replicationFactor !== undefined) {
-    throw new CliError(
+    throw new UsageError(
       '--replica-assignment says how many partitions and replicas there are; leave the other two out.',
-      exitCodes.usage,
     )
   }
   return options.replicaAssignment.split(',').map((part, partitionIndex) => {
     const brokerIds = part.split(':').map(Number)
     if (part === '' || brokerIds.some(id => !Number.isInteger(id) || id < 0)) {
-      throw new CliError(
+      throw new UsageError(
         `--replica-assignment is written 1:2:3,2:3:1 (brokers of partition 0, of partition 1, …); "${part}" is not.`,
-        exitCodes.usage,
       )
     }
     return { partitionIndex, brokerIds }

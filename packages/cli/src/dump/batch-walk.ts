@@ -1,5 +1,5 @@
 import { plausibleHeader, positionOfBatchAfter } from '@trimaran/log/formats'
-import { BATCH_OVERHEAD, type BatchHeader, verifyBatchCrc } from '@trimaran/protocol'
+import { BATCH_OVERHEAD, verifyBatchCrc, type BatchHeader } from '@trimaran/protocol'
 import type { ReadOnlyFile } from './read-only-file.ts'
 
 export type WalkStep =

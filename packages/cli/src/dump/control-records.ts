@@ -1,4 +1,4 @@
-import { type Message, ProtocolError, Reader, type RecordCursor } from '@trimaran/protocol'
+import { ProtocolError, Reader, type Message, type RecordCursor } from '@trimaran/protocol'
 import { messageText } from './message-text.ts'
 import {
   kRaftVersionRecord,

@@ -2,9 +2,9 @@ import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { parsePartitionDirectoryName } from '@trimaran/log/formats'
-import { CliError, exitCodes } from '../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { walkBatches } from './batch-walk.ts'
-import { type DumpLogOptions, DumpRun } from './dump-run.ts'
+import { DumpRun, type DumpLogOptions } from './dump-run.ts'
 import { dumpIndex } from './index-dump.ts'
 import { attempt, ReadOnlyFile } from './read-only-file.ts'
 import { baseOffsetOf } from './script-log.ts'
@@ -114,10 +114,7 @@ async function dumpFile(path: string, run: DumpRun): Promise<void> {
     return run.isAboutIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
   }
   if (!dumpSmallFile(path, run)) {
-    throw new CliError(
-      `${path} is no file of a log: none of them has such a name.`,
-      exitCodes.usage,
-    )
+    throw new UsageError(`${path} is no file of a log: none of them has such a name.`)
   }
 }
 

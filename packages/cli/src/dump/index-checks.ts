@@ -1,6 +1,6 @@
 import { dirname, join, resolve } from 'node:path'
 import { ProtocolError, readBatchHeader, recordCursor } from '@trimaran/protocol'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { batchAt, lastOffsetOf, type StoredBatch } from './script-batches.ts'
 import { baseOffsetOf, unpackedBytesMax } from './script-log.ts'

@@ -1,4 +1,4 @@
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import type { DumpRun } from './dump-run.ts'
 import { checkedOffsetEntries, checkedTimeEntries, checkSanity } from './index-checks.ts'
 import { ReadOnlyFile } from './read-only-file.ts'

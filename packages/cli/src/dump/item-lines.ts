@@ -1,4 +1,5 @@
-import { count, dim, red } from '../output.ts'
+import { count } from '@trimaran/common/tool'
+import { dim, red } from '../output.ts'
 import type {
   BatchItem,
   DumpItem,

@@ -1,9 +1,9 @@
 import {
-  type Field,
   inVersions,
-  type Message,
   ProtocolError,
   Reader,
+  type Field,
+  type Message,
   type Struct,
 } from '@trimaran/protocol'
 import { javaDecimal } from '../java-decimal.ts'

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
-import { type QuorumItem, readQuorum } from '@trimaran/server/quorum-store/quorum-reader'
-import { CliError } from '../output.ts'
+import { readQuorum, type QuorumItem } from '@trimaran/server/quorum-store/quorum-reader'
+import { CliError } from '@trimaran/common/tool'
 import type { DumpRun } from './dump-run.ts'
 
 /** Prints the snapshot and the log of the metadata quorum, one line a record. */

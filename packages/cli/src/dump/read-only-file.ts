@@ -1,5 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 
 /** Bytes that are read ahead. A larger batch makes the window grow to its size. */
 const windowBytes = 1024 * 1024

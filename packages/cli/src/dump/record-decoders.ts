@@ -1,5 +1,5 @@
 import type { RecordCursor } from '@trimaran/protocol'
-import { CliError, exitCodes } from '../output.ts'
+import { UsageError } from '@trimaran/common/tool'
 
 /** The texts after `key:` and `payload:`. A part that is null is left out. */
 export interface RecordText {
@@ -42,5 +42,5 @@ function decoderOf(name: string | undefined): BytesDecoder {
   const decoder = decodersByClass.get(name)
   if (decoder !== undefined) return decoder
   const known = [...decodersByClass.keys()].join(', ')
-  throw new CliError(`The decoder ${name} is not known; there are ${known}.`, exitCodes.usage)
+  throw new UsageError(`The decoder ${name} is not known; there are ${known}.`)
 }

@@ -1,5 +1,5 @@
 import { int32At, verifyBatchCrc } from '@trimaran/protocol'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import type { ReadOnlyFile } from './read-only-file.ts'
 
 /** Base offset, length, leader epoch and format: what every format of a batch begins with. */

@@ -1,19 +1,19 @@
 import { basename } from 'node:path'
 import {
-  type BatchHeader,
   compressions,
   CONTROL_BIT,
   COMPRESSION_MASK,
   DELETE_HORIZON_BIT,
   ProtocolError,
   readBatchHeader,
-  type RecordCursor,
   recordCursor,
   sequenceAfter,
   TIMESTAMP_TYPE_BIT,
   TRANSACTIONAL_BIT,
+  type BatchHeader,
+  type RecordCursor,
 } from '@trimaran/protocol'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import { controlText } from './control-records.ts'
 import { OffsetPairs } from './offset-pairs.ts'
 import { ReadOnlyFile } from './read-only-file.ts'

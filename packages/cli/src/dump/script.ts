@@ -1,6 +1,6 @@
 import { basename } from 'node:path'
 import type { Writable } from 'node:stream'
-import { CliError, exitCodes, type ExitCode } from '../output.ts'
+import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
 import { classDecoder, type RecordDecoder } from './record-decoders.ts'
 import {
   dumpIndexAsKafka,

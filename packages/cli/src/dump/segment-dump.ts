@@ -1,12 +1,12 @@
 import { basename, dirname, resolve } from 'node:path'
 import { parsePartitionDirectoryName } from '@trimaran/log/formats'
 import {
-  type BatchHeader,
   ProtocolError,
-  type RecordCursor,
   recordCursor,
+  type BatchHeader,
+  type RecordCursor,
 } from '@trimaran/protocol'
-import { type WalkStep, walkBatches } from './batch-walk.ts'
+import { walkBatches, type WalkStep } from './batch-walk.ts'
 import { controlText } from './control-records.ts'
 import type { BatchItem, RecordItem } from './dump-items.ts'
 import type { DumpRun } from './dump-run.ts'

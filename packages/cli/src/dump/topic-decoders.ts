@@ -1,9 +1,9 @@
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
-  type Message,
   ProtocolError,
   Reader,
+  type Message,
   type RecordCursor,
 } from '@trimaran/protocol'
 import { messageText } from './message-text.ts'

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 
 /** Time for a command that prints a value. The slowest ones ask a cloud for the name of the machine. */
 const commandTimeoutMs = 30_000

@@ -1,6 +1,5 @@
 import { rmSync, writeFileSync } from 'node:fs'
-import { isEveryInterface } from '@trimaran/common'
-import type { HostPort } from '@trimaran/common'
+import { isEveryInterface, type HostPort } from '@trimaran/common'
 import type { StartedNode } from '@trimaran/server/run-node'
 
 /** The image's health check reads the node's address here: it is a few lines of shell and knows no settings. */

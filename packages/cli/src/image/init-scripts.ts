@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import type { Variables } from './environment.ts'
 
 /** Wurstmeister's image runs this command before each start. It may change files. */

@@ -10,7 +10,7 @@ import {
   statSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 
 export interface Owner {
   readonly uid: number

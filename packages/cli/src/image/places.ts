@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { CliError } from '../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import { sampleFiles } from '../scripts/samples.ts'
 
 /** A place where one of the usual images looks for its settings file. */

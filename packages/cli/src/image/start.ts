@@ -2,9 +2,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { ServerConfig } from '@trimaran/server/config/server-config'
-import { overridesOf } from '../commands/start.ts'
+import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { announce } from '../scripts/server/start.ts'
-import { CliError, exitCodes } from '../output.ts'
 import { fillIn, type Variables } from './environment.ts'
 import { tellHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
@@ -70,9 +69,9 @@ function readArguments(args: readonly string[]): Arguments {
       },
     })
     const configFile = values.config ?? positionals[0] ?? null
-    return { configFile, overrides: overridesOf(values.override ?? []) }
+    return { configFile, overrides: Object.fromEntries(parseOverrides(values.override ?? [])) }
   } catch (error) {
-    throw new CliError((error as Error).message, exitCodes.usage)
+    throw new UsageError((error as Error).message)
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { CliError, exitCodes } from '../output.ts'
+import { UsageError } from '@trimaran/common/tool'
 import { collect, directoryOption, examples, jsonOption, wholeNumber } from './options.ts'
 
 export function addCluster(program: Command): void {
@@ -142,7 +142,7 @@ function addRestart(cluster: Command): void {
       const { one, rollingRestart } = await import('../commands/cluster-node.ts')
       if (options.rolling === true && id === undefined) await rollingRestart(options)
       else if (options.rolling !== true && id !== undefined) await one('restart', id, options)
-      else throw new CliError('Name one node, or all of them with --rolling.', exitCodes.usage)
+      else throw new UsageError('Name one node, or all of them with --rolling.')
     })
 }
 

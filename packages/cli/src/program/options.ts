@@ -1,11 +1,11 @@
 import { Option } from 'commander'
-import { CliError, exitCodes } from '../output.ts'
 import {
   bootstrapServersOf,
   defaultDirectory,
   readPid,
   readState,
 } from '@trimaran/cluster/processes/state'
+import { UsageError } from '@trimaran/common/tool'
 
 const kafkaDefault = 'localhost:9092'
 const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
@@ -31,10 +31,7 @@ export const wholeNumber =
     const value = text.trim() === '' ? Number.NaN : Number(text)
     if (!Number.isInteger(value) || (min !== undefined && value < min)) {
       const atLeast = min === undefined ? '' : ` of at least ${min}`
-      throw new CliError(
-        `${name} must be a whole number${atLeast}, not "${text}".`,
-        exitCodes.usage,
-      )
+      throw new UsageError(`${name} must be a whole number${atLeast}, not "${text}".`)
     }
     return value
   }

@@ -2,12 +2,14 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import { textOfFile } from '@trimaran/server/text-file'
-import { withClient, type ClusterClient } from '@trimaran/client'
-import { CliError } from '../output.ts'
+import type { ClusterClient } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { messageOf } from '../output.ts'
 import { bootstrapOf } from '../program/options.ts'
 import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
 import { runningNodes } from './running-nodes.ts'
 import type { ScriptContext } from './script.ts'
+import { withClient } from '../admin/client.ts'
 
 /** The options by which the tools of all releases name the cluster. Scripts spread this into their own table. */
 export const clusterOptions: OptionTable = {
@@ -128,7 +130,7 @@ export async function untilReached(
       await client.anyBroker()
       return
     } catch (error) {
-      const { message } = error as Error
+      const message = messageOf(error)
       const mayCome = notYet.test(message) && !client.isClosed
       if (!mayCome || performance.now() >= deadlineMs) throw error
       if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)

@@ -1,4 +1,5 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { messageOf } from '../output.ts'
 
 /** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
 const exceptions: Readonly<Record<number, string>> = {
@@ -45,4 +46,4 @@ export const refusalOf = (outcome: {
 
 /** An error as Kafka's tools print it. */
 export const exceptionText = (error: unknown): string =>
-  error instanceof Refusal ? error.asException : (error as Error).message
+  error instanceof Refusal ? error.asException : messageOf(error)

@@ -1,4 +1,4 @@
-import { CliError } from '../output.ts'
+import { UsageError } from '@trimaran/common/tool'
 
 /** How often an option may stand, and whether a value follows it. */
 type Arity = 'flag' | 'one' | 'many' | 'optional'
@@ -62,7 +62,7 @@ export class ScriptOptions {
   /** For options that a command cannot do without. */
   need(name: string): string {
     const value = this.one(name)
-    if (value === undefined) throw new ScriptUsageError(`Missing required argument "[${name}]"`)
+    if (value === undefined) throw new UsageError(`Missing required argument "[${name}]"`)
     return value
   }
 
@@ -71,7 +71,7 @@ export class ScriptOptions {
     if (text === undefined) return undefined
     const value = Number(text)
     if (text.trim() !== '' && Number.isSafeInteger(value)) return value
-    throw new ScriptUsageError(`--${name} is a whole number, and "${text}" is none.`)
+    throw new UsageError(`--${name} is a whole number, and "${text}" is none.`)
   }
 
   /** An upper limit. Without the option, or with a negative number, there is none. */
@@ -93,9 +93,6 @@ export class ScriptOptions {
     return this.#values.get(name)
   }
 }
-
-/** The options are wrong. The error is followed by a hint to --help, and the exit code is 1, as with Kafka's tools. */
-export class ScriptUsageError extends CliError {}
 
 /**
  * Reads a command line as Kafka's tools do: `--topic x`, `--topic=x`, `-topic x`, and names cut short as long as they
@@ -125,7 +122,7 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
     const next = args[at]
     const isValue = next !== undefined && !looksLikeOption(table, next)
     if (!isValue && arity === 'optional') continue
-    if (!isValue) throw new ScriptUsageError(`Option ${name} requires an argument`)
+    if (!isValue) throw new UsageError(`Option ${name} requires an argument`)
     at++
     let value = next
     // `--broker-list a:9092, b:9092` comes in as two words.
@@ -151,10 +148,10 @@ function candidates(table: OptionTable, word: string): string[] {
 
 function nameOf(table: OptionTable, word: string): string {
   const [name, ...others] = candidates(table, word)
-  if (name === undefined) throw new ScriptUsageError(`${word} is not a recognized option`)
+  if (name === undefined) throw new UsageError(`${word} is not a recognized option`)
   if (others.length === 0) return name
   const all = [name, ...others].map(each => `--${each}`)
-  throw new ScriptUsageError(`--${word} may be ${all.join(', ')}`)
+  throw new UsageError(`--${word} may be ${all.join(', ')}`)
 }
 
 /** The options with what they do, as `--help` prints them. */

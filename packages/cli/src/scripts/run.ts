@@ -1,6 +1,7 @@
-import { CliError } from '../output.ts'
-import { flag, optionsHelp, parseOptions, ScriptUsageError } from './options.ts'
+import { UsageError } from '@trimaran/common/tool'
+import { flag, optionsHelp, parseOptions } from './options.ts'
 import { scripts } from './table.ts'
+import { messageOf, printStack } from '../output.ts'
 
 /** Kafka's tools end with 1 whatever went wrong. */
 const failed = 1
@@ -34,12 +35,9 @@ export async function runScript(called: string, args: readonly string[]): Promis
     }
     return (await script.run(options, { name, environment: process.env, args })) ?? 0
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
-    process.stderr.write(`${message}\n`)
-    if (error instanceof ScriptUsageError)
-      process.stderr.write(`${name}.sh --help lists the options.\n`)
-    else if (!(error instanceof CliError) && process.env['TRIMARAN_DEBUG'] !== undefined)
-      process.stderr.write(`${error instanceof Error ? error.stack : ''}\n`)
+    process.stderr.write(`${messageOf(error)}\n`)
+    if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)
+    printStack(error)
     return failed
   }
 }

@@ -1,7 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { shellWord } from '@trimaran/common'
-import { CliError, count, printLine } from '../output.ts'
+import { count, CliError } from '@trimaran/common/tool'
+import { printLine } from '../output.ts'
 import { sampleFiles } from './samples.ts'
 import { scripts } from './table.ts'
 

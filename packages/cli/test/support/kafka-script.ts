@@ -1,6 +1,5 @@
 import { vi } from 'vitest'
-import type { ClusterClient } from '@trimaran/client'
-import { Producer } from '@trimaran/client'
+import { Producer, type ClusterClient } from '@trimaran/client'
 import { runScript } from '../../src/scripts/run.ts'
 import type { Outcome } from './local-cli.ts'
 

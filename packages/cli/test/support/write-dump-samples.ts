@@ -12,10 +12,8 @@ import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock, NodeDisk } from '@trimaran/server/testing'
-import { type ApacheAnswer, formatAnswers, testdata } from './apache-dumps.ts'
 import { defaultLogConfig, LogDirectory, type LogConfig, type PartitionLog } from '@trimaran/log'
 import {
-  type BatchToEncode,
   compressions,
   encodeBatch,
   encodeConsumerAssignment,
@@ -24,10 +22,12 @@ import {
   encodeGroupMetadataValue,
   encodeOffsetCommitKey,
   encodeOffsetCommitValue,
-  type RecordToEncode,
   setInt16,
   setInt32,
+  type BatchToEncode,
+  type RecordToEncode,
 } from '@trimaran/protocol'
+import { formatAnswers, testdata, type ApacheAnswer } from './apache-dumps.ts'
 
 const samples = join(testdata, 'dump')
 const startMs = 1_767_225_600_000

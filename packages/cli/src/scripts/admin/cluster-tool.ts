@@ -1,9 +1,10 @@
-import { printLine } from '../../output.ts'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { refusalOf } from '../errors.ts'
-import { flag, hosts, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, hosts, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, widthsFor } from './columns.ts'
 import { subcommandOf } from './subcommand.ts'
@@ -32,7 +33,7 @@ export const clusterTool: Script = {
 
 async function unregister(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const brokerId = options.wholeNumber('id') ?? -1
-  if (brokerId < 0) throw new ScriptUsageError('--id is the id of a broker.')
+  if (brokerId < 0) throw new UsageError('--id is the id of a broker.')
   const outcome = await client.request(apis.unregisterBroker, { brokerId })
   if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
   printLine(`Broker ${brokerId} is no longer registered.`)

@@ -1,4 +1,5 @@
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
+import type { ScriptOptions } from '../options.ts'
 
 /** What can have settings in Kafka: the names for --entity-type, and the option that is the short form of each. */
 const shortForms = {
@@ -29,7 +30,7 @@ export function entityOf(options: ScriptOptions): Entity {
   if (asked !== undefined) {
     const type = types.find(each => each === asked)
     if (type === undefined)
-      throw new ScriptUsageError(
+      throw new UsageError(
         `Invalid entity type ${asked}, the entity type must be one of ${types.join(', ')}`,
       )
     const [name] = options.all('entity-name')
@@ -41,7 +42,7 @@ export function entityOf(options: ScriptOptions): Entity {
   }
   const byDefault = withDefaults.find(type => options.has(`${shortForms[type]}-defaults`))
   if (byDefault !== undefined) return { type: byDefault, name: '' }
-  throw new ScriptUsageError('At least one entity type must be specified')
+  throw new UsageError('At least one entity type must be specified')
 }
 
 /** `topic` of `topics`. */

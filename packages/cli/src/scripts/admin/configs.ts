@@ -1,10 +1,11 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
-import { CliError, printLine } from '../../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal, refusalOf } from '../errors.ts'
-import { flag, many, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { entityOf, singular, type Entity } from './config-entity.ts'
 
@@ -40,7 +41,7 @@ export const configs: Script = {
   },
   run: async (options, context) => {
     if (options.has('describe') === options.has('alter'))
-      throw new ScriptUsageError('Command must include exactly one action: --describe, --alter')
+      throw new UsageError('Command must include exactly one action: --describe, --alter')
     const entity = entityOf(options)
     const changes = options.has('alter') ? changesOf(options) : null
     try {
@@ -95,7 +96,7 @@ function changesOf(options: ScriptOptions): Change[] {
     ...removed.map(name => ({ name: name.trim(), value: null, configOperation: 1 })),
   ]
   if (changes.length === 0)
-    throw new ScriptUsageError(
+    throw new UsageError(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
     )
   return changes
@@ -107,7 +108,7 @@ export function settingsOf(text: string | undefined): [string, string][] {
   return text.split(/,(?=[^\]]*(?:\[|$))/).map(part => {
     const at = part.indexOf('=')
     if (at <= 0)
-      throw new ScriptUsageError(
+      throw new UsageError(
         'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
       )
     return [
@@ -124,7 +125,7 @@ export function settingsOf(text: string | undefined): [string, string][] {
 async function askedFor(client: ClusterClient, { type, name }: Entity): Promise<KafkaConnection> {
   if (type !== 'brokers' || name === undefined || name === '') return client.anyBroker()
   if (!/^\d+$/.test(name))
-    throw new ScriptUsageError(
+    throw new UsageError(
       `The entity name for brokers must be a valid integer broker id, found: ${name}`,
     )
   return client.broker(Number(name))
@@ -138,7 +139,7 @@ async function alter(
   checkSupported(entity)
   const { type, name } = entity
   if (name === undefined)
-    throw new ScriptUsageError('An entity name must be specified for every entity type')
+    throw new UsageError('An entity name must be specified for every entity type')
   const resource = { resourceType: resourceTypes[type] ?? 0, resourceName: name }
   const { responses } = await (
     await askedFor(client, entity)

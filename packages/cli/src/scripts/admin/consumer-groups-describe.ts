@@ -1,6 +1,5 @@
+import { fetchCommittedOffsets, partitionName, latest, type ClusterClient } from '@trimaran/client'
 import { printLine } from '../../output.ts'
-import type { ClusterClient } from '@trimaran/client'
-import { fetchCommittedOffsets, partitionName, latest } from '@trimaran/client'
 import type { ScriptOptions } from '../options.ts'
 import { columns, missing, widthsFor } from './columns.ts'
 import { byPartition, describedGroup, type DescribedGroup, type DescribedMember } from './groups.ts'

@@ -1,8 +1,8 @@
+import { commitOffsets, type ClusterClient, type AssignedPartition } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
-import type { ClusterClient } from '@trimaran/client'
-import { commitOffsets, type AssignedPartition } from '@trimaran/client'
 import { Refusal } from '../errors.ts'
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import type { ScriptOptions } from '../options.ts'
 import { columns, widthsFor } from './columns.ts'
 import { atMostOneOf } from './exclusive.ts'
 import { byPartition, describedGroup, partitionsNamed } from './groups.ts'
@@ -14,12 +14,12 @@ export function resetScenario(options: ScriptOptions): Scenario {
   const scenario = atMostOneOf(options, scenarios)
   if (scenario === undefined) {
     const all = scenarios.map(name => `[${name}]`).join(', ')
-    throw new ScriptUsageError(
+    throw new UsageError(
       `Option '[reset-offsets]' requires one of the following scenarios: [${all}]`,
     )
   }
   if (scenario !== 'from-file' && !options.has('topic') && !options.has('all-topics'))
-    throw new ScriptUsageError('One of the reset scopes should be defined: --all-topics, --topic.')
+    throw new UsageError('One of the reset scopes should be defined: --all-topics, --topic.')
   return scenario
 }
 

@@ -1,9 +1,10 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
-import { CliError, exitCodes, printLine } from '../../output.ts'
+import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { printLine, messageOf } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal } from '../errors.ts'
-import { flag, many, one, optional, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
@@ -69,10 +70,10 @@ export const consumerGroups: Script = {
         timeoutMs === undefined ? {} : { waitMs: timeoutMs },
       )
     } catch (error) {
-      if (error instanceof ScriptUsageError) throw error
+      if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
       // Kafka's tool ends with 0 here, and scripts that clean up count on it.
-      const why = action === 'reset-offsets' ? (error as Error).message : exceptionText(error)
+      const why = action === 'reset-offsets' ? messageOf(error) : exceptionText(error)
       printLine(`\nError: Executing consumer group command failed due to ${why}`)
       if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
         process.stderr.write(`Consumer group '${options.one('group')}' does not exist.\n`)
@@ -93,9 +94,7 @@ function checked(options: ScriptOptions): Action {
     !options.has('group') &&
     !options.has('all-groups')
   ) {
-    throw new ScriptUsageError(
-      `Option [${action}] takes one of these options: [all-groups], [group]`,
-    )
+    throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
   }
   if (action === 'reset-offsets') resetScenario(options)
   return action
@@ -132,7 +131,7 @@ export function regexVerdict(text: string): string {
     new RegExp(text)
     return `${title} valid.`
   } catch (error) {
-    return `${title} invalid: ${(error as Error).message}.`
+    return `${title} invalid: ${messageOf(error)}.`
   }
 }
 
@@ -146,7 +145,7 @@ function filterOf(options: ScriptOptions, name: string, known: string): readonly
   return text.split(',').map(word => {
     const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())
     if (found !== undefined) return found
-    throw new ScriptUsageError(
+    throw new UsageError(
       `Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(',', ', ')}`,
     )
   })

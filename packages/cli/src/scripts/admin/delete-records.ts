@@ -1,7 +1,11 @@
-import { printLine } from '../../output.ts'
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
-import { partitionName, type AssignedPartition, byLeader } from '@trimaran/client'
+import {
+  partitionName,
+  byLeader,
+  type ClusterClient,
+  type AssignedPartition,
+} from '@trimaran/client'
+import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, Refusal } from '../errors.ts'
 import { one } from '../options.ts'

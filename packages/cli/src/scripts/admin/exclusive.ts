@@ -1,4 +1,5 @@
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
+import type { ScriptOptions } from '../options.ts'
 
 /** The one action of `names` that was asked for. */
 export function oneActionOf<const T extends string>(
@@ -8,7 +9,7 @@ export function oneActionOf<const T extends string>(
   const [action, other] = names.filter(name => options.has(name))
   if (action !== undefined && other === undefined) return action
   const all = names.map(name => `--${name}`).join(', ')
-  throw new ScriptUsageError(`Command must include exactly one action: ${all}`)
+  throw new UsageError(`Command must include exactly one action: ${all}`)
 }
 
 /** Returns the one option of `names` that is given, if any. They exclude each other. */
@@ -18,6 +19,6 @@ export function atMostOneOf<const T extends string>(
 ): T | undefined {
   const [first, second] = names.filter(name => options.has(name))
   if (second !== undefined)
-    throw new ScriptUsageError(`Option "[${first}]" can't be used with option "[${second}]"`)
+    throw new UsageError(`Option "[${first}]" can't be used with option "[${second}]"`)
   return first
 }

@@ -1,6 +1,7 @@
 import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
-import { CliError, printLine } from '../../output.ts'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, many, one } from '../options.ts'
 import type { Script } from '../script.ts'

@@ -1,6 +1,11 @@
-import type { ClusterClient, TopicMetadata, AssignedPartition } from '@trimaran/client'
-import { partitionName } from '@trimaran/client'
-import { CliError, printLine } from '../../output.ts'
+import {
+  partitionName,
+  type ClusterClient,
+  type TopicMetadata,
+  type AssignedPartition,
+} from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'

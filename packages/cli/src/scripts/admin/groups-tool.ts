@@ -1,6 +1,7 @@
+import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
 import { listedGroups, type ListedGroup } from './groups.ts'
@@ -19,7 +20,7 @@ export const groupsTool: Script = {
   },
   run: async (options, context) => {
     if (!options.has('list'))
-      throw new ScriptUsageError('Command must include exactly one action: --list')
+      throw new UsageError('Command must include exactly one action: --list')
     await withCluster(options, context, async client => {
       const groups = (await listedGroups(client)).filter(group => isWanted(group, options))
       // Kafka's tool makes every column as wide as the longest name, and its rows one longer than the head.

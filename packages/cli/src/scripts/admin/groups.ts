@@ -5,10 +5,14 @@ import {
   errorCodes,
   errorInfo,
 } from '@trimaran/protocol'
-import { RetriableError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
-import type { AssignedPartition } from '@trimaran/client'
+import {
+  RetriableError,
+  type ClusterClient,
+  type TopicMetadata,
+  type AssignedPartition,
+} from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
 import { Refusal, refusalOf } from '../errors.ts'
-import { ScriptUsageError } from '../options.ts'
 
 /** A group as its coordinator lists it. */
 export interface ListedGroup {
@@ -133,7 +137,7 @@ export async function partitionsNamed(
     return partitions.split(',').map(each => {
       const partition = /^\s*\d+\s*$/.test(each) ? Number(each) : -1
       if (partition < 0)
-        throw new ScriptUsageError(`Invalid partition '${each}' specified in topic arg '${text}'`)
+        throw new UsageError(`Invalid partition '${each}' specified in topic arg '${text}'`)
       return { topic, partition }
     })
   }

@@ -1,10 +1,11 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import { CliError, printLine } from '../../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { Refusal, refusalOf } from '../errors.ts'
-import { flag, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf } from './exclusive.ts'
 import { byTopic, partitionsIn } from './partition-file.ts'
@@ -29,7 +30,7 @@ export const leaderElection: Script = {
     const text = options.need('election-type')
     const type = electionTypes.find(each => each === text.toUpperCase())
     if (type === undefined)
-      throw new ScriptUsageError(
+      throw new UsageError(
         `Cannot parse argument '${text}' of option election-type: it is preferred or unclean`,
       )
     const partitions = wantedPartitions(options)
@@ -69,11 +70,11 @@ export const preferredReplicaElection: Script = {
 function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
   const scope = atMostOneOf(options, ['topic', 'all-topic-partitions', 'path-to-json-file'])
   if (scope === undefined)
-    throw new ScriptUsageError(
+    throw new UsageError(
       'One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file',
     )
   if ((scope === 'topic') !== options.has('partition'))
-    throw new ScriptUsageError('Missing required option(s): topic and partition go together')
+    throw new UsageError('Missing required option(s): topic and partition go together')
   if (scope === 'all-topic-partitions') return null
   if (scope === 'path-to-json-file') return partitionsIn(options.need(scope))
   return [{ topic: options.need('topic'), partition: options.wholeNumber('partition') ?? 0 }]

@@ -1,10 +1,10 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
-import { partitionName } from '@trimaran/client'
-import { CliError, printLine } from '../../output.ts'
+import { partitionName, type ClusterClient } from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { Refusal } from '../errors.ts'
-import { flag, one, ScriptUsageError } from '../options.ts'
+import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { byPartition } from './groups.ts'
 
@@ -18,8 +18,7 @@ export const logDirs: Script = {
     'broker-list': one('Only these brokers: 1,2.'),
   },
   run: async (options, context) => {
-    if (!options.has('describe'))
-      throw new ScriptUsageError('Missing required argument "[describe]"')
+    if (!options.has('describe')) throw new UsageError('Missing required argument "[describe]"')
     const topics = options.list('topic-list')
     await withCluster(options, context, async client => {
       const ids = await brokersOf(client, options.list('broker-list').map(Number))

@@ -1,6 +1,5 @@
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
-import { partitionName, type AssignedPartition } from '@trimaran/client'
+import { partitionName, type ClusterClient, type AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { checkOutcome } from './groups.ts'
 

@@ -1,9 +1,10 @@
-import { printLine } from '../../output.ts'
 import { zeroUuid } from '@trimaran/common'
 import type { ClusterClient } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '../../commands/quorum.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { flag, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { subcommandOf } from './subcommand.ts'
 
@@ -40,15 +41,13 @@ export const metadataQuorum: Script = {
 function checkDescribe(options: ScriptOptions): void {
   const [status, replication] = [options.has('status'), options.has('replication')]
   if (status === replication)
-    throw new ScriptUsageError(
+    throw new UsageError(
       status
         ? 'Only one of --status or --replication should be specified with describe sub-command'
         : 'One of --status or --replication must be specified with describe sub-command',
     )
   if (status && options.has('human-readable'))
-    throw new ScriptUsageError(
-      'The option --human-readable is only supported along with --replication',
-    )
+    throw new UsageError('The option --human-readable is only supported along with --replication')
 }
 
 async function tellStatus(client: ClusterClient, quorum: Quorum): Promise<void> {

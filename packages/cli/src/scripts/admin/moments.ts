@@ -1,4 +1,4 @@
-import { ScriptUsageError } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
 
 /** `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */
 export function momentMs(text: string): number {
@@ -8,7 +8,7 @@ export function momentMs(text: string): number {
   const [, time = '', zone = 'Z'] = match ?? []
   const timestampMs = Date.parse(time + (/^.\d\d$/.test(zone) ? `${zone}:00` : zone))
   if (match !== null && !Number.isNaN(timestampMs)) return timestampMs
-  throw new ScriptUsageError(
+  throw new UsageError(
     `"${text}" is no time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
   )
 }
@@ -24,7 +24,7 @@ const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]
 export function durationMs(text: string): number {
   const [, sign, ...parts] = durationPattern.exec(text) ?? []
   if (!parts.some(part => part !== undefined))
-    throw new ScriptUsageError(`"${text}" is no duration; it is written PnDTnHnMnS, as in PT2H.`)
+    throw new UsageError(`"${text}" is no duration; it is written PnDTnHnMnS, as in PT2H.`)
   const sum = parts.reduce((total, part, at) => total + Number(part ?? 0) * (unitsMs[at] ?? 0), 0)
   return sign === '-' ? -sum : sum
 }

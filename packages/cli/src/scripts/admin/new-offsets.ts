@@ -1,14 +1,15 @@
-import { printLine } from '../../output.ts'
-import type { ClusterClient } from '@trimaran/client'
 import {
   fetchCommitted,
   partitionName,
-  type AssignedPartition,
   earliest,
   latest,
+  type ClusterClient,
+  type AssignedPartition,
 } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { readText } from '../cluster.ts'
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import type { ScriptOptions } from '../options.ts'
 import { everyLogOffset } from './log-offsets.ts'
 import { durationMs, momentMs } from './moments.ts'
 
@@ -116,7 +117,7 @@ function shifted(
     const name = partitionName(topic, partition)
     const offset = committed.get(name)
     if (offset === undefined)
-      throw new ScriptUsageError(
+      throw new UsageError(
         `Cannot shift offset for partition ${name} since there is no current committed offset`,
       )
     return { topic, partition, offset: offset + by }
@@ -168,7 +169,7 @@ function planFor({ groupId, options }: Reset): NewOffset[] {
     const group = fields.length === 4 ? fields.shift() : groupId
     const [topic = '', partition = '', offset = ''] = fields
     if (fields.length !== 3 || !/^\d+$/.test(partition) || !/^\d+$/.test(offset))
-      throw new ScriptUsageError(`${file}: "${line}" is not topic,partition,offset.`)
+      throw new UsageError(`${file}: "${line}" is not topic,partition,offset.`)
     return group === groupId
       ? [{ topic, partition: Number(partition), offset: Number(offset) }]
       : []

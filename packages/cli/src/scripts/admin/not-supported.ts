@@ -1,6 +1,7 @@
 import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
-import { CliError, printLine } from '../../output.ts'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'

@@ -1,6 +1,5 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
-import type { ClusterClient } from '@trimaran/client'
-import { partitionName } from '@trimaran/client'
+import { partitionName, type ClusterClient } from '@trimaran/client'
 import { refusalOf } from '../errors.ts'
 
 /** What a Metadata response does not tell about a partition. */

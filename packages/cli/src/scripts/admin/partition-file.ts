@@ -1,6 +1,5 @@
-import type { AssignedPartition } from '@trimaran/client'
-import { partitionName } from '@trimaran/client'
-import { CliError } from '../../output.ts'
+import { partitionName, type AssignedPartition } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
 
 /** Reads `{"partitions":[{"topic":"orders","partition":0,…}]}`, with whole numbers under the names of `fields`. */

@@ -1,9 +1,10 @@
 import type { ClusterClient } from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { describedQuorum } from '../../commands/quorum.ts'
 import { addVoter, removeVoter } from '../../commands/quorum-voters.ts'
-import { CliError, printLine } from '../../output.ts'
+import { printLine } from '../../output.ts'
 import { clientSettings } from '../cluster.ts'
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import type { ScriptOptions } from '../options.ts'
 
 const requestTimeoutMs = 30_000
 
@@ -16,7 +17,7 @@ export async function changeVoters(
   const isDryRun = options.has('dry-run')
   if (command === 'add-controller') return add(client, newVoterId(options), isDryRun)
   const id = options.wholeNumber('controller-id')
-  if (id === undefined) throw new ScriptUsageError('argument --controller-id/-i is required')
+  if (id === undefined) throw new UsageError('argument --controller-id/-i is required')
   const { voters } = await describedQuorum(client)
   const directoryId =
     options.one('controller-directory-id') ?? voters.find(each => each.id === id)?.directoryId
@@ -33,7 +34,7 @@ function newVoterId(options: ScriptOptions): number {
   const text = options.one('controller-id') ?? clientSettings(file).get('node.id')
   const id = text === undefined ? Number.NaN : Number(text)
   if (Number.isInteger(id)) return id
-  throw new ScriptUsageError(
+  throw new UsageError(
     'You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.',
   )
 }

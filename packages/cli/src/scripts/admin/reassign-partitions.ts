@@ -1,6 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
 import { alter, listed } from '../../commands/reassign.ts'
 import {
   currentMoves,
@@ -9,10 +10,10 @@ import {
   readPlan,
   type Move,
 } from '../../commands/reassign-plan.ts'
-import { CliError, printLine } from '../../output.ts'
+import { printLine, messageOf } from '../../output.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { Refusal } from '../errors.ts'
-import { flag, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { oneActionOf } from './exclusive.ts'
 import { byPartition, knownTopic } from './groups.ts'
@@ -60,9 +61,8 @@ export const reassignPartitions: Script = {
       await withCluster(options, context, client => carryOut(action, client, options))
       return 0
     } catch (error) {
-      if (error instanceof ScriptUsageError) throw error
       // Kafka's tool prints errors to stdout, where scripts look for them.
-      printLine(`Error: ${(error as Error).message}`)
+      printLine(`Error: ${messageOf(error)}`)
       return 1
     }
   },

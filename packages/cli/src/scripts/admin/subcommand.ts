@@ -1,4 +1,5 @@
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
+import type { ScriptOptions } from '../options.ts'
 
 /** Reads the command of tools that take it as a word, as in `kafka-cluster.sh cluster-id`, not as an option. */
 export function subcommandOf<const T extends string>(
@@ -8,8 +9,8 @@ export function subcommandOf<const T extends string>(
   const [word, ...others] = options.rest
   const name = names.find(each => each === word)
   const choice = `choose from ${names.map(each => `'${each}'`).join(', ')}`
-  if (word === undefined) throw new ScriptUsageError(`too few arguments: ${choice}`)
-  if (name === undefined) throw new ScriptUsageError(`invalid choice: '${word}' (${choice})`)
-  if (others.length > 0) throw new ScriptUsageError(`unrecognized arguments: '${others.join(' ')}'`)
+  if (word === undefined) throw new UsageError(`too few arguments: ${choice}`)
+  if (name === undefined) throw new UsageError(`invalid choice: '${word}' (${choice})`)
+  if (others.length > 0) throw new UsageError(`unrecognized arguments: '${others.join(' ')}'`)
   return name
 }

@@ -1,7 +1,6 @@
 import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import type { ClusterClient, TopicMetadata } from '@trimaran/client'
-import { partitionName } from '@trimaran/client'
+import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { refusalOf } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { inJavaOrder } from './java-order.ts'

@@ -1,14 +1,16 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
+import { UsageError } from '@trimaran/common/tool'
 import { parseAssignment } from './assignment.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, refusalOf } from '../errors.ts'
-import { flag, many, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf, oneActionOf } from './exclusive.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { describeTopics, hasFilter } from './topics-describe.ts'
+import { messageOf } from '../../output.ts'
 
 const requestTimeoutMs = 30_000
 const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const
@@ -49,8 +51,8 @@ export const topics: Script = {
       await withCluster(options, context, client => carryOut(action, client, options))
       return 0
     } catch (error) {
-      if (error instanceof ScriptUsageError) throw error
-      const { message } = error as Error
+      if (error instanceof UsageError) throw error
+      const message = messageOf(error)
       process.stdout.write(`Error while executing topic command : ${message}\n`)
       process.stderr.write(`ERROR ${exceptionText(error)}\n`)
       return 1
@@ -143,7 +145,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
 function countOf(options: ScriptOptions, name: string): number | undefined {
   const count = options.wholeNumber(name)
   if (count !== undefined && count < 1)
-    throw new ScriptUsageError(`--${name} must be greater than 0, and ${count} is not.`)
+    throw new UsageError(`--${name} must be greater than 0, and ${count} is not.`)
   return count
 }
 
@@ -168,7 +170,7 @@ async function alter(
   ]
   const count = countOf(options, 'partitions')
   if (count === undefined && changes.length === 0)
-    throw new ScriptUsageError('Missing required argument "[partitions]"')
+    throw new UsageError('Missing required argument "[partitions]"')
   if (changes.length > 0) {
     const { responses } = await client.request(apis.incrementalAlterConfigs, {
       resources: found.map(({ name }) => ({

@@ -4,11 +4,12 @@ import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource, type RecordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
-import { logLine, messageOf } from './log.ts'
+import { logLine } from './log.ts'
 import { pollPatiently } from './patience.ts'
 import { RecordPrinter } from './record-printer.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
+import { messageOf } from '../../output.ts'
 
 const files = ['consumer.config', 'command-config'] as const
 const lines = ['consumer-property', 'command-property'] as const

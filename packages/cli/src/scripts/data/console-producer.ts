@@ -1,8 +1,8 @@
-import { ClusterClient } from '@trimaran/client'
+import { ClusterClient, type Delivery } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
 import { linesOf } from '../../lines.ts'
-import type { Delivery } from '@trimaran/client'
 import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
-import { flag, many, one, optional, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
 import { logLine } from './log.ts'
@@ -109,7 +109,7 @@ function producerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
 function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
   const className = options.one('line-reader')
   if (className !== undefined && !/(^|[.$])LineMessageReader$/.test(className)) {
-    throw new ScriptUsageError(
+    throw new UsageError(
       `The line reader ${className} is a class of Java, which cannot be loaded here; there is only LineMessageReader.`,
     )
   }

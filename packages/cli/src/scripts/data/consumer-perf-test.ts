@@ -1,7 +1,8 @@
 import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
+import { UsageError } from '@trimaran/common/tool'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
-import { flag, many, one, optional, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
 import { settingsOf, wholeSetting } from './settings.ts'
@@ -38,8 +39,7 @@ export const consumerPerfTest: Script = {
   run: async (options, context) => {
     const bootstrapServers = bootstrapServersFor(options, context)
     const numRecords = options.wholeNumber('num-records') ?? options.wholeNumber('messages')
-    if (numRecords === undefined)
-      throw new ScriptUsageError('Missing required argument "[num-records]"')
+    if (numRecords === undefined) throw new UsageError('Missing required argument "[num-records]"')
     const topics = await topicsOf(bootstrapServers, options)
     if (!options.has('hide-header')) printHeader(options)
     const stop = stopSignal()

@@ -1,14 +1,16 @@
-import type { ClientOptions, ClusterClient } from '@trimaran/client'
 import {
   PartitionReader,
   earliest,
   latest,
   listOffsets,
+  type ClientOptions,
+  type ClusterClient,
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
+import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
 import { isTrue, wholeSetting } from './settings.ts'
 import { withShownGroup } from './shown-group.ts'
@@ -36,13 +38,13 @@ export function recordSource(
   const groupId = groupOf(options, settings)
   const partition = options.wholeNumber('partition')
   if (partition === undefined && options.has('offset'))
-    throw new ScriptUsageError('The partition is required when offset is specified.')
+    throw new UsageError('The partition is required when offset is specified.')
   const findTopics = topicsOf(client, options, settings)
   const readCommitted =
     (options.one('isolation-level') ?? settings.get('isolation.level')) === 'read_committed'
   if (partition !== undefined) {
     if (groupId !== null)
-      throw new ScriptUsageError('Options group and partition cannot be specified together.')
+      throw new UsageError('Options group and partition cannot be specified together.')
     const start = startOf(options)
     return new OnePartition(client, {
       topic: options.need('topic'),
@@ -86,7 +88,7 @@ function topicsOf(
     options.one('whitelist') ??
     (except === undefined ? undefined : `(?!(?:${except})$).*`)
   if ((topic === undefined) === (expression === undefined))
-    throw new ScriptUsageError('Exactly one of --include/--topic is required.')
+    throw new UsageError('Exactly one of --include/--topic is required.')
   if (topic !== undefined) return namedTopics(client, [topic])
   const withInternal = settings.get('exclude.internal.topics')?.trim() === 'false'
   return matchingTopics(client, expression ?? '', withInternal)
@@ -97,7 +99,7 @@ function groupOf(options: ScriptOptions, settings: Settings): string | null {
   const typed = options.one('group')
   const configured = settings.get('group.id')
   if (typed !== undefined && configured !== undefined && typed !== configured) {
-    throw new ScriptUsageError(
+    throw new UsageError(
       `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${typed}', '${configured}'`,
     )
   }
@@ -108,7 +110,7 @@ function resetOf(options: ScriptOptions, settings: Settings): typeof earliest | 
   const reset = settings.get('auto.offset.reset')?.trim()
   const fromBeginning = options.has('from-beginning')
   if (fromBeginning && reset !== undefined && reset !== 'earliest') {
-    throw new ScriptUsageError(
+    throw new UsageError(
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     )
   }
@@ -118,12 +120,12 @@ function resetOf(options: ScriptOptions, settings: Settings): typeof earliest | 
 function startOf(options: ScriptOptions): number {
   const text = options.one('offset')
   if (text !== undefined && options.has('from-beginning'))
-    throw new ScriptUsageError('Options from-beginning and offset cannot be specified together.')
+    throw new UsageError('Options from-beginning and offset cannot be specified together.')
   const word = text?.toLowerCase() ?? (options.has('from-beginning') ? 'earliest' : 'latest')
   if (word === 'earliest') return earliest
   if (word === 'latest') return latest
   if (/^\d{1,15}$/.test(word)) return Number(word)
-  throw new ScriptUsageError(
+  throw new UsageError(
     `The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`,
   )
 }
@@ -162,9 +164,7 @@ class OnePartition implements RecordSource {
     const { topic, partition, start } = this.#wanted
     const { partitions } = await this.#client.topic(topic, true)
     if (!partitions.some(({ partitionIndex }) => partitionIndex === partition))
-      throw new ScriptUsageError(
-        `${topic} has ${partitions.length} partitions, and no ${partition}.`,
-      )
+      throw new UsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`)
     const nextOffset =
       start >= 0
         ? start

@@ -1,8 +1,9 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
 import { clientSettings, clusterOptions, tidyHosts, untilReached } from '../cluster.ts'
 import { refusalOf } from '../errors.ts'
-import { one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
@@ -83,13 +84,13 @@ function argumentsOf(options: ScriptOptions): Arguments {
   const values = names.map((name, at) => options.one(name) ?? rest[at])
   const missing = names.filter((_, at) => values[at] === undefined)
   if (missing.length > 0 || rest.length > names.length + 1) {
-    throw new ScriptUsageError(
+    throw new UsageError(
       'USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file',
     )
   }
   const found = Object.fromEntries(names.map((name, at) => [name, values[at] ?? '']))
   if (!['1', 'all'].includes(found['producer-acks'] ?? '')) {
-    throw new ScriptUsageError(
+    throw new UsageError(
       'Latency testing requires synchronous acknowledgement. Please use 1 or all',
     )
   }

@@ -1,4 +1,4 @@
-import { ScriptUsageError } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
 import { logLine } from './log.ts'
 import { messageFormatter, timestampText, type Formatter } from './message-formatter.ts'
 
@@ -39,13 +39,13 @@ const formatters: Readonly<Record<string, (settings: Settings) => Promise<Format
 const internal = (): Promise<typeof import('./internal-formatters.ts')> =>
   import('./internal-formatters.ts')
 
-/** @throws ScriptUsageError for a class that is none of Kafka's */
+/** @throws UsageError for a class that is none of Kafka's */
 export async function formatterFor(className: string, settings: Settings): Promise<Formatter> {
   // Tutorials protect the dollar sign with a backslash, also where the shell leaves it in place.
   const name = className.replaceAll('\\', '').split('.').at(-1) ?? ''
   const make = Object.hasOwn(formatters, name) ? formatters[name] : undefined
   if (make !== undefined) return make(settings)
-  throw new ScriptUsageError(
+  throw new UsageError(
     `There is no formatter ${className} here, and classes of Java cannot be loaded. There are: ${Object.keys(formatters).join(', ')}.`,
   )
 }

@@ -1,5 +1,5 @@
-import type { ScriptOptions } from '../options.ts'
 import type { Progress } from '@trimaran/perf'
+import type { ScriptOptions } from '../options.ts'
 import type { StopSignal } from '../../stop-signal.ts'
 
 const reportingIntervalMs = 5000

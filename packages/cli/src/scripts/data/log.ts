@@ -9,6 +9,3 @@ export function timeText(): string {
 export function logLine(level: 'INFO' | 'WARN' | 'ERROR', text: string): void {
   process.stderr.write(`[${timeText()}] ${level} ${text}\n`)
 }
-
-export const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error)

@@ -1,7 +1,8 @@
 import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
+import { UsageError } from '@trimaran/common/tool'
 import { tidyHosts, untilReached } from '../cluster.ts'
-import { flag, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tellGone } from './consumer-source.ts'
 import { logLine } from './log.ts'
@@ -33,7 +34,7 @@ export const mirrorMaker: Script = {
   run: async options => {
     for (const name of ['message.handler', 'consumer.rebalance.listener']) {
       if (options.has(name))
-        throw new ScriptUsageError(`--${name} names a class of Java, which cannot be loaded here.`)
+        throw new UsageError(`--${name} names a class of Java, which cannot be loaded here.`)
     }
     const from = settingsOf(options, { files: ['consumer.config'], lines: [] })
     const to = settingsOf(options, { files: ['producer.config'], lines: [] })
@@ -65,14 +66,14 @@ export const mirrorMaker: Script = {
 function includedBy(options: ScriptOptions): string {
   const expression = options.one('include') ?? options.one('whitelist')
   if (expression === undefined)
-    throw new ScriptUsageError('--include names the topics to copy; .* is all of them.')
+    throw new UsageError('--include names the topics to copy; .* is all of them.')
   return expression
 }
 
 function clientOf(settings: ReadonlyMap<string, string>, option: string): ClusterClient {
   const servers = settings.get('bootstrap.servers')
   if (servers === undefined)
-    throw new ScriptUsageError(`--${option} is a file that has to say bootstrap.servers.`)
+    throw new UsageError(`--${option} is a file that has to say bootstrap.servers.`)
   return new ClusterClient({
     bootstrapServers: tidyHosts(servers),
     clientId: settings.get('client.id') ?? 'mirror-maker',
@@ -84,7 +85,7 @@ function clientOf(settings: ReadonlyMap<string, string>, option: string): Cluste
 async function refuseItself(source: ClusterClient, target: ClusterClient): Promise<void> {
   const [from, to] = await Promise.all([source.metadata([]), target.metadata([])])
   if (from.clusterId !== null && from.clusterId === to.clusterId)
-    throw new ScriptUsageError(`Source and target are the same cluster, ${from.clusterId}.`)
+    throw new UsageError(`Source and target are the same cluster, ${from.clusterId}.`)
 }
 
 async function copyAll(

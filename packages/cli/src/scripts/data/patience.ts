@@ -1,6 +1,7 @@
 import { RetriableError, ConnectionError } from '@trimaran/client'
-import { CliError, exitCodes } from '../../output.ts'
-import { logLine, messageOf } from './log.ts'
+import { CliError, exitCodes } from '@trimaran/common/tool'
+import { messageOf } from '../../output.ts'
+import { logLine } from './log.ts'
 import type { StopSignal } from '../../stop-signal.ts'
 
 /** True if the cluster may be there again in a moment. */

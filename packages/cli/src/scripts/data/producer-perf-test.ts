@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
-import { isProducerProperty, producerProperties } from '../../commands/perf-properties.ts'
 import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
+import { UsageError } from '@trimaran/common/tool'
+import { isProducerProperty, producerProperties } from '../../commands/perf-properties.ts'
 import {
   bootstrapServersFor,
   clusterOptions,
@@ -11,7 +12,7 @@ import {
   tidyHosts,
   untilReached,
 } from '../cluster.ts'
-import { flag, many, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
 import { logLine } from './log.ts'
@@ -50,7 +51,7 @@ export const producerPerfTest: Script = {
     const warmUp = options.wholeNumber('warmup-records') ?? 0
     const numRecords = (load.numRecords ?? 0) - warmUp
     if (numRecords <= 0)
-      throw new ScriptUsageError('--num-records must be greater than 0 and than --warmup-records.')
+      throw new UsageError('--num-records must be greater than 0 and than --warmup-records.')
     try {
       if (warmUp > 0) {
         process.stdout.write(`Warmup first ${warmUp} records.\n`)
@@ -83,11 +84,11 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
   // `--producer-props acks=1 linger.ms=5` has several values, and the parser takes only the first one for the option.
   for (const text of options.rest) {
     const at = text.indexOf('=')
-    if (at <= 0) throw new ScriptUsageError(`unrecognized arguments: '${text}'`)
+    if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, at), text.slice(at + 1))
   }
   if (options.has('transactional-id') || settings.has('transactional.id'))
-    throw new ScriptUsageError('Transactions are not supported here.')
+    throw new UsageError('Transactions are not supported here.')
   const bootstrap = settings.get('bootstrap.servers')
   const isNamed = options.has('bootstrap-server') || options.has('broker-list')
   const ignored = [...settings.keys()].filter(key => !isProducerProperty(key))
@@ -127,7 +128,7 @@ function payloadOf(options: ScriptOptions): Payload {
   const file = options.one('payload-file')
   const ways = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
   if (ways.filter(way => way !== undefined).length !== 1) {
-    throw new ScriptUsageError(
+    throw new UsageError(
       'Exactly one of --record-size, --payload-file and --payload-monotonic is needed.',
     )
   }

@@ -1,6 +1,6 @@
 import { compressions, type Compression } from '@trimaran/protocol'
 import type { ProducerOptions } from '@trimaran/client'
-import { ScriptUsageError } from '../options.ts'
+import { UsageError } from '@trimaran/common/tool'
 import { wholeSetting } from './settings.ts'
 
 const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
@@ -8,15 +8,13 @@ const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
 export function acksOf(text: string): -1 | 0 | 1 {
   const name = text.trim().toLowerCase()
   if (Object.hasOwn(acksByName, name)) return acksByName[name as keyof typeof acksByName]
-  throw new ScriptUsageError(`acks is all, -1, 0 or 1, and not "${text}".`)
+  throw new UsageError(`acks is all, -1, 0 or 1, and not "${text}".`)
 }
 
 export function compressionOf(text: string): Compression {
   const found = compressions.find(name => name === text.trim().toLowerCase())
   if (found !== undefined) return found
-  throw new ScriptUsageError(
-    `Unknown compression name: ${text}; there are ${compressions.join(', ')}.`,
-  )
+  throw new UsageError(`Unknown compression name: ${text}; there are ${compressions.join(', ')}.`)
 }
 
 /** Translates Kafka's producer settings for our client. Those that only tune the Java client have no effect. */

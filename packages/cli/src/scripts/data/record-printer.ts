@@ -1,8 +1,8 @@
 import { fstatSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConsumedRecord } from '@trimaran/client'
-import { writeOut } from '../../output.ts'
-import { logLine, messageOf } from './log.ts'
+import { writeOut, messageOf } from '../../output.ts'
+import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 
 /** A pipe holds this many unread bytes. */

@@ -1,9 +1,8 @@
-import type { ClusterClient } from '@trimaran/client'
-import { Producer, type Delivery, type OutgoingRecord } from '@trimaran/client'
+import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import { untilReached } from '../cluster.ts'
-import { messageOf } from './log.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { wholeSetting } from './settings.ts'
+import { messageOf } from '../../output.ts'
 
 /** How long a producer waits for its topic; a minute by default, as in Kafka. */
 export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>

@@ -1,13 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
-import type { ClusterClient, TopicMetadata } from '@trimaran/client'
-import { partitionName, latest, listOffsets } from '@trimaran/client'
+import {
+  partitionName,
+  latest,
+  listOffsets,
+  type ClusterClient,
+  type TopicMetadata,
+} from '@trimaran/client'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { logLine, messageOf, timeText } from './log.ts'
+import { logLine, timeText } from './log.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
 import { matchingTopics } from './topic-search.ts'
+import { messageOf } from '../../output.ts'
 
 /** With this replica id, a broker answers whether or not it leads. */
 const debuggingReplicaId = -2

@@ -1,4 +1,4 @@
-import { CliError } from '../../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import type { Script } from '../script.ts'
 
 /** The tools of share groups (KIP-932). Refusing them needs none of their options. */

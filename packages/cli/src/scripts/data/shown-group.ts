@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   ClusterClient,
+  GroupMember,
   type ClientOptions,
   type TopicMetadata,
-  GroupMember,
 } from '@trimaran/client'
 import type { RecordSource } from './consumer-source.ts'
 

@@ -1,6 +1,7 @@
 import { earliest, latest, listOffsets, PartitionReader } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, many, one, ScriptUsageError } from '../options.ts'
+import { flag, many, one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { tellGone } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -36,7 +37,7 @@ export const simpleConsumerShell: Script = {
     let left = options.limit('max-messages')
     return withCluster(options, context, async client => {
       const start = options.wholeNumber('offset') ?? earliest
-      if (start < earliest) throw new ScriptUsageError(`${start} is no offset.`)
+      if (start < earliest) throw new UsageError(`${start} is no offset.`)
       const nextOffset =
         start >= 0
           ? start

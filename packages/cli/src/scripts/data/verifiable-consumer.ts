@@ -1,9 +1,9 @@
 import {
   ClusterClient,
   partitionName,
-  type AssignedPartition,
   earliest,
   latest,
+  type AssignedPartition,
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'

@@ -1,6 +1,5 @@
 import { setImmediate as yieldToOthers, setTimeout as sleep } from 'node:timers/promises'
-import { ClusterClient } from '@trimaran/client'
-import type { Delivery } from '@trimaran/client'
+import { ClusterClient, type Delivery } from '@trimaran/client'
 import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
 import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'

@@ -1,4 +1,4 @@
-import { CliError } from '../../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import { dumpLogScript } from '../../dump/index.ts'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'

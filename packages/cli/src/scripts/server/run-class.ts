@@ -1,4 +1,4 @@
-import { CliError } from '../../output.ts'
+import { CliError } from '@trimaran/common/tool'
 import type { Script } from '../script.ts'
 
 /** The scripts by class name. The packages changed from release to release, the class names hardly did. */

@@ -5,16 +5,17 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isEveryInterface } from '@trimaran/common'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { StartedNode } from '@trimaran/server/run-node'
-import { RetriableError, withClient } from '@trimaran/client'
+import { RetriableError } from '@trimaran/client'
 import { shellEnvironment } from '@trimaran/cluster/processes/shell-environment'
 import { mallocSettings } from '@trimaran/cluster/processes/processes'
-import { CliError } from '../../output.ts'
+import { CliError, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
-import { flag, many, one, ScriptUsageError } from '../options.ts'
+import { flag, many, one } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { formatArgumentsOf } from './format-arguments.ts'
 import { growQuorum, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
+import { withClient } from '../../admin/client.ts'
 
 /** How long the command waits for a daemon. A node with a large log needs longer, and goes on starting without it. */
 const startedWithinMs = 10_000
@@ -35,12 +36,12 @@ export const serverStart: Script = {
   run: async (options, context) => {
     const [file, ...others] = options.rest
     if (file === undefined || others.length > 0)
-      throw new ScriptUsageError(
+      throw new UsageError(
         'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*',
       )
     // Read the file before a daemon starts: an error belongs at the terminal, not in the daemon's log.
     const inFile = parseProperties(readText(file))
-    const overrides = Object.fromEntries(options.all('override').map(overrideOf))
+    const overrides = Object.fromEntries(parseOverrides(options.all('override')))
     const given = new Map([...inFile, ...Object.entries(overrides)])
     const notice = noticeOfOtherMachines(given)
     if (notice !== null) process.stderr.write(`${notice}\n`)
@@ -137,12 +138,6 @@ async function runInForeground({ file, overrides, given, logs }: Foreground): Pr
       if (beside['controller.quorum.bootstrap.servers'] !== undefined) void growQuorum(node)
     },
   })
-}
-
-function overrideOf(setting: string): readonly [string, string] {
-  const at = setting.indexOf('=')
-  if (at <= 0) throw new ScriptUsageError(`--override wants key=value, not "${setting}".`)
-  return [setting.slice(0, at), setting.slice(at + 1)]
 }
 
 /** Announces a node to the other scripts on this machine, and returns what they will find. */

@@ -4,9 +4,9 @@ import { systemRandom } from '@trimaran/server/ports/random'
 import { randomUuid } from '@trimaran/common'
 import { claimDirectory } from '@trimaran/server/config/data-directory'
 import { parseProperties } from '@trimaran/server/config/properties-file'
-import { CliError } from '../../output.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
-import { flag, many, one, ScriptUsageError, type ScriptOptions } from '../options.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { dataDirectoryOf, keepFormatArguments } from './format-arguments.ts'
 
@@ -28,11 +28,11 @@ export const storage: Script = {
   },
   run: async options => {
     const [command, ...others] = options.rest
-    if (others.length > 0) throw new ScriptUsageError(`unrecognized arguments: ${others.join(' ')}`)
+    if (others.length > 0) throw new UsageError(`unrecognized arguments: ${others.join(' ')}`)
     if (command === 'random-uuid') process.stdout.write(`${randomUuid(systemRandom())}\n`)
     else if (command === 'format') format(options)
     else if (command === 'info') return info(options)
-    else throw new ScriptUsageError('The command is one of random-uuid, format and info.')
+    else throw new UsageError('The command is one of random-uuid, format and info.')
     return 0
   },
 }

@@ -1,0 +1,39 @@
+/** The command line and the libraries below it share these names. Every command loads this module, so it imports nothing. */
+
+/** A test holds this equal to the version in the root manifest. */
+export const productVersion = '0.1.0'
+
+/** 0 done · 1 refused or failed · 2 wrong usage · 3 no cluster reached · 4 done in part (some items failed). */
+export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partly: 4 } as const
+export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
+
+/** An expected failure, which the command line prints without a stack. Programs rely on its name and exit code. */
+export class CliError extends Error {
+  override readonly name = 'CliError'
+  readonly exitCode: ExitCode
+
+  constructor(message: string, exitCode: ExitCode = exitCodes.failed) {
+    super(message)
+    this.exitCode = exitCode
+  }
+}
+
+/** The options or arguments are wrong. */
+export class UsageError extends CliError {
+  constructor(message: string) {
+    super(message, exitCodes.usage)
+  }
+}
+
+/** Splits the `key=value` that was given to an option. */
+export function parseSetting(option: string, text: string): [key: string, value: string] {
+  const at = text.indexOf('=')
+  if (at <= 0) throw new UsageError(`${option} wants key=value, not "${text}".`)
+  return [text.slice(0, at), text.slice(at + 1)]
+}
+
+export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string, string> =>
+  new Map(settings.map(text => parseSetting('--override', text)))
+
+export const count = (amount: number, singular: string, plural = `${singular}s`): string =>
+  `${amount.toLocaleString('en-US')} ${amount === 1 ? singular : plural}`
