@@ -1,20 +1,36 @@
 import { Command, CommanderError } from 'commander'
 import { CliError, exitCodes, productVersion } from '@trimaran/common/tool'
-import { addAdmin } from './program/admin.ts'
-import { addChaos } from './program/chaos.ts'
-import { addCluster } from './program/cluster.ts'
-import { addConsume, addProduce } from './program/data.ts'
-import { addDumpLog } from './program/dump-log.ts'
-import { addGroups } from './program/groups.ts'
-import { addPerf } from './program/perf.ts'
-import { addReassign } from './program/reassign.ts'
-import { addScripts } from './program/scripts.ts'
-import { addStart } from './program/start.ts'
-import { addTopics } from './program/topics.ts'
+import { configs, elect, quorum } from './program/admin.ts'
+import { chaos } from './program/chaos.ts'
+import { cluster, start } from './program/cluster.ts'
+import { consume, produce } from './program/data.ts'
+import { dumpLog } from './program/dump-log.ts'
+import { groups } from './program/groups.ts'
+import { perf } from './program/perf.ts'
+import { reassign } from './program/reassign.ts'
+import { script, scripts } from './program/scripts.ts'
+import { topics } from './program/topics.ts'
+import type { Verb } from './program/verb.ts'
 
-/**
- * The whole interface. Each command's code is loaded when it runs: listing topics must not pay for gRPC.
- */
+/** The help lists the verbs in this order. */
+const verbs: readonly Verb[] = [
+  start,
+  cluster,
+  topics,
+  produce,
+  consume,
+  perf,
+  chaos,
+  groups,
+  configs,
+  quorum,
+  elect,
+  reassign,
+  dumpLog,
+  scripts,
+  script,
+]
+
 export function buildProgram(): Command {
   const program = new Command('trimaran')
     .description(
@@ -23,26 +39,7 @@ export function buildProgram(): Command {
     .version(productVersion)
     .showHelpAfterError('(add --help for what is possible)')
     .exitOverride()
-  for (const add of [
-    addStart,
-    addCluster,
-    addTopics,
-    addProduce,
-    addConsume,
-    addPerf,
-    addChaos,
-    addGroups,
-    addAdmin,
-    addReassign,
-    addDumpLog,
-    addScripts,
-  ])
-    add(program)
-  const inherit = (command: Command): void => {
-    command.exitOverride()
-    command.commands.forEach(inherit)
-  }
-  inherit(program)
+  for (const add of verbs) add(program)
   return program
 }
 

@@ -9,18 +9,17 @@ import { shownSettings } from '@trimaran/cluster/processes/settings'
 import { requireState, type LocalNode } from '@trimaran/cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import { printJson, printLine } from '../output.ts'
-
-interface BundleOptions {
-  readonly dir: string
-  readonly json?: boolean
-}
+import type { LocalVerbOptions } from '../program/options.ts'
 
 const answerTimeoutMs = 3_000
 /** How much of the end of a log is packed: hours of a quiet node, minutes of a troubled one. */
 const logBytesMax = 8 * 1024 * 1024
 
 /** Packs what somebody else needs to find out what happened: no records of any topic, and no secrets. */
-export async function bundle(file: string, options: BundleOptions): Promise<void> {
+export async function bundle(
+  file = 'trimaran-bundle.tar.gz',
+  options: LocalVerbOptions,
+): Promise<void> {
   const state = requireState(options.dir)
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-bundle-'))
   try {

@@ -13,45 +13,49 @@ import {
   type LocalCluster,
 } from '@trimaran/cluster/processes/state'
 import { printJson, printLine } from '../output.ts'
+import type { LocalVerbOptions } from '../program/options.ts'
 
-interface NodeOptions {
-  readonly dir: string
-  readonly json?: boolean
-  /** Whether `restart` waits for the node's replicas; `--no-wait` makes it false. */
+interface RestartOptions extends LocalVerbOptions {
+  readonly rolling?: boolean
+  /** `--no-wait` makes this false: the command then does not wait for the node's replicas. */
   readonly wait?: boolean
 }
 
-/** Makes one node of a local cluster fail, or run again. */
-export async function one(action: string, id: number, options: NodeOptions): Promise<void> {
+const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
+export type NodeAction = keyof typeof signals | 'stop'
+
+export async function actOnNode(
+  action: NodeAction,
+  id: number,
+  options: LocalVerbOptions,
+): Promise<void> {
   const state = requireState(options.dir)
   requireNode(state, id)
   const pid = readPid(options.dir, id)
-  if (action !== 'restart' && pid === null) throw new CliError(`Node ${id} is not running.`)
-  switch (action) {
-    case 'kill':
-      signal(pid as number, 'SIGKILL')
-      await waitUntilGone(options.dir, id, 5000)
-      break
-    case 'stop':
-      await tellLoss(options.dir, state, id)
-      await stopNodes(options.dir, [id])
-      break
-    case 'pause':
-      signal(pid as number, 'SIGSTOP')
-      break
-    case 'resume':
-      signal(pid as number, 'SIGCONT')
-      break
-    case 'restart':
-      await restart(options.dir, state, id)
-      if (options.wait !== false) await caughtUp(options.dir, state, id)
-      break
-    default:
-      throw new UsageError(`unknown action ${action}`)
-  }
-  const now = processState(options.dir, id)
-  if (options.json === true) printJson({ id, state: now, pid: readPid(options.dir, id) })
-  else printLine(`Node ${id} is ${now}.`)
+  if (pid === null) throw new CliError(`Node ${id} is not running.`)
+  if (action === 'stop') {
+    await tellLoss(options.dir, state, id)
+    await stopNodes(options.dir, [id])
+  } else signal(pid, signals[action])
+  if (action === 'kill') await waitUntilGone(options.dir, id, 5000)
+  printState(id, options)
+}
+
+export async function restartNodes(id: number | undefined, options: RestartOptions): Promise<void> {
+  if ((options.rolling === true) !== (id === undefined))
+    throw new UsageError('Name one node, or all of them with --rolling.')
+  if (id === undefined) return rollingRestart(options)
+  const state = requireState(options.dir)
+  requireNode(state, id)
+  await restart(options.dir, state, id)
+  if (options.wait !== false) await caughtUp(options.dir, state, id)
+  printState(id, options)
+}
+
+function printState(id: number, { dir, json }: LocalVerbOptions): void {
+  const state = processState(dir, id)
+  if (json === true) printJson({ id, state, pid: readPid(dir, id) })
+  else printLine(`Node ${id} is ${state}.`)
 }
 
 async function restart(directory: string, state: LocalCluster, id: number): Promise<void> {
@@ -65,7 +69,7 @@ async function restart(directory: string, state: LocalCluster, id: number): Prom
 }
 
 /** Restarts one node after the other, each once the one before it is in sync again; the active controller last. */
-export async function rollingRestart(options: NodeOptions): Promise<void> {
+async function rollingRestart(options: LocalVerbOptions): Promise<void> {
   const state = requireState(options.dir)
   const { nodes, controller } = await look(options.dir, state)
   const ill = nodes.find(node => node.state !== 'running')

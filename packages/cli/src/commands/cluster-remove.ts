@@ -17,10 +17,9 @@ import { removeVoter } from './quorum-voters.ts'
 import { currentMoves, evacuate } from './reassign-plan.ts'
 import { moveAll } from './reassign.ts'
 import { withClient } from '../admin/client.ts'
+import type { LocalVerbOptions } from '../program/options.ts'
 
-interface RemoveOptions {
-  readonly dir: string
-  readonly json?: boolean
+interface RemoveOptions extends LocalVerbOptions {
   readonly fewerCopies?: boolean
 }
 

@@ -12,13 +12,12 @@ import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { bootstrapServersOf, requireState } from '@trimaran/cluster/processes/state'
 import { count, exitCodes } from '@trimaran/common/tool'
 import { bold, dim, green, printJson, red, table, yellow } from '../output.ts'
+import type { LocalVerbOptions } from '../program/options.ts'
 
-interface StatusOptions {
-  readonly dir: string
+interface StatusOptions extends LocalVerbOptions {
   readonly watch?: boolean | string
   readonly excludeInternal?: boolean
   readonly check?: boolean
-  readonly json?: boolean
 }
 
 /** With more partitions than this, the status has a row per topic instead of a row per partition. */

@@ -24,12 +24,9 @@ import {
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
 import { bold, dim, printJson, printLine } from '../output.ts'
+import type { LocalVerbOptions } from '../program/options.ts'
 
-interface DirectoryOptions {
-  readonly dir: string
-  readonly json?: boolean
-}
-interface UpOptions extends DirectoryOptions {
+interface UpOptions extends LocalVerbOptions {
   readonly nodes: number
   readonly port: number
   readonly detach?: boolean
@@ -80,7 +77,7 @@ async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
 
 /** Adds a node, which is a broker at once and an observer of the quorum. */
 export async function add(
-  options: DirectoryOptions & { readonly override: readonly string[] },
+  options: LocalVerbOptions & { readonly override: readonly string[] },
 ): Promise<void> {
   const state = requireState(options.dir)
   if (state.nodes.every(node => readPid(options.dir, node.id) === null)) {
@@ -201,7 +198,7 @@ function stopOnSignal(directory: string): Promise<void> {
   })
 }
 
-export async function down(options: DirectoryOptions & { readonly wipe?: boolean }): Promise<void> {
+export async function down(options: LocalVerbOptions & { readonly wipe?: boolean }): Promise<void> {
   const state = requireState(options.dir)
   const running = state.nodes
     .filter(node => readPid(options.dir, node.id) !== null)

@@ -5,11 +5,7 @@ import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '../output.ts'
 import { reportOutcomes } from './topics.ts'
 import { withClient } from '../admin/client.ts'
-
-interface CommonOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
-}
+import type { ClientVerbOptions } from '../program/options.ts'
 
 const topicType = 2
 const brokerType = 4
@@ -71,7 +67,7 @@ async function configsOf(
 export async function describe(
   kind: string,
   name: string,
-  options: CommonOptions & { readonly all?: boolean },
+  options: ClientVerbOptions & { readonly all?: boolean },
 ): Promise<void> {
   const resource = resourceOf(kind, name)
   await withClient(options, async client => {
@@ -96,7 +92,7 @@ export async function describe(
   })
 }
 
-interface AlterOptions extends CommonOptions {
+interface AlterOptions extends ClientVerbOptions {
   readonly set: readonly string[]
   readonly delete: readonly string[]
 }

@@ -7,10 +7,9 @@ import { printLine, printJson } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
 import { reportOutcomes } from './topics.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
-interface ElectOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
+interface ElectOptions extends ClientVerbOptions {
   readonly type: 'preferred' | 'unclean'
   readonly topic?: string
   readonly partition?: number

@@ -11,10 +11,9 @@ import {
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '../output.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
-export interface ResetOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
+export interface ResetOptions extends ClientVerbOptions {
   readonly topic?: string
   /** Resets every topic for which the group has committed offsets. */
   readonly allTopics?: boolean

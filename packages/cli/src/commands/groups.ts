@@ -11,14 +11,10 @@ import { dim, printJson, printLine, table } from '../output.ts'
 import { groupOffsets, lagText, sumOf, type Lag } from './group-offsets.ts'
 import { reportOutcomes } from './topics.ts'
 import { withClient } from '../admin/client.ts'
-
-interface CommonOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
-}
+import type { ClientVerbOptions } from '../program/options.ts'
 
 /** `lag` also shows how far each group is behind, at the cost of a few requests per group. */
-export async function list(options: CommonOptions & { readonly lag?: boolean }): Promise<void> {
+export async function list(options: ClientVerbOptions & { readonly lag?: boolean }): Promise<void> {
   await withClient(options, async client => {
     const metadata = await client.metadata([])
     const groups: ({
@@ -67,7 +63,7 @@ export async function list(options: CommonOptions & { readonly lag?: boolean }):
   })
 }
 
-export async function describe(groupId: string, options: CommonOptions): Promise<void> {
+export async function describe(groupId: string, options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {
     const group = await describeGroup(client, groupId)
     // Groups of Connect, Schema Registry and others assign other things than partitions.
@@ -164,7 +160,7 @@ function ownersOf(members: DescribedGroup['members']): Map<string, string> {
   return owners
 }
 
-export async function remove(names: readonly string[], options: CommonOptions): Promise<void> {
+export async function remove(names: readonly string[], options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {
     const results = []
     for (const name of names) {

@@ -13,8 +13,6 @@ import { withProfiles, type ProfileOptions } from './perf-profile.ts'
 
 interface CommonOptions extends ProfileOptions {
   readonly workers: number
-  readonly duration?: number
-  readonly warmUp?: number
   readonly json?: boolean
 }
 
@@ -110,7 +108,7 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
   printTroubles(report)
 }
 
-interface PerfConsumeOptions extends CommonOptions {
+interface PerfConsumeOptions extends Omit<CommonOptions, 'warmUp'> {
   readonly messages?: number
   readonly group?: string
   readonly members: number

@@ -4,14 +4,13 @@ import { count, CliError, exitCodes } from '@trimaran/common/tool'
 import { linesOf } from '../lines.ts'
 import { dim, printJson } from '../output.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
-interface ProduceOptions {
-  readonly bootstrapServer: string
+interface ProduceOptions extends ClientVerbOptions {
   readonly keySeparator?: string
   readonly partition?: number
   readonly acks: '0' | '1' | 'all'
   readonly compression: Compression
-  readonly json?: boolean
 }
 
 /** A line waits at most this long for others in its batch. */

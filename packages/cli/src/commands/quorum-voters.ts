@@ -6,12 +6,11 @@ import { count, CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '../output.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from './quorum.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
 /** Voters of the metadata quorum, added and removed one at a time (KIP-853). */
 
-interface VoterOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
+interface VoterOptions extends ClientVerbOptions {
   readonly id: number
   readonly directoryId?: string
 }

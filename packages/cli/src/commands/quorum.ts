@@ -4,6 +4,7 @@ import { outcomeText, type ClusterClient } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine, table } from '../output.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
 export interface QuorumMember {
   readonly id: number
@@ -70,10 +71,7 @@ function ago(timestampMs: number, nowMs: number): string {
     : `${Math.round(ms / 3_600_000)} h ago`
 }
 
-export async function status(options: {
-  readonly bootstrapServer: string
-  readonly json?: boolean
-}): Promise<void> {
+export async function status(options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {
     const quorum = await describedQuorum(client)
     const { clusterId } = await client.metadata([])

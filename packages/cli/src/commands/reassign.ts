@@ -18,10 +18,9 @@ import {
   type Move,
 } from './reassign-plan.ts'
 import { withClient } from '../admin/client.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
 
-interface ReassignOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
+interface ReassignOptions extends ClientVerbOptions {
   readonly file?: string
   readonly partition?: number
   readonly replicas?: string
@@ -29,7 +28,7 @@ interface ReassignOptions {
   readonly replicationFactor?: number
   readonly disallowReplicationFactorChange?: boolean
   /** `--no-wait` makes it false. */
-  readonly wait: boolean
+  readonly wait?: boolean
   readonly generate?: boolean
   readonly execute?: boolean
   readonly verify?: boolean

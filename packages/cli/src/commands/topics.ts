@@ -3,14 +3,11 @@ import { leaderlessLines } from '@trimaran/server/leaderless'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { count, CliError, UsageError, exitCodes, parseSetting } from '@trimaran/common/tool'
+import type { Command } from 'commander'
 import { printJson, printLine, red, table, yellow } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
 import { withClient } from '../admin/client.ts'
-
-interface CommonOptions {
-  readonly bootstrapServer: string
-  readonly json?: boolean
-}
+import type { ClientVerbOptions } from '../program/options.ts'
 
 const requestTimeoutMs = 30_000
 
@@ -46,7 +43,7 @@ export function reportOutcomes(
     process.exitCode = failed.length === items.length ? exitCodes.failed : exitCodes.partly
 }
 
-interface CreateOptions extends CommonOptions {
+interface CreateOptions extends ClientVerbOptions {
   readonly partitions?: number
   readonly replicationFactor?: number
   readonly replicaAssignment?: string
@@ -130,7 +127,7 @@ function parseAssignment(
 }
 
 export async function list(
-  options: CommonOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
+  options: ClientVerbOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
 ): Promise<void> {
   await withClient(options, async client => {
     const { brokers, topics: all } = await client.metadata(null)
@@ -146,17 +143,21 @@ export async function list(
   })
 }
 
-interface DescribeOptions extends CommonOptions {
-  /** The option as the user typed it; null if commands find the cluster without it. */
-  readonly typedBootstrapServer: string | null
+interface DescribeOptions extends ClientVerbOptions {
   readonly unavailablePartitions?: boolean
   readonly underReplicatedPartitions?: boolean
 }
 
-export async function describe(names: readonly string[], options: DescribeOptions): Promise<void> {
+export async function describe(
+  names: readonly string[],
+  options: DescribeOptions,
+  command: Command,
+): Promise<void> {
   await withClient(options, async client => {
     const topics = await describedTopics(client, names)
-    const { typedBootstrapServer } = options
+    // The commands in the advice repeat the option only if the user had to type it.
+    const isTyped = command.getOptionValueSource('bootstrapServer') === 'cli'
+    const typedBootstrapServer = isTyped ? options.bootstrapServer : null
     const accounts = await leaderlessOf(client, topics, typedBootstrapServer)
     const leaderless = new Map(accounts.map(each => [`${each.topic}/${each.partition}`, each]))
     const rows = topics.flatMap(topic =>
@@ -234,7 +235,7 @@ async function describedTopics(
 
 export async function alter(
   name: string,
-  options: CommonOptions & { readonly partitions: number },
+  options: ClientVerbOptions & { readonly partitions: number },
 ): Promise<void> {
   await withClient(options, async client => {
     const answer = await client.administer(
@@ -252,7 +253,7 @@ export async function alter(
 
 export async function remove(
   names: readonly string[],
-  options: CommonOptions & { readonly ifExists?: boolean },
+  options: ClientVerbOptions & { readonly ifExists?: boolean },
 ): Promise<void> {
   await withClient(options, async client => {
     const outcomes = await deleteTopics(client, names)

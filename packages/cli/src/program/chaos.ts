@@ -1,14 +1,6 @@
 import { createRequire } from 'node:module'
-import { Option, type Command } from 'commander'
-import { collect, examples, jsonOption, wholeNumber } from './options.ts'
-
-export function addChaos(program: Command): void {
-  const chaos = program
-    .command('chaos')
-    .description('torture a cluster, and tell whether it kept its promises')
-  addRun(chaos)
-  addCheck(chaos)
-}
+import { jsonOption } from './options.ts'
+import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
 
 /** Loads the scenarios for the help only: other commands need none. In the package they are in `trimaran/chaos`. */
 function scenarioList(): string {
@@ -20,117 +12,61 @@ function scenarioList(): string {
 }
 const verdictCodes = 'Exit code: 0 every promise was kept, 1 one was broken or nothing can be said'
 
-const runExamples = [
-  'trimaran chaos run --scenario leader-kill',
-  'trimaran chaos run --scenario mix --duration 600 --seed 7',
-  'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
-  'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
-  "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
-  'trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose',
-  'trimaran chaos run --scenario unclean-election --duration 10           # this one too',
-  'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this',
-]
-
-function addRun(chaos: Command): void {
-  const run = chaos
-    .command('run')
-    .description('load a cluster, strike it again and again, then tell what was lost')
-    .requiredOption('-s, --scenario <name>', 'one of the list below, or a file of your own')
-    .option('--duration <seconds>', 'how long it is struck', wholeNumber('--duration', 1), 60)
-    .option(
-      '--rate <records/s>',
-      'of all producers together, by a schedule',
-      wholeNumber('--rate', 1),
-      1000,
-    )
-    .option(
-      '--seed <number>',
-      'whom it strikes, when and for how long (default: drawn)',
-      wholeNumber('--seed', 0),
-    )
-    .addOption(
-      new Option('--acks <acks>', 'with 1 records may be lost, and the verdict says which')
-        .choices(['all', '1'])
-        .default('all'),
-    )
-    .option(
-      '--partitions <count>',
-      'of the topic whose leaders are struck',
-      wholeNumber('--partitions', 1),
-      6,
-    )
-    .option(
-      '--producers <count>',
-      'each writes to every partition',
-      wholeNumber('--producers', 1),
-      2,
-    )
-    .option('--consumers <count>', 'each reads along', wholeNumber('--consumers', 0), 1)
-  addClusterOptions(run)
-  run
-    .option('--history <file>', 'where the history goes (default: chaos-<scenario>-<seed>.jsonl)')
-    .addOption(jsonOption())
-    .addHelpText(
-      'after',
-      () =>
-        `\nScenarios:\n${scenarioList()}\n${examples(
-          ...runExamples,
-        )}\n${verdictCodes}, 2 wrong usage.\n`,
-    )
-    .action(async options => (await import('../commands/chaos-run.ts')).runVerb(options))
-}
-
-/** Options that say which cluster is struck, and by which commands. */
-function addClusterOptions(run: Command): void {
-  run
-    .option('--nodes <count>', 'of the temporary cluster', wholeNumber('--nodes', 1), 3)
-    .option(
-      '-p, --port <port>',
-      'of the temporary cluster, counted as `cluster up` does',
-      wholeNumber('--port', 1),
-      29_092,
-    )
-    .option(
-      '--override <key=value>',
-      'a setting of its nodes; may be given several times',
-      collect,
-      [],
-    )
-    .option('--dir <directory>', 'strike this cluster of `cluster up` instead')
-    .option(
-      '-b, --bootstrap-server <host:port,…>',
-      'strike this Kafka cluster instead, by commands of yours',
-    )
-    .option(
-      '--hooks <file>',
-      'a program of yours: "can" prints the faults it knows, "<fault> <node>" and "<remedy> <node>" do it (see deploy/chaos-hooks.sh)',
-    )
-    .option(
-      '--kill-command <command>',
-      'instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)',
-    )
-    .option('--heal-command <command>', 'brings it back')
-}
-
-function addCheck(chaos: Command): void {
-  chaos
-    .command('check')
-    .description('judge a history of what clients did and were told (JSON Lines)')
-    .argument('<file>', 'as `chaos run` writes it, or any other client')
-    .option(
-      '--count-acks-1',
-      'records that only a leader acknowledged (acks=1) count as lost, too; nobody promises those, so they are left out without it, and `chaos run --acks 1` counts them',
-    )
-    .addOption(jsonOption())
-    .addHelpText(
-      'after',
-      `${examples(
-        'trimaran chaos check history.jsonl',
-        'trimaran chaos check chaos-stranded-leader-7.jsonl --count-acks-1',
-        'trimaran chaos check history.jsonl --json | jq .lost',
-      )}\n${verdictCodes}, 2 it is no history.\n`,
-    )
-    .action(async (file: string, options) =>
-      (await import('../commands/chaos-check.ts')).check(file, options),
-    )
-}
+export const chaos = family('chaos', 'inject faults into a cluster, and check its guarantees', [
+  verb('run', {
+    description: 'load a cluster, inject faults again and again, then report what was lost',
+    options: {
+      '-s, --scenario <name>': required('one of the list below, or a file of your own'),
+      '--duration <seconds>': withDefault(60, wholeNumber('how long faults are injected', 1)),
+      '--rate <records/s>': withDefault(1000, wholeNumber('rate of all producers together', 1)),
+      '--seed <number>': wholeNumber('decides which nodes fail, and when (default: random)', 0),
+      '--acks <acks>': oneOf(
+        ['all', '1'],
+        'with 1 records may be lost, and the verdict says which',
+      ),
+      '--partitions <count>': withDefault(6, wholeNumber('partitions of the topic under test', 1)),
+      '--producers <count>': withDefault(2, wholeNumber('each writes to every partition', 1)),
+      '--consumers <count>': withDefault(1, wholeNumber('each reads during the run', 0)),
+      '--nodes <count>': withDefault(3, wholeNumber('nodes of the temporary cluster', 1)),
+      '-p, --port <port>': withDefault(29_092, wholeNumber('its port, as in `cluster up`', 1)),
+      '--override <key=value>': repeatable('a setting of its nodes'),
+      '--dir <directory>': 'test this cluster of `cluster up` instead',
+      '-b, --bootstrap-server <host:port,…>': 'test this Kafka cluster instead, by your commands',
+      '--hooks <file>':
+        'a program of yours: "can" prints the faults it knows, "<fault> <node>" and "<remedy> <node>" do it (see deploy/chaos-hooks.sh)',
+      '--kill-command <command>':
+        'instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)',
+      '--heal-command <command>': 'brings the node back',
+      '--history <file>': 'where the history goes (default: chaos-<scenario>-<seed>.jsonl)',
+      ...jsonOption,
+    },
+    examples: [
+      'trimaran chaos run --scenario leader-kill',
+      'trimaran chaos run --scenario mix --duration 600 --seed 7',
+      'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
+      'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
+      "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
+      'trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose',
+      'trimaran chaos run --scenario unclean-election --duration 10           # this one too',
+      'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this',
+    ],
+    notes: () => `Scenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 wrong usage.\n`,
+    load: async () => (await import('../commands/chaos-run.ts')).runVerb,
+  }),
+  verb('check', {
+    description: 'judge a history of what clients did and were told (JSON Lines)',
+    arguments: [['<file>', 'as `chaos run` writes it, or any other client']],
+    options: {
+      '--count-acks-1':
+        'also count lost records that only a leader acknowledged, as `chaos run --acks 1` does; no cluster promises to keep them',
+      ...jsonOption,
+    },
+    examples: [
+      'trimaran chaos check history.jsonl',
+      'trimaran chaos check chaos-stranded-leader-7.jsonl --count-acks-1',
+      'trimaran chaos check history.jsonl --json | jq .lost',
+    ],
+    notes: () => `${verdictCodes}, 2 the file is not a history.\n`,
+    load: async () => (await import('../commands/chaos-check.ts')).check,
+  }),
+])

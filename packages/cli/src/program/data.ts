@@ -1,76 +1,46 @@
-import { Command, Option } from 'commander'
-import { bootstrapOption, examples, jsonOption, wholeNumber } from './options.ts'
+import { bootstrapOption, clientOptions } from './options.ts'
+import { oneOf, verb, wholeNumber, withDefault } from './verb.ts'
 
-export function addProduce(program: Command): void {
-  program
-    .command('produce')
-    .description('one record per line of standard input')
-    .argument('<topic>')
-    .option('-k, --key-separator <text>', 'what stands between key and value')
-    .option('-p, --partition <number>', 'all to this partition', wholeNumber('--partition', 0))
-    .addOption(
-      new Option('--acks <acks>', 'who must have it before it counts')
-        .choices(['0', '1', 'all'])
-        .default('all'),
-    )
-    .addOption(
-      new Option('--compression <codec>')
-        .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
-        .default('none'),
-    )
-    .addOption(bootstrapOption())
-    .addOption(jsonOption())
-    .addHelpText(
-      'after',
-      examples(
-        'echo hello | trimaran produce orders',
-        'trimaran produce orders --key-separator : < pairs.txt',
-      ),
-    )
-    .action(async (topic: string, options) =>
-      (await import('../commands/produce.ts')).produce(topic, options),
-    )
-}
+export const produce = verb('produce', {
+  description: 'write one record per line of standard input',
+  arguments: ['<topic>'],
+  options: {
+    '-k, --key-separator <text>': 'the text between key and value',
+    '-p, --partition <number>': wholeNumber('write all records to this partition', 0),
+    '--acks <acks>': oneOf(['all', '0', '1'], 'how many replicas must acknowledge a record'),
+    '--compression <codec>': oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+    ...clientOptions,
+  },
+  examples: [
+    'echo hello | trimaran produce orders',
+    'trimaran produce orders --key-separator : < pairs.txt',
+  ],
+  load: async () => (await import('../commands/produce.ts')).produce,
+})
 
-export function addConsume(program: Command): void {
-  program
-    .command('consume')
-    .description('print records as they come, until Ctrl-C or --max-messages')
-    .argument('<topic...>')
-    .option(
-      '--from-beginning',
+export const consume = verb('consume', {
+  description: 'print records as they come, until Ctrl-C or --max-messages',
+  arguments: ['<topic...>'],
+  options: {
+    '--from-beginning':
       'start at the oldest record (with a group: only where it has committed nothing)',
-    )
-    .option('-g, --group <id>', 'as a member of a consumer group, committing what was printed')
-    .option('-p, --partition <number>', 'one partition alone', wholeNumber('--partition', 0))
-    .option('--offset <number>', 'start there (with --partition)', wholeNumber('--offset', 0))
-    .option('-n, --max-messages <count>', 'stop after so many', wholeNumber('--max-messages', 1))
-    .option('-e, --exit-at-end', 'stop at the end of every partition')
-    .option(
-      '--timeout-ms <ms>',
-      'stop when nothing came for so long',
-      wholeNumber('--timeout-ms', 1),
-    )
-    .option(
-      '-f, --format <format>',
-      'value, key-value, json, or text with %t %p %o %T %k %v \\n \\t',
+    '-g, --group <id>': 'read as a member of a consumer group, and commit what was printed',
+    '-p, --partition <number>': wholeNumber('read only this partition', 0),
+    '--offset <number>': wholeNumber('start there (with --partition)', 0),
+    '-n, --max-messages <count>': wholeNumber('stop after so many', 1),
+    '-e, --exit-at-end': 'stop at the end of every partition',
+    '--timeout-ms <ms>': wholeNumber('stop when nothing came for so long', 1),
+    '-f, --format <format>': withDefault(
       'value',
-    )
-    .addOption(
-      new Option('--isolation <level>')
-        .choices(['read_uncommitted', 'read_committed'])
-        .default('read_uncommitted'),
-    )
-    .addOption(bootstrapOption())
-    .addHelpText(
-      'after',
-      examples(
-        'trimaran consume orders --from-beginning',
-        'trimaran consume orders --group billing',
-        "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'",
-      ),
-    )
-    .action(async (names: string[], options) =>
-      (await import('../commands/consume.ts')).consume(names, options),
-    )
-}
+      'value, key-value, json, or text with %t %p %o %T %k %v \\n \\t',
+    ),
+    '--isolation <level>': oneOf(['read_uncommitted', 'read_committed']),
+    ...bootstrapOption,
+  },
+  examples: [
+    'trimaran consume orders --from-beginning',
+    'trimaran consume orders --group billing',
+    "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'",
+  ],
+  load: async () => (await import('../commands/consume.ts')).consume,
+})

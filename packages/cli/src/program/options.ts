@@ -1,11 +1,10 @@
-import { Option } from 'commander'
 import {
   bootstrapServersOf,
   defaultDirectory,
   readPid,
   readState,
 } from '@trimaran/cluster/processes/state'
-import { UsageError } from '@trimaran/common/tool'
+import { withVariable } from './verb.ts'
 
 const kafkaDefault = 'localhost:9092'
 const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
@@ -25,33 +24,33 @@ export function bootstrapOf(directory = defaultDirectory): string {
   }
 }
 
-export const wholeNumber =
-  (name: string, min?: number) =>
-  (text: string): number => {
-    const value = text.trim() === '' ? Number.NaN : Number(text)
-    if (!Number.isInteger(value) || (min !== undefined && value < min)) {
-      const atLeast = min === undefined ? '' : ` of at least ${min}`
-      throw new UsageError(`${name} must be a whole number${atLeast}, not "${text}".`)
-    }
-    return value
-  }
-export const collect = (value: string, previous: readonly string[]): readonly string[] => [
-  ...previous,
-  value,
-]
+export const jsonOption = { '--json': 'print one JSON document' }
 
-export const bootstrapOption = (): Option =>
-  new Option(
-    '-b, --bootstrap-server <host:port,…>',
-    'brokers to ask first; the local cluster unless said otherwise',
-  )
-    .env('TRIMARAN_BOOTSTRAP_SERVER')
-    .default(bootstrapOf(process.env[clusterVariable] ?? defaultDirectory))
-export const jsonOption = (): Option => new Option('--json', 'print one JSON document')
-export const directoryOption = (): Option =>
-  new Option('--dir <directory>', 'where the cluster lives')
-    .env(clusterVariable)
-    .default(defaultDirectory)
+export const bootstrapOption = {
+  '-b, --bootstrap-server <host:port,…>': withVariable(
+    'TRIMARAN_BOOTSTRAP_SERVER',
+    () => bootstrapOf(process.env[clusterVariable]),
+    'brokers to ask first; by default the local cluster',
+  ),
+}
 
-export const examples = (...lines: readonly string[]): string =>
-  `\nExamples:\n${lines.map(line => `  $ ${line}`).join('\n')}\n`
+/** Every verb that is a client of a cluster has these options. */
+export const clientOptions = { ...bootstrapOption, ...jsonOption }
+export interface ClientVerbOptions {
+  readonly bootstrapServer: string
+  readonly json?: boolean
+}
+
+/** Every verb that manages the processes of a local cluster has these options. */
+export const localOptions = {
+  '--dir <directory>': withVariable(
+    clusterVariable,
+    () => defaultDirectory,
+    'the directory of the cluster',
+  ),
+  ...jsonOption,
+}
+export interface LocalVerbOptions {
+  readonly dir: string
+  readonly json?: boolean
+}
