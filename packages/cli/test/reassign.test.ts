@@ -11,7 +11,7 @@ import {
   planJson,
   propose,
   readPlan,
-} from '../src/commands/reassign-plan.ts'
+} from '../src/admin/reassign-plan.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-reassign-'))
 let cluster: Cluster

@@ -1,4 +1,6 @@
-import { withClient as withQuietClient } from '@trimaran/client'
+import { withClient as withQuietClient, outcomeText, RetriableError } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
 
 /** Tells the user at the terminal that a request hangs, and where to look. */
 const tellSilence = (request: string): void => {
@@ -11,3 +13,24 @@ const tellSilence = (request: string): void => {
 /** Runs `work` with a client that warns of hanging requests, and is closed afterwards. */
 export const withClient: typeof withQuietClient = (options, work) =>
   withQuietClient({ ...options, onSilence: tellSilence }, work)
+
+/** The controller gets this long for a change. */
+export const adminTimeoutMs = 30_000
+/** The client waits longer than the controller, so that it hears of the controller's timeout. */
+export const answerTimeoutMs = adminTimeoutMs + 5000
+
+/** A response, or one item of it, has these fields. */
+export interface ResponseStatus {
+  readonly errorCode: number
+  readonly errorMessage?: string | null
+}
+
+export function requireSuccess({ errorCode, errorMessage }: ResponseStatus): void {
+  if (errorCode !== errorCodes.NONE) throw new CliError(outcomeText(errorCode, errorMessage))
+}
+
+/** Like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */
+export function retryUnlessSuccess({ errorCode, errorMessage }: ResponseStatus): void {
+  if (errorCode === errorCodes.NONE) return
+  throw new RetriableError(outcomeText(errorCode, errorMessage), errorInfo(errorCode).retriable)
+}

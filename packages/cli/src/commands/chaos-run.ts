@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { judge, type Verdict } from '@trimaran/chaos/history'
 import { verdictLines } from '@trimaran/chaos/report'
@@ -14,6 +14,7 @@ import { outcomeText } from '@trimaran/client'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '../output.ts'
 import { withClient } from '../admin/client.ts'
+import { createTopics } from '../admin/topics.ts'
 
 export interface ChaosRunOptions extends StageOptions {
   readonly scenario: string
@@ -99,7 +100,7 @@ async function perform(
       `${scenario.name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. A temporary cluster (neither --dir nor -b) can be given everything.`,
     )
   }
-  await createTopics(bootstrapServers, topics, target.nodes.length)
+  await createLoadTopics(bootstrapServers, topics, target.nodes.length)
   await target.healed()
   const file = new HistoryFile(path)
   file.note({ scenario: scenario.name, seed, topics: names, acks, rate })
@@ -159,30 +160,23 @@ function onSignals(interrupt: AbortController, say: (line: string) => void): () 
   }
 }
 
-async function createTopics(
+async function createLoadTopics(
   bootstrapServer: string,
   topics: readonly LoadTopic[],
   nodes: number,
 ): Promise<void> {
   const always = { 'min.insync.replicas': nodes >= 3 ? '2' : '1' }
-  await withClient({ bootstrapServer }, async client => {
-    const answer = await client.request(apis.createTopics, {
-      topics: topics.map(({ name, partitions, configs }) => ({
-        ...{ name, numPartitions: partitions, replicationFactor: Math.min(3, nodes) },
-        assignments: [],
-        configs: Object.entries({ ...always, ...configs }).map(([key, value]) => ({
-          ...{ name: key, value },
-        })),
-      })),
-      timeoutMs: 30_000,
-      validateOnly: false,
-    })
-    for (const { name } of topics) {
-      const made = answer.topics.find(topic => topic.name === name)
-      if (made?.errorCode === errorCodes.NONE) continue
-      throw new CliError(
-        `The topic ${name} could not be created: ${outcomeText(made?.errorCode ?? -1, made?.errorMessage)}`,
-      )
-    }
-  })
+  const wanted = topics.map(({ name, partitions, configs }) => ({
+    name,
+    partitions,
+    replicationFactor: Math.min(3, nodes),
+    configs: Object.entries({ ...always, ...configs }),
+  }))
+  const created = await withClient({ bootstrapServer }, client => createTopics(client, wanted))
+  for (const { name, errorCode, errorMessage } of created) {
+    if (errorCode === errorCodes.NONE) continue
+    throw new CliError(
+      `The topic ${name} could not be created: ${outcomeText(errorCode, errorMessage)}`,
+    )
+  }
 }

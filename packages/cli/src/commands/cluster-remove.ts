@@ -12,12 +12,11 @@ import {
 } from '@trimaran/cluster/processes/state'
 import { count, CliError } from '@trimaran/common/tool'
 import { bold, printJson, printLine } from '../output.ts'
-import { describedQuorum } from './quorum.ts'
-import { removeVoter } from './quorum-voters.ts'
-import { currentMoves, evacuate } from './reassign-plan.ts'
+import { currentMoves, evacuate } from '../admin/reassign-plan.ts'
 import { moveAll } from './reassign.ts'
 import { withClient } from '../admin/client.ts'
 import type { LocalVerbOptions } from '../program/options.ts'
+import { describedQuorum, removeVoter } from '../admin/quorum.ts'
 
 interface RemoveOptions extends LocalVerbOptions {
   readonly fewerCopies?: boolean

@@ -3,12 +3,20 @@ import { shellWord } from '@trimaran/common'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '../output.ts'
-import { reportOutcomes } from './topics.ts'
-import { withClient } from '../admin/client.ts'
+import { withClient, requireSuccess } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import {
+  resourceTypes,
+  topicResource,
+  brokerResource,
+  ownSourceOf,
+  describeConfigs,
+  alterConfigs,
+  toDefault,
+  type Resource,
+} from '../admin/configs.ts'
+import { reportOutcomes } from './outcomes.ts'
 
-const topicType = 2
-const brokerType = 4
 const sources: Readonly<Record<number, string>> = {
   1: 'topic',
   2: 'broker',
@@ -19,22 +27,16 @@ const sources: Readonly<Record<number, string>> = {
 /** The sources of values that somebody has set: neither defaults nor the node's own file. */
 const dynamicSources = new Set([1, 2, 3])
 
-interface Resource {
-  readonly resourceType: number
-  readonly resourceName: string
-}
-
 function resourceOf(kind: string, name: string): Resource {
   // The plurals are Kafka's --entity-type.
-  if (kind === 'topic' || kind === 'topics') return { resourceType: topicType, resourceName: name }
-  if (kind === 'broker' || kind === 'brokers')
-    return { resourceType: brokerType, resourceName: name === 'default' ? '' : name }
+  if (kind === 'topic' || kind === 'topics') return topicResource(name)
+  if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
   throw new UsageError(`"${kind}" has no settings; topics and brokers have.`)
 }
 
 /** Only the broker itself knows its own settings. */
 async function ask(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
-  if (resource.resourceType === brokerType && resource.resourceName !== '') {
+  if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
       throw new UsageError(`A broker is named by its id, not "${resource.resourceName}".`)
     return client.broker(Number(resource.resourceName))
@@ -50,17 +52,9 @@ async function configsOf(
   resource: Resource,
   keys: readonly string[] | null,
 ): Promise<readonly Config[]> {
-  const answer = await connection.request(apis.describeConfigs, {
-    resources: [{ ...resource, configurationKeys: keys }],
-    includeSynonyms: false,
-    includeDocumentation: false,
-  })
-  const result = answer.results[0]
-  if (result === undefined || result.errorCode !== errorCodes.NONE) {
-    throw new CliError(
-      outcomeText(result?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, result?.errorMessage),
-    )
-  }
+  const [result] = await describeConfigs(connection, [resource], { keys })
+  if (result === undefined) throw new CliError(outcomeText(errorCodes.UNKNOWN_SERVER_ERROR))
+  requireSuccess(result)
   return result.configs
 }
 
@@ -100,42 +94,31 @@ interface AlterOptions extends ClientVerbOptions {
 export async function alter(kind: string, name: string, options: AlterOptions): Promise<void> {
   const resource = resourceOf(kind, name)
   const configs = [
-    ...options.set
-      .map(setting => parseSetting('--set', setting))
-      .map(([key, value]) => ({ name: key, value, configOperation: 0 })),
-    ...options.delete.map(key => ({ name: key, value: null, configOperation: 1 })),
+    ...options.set.map(text => parseSetting('--set', text)),
+    ...options.delete.map(toDefault),
   ]
   if (configs.length === 0)
     throw new UsageError('Nothing to change: give --set key=value or --delete key.')
   await withClient(options, async client => {
     const connection = await ask(client, resource)
-    const keys = configs.map(config => config.name)
+    const keys = configs.map(([key]) => key)
     // Errors are ignored here: the change itself refuses an unknown topic or key, with a better message.
     const before =
       options.json === true ? [] : await configsOf(connection, resource, keys).catch(() => [])
-    const answer = await connection.request(apis.incrementalAlterConfigs, {
-      resources: [{ ...resource, configs }],
-      validateOnly: false,
-    })
+    const outcomes = await alterConfigs(connection, [resource], configs)
     reportOutcomes(
       options.json,
       `Altered ${kind}`,
-      answer.responses.map(each => ({ ...each, name })),
+      outcomes.map(each => ({ ...each, name })),
     )
-    const isDone = answer.responses.every(({ errorCode }) => errorCode === errorCodes.NONE)
+    const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
     if (!isDone || options.json === true) return
     const after = await configsOf(connection, resource, keys)
     tellChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)
   })
 }
 
-/** The config source of values that were set for exactly this resource. */
-function ownSourceOf({ resourceType, resourceName }: Resource): number {
-  if (resourceType === topicType) return 1
-  return resourceName === '' ? 3 : 2
-}
-
-/** Tells people, and so stderr, what each value was and is, and which command restores the old ones. */
+/** Prints to stderr what each value was and is, and which command restores the old ones. */
 function tellChanges(
   {
     kind,

@@ -1,13 +1,15 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/server/leaderless'
-import { outcomeText, type ClusterClient } from '@trimaran/client'
+import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
+import { nameOf } from '@trimaran/client/partition-name'
 import { confirmed } from '../confirm.ts'
 import { printLine, printJson } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
-import { reportOutcomes } from './topics.ts'
-import { withClient } from '../admin/client.ts'
+import { withClient, requireSuccess } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import { partitionsOfTopics, electLeaders } from '../admin/partitions.ts'
+import { reportOutcomes } from './outcomes.ts'
 
 interface ElectOptions extends ClientVerbOptions {
   readonly type: 'preferred' | 'unclean'
@@ -20,36 +22,21 @@ export async function elect(options: ElectOptions): Promise<void> {
   if (options.partition !== undefined && options.topic === undefined)
     throw new UsageError('--partition needs --topic.')
   await withClient(options, async client => {
-    const { topic } = options
-    const partitionsOf = async (name: string): Promise<number[]> =>
-      options.partition === undefined
-        ? (await client.topic(name)).partitions.map(each => each.partitionIndex)
-        : [options.partition]
-    const topicPartitions =
-      topic === undefined ? null : [{ topic, partitions: await partitionsOf(topic) }]
+    const { topic, partition } = options
+    const partitionsOf = async (name: string) =>
+      partition === undefined
+        ? partitionsOfTopics([await client.topic(name)])
+        : [{ topic: name, partition }]
+    const partitions = topic === undefined ? null : await partitionsOf(topic)
     if (options.type === 'unclean' && options.yes !== true && !(await mayLose(client, options))) {
       throw new CliError('Nothing was elected.')
     }
-    const answer = await client.administer(
-      apis.electLeaders,
-      {
-        electionType: options.type === 'preferred' ? 0 : 1,
-        topicPartitions,
-        timeoutMs: 30_000,
-      },
-      ({ errorCode }) => [errorCode],
-    )
-    if (answer.errorCode !== errorCodes.NONE) throw new CliError(outcomeText(answer.errorCode))
-    const items = answer.replicaElectionResults.flatMap(result =>
-      result.partitionResult
-        // A partition that already has the requested leader is no failure.
-        .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
-        .map(each => ({
-          name: `${result.topic}-${each.partitionId}`,
-          errorCode: each.errorCode,
-          errorMessage: each.errorMessage,
-        })),
-    )
+    const answer = await electLeaders(client, options.type === 'unclean', partitions)
+    requireSuccess(answer)
+    const items = answer.outcomes
+      // A partition that already has the requested leader is no failure.
+      .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
+      .map(each => ({ ...each, name: nameOf(each) }))
     if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', items)
     else if (options.json === true) printJson([])
     else printLine('No election was needed.')

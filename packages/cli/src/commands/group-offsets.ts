@@ -6,6 +6,7 @@ import {
   listOffsets,
   type ClusterClient,
 } from '@trimaran/client'
+import { byPartition, partitionOf } from '../admin/partitions.ts'
 
 /** How many records a group is behind. */
 export interface Lag {
@@ -31,10 +32,7 @@ export async function groupOffsets(
   assigned: Iterable<string> = [],
 ): Promise<readonly GroupOffset[]> {
   const committed = await fetchCommitted(client, groupId, null)
-  const places = [...new Set([...committed.keys(), ...assigned])].map(name => {
-    const at = name.lastIndexOf('-')
-    return { topic: name.slice(0, at), partition: Number(name.slice(at + 1)) }
-  })
+  const places = [...new Set([...committed.keys(), ...assigned])].map(partitionOf)
   const offsets: GroupOffset[] = []
   for (const [topic, group] of Map.groupBy(places, each => each.topic)) {
     const partitions = group.map(({ partition }) => partition)
@@ -48,9 +46,7 @@ export async function groupOffsets(
       offsets.push({ topic, partition, offset, end, lag, lagMax })
     }
   }
-  return offsets.toSorted(
-    (a, b) => (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition,
-  )
+  return offsets.toSorted(byPartition)
 }
 
 /** `120`, or `≤50` where the group has committed nothing. */

@@ -12,6 +12,7 @@ import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '../output.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import { partitionOf } from '../admin/partitions.ts'
 
 export interface ResetOptions extends ClientVerbOptions {
   readonly topic?: string
@@ -38,7 +39,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     const committed = await fetchCommitted(client, groupId, null)
     const topics =
       options.topic === undefined
-        ? new Set([...committed.keys()].map(name => name.slice(0, name.lastIndexOf('-'))))
+        ? new Set([...committed.keys()].map(name => partitionOf(name).topic))
         : [options.topic]
     const offsets: NewOffset[] = []
     for (const topic of topics)

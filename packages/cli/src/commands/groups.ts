@@ -1,17 +1,13 @@
-import {
-  apis,
-  consumerProtocolAssignment,
-  decodeVersioned,
-  errorCodes,
-  errorInfo,
-} from '@trimaran/protocol'
-import { RetriableError, outcomeText, partitionName, type ClusterClient } from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { partitionName, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
+import { nameOf } from '@trimaran/client/partition-name'
 import { dim, printJson, printLine, table } from '../output.ts'
 import { groupOffsets, lagText, sumOf, type Lag } from './group-offsets.ts'
-import { reportOutcomes } from './topics.ts'
-import { withClient } from '../admin/client.ts'
+import { withClient, requireSuccess, retryUnlessSuccess } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import { assignmentOf, deleteGroup } from '../admin/groups.ts'
+import { reportOutcomes } from './outcomes.ts'
 
 /** `lag` also shows how far each group is behind, at the cost of a few requests per group. */
 export async function list(options: ClientVerbOptions & { readonly lag?: boolean }): Promise<void> {
@@ -26,7 +22,7 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
     } & Partial<Lag>)[] = []
     for (const broker of metadata.brokers) {
       const answer = await (await client.broker(broker.nodeId)).request(apis.listGroups, {})
-      if (answer.errorCode !== errorCodes.NONE) throw new CliError(outcomeText(answer.errorCode))
+      requireSuccess(answer)
       for (const group of answer.groups) {
         groups.push({
           group: group.groupId,
@@ -136,40 +132,22 @@ async function describeGroup(client: ClusterClient, groupId: string) {
       throw new CliError(`The coordinator does not know the group "${groupId}".`)
     if (group.errorCode === errorCodes.GROUP_ID_NOT_FOUND || group.groupState === 'Dead')
       throw new CliError(`There is no group "${groupId}".`)
-    if (group.errorCode !== errorCodes.NONE)
-      throw new RetriableError(
-        outcomeText(group.errorCode, group.errorMessage),
-        errorInfo(group.errorCode).retriable,
-      )
+    retryUnlessSuccess(group)
     return group
   })
 }
 
 function ownersOf(members: DescribedGroup['members']): Map<string, string> {
   const owners = new Map<string, string>()
-  for (const member of members) {
-    if (member.memberAssignment.length === 0) continue
-    for (const { topic, partitions } of decodeVersioned(
-      consumerProtocolAssignment,
-      member.memberAssignment,
-    ).assignedPartitions) {
-      for (const partition of partitions)
-        owners.set(partitionName(topic, partition), member.memberId)
-    }
-  }
+  for (const { memberId, memberAssignment } of members)
+    for (const partition of assignmentOf(memberAssignment)) owners.set(nameOf(partition), memberId)
   return owners
 }
 
 export async function remove(names: readonly string[], options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {
     const results = []
-    for (const name of names) {
-      const answer = await (
-        await client.coordinator(name)
-      ).request(apis.deleteGroups, { groupsNames: [name] })
-      const errorCode = answer.results[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
-      results.push({ name, errorCode, errorMessage: null })
-    }
+    for (const name of names) results.push({ name, errorCode: await deleteGroup(client, name) })
     reportOutcomes(options.json, 'Deleted group', results)
   })
 }

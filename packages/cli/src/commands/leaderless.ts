@@ -1,4 +1,4 @@
-import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import {
   explainLeaderless,
   type KnownCopy,
@@ -6,24 +6,16 @@ import {
 } from '@trimaran/server/leaderless'
 import {
   ConnectionError,
+  partitionName,
   type ClusterClient,
   type TopicMetadata,
   type KafkaConnection,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
+import { describePartitions } from '../admin/partitions.ts'
 
 /** The explanation is an extra: it must not hold up the table for long. */
 const timeoutMs = 3000
-const partitionsPerPage = 2000
-
-type Page = IncomingResponseOf<typeof apis.describeTopicPartitions>
-
-interface Eligible {
-  readonly elr: readonly number[]
-  readonly lastKnownElr: readonly number[]
-}
-
-const keyOf = (topic: string | null, partition: number): string => `${topic}/${partition}`
 
 /** Explains why partitions have no leader. The sentences are shorter if a cluster answers only Metadata requests. */
 export async function leaderlessOf(
@@ -47,16 +39,21 @@ export async function leaderlessOf(
   if (leaderless.length === 0) return []
   const names = [...new Set(leaderless.map(({ topic }) => topic))]
   const brokerIds = [...new Set(leaderless.flatMap(({ up }) => up))]
-  const [eligible, ...copies] = await Promise.all([
-    orNothing(async () => eligibleOf(await client.anyBroker(), names)),
+  const [described, ...copies] = await Promise.all([
+    orNothing(async () => describePartitions(await client.anyBroker(), names, timeoutMs)),
     ...brokerIds.map(id =>
       orNothing(async () => copiesOn(await client.broker(id), id, leaderless)),
     ),
   ])
   return leaderless.map(each => {
-    const key = keyOf(each.topic, each.partition)
+    const key = partitionName(each.topic, each.partition)
     const known = copies.flatMap(onBroker => onBroker?.get(key) ?? [])
-    return explainLeaderless({ ...each, ...eligible?.get(key), copies: known }, bootstrapServers)
+    const details = described?.get(key)
+    const eligible = details && {
+      elr: details.eligibleLeaderReplicas ?? [],
+      lastKnownElr: details.lastKnownElr ?? [],
+    }
+    return explainLeaderless({ ...each, ...eligible, copies: known }, bootstrapServers)
   })
 }
 
@@ -68,30 +65,6 @@ async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
     if (error instanceof ConnectionError || error instanceof CliError) return null
     throw error
   }
-}
-
-/** Asks which replicas may lead (KIP-966), page by page. */
-async function eligibleOf(
-  broker: KafkaConnection,
-  names: readonly string[],
-): Promise<Map<string, Eligible>> {
-  const found = new Map<string, Eligible>()
-  let cursor: Page['nextCursor'] = null
-  do {
-    const topics = names.map(name => ({ name }))
-    const request = { topics, responsePartitionLimit: partitionsPerPage, cursor }
-    const page: Page = await broker.request(apis.describeTopicPartitions, request, timeoutMs)
-    for (const { name, partitions } of page.topics) {
-      for (const { partitionIndex, eligibleLeaderReplicas, lastKnownElr } of partitions) {
-        found.set(keyOf(name, partitionIndex), {
-          elr: eligibleLeaderReplicas ?? [],
-          lastKnownElr: lastKnownElr ?? [],
-        })
-      }
-    }
-    cursor = page.nextCursor
-  } while (cursor !== null)
-  return found
 }
 
 async function copiesOn(
@@ -108,7 +81,10 @@ async function copiesOn(
     directory.topics.flatMap(({ name, partitions: told }) =>
       told
         .filter(({ isFutureKey }) => !isFutureKey)
-        .map(each => ({ key: keyOf(name, each.partitionIndex), sizeBytes: each.partitionSize })),
+        .map(each => ({
+          key: partitionName(name, each.partitionIndex),
+          sizeBytes: each.partitionSize,
+        })),
     ),
   )
   return new Map(partitions.map(({ key, sizeBytes }) => [key, { nodeId, sizeBytes }]))

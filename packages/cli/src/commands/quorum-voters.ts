@@ -1,12 +1,16 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { HostPort } from '@trimaran/common'
-import { apis, errorCodes } from '@trimaran/protocol'
-import { outcomeText, parseBootstrap, type ClusterClient } from '@trimaran/client'
+import { parseBootstrap, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '../output.ts'
-import { describedQuorum, type Quorum, type QuorumMember } from './quorum.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import {
+  describedQuorum,
+  addVoter,
+  removeVoter,
+  type Quorum,
+  type QuorumMember,
+} from '../admin/quorum.ts'
 
 /** Voters of the metadata quorum, added and removed one at a time (KIP-853). */
 
@@ -20,8 +24,6 @@ interface AddOptions extends VoterOptions {
   readonly timeout: number
 }
 
-/** The name of the quorum's listener in Kafka's configuration files. */
-const controllerListener = 'CONTROLLER'
 const pollEveryMs = 100
 /** A running observer fetches twice a second, so one that is silent for this long is down. */
 const silentMsMax = 5_000
@@ -40,28 +42,6 @@ export async function add(options: AddOptions): Promise<void> {
     const voters = [...quorum.voters.map(({ id }) => id), options.id].toSorted((a, b) => a - b)
     tell(options, observer.directoryId, voters, `Node ${options.id} is a voter now`)
   })
-}
-
-/** Gives a vote to a node that has caught up. Throws the reason if the quorum refuses. */
-export async function addVoter(
-  client: ClusterClient,
-  { id, directoryId, address }: Pick<QuorumMember, 'id' | 'directoryId'> & { address: HostPort },
-  timeoutMs: number,
-): Promise<void> {
-  const answer = await client.request(
-    apis.addRaftVoter,
-    {
-      clusterId: null,
-      timeoutMs,
-      voterId: id,
-      voterDirectoryId: directoryId,
-      listeners: [{ name: controllerListener, ...address }],
-      ackWhenCommitted: true,
-    },
-    timeoutMs,
-  )
-  if (answer.errorCode !== errorCodes.NONE)
-    throw new CliError(outcomeText(answer.errorCode, answer.errorMessage))
 }
 
 /** Waits until the node has caught up: one that has just been started needs a moment. */
@@ -125,17 +105,6 @@ export async function remove(options: VoterOptions): Promise<void> {
     const voters = quorum.voters.map(({ id }) => id).filter(id => id !== options.id)
     tell(options, directoryId, voters, `Node ${options.id} is no voter any more`)
   })
-}
-
-/** Takes the vote from one directory of a node. Throws the reason if the quorum refuses. */
-export async function removeVoter(
-  client: ClusterClient,
-  voterId: number,
-  voterDirectoryId: string,
-): Promise<void> {
-  const request = { clusterId: null, voterId, voterDirectoryId }
-  const { errorCode, errorMessage } = await client.request(apis.removeRaftVoter, request)
-  if (errorCode !== errorCodes.NONE) throw new CliError(outcomeText(errorCode, errorMessage))
 }
 
 function tell(

@@ -1,11 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
-import {
-  outcomeText,
-  RetriableError,
-  type ClusterClient,
-  type TopicMetadata,
-} from '@trimaran/client'
+import { errorCodes } from '@trimaran/protocol'
+import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printJson, printLine, red, table } from '../output.ts'
@@ -16,9 +11,11 @@ import {
   propose,
   readPlan,
   type Move,
-} from './reassign-plan.ts'
+} from '../admin/reassign-plan.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
+import { listReassignments, alterReassignments, type Moving } from '../admin/reassignments.ts'
+import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientVerbOptions {
   readonly file?: string
@@ -36,7 +33,6 @@ interface ReassignOptions extends ClientVerbOptions {
   readonly list?: boolean
 }
 
-const requestTimeoutMs = 30_000
 const pollIntervalMs = 200
 /** Replicas that seem to be in the wrong place are looked up again this often: the broker may be a moment behind. */
 const doubtsMax = 5
@@ -89,123 +85,12 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
   return [{ topic, partition, replicas: parseBrokers('--replicas', replicas) }]
 }
 
-// Requests
-
-/** A partition whose replicas change, and how. */
-export interface Moving {
-  readonly topic: string
-  readonly partition: number
-  readonly replicas: readonly number[]
-  readonly adding: readonly number[]
-  readonly removing: readonly number[]
-}
-
-/** The partitions that are being reassigned, by name. Null `partitions` ask for all topics. */
-export async function listed(
-  client: ClusterClient,
-  partitions: readonly Pick<Move, 'topic' | 'partition'>[] | null,
-): Promise<ReadonlyMap<string, Moving>> {
-  const answer = await client.retry(async () => {
-    const topics = partitions === null ? null : byTopic(partitions, ({ partition }) => partition)
-    const told = await client.request(apis.listPartitionReassignments, {
-      timeoutMs: requestTimeoutMs,
-      topics:
-        topics === null
-          ? null
-          : [...topics].map(([name, partitionIndexes]) => ({ name, partitionIndexes })),
-    })
-    checkWhole(told)
-    return told
-  })
-  const moving = answer.topics.flatMap(({ name, partitions: each }) =>
-    each.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
-      topic: name,
-      partition: partitionIndex,
-      replicas,
-      adding: addingReplicas,
-      removing: removingReplicas,
-    })),
-  )
-  return new Map(moving.map(each => [nameOf(each), each]))
-}
-
-/**
- * Throws the error of a whole response. The requests can be repeated, since they do not depend on the current state.
- */
-function checkWhole(told: {
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}): void {
-  if (told.errorCode === errorCodes.NONE) return
-  const { retriable } = errorInfo(told.errorCode)
-  throw new RetriableError(outcomeText(told.errorCode, told.errorMessage), retriable)
-}
-
-interface Outcome {
-  readonly topic: string
-  readonly partition: number
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}
-
-/** Starts reassignments, and cancels those of partitions whose `replicas` are null. */
-export async function alter(
-  client: ClusterClient,
-  partitions: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly replicas: readonly number[] | null
-  }[],
-  options: Pick<ReassignOptions, 'disallowReplicationFactorChange'> = {},
-): Promise<readonly Outcome[]> {
-  const topics = byTopic(partitions, ({ partition, replicas }) => ({
-    partitionIndex: partition,
-    replicas,
-  }))
-  const answer = await client.retry(async () => {
-    const told = await client.request(
-      apis.alterPartitionReassignments,
-      {
-        timeoutMs: requestTimeoutMs,
-        allowReplicationFactorChange: options.disallowReplicationFactorChange !== true,
-        topics: [...topics].map(([name, each]) => ({ name, partitions: each })),
-      },
-      requestTimeoutMs + 5000,
-    )
-    checkWhole(told)
-    return told
-  })
-  return answer.responses.flatMap(({ name, partitions: each }) =>
-    each.map(({ partitionIndex, errorCode, errorMessage }) => ({
-      topic: name,
-      partition: partitionIndex,
-      errorCode,
-      errorMessage,
-    })),
-  )
-}
-
-function byTopic<T extends Pick<Move, 'topic'>, R>(
-  items: readonly T[],
-  map: (item: T) => R,
-): ReadonlyMap<string, R[]> {
-  const topics = new Map<string, R[]>()
-  for (const item of items) {
-    const known = topics.get(item.topic)
-    if (known === undefined) topics.set(item.topic, [map(item)])
-    else known.push(map(item))
-  }
-  return topics
-}
-
 async function topicsNamed(
   client: ClusterClient,
   names: Iterable<string>,
 ): Promise<readonly TopicMetadata[]> {
   return Promise.all([...new Set(names)].map(name => client.topic(name)))
 }
-
-// Commands
 
 type State = 'done' | 'moving' | 'failed' | 'elsewhere'
 
@@ -225,7 +110,7 @@ async function progressOf(
 ): Promise<readonly Progress[]> {
   // Ask for the reassignments first. In the other order, one that ends between the two answers would seem to have ended
   // with its old replicas.
-  const moving = await listed(client, moves)
+  const moving = await listReassignments(client, moves)
   const topics = await topicsNamed(
     client,
     moves.map(({ topic }) => topic),
@@ -272,7 +157,7 @@ async function execute(
     printLine(planJson(before))
     printLine()
   }
-  const outcomes = await alter(client, moves, options)
+  const outcomes = await alterReassignments(client, moves, options)
   const errors = new Map(
     outcomes
       .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
@@ -301,7 +186,7 @@ async function execute(
 /** Moves partitions for other commands, and waits until all have arrived. Throws the first error. */
 export async function moveAll(client: ClusterClient, moves: readonly Move[]): Promise<void> {
   if (moves.length === 0) return
-  const refused = (await alter(client, moves)).find(
+  const refused = (await alterReassignments(client, moves)).find(
     ({ errorCode }) => errorCode !== errorCodes.NONE,
   )
   if (refused !== undefined) {
@@ -429,7 +314,7 @@ async function list(
   topics: readonly string[],
   options: ReassignOptions,
 ): Promise<void> {
-  const moving = [...(await listed(client, null)).values()]
+  const moving = [...(await listReassignments(client, null)).values()]
     .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
     .toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
   if (options.json === true) return printJson(moving)
@@ -453,13 +338,13 @@ async function cancel(
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition needs one topic.')
   const named = file === undefined ? null : new Set(readPlan(file).map(nameOf))
-  const moving = [...(await listed(client, null)).values()].filter(
+  const moving = [...(await listReassignments(client, null)).values()].filter(
     each =>
       (named?.has(nameOf(each)) ?? true) &&
       (topics.length === 0 || topics.includes(each.topic)) &&
       (partition === undefined || each.partition === partition),
   )
-  const outcomes = await alter(
+  const outcomes = await alterReassignments(
     client,
     moving.map(({ topic, partition: number }) => ({ topic, partition: number, replicas: null })),
     options,
@@ -467,21 +352,9 @@ async function cancel(
   // A reassignment that has ended meanwhile is no failure.
   const items = outcomes
     .filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS)
-    .map(({ errorCode, errorMessage, ...each }) => ({
-      name: nameOf(each),
-      ok: errorCode === errorCodes.NONE,
-      error: errorCode === errorCodes.NONE ? null : outcomeText(errorCode, errorMessage),
-    }))
-  if (options.json === true) printJson(items)
-  else if (items.length === 0) printLine('Nothing is being reassigned.')
-  else {
-    for (const { name, ok, error } of items) {
-      if (ok) printLine(`Cancelled the reassignment of ${name}.`)
-      else process.stderr.write(`${red('error:')} ${name}: ${error}\n`)
-    }
-  }
-  const failed = items.filter(({ ok }) => !ok).length
-  if (failed > 0) process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partly
+    .map(each => ({ ...each, name: nameOf(each) }))
+  if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
+  else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
 }
 
 async function generate(

@@ -1,47 +1,15 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/server/leaderless'
-import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { count, CliError, UsageError, exitCodes, parseSetting } from '@trimaran/common/tool'
+import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import type { Command } from 'commander'
 import { printJson, printLine, red, table, yellow } from '../output.ts'
 import { leaderlessOf } from './leaderless.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
-
-const requestTimeoutMs = 30_000
-
-/** Reports the outcome of each item. The exit code tells whether some or all of them have failed. */
-export function reportOutcomes(
-  json: boolean | undefined,
-  done: string,
-  items: readonly {
-    readonly name: string
-    readonly errorCode: number
-    readonly errorMessage: string | null
-  }[],
-): void {
-  const failed = items.filter(item => item.errorCode !== errorCodes.NONE)
-  if (json === true) {
-    printJson(
-      items.map(({ name, errorCode, errorMessage }) => ({
-        name,
-        ok: errorCode === 0,
-        error: errorCode === 0 ? null : outcomeText(errorCode, errorMessage),
-      })),
-    )
-  } else {
-    for (const item of items) {
-      if (item.errorCode === errorCodes.NONE) printLine(`${done} ${item.name}.`)
-      else
-        process.stderr.write(
-          `${red('error:')} ${item.name}: ${outcomeText(item.errorCode, item.errorMessage)}\n`,
-        )
-    }
-  }
-  if (failed.length > 0)
-    process.exitCode = failed.length === items.length ? exitCodes.failed : exitCodes.partly
-}
+import { createTopics, createPartitions, parseAssignment } from '../admin/topics.ts'
+import { reportOutcomes } from './outcomes.ts'
 
 interface CreateOptions extends ClientVerbOptions {
   readonly partitions?: number
@@ -52,39 +20,19 @@ interface CreateOptions extends ClientVerbOptions {
 }
 
 export async function create(names: readonly string[], options: CreateOptions): Promise<void> {
-  const assignments = parseAssignment(options)
-  const configs = options.config
-    .map(setting => parseSetting('--config', setting))
-    .map(([name, value]) => ({ name, value }))
-  await withClient(options, async client => {
-    const answer = await client.administer(
-      apis.createTopics,
-      {
-        topics: names.map(name => ({
-          name,
-          numPartitions: assignments.length > 0 ? -1 : (options.partitions ?? -1),
-          replicationFactor: assignments.length > 0 ? -1 : (options.replicationFactor ?? -1),
-          assignments,
-          configs,
-        })),
-        timeoutMs: requestTimeoutMs,
-        validateOnly: false,
-      },
-      ({ topics }) => topics.map(({ errorCode }) => errorCode),
-      requestTimeoutMs + 5000,
+  const { partitions, replicationFactor, replicaAssignment } = options
+  if (replicaAssignment !== undefined && (partitions ?? replicationFactor) !== undefined) {
+    throw new UsageError(
+      '--replica-assignment says how many partitions and replicas there are; leave the other two out.',
     )
-    const isFine = (errorCode: number): boolean =>
-      errorCode === errorCodes.TOPIC_ALREADY_EXISTS && options.ifNotExists === true
-    reportOutcomes(
-      options.json,
-      'Created topic',
-      answer.topics.map(topic => ({
-        ...topic,
-        errorCode: isFine(topic.errorCode) ? errorCodes.NONE : topic.errorCode,
-      })),
-    )
-    for (const topic of answer.topics) tellFragility(topic)
-  })
+  }
+  const assignments = parseAssignment(replicaAssignment)
+  const configs = options.config.map(setting => parseSetting('--config', setting))
+  const wanted = names.map(name => ({ name, partitions, replicationFactor, assignments, configs }))
+  const created = await withClient(options, client => createTopics(client, wanted))
+  const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
+  reportOutcomes(options.json, 'Created topic', created, tolerated)
+  for (const topic of created) tellFragility(topic)
 }
 
 /** Warns if a new topic takes no records while one node is down. */
@@ -105,26 +53,6 @@ function tellFragility({
 }
 
 const minInSync = 'min.insync.replicas'
-
-function parseAssignment(
-  options: CreateOptions,
-): { partitionIndex: number; brokerIds: number[] }[] {
-  if (options.replicaAssignment === undefined) return []
-  if (options.partitions !== undefined || options.replicationFactor !== undefined) {
-    throw new UsageError(
-      '--replica-assignment says how many partitions and replicas there are; leave the other two out.',
-    )
-  }
-  return options.replicaAssignment.split(',').map((part, partitionIndex) => {
-    const brokerIds = part.split(':').map(Number)
-    if (part === '' || brokerIds.some(id => !Number.isInteger(id) || id < 0)) {
-      throw new UsageError(
-        `--replica-assignment is written 1:2:3,2:3:1 (brokers of partition 0, of partition 1, …); "${part}" is not.`,
-      )
-    }
-    return { partitionIndex, brokerIds }
-  })
-}
 
 export async function list(
   options: ClientVerbOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
@@ -237,36 +165,16 @@ export async function alter(
   name: string,
   options: ClientVerbOptions & { readonly partitions: number },
 ): Promise<void> {
-  await withClient(options, async client => {
-    const answer = await client.administer(
-      apis.createPartitions,
-      {
-        topics: [{ name, count: options.partitions, assignments: null }],
-        timeoutMs: requestTimeoutMs,
-        validateOnly: false,
-      },
-      ({ results }) => results.map(({ errorCode }) => errorCode),
-    )
-    reportOutcomes(options.json, 'Altered topic', answer.results)
-  })
+  const wanted = [{ name, count: options.partitions, assignments: null }]
+  const outcomes = await withClient(options, client => createPartitions(client, wanted))
+  reportOutcomes(options.json, 'Altered topic', outcomes)
 }
 
 export async function remove(
   names: readonly string[],
   options: ClientVerbOptions & { readonly ifExists?: boolean },
 ): Promise<void> {
-  await withClient(options, async client => {
-    const outcomes = await deleteTopics(client, names)
-    const isFine = (errorCode: number): boolean =>
-      errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && options.ifExists === true
-    reportOutcomes(
-      options.json,
-      'Deleted topic',
-      outcomes.map(topic => ({
-        ...topic,
-        name: topic.name ?? '',
-        errorCode: isFine(topic.errorCode) ? errorCodes.NONE : topic.errorCode,
-      })),
-    )
-  })
+  const outcomes = await withClient(options, client => deleteTopics(client, names))
+  const tolerated = options.ifExists === true ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : null
+  reportOutcomes(options.json, 'Deleted topic', outcomes, tolerated)
 }

@@ -1,5 +1,6 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { messageOf } from '../output.ts'
+import type { ResponseStatus } from '../admin/client.ts'
 
 /** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
 const exceptions: Readonly<Record<number, string>> = {
@@ -39,10 +40,12 @@ export class Refusal extends Error {
   }
 }
 
-export const refusalOf = (outcome: {
-  readonly errorCode: number
-  readonly errorMessage?: string | null
-}): Refusal => new Refusal(outcome.errorCode, outcome.errorMessage)
+export const refusalOf = ({ errorCode, errorMessage }: ResponseStatus): Refusal =>
+  new Refusal(errorCode, errorMessage)
+
+export function throwIfRefused(outcome: ResponseStatus): void {
+  if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+}
 
 /** An error as Kafka's tools print it. */
 export const exceptionText = (error: unknown): string =>

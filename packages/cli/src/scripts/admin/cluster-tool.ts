@@ -1,13 +1,13 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
-import { refusalOf } from '../errors.ts'
 import { flag, hosts, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { columns, widthsFor } from './columns.ts'
 import { subcommandOf } from './subcommand.ts'
+import { throwIfRefused } from '../errors.ts'
 
 /** kafka-cluster.sh: shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
 export const clusterTool: Script = {
@@ -35,7 +35,7 @@ async function unregister(client: ClusterClient, options: ScriptOptions): Promis
   const brokerId = options.wholeNumber('id') ?? -1
   if (brokerId < 0) throw new UsageError('--id is the id of a broker.')
   const outcome = await client.request(apis.unregisterBroker, { brokerId })
-  if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+  throwIfRefused(outcome)
   printLine(`Broker ${brokerId} is no longer registered.`)
 }
 

@@ -1,13 +1,23 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { ClusterClient, KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
-import { exceptionText, Refusal, refusalOf } from '../errors.ts'
+import { exceptionText, Refusal, refusalOf, throwIfRefused } from '../errors.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { entityOf, singular, type Entity } from './config-entity.ts'
+import {
+  topicResource,
+  brokerResource,
+  ownSourceOf,
+  describeConfigs,
+  alterConfigs,
+  toDefault,
+  type Resource,
+  type ConfigChange,
+} from '../../admin/configs.ts'
 
 /** kafka-configs.sh: the settings of topics and brokers. */
 export const configs: Script = {
@@ -59,8 +69,8 @@ export const configs: Script = {
   },
 }
 
-/** Types of resources in the protocol; the other kinds have no settings in this cluster. */
-const resourceTypes: Partial<Record<Entity['type'], number>> = { topics: 2, brokers: 4 }
+const resourceOf = (type: Entity['type'], name: string): Resource =>
+  type === 'topics' ? topicResource(name) : brokerResource(name)
 
 /** What to do instead where a kind has no settings. */
 const unsupported: Partial<Record<Entity['type'], string>> = {
@@ -77,24 +87,14 @@ function checkSupported({ type }: Entity): void {
   if (why !== undefined) throw new CliError(`Settings of ${type} are not supported: ${why}.`)
 }
 
-interface Change {
-  readonly name: string
-  readonly value: string | null
-  /** 0 set · 1 delete */
-  readonly configOperation: number
-}
-
-function changesOf(options: ScriptOptions): Change[] {
+function changesOf(options: ScriptOptions): ConfigChange[] {
   const file = options.one('add-config-file')
   const settings = [
     ...(file === undefined ? [] : parseProperties(readText(file))),
     ...settingsOf(options.one('add-config')),
   ]
   const removed = options.all('delete-config').flatMap(text => text.split(','))
-  const changes = [
-    ...settings.map(([name, value]) => ({ name, value, configOperation: 0 })),
-    ...removed.map(name => ({ name: name.trim(), value: null, configOperation: 1 })),
-  ]
+  const changes = [...settings, ...removed.map(key => toDefault(key.trim()))]
   if (changes.length === 0)
     throw new UsageError(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
@@ -134,20 +134,15 @@ async function askedFor(client: ClusterClient, { type, name }: Entity): Promise<
 async function alter(
   client: ClusterClient,
   entity: Entity,
-  changes: readonly Change[],
+  changes: readonly ConfigChange[],
 ): Promise<void> {
   checkSupported(entity)
   const { type, name } = entity
   if (name === undefined)
     throw new UsageError('An entity name must be specified for every entity type')
-  const resource = { resourceType: resourceTypes[type] ?? 0, resourceName: name }
-  const { responses } = await (
-    await askedFor(client, entity)
-  ).request(apis.incrementalAlterConfigs, {
-    resources: [{ ...resource, configs: changes }],
-    validateOnly: false,
-  })
-  for (const each of responses) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each)
+  const broker = await askedFor(client, entity)
+  const responses = await alterConfigs(broker, [resourceOf(type, name)], changes)
+  for (const each of responses) throwIfRefused(each)
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`
@@ -160,7 +155,7 @@ async function describe(
   entity: Entity,
   options: ScriptOptions,
 ): Promise<void> {
-  if (resourceTypes[entity.type] === undefined) {
+  if (entity.type in unsupported) {
     // Other entities of these types have no settings, and Kafka's tool then prints nothing.
     if (entity.type !== 'broker-loggers') return
     checkSupported(entity)
@@ -200,16 +195,9 @@ async function describeOne(
     printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`)
     return
   }
-  const { results } = await (
-    await askedFor(client, entity)
-  ).request(apis.describeConfigs, {
-    resources: [
-      { resourceType: resourceTypes[type] ?? 0, resourceName: name, configurationKeys: null },
-    ],
-    includeSynonyms: true,
-    includeDocumentation: false,
-  })
-  const [result] = results
+  const resource = resourceOf(type, name)
+  const broker = await askedFor(client, entity)
+  const [result] = await describeConfigs(broker, [resource], { includeSynonyms: true })
   if (result?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     printLine(`The topic '${name}' doesn't exist and doesn't have dynamic config.`)
     return
@@ -222,9 +210,8 @@ async function describeOne(
       ? `Default configs for ${type} in the cluster are:`
       : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${name} are:`,
   )
-  const ownSource = type === 'topics' ? 1 : name === '' ? 3 : 2
   const shown = result.configs
-    .filter(({ configSource }) => isAll || configSource === ownSource)
+    .filter(({ configSource }) => isAll || configSource === ownSourceOf(resource))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
   for (const config of shown) {
     const synonyms = config.synonyms.map(

@@ -2,8 +2,9 @@ import { fetchCommittedOffsets, partitionName, latest, type ClusterClient } from
 import { printLine } from '../../output.ts'
 import type { ScriptOptions } from '../options.ts'
 import { columns, missing, widthsFor } from './columns.ts'
-import { byPartition, describedGroup, type DescribedGroup, type DescribedMember } from './groups.ts'
+import { describedGroup, type DescribedGroup, type DescribedMember } from './groups.ts'
 import { logOffsets } from './log-offsets.ts'
+import { byPartition } from '../../admin/partitions.ts'
 
 type Row = readonly (string | number)[]
 

@@ -1,12 +1,13 @@
-import { commitOffsets, type ClusterClient, type AssignedPartition } from '@trimaran/client'
+import { commitOffsets, type ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { Refusal } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { columns, widthsFor } from './columns.ts'
 import { atMostOneOf } from './exclusive.ts'
-import { byPartition, describedGroup, partitionsNamed } from './groups.ts'
+import { describedGroup, partitionsNamed } from './groups.ts'
 import { newOffsets, scenarios, type NewOffset, type Scenario } from './new-offsets.ts'
+import { byPartition, partitionOf } from '../../admin/partitions.ts'
 
 /** Checks the options before a broker is asked, and returns how the new offsets are chosen. */
 export function resetScenario(options: ScriptOptions): Scenario {
@@ -77,9 +78,4 @@ async function stateOf(client: ClusterClient, groupId: string): Promise<string> 
     if (error instanceof Refusal) return 'Dead'
     throw error
   }
-}
-
-function partitionOf(name: string): AssignedPartition {
-  const at = name.lastIndexOf('-')
-  return { topic: name.slice(0, at), partition: Number(name.slice(at + 1)) }
 }

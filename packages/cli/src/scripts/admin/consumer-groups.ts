@@ -10,7 +10,9 @@ import { columns, missing } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetOffsets, resetScenario } from './consumer-groups-reset.ts'
 import { atMostOneOf, oneActionOf } from './exclusive.ts'
-import { byPartition, consumerGroupsOf, listedGroups, partitionsNamed } from './groups.ts'
+import { consumerGroupsOf, listedGroups, partitionsNamed } from './groups.ts'
+import { byPartition, byTopic } from '../../admin/partitions.ts'
+import { deleteGroup } from '../../admin/groups.ts'
 
 const actions = [
   'list',
@@ -175,11 +177,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
 
 async function remove(client: ClusterClient, groupIds: readonly string[]): Promise<void> {
   const outcomes = await Promise.all(
-    groupIds.map(async groupId => {
-      const coordinator = await client.coordinator(groupId)
-      const { results } = await coordinator.request(apis.deleteGroups, { groupsNames: [groupId] })
-      return { groupId, errorCode: results[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR }
-    }),
+    groupIds.map(async groupId => ({ groupId, errorCode: await deleteGroup(client, groupId) })),
   )
   const isDone = ({ errorCode }: { errorCode: number }): boolean => errorCode === errorCodes.NONE
   const deleted = outcomes.filter(isDone).map(({ groupId }) => groupId)
@@ -215,10 +213,7 @@ async function removeOffsets(
   const coordinator = await client.coordinator(groupId)
   const answer = await coordinator.request(apis.offsetDelete, {
     groupId,
-    topics: [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, group]) => ({
-      name,
-      partitions: group.map(({ partition }) => ({ partitionIndex: partition })),
-    })),
+    topics: byTopic(partitions, ({ partition }) => ({ partitionIndex: partition })),
   })
   const outcomes = new Map(
     answer.topics.flatMap(topic =>

@@ -11,9 +11,9 @@ import { exceptionText, Refusal } from '../errors.ts'
 import { one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { knownTopic } from './groups.ts'
-import { byTopic, partitionsIn } from './partition-file.ts'
-
-const requestTimeoutMs = 30_000
+import { partitionsIn } from './partition-file.ts'
+import { adminTimeoutMs } from '../../admin/client.ts'
+import { byTopic } from '../../admin/partitions.ts'
 
 /** kafka-delete-records.sh: deletes the records before an offset. */
 export const deleteRecords: Script = {
@@ -29,7 +29,9 @@ export const deleteRecords: Script = {
     await withCluster(options, context, async client => {
       printLine('Executing records delete operation')
       const outcomes = await Promise.all(
-        byTopic(asked).map(({ topic, partitions }) => removeFrom(client, topic, partitions)),
+        byTopic(asked, each => each).map(({ name, partitions }) =>
+          removeFrom(client, name, partitions),
+        ),
       )
       printLine('Records delete operation completed:')
       for (const line of outcomes.flat()) printLine(line)
@@ -56,16 +58,11 @@ async function removeFrom(
         const leader = await client.broker(leaderId)
         const wanted = places.filter(({ partition }) => group.includes(partition))
         return leader.request(apis.deleteRecords, {
-          topics: [
-            {
-              name,
-              partitions: wanted.map(({ partition, offset }) => ({
-                partitionIndex: partition,
-                offset,
-              })),
-            },
-          ],
-          timeoutMs: requestTimeoutMs,
+          topics: byTopic(wanted, ({ partition, offset }) => ({
+            partitionIndex: partition,
+            offset,
+          })),
+          timeoutMs: adminTimeoutMs,
         })
       }),
     )

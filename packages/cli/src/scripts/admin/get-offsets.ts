@@ -11,6 +11,7 @@ import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logOffsets } from './log-offsets.ts'
 import { topicPattern } from './topic-pattern.ts'
+import { partitionsOfTopics } from '../../admin/partitions.ts'
 
 /** kafka-get-offsets.sh, and kafka.tools.GetOffsetShell before 3.x: `topic:partition:offset`, a line each. */
 export const getOffsets: Script = {
@@ -113,10 +114,5 @@ async function partitionsOf(
   const { topics } = await client.metadata(null)
   const isShown = ({ isInternal }: TopicMetadata): boolean =>
     !(isInternal && options.has('exclude-internal-topics'))
-  return topics
-    .filter(isShown)
-    .flatMap(({ name, partitions }) =>
-      partitions.map(({ partitionIndex }) => ({ topic: name ?? '', partition: partitionIndex })),
-    )
-    .filter(isWanted)
+  return partitionsOfTopics(topics.filter(isShown)).filter(isWanted)
 }

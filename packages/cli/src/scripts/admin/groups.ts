@@ -1,10 +1,4 @@
-import {
-  apis,
-  consumerProtocolAssignment,
-  decodeVersioned,
-  errorCodes,
-  errorInfo,
-} from '@trimaran/protocol'
+import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import {
   RetriableError,
   type ClusterClient,
@@ -12,7 +6,10 @@ import {
   type AssignedPartition,
 } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { Refusal, refusalOf } from '../errors.ts'
+import { Refusal, refusalOf, throwIfRefused } from '../errors.ts'
+import type { ResponseStatus } from '../../admin/client.ts'
+import { partitionsOfTopics } from '../../admin/partitions.ts'
+import { assignmentOf } from '../../admin/groups.ts'
 
 /** A group as its coordinator lists it. */
 export interface ListedGroup {
@@ -68,10 +65,7 @@ export const consumerGroupsOf = (groups: readonly ListedGroup[]): ListedGroup[] 
   groups.filter(({ protocolType }) => protocolType === 'consumer' || protocolType === '')
 
 /** Throws a RetriableError if a repeated request may succeed, so that the client repeats it; otherwise a Refusal. */
-export function checkOutcome(outcome: {
-  readonly errorCode: number
-  readonly errorMessage?: string | null
-}): void {
+export function checkOutcome(outcome: ResponseStatus): void {
   if (outcome.errorCode === errorCodes.NONE) return
   const refusal = refusalOf(outcome)
   throw errorInfo(outcome.errorCode).retriable ? new RetriableError(refusal.message, true) : refusal
@@ -107,23 +101,11 @@ export const describedGroup = (client: ClusterClient, groupId: string): Promise<
     }
   })
 
-function assignmentOf(encoded: Uint8Array): AssignedPartition[] {
-  if (encoded.length === 0) return []
-  return decodeVersioned(consumerProtocolAssignment, encoded)
-    .assignedPartitions.flatMap(({ topic, partitions }) =>
-      partitions.map(partition => ({ topic, partition })),
-    )
-    .toSorted(byPartition)
-}
-
-export const byPartition = (a: AssignedPartition, b: AssignedPartition): number =>
-  (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition
-
 /** Throws a refusal if there is no such topic. */
 export async function knownTopic(client: ClusterClient, name: string): Promise<TopicMetadata> {
   const [topic] = (await client.metadata([name])).topics
   if (topic === undefined) throw new Refusal(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  if (topic.errorCode !== errorCodes.NONE) throw refusalOf(topic)
+  throwIfRefused(topic)
   return topic
 }
 
@@ -141,8 +123,5 @@ export async function partitionsNamed(
       return { topic, partition }
     })
   }
-  const known = await knownTopic(client, topic)
-  return known.partitions
-    .map(({ partitionIndex }) => ({ topic, partition: partitionIndex }))
-    .toSorted(byPartition)
+  return partitionsOfTopics([await knownTopic(client, topic)])
 }

@@ -1,16 +1,16 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { Refusal, refusalOf } from '../errors.ts'
+import { Refusal, throwIfRefused } from '../errors.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf } from './exclusive.ts'
-import { byTopic, partitionsIn } from './partition-file.ts'
+import { partitionsIn } from './partition-file.ts'
+import { electLeaders, type PartitionOutcome } from '../../admin/partitions.ts'
 
-const requestTimeoutMs = 30_000
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
 const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
 
@@ -57,7 +57,7 @@ export const preferredReplicaElection: Script = {
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, 'PREFERRED', partitions)
       const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode))
-      const names = (list: readonly Outcome[]): string => list.map(nameOf).join(', ')
+      const names = (list: readonly PartitionOutcome[]): string => list.map(nameOf).join(', ')
       const elected = outcomes.filter(({ errorCode }) => !isFailure(errorCode))
       printLine(`Successfully started preferred replica election for partitions ${names(elected)}`)
       if (failed.length > 0)
@@ -80,11 +80,6 @@ function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] 
   return [{ topic: options.need('topic'), partition: options.wholeNumber('partition') ?? 0 }]
 }
 
-interface Outcome extends AssignedPartition {
-  readonly errorCode: number
-  readonly errorMessage: string | null
-}
-
 const isFailure = (errorCode: number): boolean =>
   errorCode !== errorCodes.NONE && errorCode !== errorCodes.ELECTION_NOT_NEEDED
 
@@ -92,34 +87,13 @@ async function elect(
   client: ClusterClient,
   type: (typeof electionTypes)[number],
   partitions: readonly AssignedPartition[] | null,
-): Promise<Outcome[]> {
-  const answer = await client.administer(
-    apis.electLeaders,
-    {
-      electionType: electionTypes.indexOf(type),
-      topicPartitions:
-        partitions === null
-          ? null
-          : byTopic(partitions).map(({ topic, partitions: group }) => ({
-              topic,
-              partitions: group.map(({ partition }) => partition),
-            })),
-      timeoutMs: requestTimeoutMs,
-    },
-    ({ errorCode }) => [errorCode],
-  )
-  if (answer.errorCode !== errorCodes.NONE) throw refusalOf(answer)
-  return answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
-    partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
-      topic,
-      partition: partitionId,
-      errorCode,
-      errorMessage,
-    })),
-  )
+): Promise<PartitionOutcome[]> {
+  const answer = await electLeaders(client, type === 'UNCLEAN', partitions)
+  throwIfRefused(answer)
+  return answer.outcomes
 }
 
-function tell(type: string, outcomes: readonly Outcome[]): void {
+function tell(type: string, outcomes: readonly PartitionOutcome[]): void {
   const namesWith = (code: number): string =>
     outcomes
       .filter(({ errorCode }) => errorCode === code)

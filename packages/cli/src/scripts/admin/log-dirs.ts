@@ -6,7 +6,7 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { Refusal } from '../errors.ts'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
-import { byPartition } from './groups.ts'
+import { byPartition } from '../../admin/partitions.ts'
 
 /** kafka-log-dirs.sh: shows how large partitions are, as JSON on the last line. */
 export const logDirs: Script = {

@@ -2,6 +2,7 @@ import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { checkOutcome } from './groups.ts'
+import { byTopic } from '../../admin/partitions.ts'
 
 const requestTimeoutMs = 10_000
 
@@ -64,10 +65,7 @@ async function askLeader(
   const answer = await leader.request(apis.listOffsets, {
     replicaId: -1,
     isolationLevel: 0,
-    topics: [...Map.groupBy(group, ({ topic }) => topic)].map(([name, each]) => ({
-      name,
-      partitions: each.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
-    })),
+    topics: byTopic(group, ({ partition }) => ({ partitionIndex: partition, timestamp })),
     timeoutMs: requestTimeoutMs,
   })
   const refused = answer.topics.flatMap(({ name, partitions }) =>

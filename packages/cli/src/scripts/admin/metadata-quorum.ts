@@ -2,11 +2,11 @@ import { zeroUuid } from '@trimaran/common'
 import type { ClusterClient } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
-import { describedQuorum, type Quorum, type QuorumMember } from '../../commands/quorum.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { subcommandOf } from './subcommand.ts'
+import { describedQuorum, type Quorum, type QuorumMember } from '../../admin/quorum.ts'
 
 /** kafka-metadata-quorum.sh: shows the leader, voters and observers of the metadata quorum, and changes its voters. */
 export const metadataQuorum: Script = {

@@ -7,11 +7,13 @@ import {
   type AssignedPartition,
 } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
+import { nameOf } from '@trimaran/client/partition-name'
 import { printLine } from '../../output.ts'
 import { readText } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { everyLogOffset } from './log-offsets.ts'
 import { durationMs, momentMs } from './moments.ts'
+import { partitionsOfTopics } from '../../admin/partitions.ts'
 
 /** The ways to choose the new offsets of a group; each is an option. */
 export const scenarios = [
@@ -87,14 +89,8 @@ async function checkThere(
   partitions: readonly AssignedPartition[],
 ): Promise<void> {
   const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
-  const known = new Set(
-    topics.flatMap(topic =>
-      topic.partitions.map(each => partitionName(topic.name ?? '', each.partitionIndex)),
-    ),
-  )
-  const absent = partitions
-    .map(({ topic, partition }) => partitionName(topic, partition))
-    .filter(name => !known.has(name))
+  const known = new Set(partitionsOfTopics(topics).map(nameOf))
+  const absent = partitions.map(nameOf).filter(name => !known.has(name))
   if (absent.length > 0) throw new Error(`The partitions "${absent.join(',')}" do not exist`)
 }
 

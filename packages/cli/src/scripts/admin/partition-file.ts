@@ -39,12 +39,3 @@ function listIn(file: string, bad: (why: string) => CliError): readonly unknown[
   if (!Array.isArray(partitions)) throw bad('it has no list "partitions"')
   return partitions
 }
-
-/** Groups partitions by topic, as the protocol lists them. */
-export const byTopic = <T extends AssignedPartition>(
-  partitions: readonly T[],
-): { readonly topic: string; readonly partitions: readonly T[] }[] =>
-  [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, group]) => ({
-    topic,
-    partitions: group,
-  }))

@@ -1,12 +1,10 @@
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { describedQuorum } from '../../commands/quorum.ts'
-import { addVoter, removeVoter } from '../../commands/quorum-voters.ts'
 import { printLine } from '../../output.ts'
 import { clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
-
-const requestTimeoutMs = 30_000
+import { adminTimeoutMs } from '../../admin/client.ts'
+import { describedQuorum, addVoter, removeVoter } from '../../admin/quorum.ts'
 
 /** Adds or removes a voter of the metadata quorum. */
 export async function changeVoters(
@@ -46,8 +44,7 @@ async function add(client: ClusterClient, id: number, isDryRun: boolean): Promis
     throw new CliError(
       `Node ${id} does not fetch the metadata log. Start it first; it is added when it has caught up.`,
     )
-  if (!isDryRun)
-    await addVoter(client, { ...observer, address: observer.address }, requestTimeoutMs)
+  if (!isDryRun) await addVoter(client, { ...observer, address: observer.address }, adminTimeoutMs)
   const { host, port } = observer.address
   printLine(
     `${isDryRun ? 'DRY RUN of adding' : 'Added'} controller ${id} with directory id ${observer.directoryId} and endpoints: CONTROLLER://${host}:${port}`,

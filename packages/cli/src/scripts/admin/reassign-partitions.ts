@@ -1,22 +1,24 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import { alter, listed } from '../../commands/reassign.ts'
 import {
   currentMoves,
   parseBrokers,
   propose,
   readPlan,
   type Move,
-} from '../../commands/reassign-plan.ts'
+} from '../../admin/reassign-plan.ts'
 import { printLine, messageOf } from '../../output.ts'
 import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
 import { Refusal } from '../errors.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { oneActionOf } from './exclusive.ts'
-import { byPartition, knownTopic } from './groups.ts'
+import { knownTopic } from './groups.ts'
+import { byPartition, type PartitionOutcome } from '../../admin/partitions.ts'
+import { topicResource, brokerResource, alterConfigs, toDefault } from '../../admin/configs.ts'
+import { listReassignments, alterReassignments } from '../../admin/reassignments.ts'
 
 const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 type Action = (typeof actions)[number]
@@ -126,7 +128,7 @@ async function execute(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listed(client, null)
+  const moving = await listReassignments(client, null)
   if (moving.size > 0 && !options.has('additional'))
     throw new CliError(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one.',
@@ -143,14 +145,14 @@ async function execute(
   )
   if (options.has('throttle'))
     process.stderr.write('notice: moves are not slowed down; --throttle has no effect.\n')
-  const outcomes = await alter(client, plan, {
+  const outcomes = await alterReassignments(client, plan, {
     disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
   })
   checkOutcomes(outcomes, 'Error reassigning partition(s):')
   printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
 }
 
-function checkOutcomes(outcomes: Awaited<ReturnType<typeof alter>>, title: string): void {
+function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): void {
   const failed = outcomes
     .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
     .map(each => `${nameOf(each)}: ${new Refusal(each.errorCode, each.errorMessage).message}`)
@@ -162,7 +164,7 @@ async function verify(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listed(client, null)
+  const moving = await listReassignments(client, null)
   const now = await replicasNow(client, plan)
   printLine('Status of partition reassignment:')
   for (const move of plan) {
@@ -185,11 +187,11 @@ async function cancel(
   plan: readonly Move[],
   options: ScriptOptions,
 ): Promise<void> {
-  const moving = await listed(client, plan)
+  const moving = await listReassignments(client, plan)
   const active = plan.filter(move => moving.has(nameOf(move)))
   if (active.length === 0) printLine('None of the specified partition reassignments are active.')
   else {
-    const outcomes = await alter(
+    const outcomes = await alterReassignments(
       client,
       active.map(move => ({ ...move, replicas: null })),
     )
@@ -203,7 +205,7 @@ async function cancel(
 }
 
 async function list(client: ClusterClient): Promise<void> {
-  const moving = [...(await listed(client, null)).values()].toSorted(byPartition)
+  const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
   if (moving.length === 0) return printLine('No partition reassignments found.')
   printLine('Current partition reassignments:')
   for (const { adding, removing, replicas, ...place } of moving) {
@@ -232,16 +234,6 @@ async function clearThrottles(client: ClusterClient, plan: readonly Move[]): Pro
   const topics = [...new Set(plan.map(({ topic }) => topic))]
   printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)
   printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)
-  const without = (resourceType: number, resourceName: string, keys: readonly string[]) => ({
-    resourceType,
-    resourceName,
-    configs: keys.map(name => ({ name, value: null, configOperation: 1 })),
-  })
-  await client.request(apis.incrementalAlterConfigs, {
-    resources: [
-      ...ids.map(id => without(4, String(id), brokerThrottles)),
-      ...topics.map(topic => without(2, topic, topicThrottles)),
-    ],
-    validateOnly: false,
-  })
+  await alterConfigs(client, ids.map(String).map(brokerResource), brokerThrottles.map(toDefault))
+  await alterConfigs(client, topics.map(topicResource), topicThrottles.map(toDefault))
 }

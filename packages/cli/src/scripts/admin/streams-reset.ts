@@ -4,12 +4,13 @@ import { deleteTopics } from '@trimaran/client/delete-topics'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '../../output.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { Refusal, refusalOf } from '../errors.ts'
+import { Refusal, throwIfRefused } from '../errors.ts'
 import { flag, hosts, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf } from './exclusive.ts'
-import { byPartition, describedGroup, partitionsNamed } from './groups.ts'
+import { describedGroup, partitionsNamed } from './groups.ts'
 import { newOffsets, scenarios, type Scenario } from './new-offsets.ts'
+import { byPartition } from '../../admin/partitions.ts'
 
 /** kafka-streams-application-reset.sh: makes an application of Kafka Streams read its input anew. */
 export const streamsReset: Script = {
@@ -81,7 +82,7 @@ async function checkStopped(
       groupInstanceId: instanceId === '' ? null : instanceId,
     })),
   })
-  if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+  throwIfRefused(outcome)
 }
 
 interface Application {
@@ -149,8 +150,7 @@ async function removeInternal(
   const [how, names] = named.length > 0 ? ['specified', named] : ['inferred', inferred]
   printLine(`Deleting ${how} internal topics [${names.join(', ')}]`)
   if (!options.has('dry-run') && names.length > 0) {
-    for (const each of await deleteTopics(client, names))
-      if (each.errorCode !== errorCodes.NONE) throw refusalOf(each)
+    for (const each of await deleteTopics(client, names)) throwIfRefused(each)
   }
   printLine('Done.')
 }

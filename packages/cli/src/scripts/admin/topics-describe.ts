@@ -1,10 +1,12 @@
 import { zeroUuid } from '@trimaran/common'
-import { apis, errorCodes } from '@trimaran/protocol'
+import { apis } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
-import { refusalOf } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 import { inJavaOrder } from './java-order.ts'
-import { partitionDetails, type PartitionDetails } from './partition-details.ts'
+import { describePartitions } from '../../admin/partitions.ts'
+import { configSources, topicResource, describeConfigs } from '../../admin/configs.ts'
+import { listReassignments, type Moving } from '../../admin/reassignments.ts'
+import { throwIfRefused } from '../errors.ts'
 
 const filters = [
   'under-replicated-partitions',
@@ -25,30 +27,19 @@ interface Config {
   readonly isDefault: boolean
 }
 
-/** The source that DescribeConfigs gives to defaults, which Kafka's tool leaves out of the line of a topic. */
-const defaultSource = 5
-
 async function configsOf(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<ReadonlyMap<string, readonly Config[]>> {
   if (names.length === 0) return new Map()
-  const { results } = await client.request(apis.describeConfigs, {
-    resources: names.map(resourceName => ({
-      resourceType: 2,
-      resourceName,
-      configurationKeys: null,
-    })),
-    includeSynonyms: false,
-    includeDocumentation: false,
-  })
+  const results = await describeConfigs(client, names.map(topicResource))
   return new Map(
     results.map(({ resourceName, configs, ...outcome }) => {
-      if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+      throwIfRefused(outcome)
       const known = configs.map(({ name, value, configSource }) => ({
         name,
         value,
-        isDefault: configSource === defaultSource,
+        isDefault: configSource === configSources.default,
       }))
       return [resourceName, inJavaOrder(known)]
     }),
@@ -87,7 +78,23 @@ export async function describeTopics(
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
-interface Row extends PartitionDetails {
+/** Looks up what a Metadata response does not tell, as far as the brokers serve the requests. */
+async function partitionDetails(client: ClusterClient, names: readonly string[]) {
+  const broker = await client.anyBroker()
+  const canDescribe = names.length > 0 && broker.versionOf(apis.describeTopicPartitions) !== null
+  const canList = broker.versionOf(apis.listPartitionReassignments) !== null
+  const [described, moves] = await Promise.all([
+    canDescribe ? describePartitions(client, names) : null,
+    canList ? listReassignments(client, null, throwIfRefused) : null,
+  ])
+  return { described, moves }
+}
+
+interface Row {
+  /** These two are null if the brokers are too old to know them. */
+  readonly eligible: readonly number[] | null
+  readonly lastEligible: readonly number[] | null
+  readonly move: Moving | null
   readonly topic: string
   readonly partition: Partition
   /** Does not count replicas that a reassignment adds. */
@@ -97,15 +104,13 @@ interface Row extends PartitionDetails {
 function rowOf(
   { name }: TopicMetadata,
   partition: Partition,
-  details: ReadonlyMap<string, PartitionDetails>,
+  { described, moves }: Awaited<ReturnType<typeof partitionDetails>>,
 ): Row {
   const topic = name ?? ''
-  const known = details.get(partitionName(topic, partition.partitionIndex))
-  const { eligible, lastEligible, move } = known ?? {
-    eligible: null,
-    lastEligible: null,
-    move: null,
-  }
+  const key = partitionName(topic, partition.partitionIndex)
+  const eligible = described?.get(key)?.eligibleLeaderReplicas ?? null
+  const lastEligible = described?.get(key)?.lastKnownElr ?? null
+  const move = moves?.get(key) ?? null
   const replicationFactor = partition.replicaNodes.length - (move?.adding.length ?? 0)
   return { topic, partition, replicationFactor, eligible, lastEligible, move }
 }

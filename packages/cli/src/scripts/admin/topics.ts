@@ -1,18 +1,18 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { UsageError } from '@trimaran/common/tool'
-import { parseAssignment } from './assignment.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { exceptionText, refusalOf } from '../errors.ts'
+import { exceptionText, throwIfRefused } from '../errors.ts'
 import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf, oneActionOf } from './exclusive.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { describeTopics, hasFilter } from './topics-describe.ts'
 import { messageOf } from '../../output.ts'
+import { topicResource, alterConfigs, toDefault } from '../../admin/configs.ts'
+import { createTopics, createPartitions, parseAssignment } from '../../admin/topics.ts'
 
-const requestTimeoutMs = 30_000
 const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const
 
 /** kafka-topics.sh: the topics of a cluster, in the words of Kafka's own tool. */
@@ -105,8 +105,9 @@ async function matchingTopics(
 
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const name = options.need('topic')
-  const assignments = parseAssignment(options.one('replica-assignment'))
-  const counts = ['partitions', 'replication-factor'].map(each => countOf(options, each))
+  const assignments = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const partitions = countOf(options, 'partitions')
+  const replicationFactor = countOf(options, 'replication-factor')
   atMostOneOf(options, ['replica-assignment', 'partitions'])
   atMostOneOf(options, ['replica-assignment', 'replication-factor'])
   if (/[._]/.test(name)) {
@@ -116,28 +117,12 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   }
   // Wait until a broker can take replicas. A new one answers a moment earlier, and start scripts create topics at once.
   await client.metadata([])
-  const answer = await client.administer(
-    apis.createTopics,
-    {
-      topics: [
-        {
-          name,
-          numPartitions: counts[0] ?? -1,
-          replicationFactor: counts[1] ?? -1,
-          assignments,
-          configs: options.all('config').map(settingOf),
-        },
-      ],
-      timeoutMs: requestTimeoutMs,
-      validateOnly: false,
-    },
-    ({ topics: created }) => created.map(({ errorCode }) => errorCode),
-    requestTimeoutMs + 5000,
-  )
-  for (const topic of answer.topics) {
+  const configs = options.all('config').map(settingOf)
+  const wanted = { name, partitions, replicationFactor, assignments, configs }
+  for (const topic of await createTopics(client, [wanted])) {
     const isThere = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
     if (isThere && options.has('if-not-exists')) continue
-    if (topic.errorCode !== errorCodes.NONE) throw refusalOf(topic)
+    throwIfRefused(topic)
     process.stdout.write(`Created topic ${name}.\n`)
   }
 }
@@ -149,13 +134,13 @@ function countOf(options: ScriptOptions, name: string): number | undefined {
   return count
 }
 
-function settingOf(text: string): { readonly name: string; readonly value: string } {
+function settingOf(text: string): [key: string, value: string] {
   const at = text.indexOf('=')
   if (at <= 0)
     throw new Error(
       'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
     )
-  return { name: text.slice(0, at).trim(), value: text.slice(at + 1).trim() }
+  return [text.slice(0, at).trim(), text.slice(at + 1).trim()]
 }
 
 /** Until Kafka 2.x this action also changed the settings of a topic, as kafka-configs does. Both ways work here. */
@@ -165,47 +150,29 @@ async function alter(
   options: ScriptOptions,
 ): Promise<void> {
   const changes = [
-    ...options.all('config').map(text => ({ ...settingOf(text), configOperation: 0 })),
-    ...options.all('delete-config').map(name => ({ name, value: null, configOperation: 1 })),
+    ...options.all('config').map(settingOf),
+    ...options.all('delete-config').map(toDefault),
   ]
   const count = countOf(options, 'partitions')
   if (count === undefined && changes.length === 0)
     throw new UsageError('Missing required argument "[partitions]"')
   if (changes.length > 0) {
-    const { responses } = await client.request(apis.incrementalAlterConfigs, {
-      resources: found.map(({ name }) => ({
-        resourceType: 2,
-        resourceName: name ?? '',
-        configs: changes,
-      })),
-      validateOnly: false,
-    })
-    for (const each of responses) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each)
+    const resources = found.map(({ name }) => topicResource(name ?? ''))
+    const responses = await alterConfigs(client, resources, changes)
+    for (const each of responses) throwIfRefused(each)
     for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`)
   }
   if (count === undefined) return
-  const added = parseAssignment(options.one('replica-assignment'))
-  const answer = await client.administer(
-    apis.createPartitions,
-    {
-      topics: found.map(({ name, partitions }) => ({
-        name: name ?? '',
-        count,
-        assignments:
-          added.length === 0
-            ? null
-            : added.slice(partitions.length).map(({ brokerIds }) => ({ brokerIds })),
-      })),
-      timeoutMs: requestTimeoutMs,
-      validateOnly: false,
-    },
-    ({ results }) => results.map(({ errorCode }) => errorCode),
-  )
-  for (const each of answer.results) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each)
+  const added = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const wanted = found.map(({ name, partitions }) => ({
+    name: name ?? '',
+    count,
+    assignments: added.length === 0 ? null : added.slice(partitions.length),
+  }))
+  for (const each of await createPartitions(client, wanted)) throwIfRefused(each)
 }
 
 async function remove(client: ClusterClient, found: readonly TopicMetadata[]): Promise<void> {
   const names = found.map(({ name }) => name ?? '')
-  for (const each of await deleteTopics(client, names))
-    if (each.errorCode !== errorCodes.NONE) throw refusalOf(each)
+  for (const each of await deleteTopics(client, names)) throwIfRefused(each)
 }

@@ -1,12 +1,13 @@
-import { apis, errorCodes } from '@trimaran/protocol'
+import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { clientSettings, clusterOptions, tidyHosts, untilReached } from '../cluster.ts'
-import { refusalOf } from '../errors.ts'
 import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
+import { createTopics } from '../../admin/topics.ts'
+import { throwIfRefused } from '../errors.ts'
 
 const reportEvery = 1000
 const waitMs = 60_000
@@ -58,19 +59,8 @@ async function ensureTopic(client: ClusterClient, name: string): Promise<void> {
   process.stdout.write(
     `Topic "${name}" does not exist. Will create topic with 1 partition(s) and replication factor = 1\n`,
   )
-  const answer = await client.administer(
-    apis.createTopics,
-    {
-      topics: [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],
-      timeoutMs: waitMs,
-      validateOnly: false,
-    },
-    ({ topics: created }) => created.map(({ errorCode }) => errorCode),
-  )
-  for (const topic of answer.topics) {
-    const isThere = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
-    if (topic.errorCode !== errorCodes.NONE && !isThere) throw refusalOf(topic)
-  }
+  for (const topic of await createTopics(client, [{ name, partitions: 1, replicationFactor: 1 }]))
+    if (topic.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfRefused(topic)
   await client.topic(name, true)
 }
 

@@ -2,10 +2,9 @@ import { hostname, networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { CliError } from '@trimaran/common/tool'
-import { describedQuorum } from '../../commands/quorum.ts'
-import { addVoter } from '../../commands/quorum-voters.ts'
 import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
 import { withClient } from '../../admin/client.ts'
+import { describedQuorum, addVoter } from '../../admin/quorum.ts'
 
 /**
  * Settings files from the time of ZooKeeper name a broker's cluster by zookeeper.connect alone. Brokers on one machine

@@ -1,0 +1,80 @@
+import { apis, type IncomingResponseOf } from '@trimaran/protocol'
+import {
+  partitionName,
+  type ClusterClient,
+  type AssignedPartition,
+  type TopicMetadata,
+} from '@trimaran/client'
+import { adminTimeoutMs, type ResponseStatus } from './client.ts'
+
+export interface PartitionOutcome extends AssignedPartition, ResponseStatus {}
+
+export const byPartition = (a: AssignedPartition, b: AssignedPartition): number =>
+  (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition
+
+/** Parses `topic-partition`. */
+export function partitionOf(name: string): AssignedPartition {
+  const at = name.lastIndexOf('-')
+  return { topic: name.slice(0, at), partition: Number(name.slice(at + 1)) }
+}
+
+/** Groups partitions by topic, as the protocol lists them. */
+export const byTopic = <T extends AssignedPartition, R>(
+  partitions: readonly T[],
+  entryOf: (partition: T) => R,
+): { name: string; partitions: R[] }[] =>
+  [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, group]) => ({
+    name,
+    partitions: group.map(entryOf),
+  }))
+
+/** Lists the partitions of topics; those of each topic are in order. */
+export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPartition[] =>
+  topics.flatMap(({ name, partitions }) =>
+    partitions
+      .map(each => ({ topic: name ?? '', partition: each.partitionIndex }))
+      .toSorted(byPartition),
+  )
+
+/** Elects leaders; for all partitions that need one if `wanted` is null. */
+export async function electLeaders(
+  client: ClusterClient,
+  isUnclean: boolean,
+  wanted: readonly AssignedPartition[] | null,
+): Promise<ResponseStatus & { readonly outcomes: PartitionOutcome[] }> {
+  const topics = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const topicPartitions =
+    topics?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
+  const request = { electionType: isUnclean ? 1 : 0, topicPartitions, timeoutMs: adminTimeoutMs }
+  const answer = await client.administer(apis.electLeaders, request, ({ errorCode }) => [errorCode])
+  const outcomes = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+    partitionResult.map(each => ({ ...each, topic, partition: each.partitionId })),
+  )
+  return { errorCode: answer.errorCode, outcomes }
+}
+
+type Page = IncomingResponseOf<typeof apis.describeTopicPartitions>
+type DescribedPartition = Page['topics'][number]['partitions'][number]
+/** Kafka's brokers answer with this many partitions at most, by default. */
+const partitionsPerPage = 2000
+
+/** Looks up partitions with their eligible leader replicas (KIP-966), by `topic-partition`. */
+export async function describePartitions(
+  broker: Pick<ClusterClient, 'request'>,
+  names: readonly string[],
+  timeoutMs?: number,
+): Promise<ReadonlyMap<string, DescribedPartition>> {
+  const found = new Map<string, DescribedPartition>()
+  let cursor: Page['nextCursor'] = null
+  do {
+    // Topics before that of the cursor have been answered already.
+    const from = cursor?.topicName ?? ''
+    const topics = names.filter(name => name >= from).map(name => ({ name }))
+    const request = { topics, responsePartitionLimit: partitionsPerPage, cursor }
+    const page: Page = await broker.request(apis.describeTopicPartitions, request, timeoutMs)
+    for (const { name, partitions } of page.topics)
+      for (const each of partitions) found.set(partitionName(name ?? '', each.partitionIndex), each)
+    cursor = page.nextCursor
+  } while (cursor !== null)
+  return found
+}

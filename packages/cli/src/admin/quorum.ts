@@ -1,0 +1,94 @@
+import { CliError } from '@trimaran/common/tool'
+import type { HostPort } from '@trimaran/common'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { outcomeText, type ClusterClient } from '@trimaran/client'
+import { requireSuccess } from './client.ts'
+
+export interface QuorumMember {
+  readonly id: number
+  readonly directoryId: string
+  /** −1: not known. */
+  readonly logEndOffset: number
+  readonly lastFetchTimestampMs: number
+  readonly lastCaughtUpTimestampMs: number
+  /** Where other nodes reach it; null: not known. */
+  readonly address: HostPort | null
+}
+
+export interface Quorum {
+  readonly leaderId: number
+  readonly leaderEpoch: number
+  readonly highWatermark: number
+  readonly voters: readonly QuorumMember[]
+  readonly observers: readonly QuorumMember[]
+}
+
+/** The quorum as its leader describes it, with voters and observers in the order of their ids. */
+export async function describedQuorum(client: ClusterClient): Promise<Quorum> {
+  const answer = await client.request(apis.describeQuorum, {
+    topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+  })
+  const quorum = answer.topics[0]?.partitions[0]
+  const errorCode =
+    answer.errorCode === errorCodes.NONE
+      ? (quorum?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
+      : answer.errorCode
+  if (quorum === undefined || errorCode !== errorCodes.NONE)
+    throw new CliError(outcomeText(errorCode, answer.errorMessage))
+  const member = (replica: (typeof quorum.currentVoters)[number]): QuorumMember => {
+    const [place] =
+      answer.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? []
+    return {
+      id: replica.replicaId,
+      directoryId: replica.replicaDirectoryId,
+      logEndOffset: replica.logEndOffset,
+      lastFetchTimestampMs: replica.lastFetchTimestamp,
+      lastCaughtUpTimestampMs: replica.lastCaughtUpTimestamp,
+      address: place === undefined ? null : { host: place.host, port: place.port },
+    }
+  }
+  const { leaderId, leaderEpoch, highWatermark } = quorum
+  return {
+    leaderId,
+    leaderEpoch,
+    highWatermark,
+    voters: quorum.currentVoters.map(member).toSorted(byId),
+    observers: quorum.observers.map(member).toSorted(byId),
+  }
+}
+
+const byId = (a: QuorumMember, b: QuorumMember): number => a.id - b.id
+
+/** The name of the quorum's listener in Kafka's configuration files. */
+const controllerListener = 'CONTROLLER'
+
+/** Gives a vote to a node that has caught up. Throws the reason if the quorum refuses. */
+export async function addVoter(
+  client: ClusterClient,
+  { id, directoryId, address }: Pick<QuorumMember, 'id' | 'directoryId'> & { address: HostPort },
+  timeoutMs: number,
+): Promise<void> {
+  const answer = await client.request(
+    apis.addRaftVoter,
+    {
+      clusterId: null,
+      timeoutMs,
+      voterId: id,
+      voterDirectoryId: directoryId,
+      listeners: [{ name: controllerListener, ...address }],
+      ackWhenCommitted: true,
+    },
+    timeoutMs,
+  )
+  requireSuccess(answer)
+}
+
+/** Takes the vote from one directory of a node. Throws the reason if the quorum refuses. */
+export async function removeVoter(
+  client: ClusterClient,
+  voterId: number,
+  voterDirectoryId: string,
+): Promise<void> {
+  const request = { clusterId: null, voterId, voterDirectoryId }
+  requireSuccess(await client.request(apis.removeRaftVoter, request))
+}

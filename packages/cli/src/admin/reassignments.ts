@@ -1,0 +1,66 @@
+import { apis } from '@trimaran/protocol'
+import type { ClusterClient, AssignedPartition } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { adminTimeoutMs, answerTimeoutMs, retryUnlessSuccess } from './client.ts'
+import { byTopic, type PartitionOutcome } from './partitions.ts'
+
+/** A partition whose replicas change, and how. */
+export interface Moving {
+  readonly topic: string
+  readonly partition: number
+  readonly replicas: readonly number[]
+  readonly adding: readonly number[]
+  readonly removing: readonly number[]
+}
+
+/** Lists the partitions that are being reassigned, by name; those of all topics if `wanted` is null. */
+export async function listReassignments(
+  client: ClusterClient,
+  wanted: readonly AssignedPartition[] | null,
+  check = retryUnlessSuccess,
+): Promise<ReadonlyMap<string, Moving>> {
+  const groups = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const topics = groups?.map(({ name, partitions }) => ({ name, partitionIndexes: partitions }))
+  const request = { timeoutMs: adminTimeoutMs, topics: topics ?? null }
+  const answer = await client.retry(async () => {
+    const response = await client.request(apis.listPartitionReassignments, request)
+    check(response)
+    return response
+  })
+  const moving = answer.topics.flatMap(({ name, partitions: each }) =>
+    each.map(({ partitionIndex, replicas, addingReplicas, removingReplicas }) => ({
+      topic: name,
+      partition: partitionIndex,
+      replicas,
+      adding: addingReplicas,
+      removing: removingReplicas,
+    })),
+  )
+  return new Map(moving.map(each => [nameOf(each), each]))
+}
+
+/** Starts reassignments, and cancels those of partitions whose `replicas` are null. */
+export async function alterReassignments(
+  client: ClusterClient,
+  partitions: readonly (AssignedPartition & { readonly replicas: readonly number[] | null })[],
+  options: { readonly disallowReplicationFactorChange?: boolean } = {},
+): Promise<readonly PartitionOutcome[]> {
+  const topics = byTopic(partitions, ({ partition, replicas }) => ({
+    partitionIndex: partition,
+    replicas,
+  }))
+  const allowReplicationFactorChange = options.disallowReplicationFactorChange !== true
+  const request = { timeoutMs: adminTimeoutMs, allowReplicationFactorChange, topics }
+  // The request can be repeated, since it does not depend on the current state.
+  return client.retry(async () => {
+    const answer = await client.request(apis.alterPartitionReassignments, request, answerTimeoutMs)
+    retryUnlessSuccess(answer)
+    return answer.responses.flatMap(topic =>
+      topic.partitions.map(each => ({
+        ...each,
+        topic: topic.name,
+        partition: each.partitionIndex,
+      })),
+    )
+  })
+}

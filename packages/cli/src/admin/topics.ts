@@ -1,0 +1,54 @@
+import { UsageError } from '@trimaran/common/tool'
+import { apis, type OutgoingRequestOf } from '@trimaran/protocol'
+import type { ClusterClient } from '@trimaran/client'
+import { adminTimeoutMs, answerTimeoutMs, type ResponseStatus } from './client.ts'
+
+interface NewTopic {
+  readonly name: string
+  /** Without these two, the assignment or the defaults of the cluster decide. */
+  readonly partitions?: number | undefined
+  readonly replicationFactor?: number | undefined
+  readonly assignments?: ReturnType<typeof parseAssignment>
+  readonly configs?: readonly (readonly [key: string, value: string])[]
+}
+
+const codesOf = (items: readonly ResponseStatus[]): number[] => items.map(each => each.errorCode)
+
+export async function createTopics(client: ClusterClient, wanted: readonly NewTopic[]) {
+  const topics = wanted.map(topic => ({
+    name: topic.name,
+    numPartitions: topic.partitions ?? -1,
+    replicationFactor: topic.replicationFactor ?? -1,
+    assignments: topic.assignments ?? [],
+    configs: topic.configs?.map(([name, value]) => ({ name, value })) ?? [],
+  }))
+  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
+  const answer = await client.administer(
+    apis.createTopics,
+    request,
+    each => codesOf(each.topics),
+    answerTimeoutMs,
+  )
+  return answer.topics
+}
+
+export async function createPartitions(
+  client: ClusterClient,
+  topics: OutgoingRequestOf<typeof apis.createPartitions>['topics'],
+) {
+  const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
+  const answer = await client.administer(apis.createPartitions, request, each =>
+    codesOf(each.results),
+  )
+  return answer.results
+}
+
+/** Parses `1:2,2:3`, which names the brokers of partition 0, of partition 1 and so on. */
+export const parseAssignment = (text: string | undefined) =>
+  (text?.split(',') ?? []).map((part, partitionIndex) => {
+    const brokerIds = part.split(':').map(id => (id.trim() === '' ? Number.NaN : Number(id)))
+    if (brokerIds.every(id => Number.isInteger(id) && id >= 0)) return { partitionIndex, brokerIds }
+    throw new UsageError(
+      `--replica-assignment is written 1:2:3,2:3:1 (brokers of partition 0, of partition 1, …); "${part}" is not.`,
+    )
+  })

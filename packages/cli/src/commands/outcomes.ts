@@ -1,0 +1,30 @@
+import { exitCodes } from '@trimaran/common/tool'
+import { errorCodes } from '@trimaran/protocol'
+import { outcomeText } from '@trimaran/client'
+import { printJson, printLine, red } from '../output.ts'
+import type { ResponseStatus } from '../admin/client.ts'
+
+/**
+ * Reports the outcome of each item; the error `tolerated` counts as success. The exit code tells whether some or all
+ * items have failed.
+ */
+export function reportOutcomes(
+  json: boolean | undefined,
+  done: string,
+  items: readonly (ResponseStatus & { readonly name: string | null })[],
+  tolerated: number | null = null,
+): void {
+  const outcomes = items.map(({ name, errorCode, errorMessage }) => {
+    const ok = errorCode === errorCodes.NONE || errorCode === tolerated
+    return { name: name ?? '', ok, error: ok ? null : outcomeText(errorCode, errorMessage) }
+  })
+  if (json === true) printJson(outcomes)
+  else {
+    for (const { name, ok, error } of outcomes) {
+      if (ok) printLine(`${done} ${name}.`)
+      else process.stderr.write(`${red('error:')} ${name}: ${error}\n`)
+    }
+  }
+  const failed = outcomes.filter(({ ok }) => !ok).length
+  if (failed > 0) process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partly
+}
