@@ -1,12 +1,12 @@
 import { textTable } from '@trimaran/common/text-table'
 import type { Outcome } from './contest.ts'
 
-const BYTES_PER_MB = 1e6
+const bytesPerMb = 1e6
 
 /** MB per second of CPU time; where no bytes move, the time of a step. */
 const speed = (us: number, stepBytes: number): string =>
   stepBytes > 0
-    ? `${Math.round(stepBytes / BYTES_PER_MB / (us / 1e6))} MB/s`
+    ? `${Math.round(stepBytes / bytesPerMb / (us / 1e6))} MB/s`
     : `${us >= 100 ? us.toFixed(0) : us.toFixed(2)} µs`
 
 const header = ['name', 'ours', 'naive', 'ratio', 'must', '', 'the naive loop']

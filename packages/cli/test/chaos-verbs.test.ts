@@ -17,8 +17,12 @@ const sent = [
   { f: 'send', type: 'ok', op: 1, time: 14, offset: 0 },
 ]
 const poll = (...records: [offset: number, value: number][]): object => ({
-  ...{ f: 'poll', time: 16, invoked: 16, records },
-  ...{ process: 'reader', partition: 'orders/0' },
+  f: 'poll',
+  time: 16,
+  invoked: 16,
+  records,
+  process: 'reader',
+  partition: 'orders/0',
 })
 const readToEnd = { f: 'read-to-end', partition: 'orders/0' }
 const lossy = [...sent, poll([0, 1]), readToEnd]

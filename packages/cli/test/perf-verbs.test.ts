@@ -105,12 +105,22 @@ test.each<[readonly string[], number, RegExp]>([
 test("properties by Kafka's names", () => {
   expect(
     producerProperties([
-      ...['acks=all', 'batch.size=65536', 'linger.ms=5', 'compression.type=zstd'],
-      ...['enable.idempotence=false', 'max.in.flight.requests.per.connection=1', 'client.id=a=b'],
+      'acks=all',
+      'batch.size=65536',
+      'linger.ms=5',
+      'compression.type=zstd',
+      'enable.idempotence=false',
+      'max.in.flight.requests.per.connection=1',
+      'client.id=a=b',
     ]),
   ).toEqual({
-    ...{ acks: -1, batchBytes: 65_536, lingerMs: 5, compression: 'zstd' },
-    ...{ idempotence: false, maxInFlight: 1, clientId: 'a=b' },
+    acks: -1,
+    batchBytes: 65_536,
+    lingerMs: 5,
+    compression: 'zstd',
+    idempotence: false,
+    maxInFlight: 1,
+    clientId: 'a=b',
   })
   expect(() => producerProperties(['acks=2'])).toThrow('acks must be 0 or 1 or all or -1')
   expect(() => producerProperties(['compression.type=brotli'])).toThrow('none or gzip')

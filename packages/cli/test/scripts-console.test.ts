@@ -33,7 +33,9 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     const input = 'h1:v1,h2:v2\tk\tv\nh3:\t\t\nNUL\tNUL\tNUL\nh4:NUL\tk2\tNUL\n'
     const how = properties('property', 'parse.key=true', 'parse.headers=true', 'null.marker=NUL')
     expect(await produce(['--topic', 'parts', ...how], input)).toEqual({
-      ...{ code: 0, stdout: '', stderr: '' },
+      code: 0,
+      stdout: '',
+      stderr: '',
     })
     const all = ['--topic', 'parts', '--from-beginning', '--max-messages', '4']
     const wanted = ['timestamp', 'partition', 'offset', 'headers', 'key'].map(
@@ -111,7 +113,11 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
   test('a topic that is deleted ends nothing, and a name that none may have does', async () => {
     const servers = ['--bootstrap-server', cluster.bootstrapServers]
     const waiting = startTrimaran([
-      ...['script', 'kafka-console-consumer', ...servers, '--include', 'gone|kept'],
+      'script',
+      'kafka-console-consumer',
+      ...servers,
+      '--include',
+      'gone|kept',
       '--from-beginning',
     ])
     await produce(['--topic', 'gone'], 'first\n')
@@ -173,7 +179,9 @@ describe('bytes of records', () => {
       ]),
     )
     expect(read(Buffer.from('alone'), 1)).toEqual({
-      ...{ key: null, value: Buffer.from('alone'), headers: [] },
+      key: null,
+      value: Buffer.from('alone'),
+      headers: [],
     })
     expect(() => lineReader(new Map([['headers.separator', ':']]))).toThrow(/may not be equal/)
   })

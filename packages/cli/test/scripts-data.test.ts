@@ -48,7 +48,7 @@ test('the verifiable tools say what they wrote, read and committed', async () =>
     { name: 'producer_send_success', ...about, value: '7.0', offset: 0 },
     { name: 'producer_send_success', ...about, value: '7.1', offset: 1 },
     { name: 'shutdown_complete' },
-    ...[expect.objectContaining({ name: 'tool_data', sent: 2, acked: 2, target_throughput: -1 })],
+    expect.objectContaining({ name: 'tool_data', sent: 2, acked: 2, target_throughput: -1 }),
   ])
   const group = ['--group-id', 'verifiers', '--verbose']
   const read = await script('kafka-verifiable-consumer', ...limits, ...group)
@@ -80,7 +80,11 @@ test('the performance tools print what scripts take apart', async () => {
   const read = await script('kafka-consumer-perf-test', '--topic', 'load', '--messages', '2000')
   const [header = '', line = ''] = read.stdout.split('\n')
   expect(header.split(', ').slice(0, 5)).toEqual([
-    ...['start.time', 'end.time', 'data.consumed.in.MB', 'MB.sec', 'data.consumed.in.nMsg'],
+    'start.time',
+    'end.time',
+    'data.consumed.in.MB',
+    'MB.sec',
+    'data.consumed.in.nMsg',
   ])
   expect(line.split(', ')).toHaveLength(header.split(', ').length)
   expect(line.split(', ')[4]).toBe('2000')
@@ -103,8 +107,16 @@ test('what is copied to another cluster keeps key, headers and time, and a copie
   const to = file('to', `bootstrap.servers=${target.bootstrapServers}`)
   const mirror = (producerConfig: string): Running =>
     startTrimaran([
-      ...['script', 'kafka-mirror-maker', '--whitelist', 'copied.*', '--num.streams', '2'],
-      ...['--consumer.config', from, '--producer.config', producerConfig],
+      'script',
+      'kafka-mirror-maker',
+      '--whitelist',
+      'copied.*',
+      '--num.streams',
+      '2',
+      '--consumer.config',
+      from,
+      '--producer.config',
+      producerConfig,
     ])
   const parse = ['parse.key=true', 'parse.headers=true'].flatMap(each => ['--property', each])
   const write = (text: string): Promise<Outcome> =>
@@ -162,14 +174,21 @@ test('replicas that are the same have no lag, and one partition is read without 
     'next offset = 1\n7.0\nnext offset = 2\n7.1\n',
   )
   expect(await script('kafka-console-share-consumer', '--topic', 'load')).toMatchObject({
-    ...{ code: 1, stderr: expect.stringContaining('not supported') },
+    code: 1,
+    stderr: expect.stringContaining('not supported'),
   })
 })
 
 describe('records of internal topics', () => {
   const record = (key: Uint8Array, value: Uint8Array | null): ConsumedRecord => ({
-    ...{ topic: '__consumer_offsets', partition: 0, offset: 0, key, value, headers: [] },
-    ...{ timestampMs: 0, timestampType: 'createTime' },
+    topic: '__consumer_offsets',
+    partition: 0,
+    offset: 0,
+    key,
+    value,
+    headers: [],
+    timestampMs: 0,
+    timestampType: 'createTime',
   })
   const print = async (className: string, each: ConsumedRecord): Promise<string> =>
     Buffer.from((await formatterFor(className, new Map()))(each)).toString()
@@ -180,7 +199,11 @@ describe('records of internal topics', () => {
   const empty = record(
     encodeGroupMetadataKey('g'),
     encodeVersioned(groupMetadataValue, 3, {
-      ...{ protocolType: 'consumer', generation: 2, protocol: null, leader: null, members: [] },
+      protocolType: 'consumer',
+      generation: 2,
+      protocol: null,
+      leader: null,
+      members: [],
     }),
   )
 

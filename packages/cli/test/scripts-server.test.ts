@@ -55,8 +55,15 @@ describe('scripts for nodes', () => {
       expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
     const made = await script(
       'kafka-topics.sh',
-      ...['--create', '--zookeeper', 'localhost:2181', '--topic', 'replicated'],
-      ...['--replication-factor', '3', '--partitions', '1'],
+      '--create',
+      '--zookeeper',
+      'localhost:2181',
+      '--topic',
+      'replicated',
+      '--replication-factor',
+      '3',
+      '--partitions',
+      '1',
     )
     expect(made).toMatchObject({ code: 0, stdout: 'Created topic replicated.\n' })
     const ids = await script('zookeeper-shell.sh', 'localhost:2181', 'ls', '/brokers/ids')

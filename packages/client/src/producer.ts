@@ -168,8 +168,12 @@ export class Producer {
     let queue = this.#queues.get(partition)
     if (queue === undefined) {
       queue = {
-        ...{ partition, waiting: [], waitingBytes: 0, sending: null },
-        ...{ nextSequence: 0, epochBumps: 0 },
+        partition,
+        waiting: [],
+        waitingBytes: 0,
+        sending: null,
+        nextSequence: 0,
+        epochBumps: 0,
       }
       this.#queues.set(partition, queue)
     }

@@ -45,11 +45,14 @@ test('who leads is told at once, while produces wait for a replica that hangs', 
   const queryTimeoutMs = 300
   const client = new ClusterClient({
     bootstrapServers: cluster.bootstrapServers,
-    ...{ queryTimeoutMs, retryTimeoutMs: 10 * queryTimeoutMs },
+    queryTimeoutMs,
+    retryTimeoutMs: 10 * queryTimeoutMs,
   })
   const deliveries: Delivery[] = []
   const producer = new Producer(client, {
-    ...{ topic: 'orders', acks: -1, onDelivery: delivery => deliveries.push(delivery) },
+    topic: 'orders',
+    acks: -1,
+    onDelivery: delivery => deliveries.push(delivery),
   })
   await producer.open()
   // After these records every broker has answered, so the client suspects none of them.
@@ -77,13 +80,16 @@ test('who leads is told at once, while produces wait for a replica that hangs', 
 
 test('a leader that the others cut off is not asked who leads', async () => {
   await using cluster = await startCluster({
-    ...{ nodes: 3, config: { 'broker.session.timeout.ms': '1500' } },
+    nodes: 3,
+    config: { 'broker.session.timeout.ms': '1500' },
   })
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   const deliveries: Delivery[] = []
   const producer = new Producer(client, {
-    ...{ topic: 'orders', acks: -1, requestTimeoutMs: 200 },
+    topic: 'orders',
+    acks: -1,
+    requestTimeoutMs: 200,
     onDelivery: delivery => deliveries.push(delivery),
   })
   await producer.open()
@@ -107,7 +113,9 @@ test('a client that is closed connects to nobody any more, whatever was under wa
   await expect.poll(() => silent.listening).toBe(true)
   const { port } = silent.address() as AddressInfo
   const client = new ClusterClient({
-    ...{ bootstrapServers: `127.0.0.1:${port}`, queryTimeoutMs: 100, retryTimeoutMs: 5000 },
+    bootstrapServers: `127.0.0.1:${port}`,
+    queryTimeoutMs: 100,
+    retryTimeoutMs: 5000,
   })
   // The client tries again after this error, as if the cluster were away for a moment.
   const asking = client.retry(async () => {

@@ -1,5 +1,5 @@
 import { encodeBatch, type Compression } from '@trimaran/protocol'
-import { RECORD_OVERHEAD_BYTES } from './payload.ts'
+import { recordOverheadBytes } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
 
 /** What a partition of one producer has to send next. */
@@ -84,10 +84,10 @@ export interface ScheduleOptions {
 }
 
 /** Kafka's buffer.memory: with more waiting, the schedule stands still; its records' latency goes on counting. */
-const WAITING_BYTES_MAX = 32 * 1024 * 1024
+const waitingBytesMax = 32 * 1024 * 1024
 
 /** If there is no room for what is due, the schedule looks again after this time. */
-const FULL_PAUSE_MS = 5
+const fullPauseMs = 5
 
 interface Queue {
   readonly dueMs: number[]
@@ -135,19 +135,19 @@ export class ScheduledSource implements BatchSource {
     while (
       dueMs <= nowMs &&
       this.#scheduled < this.#records &&
-      this.#waitingBytes < WAITING_BYTES_MAX
+      this.#waitingBytes < waitingBytesMax
     ) {
       const value = recordOf?.(dueMs) ?? (values[this.#scheduled % values.length] as Buffer)
       const queue = this.#queues[this.#choose(value.length)] as Queue
       queue.dueMs.push(dueMs)
       queue.values.push(value)
-      queue.bytes += value.length + RECORD_OVERHEAD_BYTES
-      this.#waitingBytes += value.length + RECORD_OVERHEAD_BYTES
+      queue.bytes += value.length + recordOverheadBytes
+      this.#waitingBytes += value.length + recordOverheadBytes
       this.#scheduled++
       dueMs = this.#startMs + this.#scheduled * intervalMs
     }
     let nextMs = this.#scheduled < this.#records ? dueMs : Infinity
-    if (this.#waitingBytes >= WAITING_BYTES_MAX) nextMs = nowMs + FULL_PAUSE_MS
+    if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + fullPauseMs
     if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) {
       for (const queue of this.#queues) {
         const ripeMs = (queue.dueMs[0] ?? Infinity) + this.#options.lingerMs
@@ -164,7 +164,7 @@ export class ScheduledSource implements BatchSource {
       this.#partition = (this.#partition + 1) % partitions
       this.#partitionBytes = 0
     }
-    this.#partitionBytes += valueBytes + RECORD_OVERHEAD_BYTES
+    this.#partitionBytes += valueBytes + recordOverheadBytes
     return this.#partition
   }
 
@@ -178,7 +178,7 @@ export class ScheduledSource implements BatchSource {
     let bytes = 0
     let payloadBytes = 0
     for (const value of queue.values) {
-      const size = value.length + RECORD_OVERHEAD_BYTES
+      const size = value.length + recordOverheadBytes
       if (count > 0 && bytes + size > batchBytes) break
       bytes += size
       payloadBytes += value.length

@@ -106,10 +106,15 @@ export class ConsumeWork implements Work {
     const settings = this.#settings as FetchSettings
     const { bootstrapServers, clientId, topics } = this.#options
     return new GroupReader({
-      ...{ bootstrapServers, clientId: `${clientId}-${index}`, group, topics },
+      bootstrapServers,
+      clientId: `${clientId}-${index}`,
+      group,
+      topics,
       onJoined: (generationId, partitions) =>
         this.#tell({
-          ...{ member: index, generationId, partitions },
+          member: index,
+          generationId,
+          partitions,
           atMs: performance.timeOrigin + performance.now(),
         }),
       onFatal: error => this.#settle.reject(error),

@@ -63,7 +63,9 @@ export class Crew {
       ready: Promise.withResolvers<void>(),
       done: Promise.withResolvers<void>(),
       exited: new Promise(settle => worker.once('exit', () => settle())),
-      ...{ beat: null, owesBeat: false, isDone: false },
+      beat: null,
+      owesBeat: false,
+      isDone: false,
     }
     // A failure rejects both, and `run` waits for only one of them at a time.
     thread.ready.promise.catch(() => {})
@@ -165,7 +167,7 @@ export class Crew {
         ...moved(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
         elapsedMs: now.atMs - startMs,
         averageMs: waited === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / waited,
-        maxMs: now.intervalMaxMs,
+        maxMs: now.intervalMsMax,
       })
       last = now
     }
@@ -189,14 +191,14 @@ export class Crew {
 }
 
 function totals(beats: readonly (Beat | null)[]): Beat {
-  const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, intervalMaxMs: 0 }
+  const total = { records: 0, bytes: 0, latencySumMs: 0, latencyCount: 0, intervalMsMax: 0 }
   for (const beat of beats) {
     if (beat === null) continue
     total.records += beat.records
     total.bytes += beat.bytes
     total.latencySumMs += beat.latencySumMs
     total.latencyCount += beat.latencyCount
-    total.intervalMaxMs = Math.max(total.intervalMaxMs, beat.intervalMaxMs)
+    total.intervalMsMax = Math.max(total.intervalMsMax, beat.intervalMsMax)
   }
   return total
 }

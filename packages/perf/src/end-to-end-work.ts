@@ -3,15 +3,15 @@ import { apis } from '@trimaran/protocol'
 import { latest, listOffsets } from '@trimaran/client'
 import { fetchVersionMin } from './fetch-format.ts'
 import { LoadConsumer } from './load-consumer.ts'
-import { STAMP_BYTES, type CheckedEndToEnd } from './options.ts'
+import { stampBytes, type CheckedEndToEnd } from './options.ts'
 import { ProduceWork } from './produce-work.ts'
 import { RecordReader } from './record-reader.ts'
 import { Tally, type Beat } from './tally.ts'
 import type { Share, Work, WorkOutcome } from './work.ts'
 
 /** An acknowledged record that is not read within this time counts as lost. */
-const READ_TIMEOUT_MS = 10_000
-const TIME_AT = 8
+const readTimeoutMs = 10_000
+const timeAt = 8
 
 /** Produces records and reads them back in the same thread, so that both times are of one clock. */
 export class EndToEndWork implements Work {
@@ -21,7 +21,7 @@ export class EndToEndWork implements Work {
   readonly #tally = new Tally()
   readonly #settle: PromiseWithResolvers<void>
   /** Each value begins with this mark of the run, followed by the time at which it was due. */
-  readonly #mark = randomBytes(TIME_AT)
+  readonly #mark = randomBytes(timeAt)
   #consumer: LoadConsumer | null = null
   #isProduced = false
   #late: NodeJS.Timeout | null = null
@@ -42,9 +42,9 @@ export class EndToEndWork implements Work {
   }
 
   #value(dueMs: number): Buffer {
-    const value = Buffer.alloc(this.#options.recordSizeBytes ?? STAMP_BYTES, 65)
+    const value = Buffer.alloc(this.#options.recordSizeBytes ?? stampBytes, 65)
     this.#mark.copy(value)
-    value.writeDoubleBE(dueMs, TIME_AT)
+    value.writeDoubleBE(dueMs, timeAt)
     return value
   }
 
@@ -57,8 +57,12 @@ export class EndToEndWork implements Work {
     const ends = await listOffsets(cluster.client, topic, partitions, latest)
     this.#consumer = new LoadConsumer(
       {
-        ...{ version, clientId, maxWaitMs: this.#options.fetchMaxWaitMs, minBytes: 1 },
-        ...{ maxBytes: 50 * 1024 * 1024, partitionMaxBytes: 1024 * 1024 },
+        version,
+        clientId,
+        maxWaitMs: this.#options.fetchMaxWaitMs,
+        minBytes: 1,
+        maxBytes: 50 * 1024 * 1024,
+        partitionMaxBytes: 1024 * 1024,
       },
       {
         layout: name => cluster.layout(name),
@@ -71,7 +75,9 @@ export class EndToEndWork implements Work {
           new RecordReader(version, events, (bytes, at, length) => this.#read(bytes, at, length)),
       },
       partitions.map(partition => ({
-        ...{ topic: cluster.topic(topic), partition, highWatermark: -1 },
+        topic: cluster.topic(topic),
+        partition,
+        highWatermark: -1,
         nextOffset: ends.get(partition) ?? 0,
       })),
     )
@@ -80,10 +86,9 @@ export class EndToEndWork implements Work {
 
   /** Counts a record, unless it lacks the mark of this run. */
   #read(bytes: Uint8Array, at: number, length: number): void {
-    if (length < STAMP_BYTES) return
-    for (let index = 0; index < TIME_AT; index++)
-      if (bytes[at + index] !== this.#mark[index]) return
-    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(TIME_AT)
+    if (length < stampBytes) return
+    for (let index = 0; index < timeAt; index++) if (bytes[at + index] !== this.#mark[index]) return
+    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(timeAt)
     const nowMs = performance.now()
     this.#tally.count(1, length, dueMs)
     this.#tally.lastMs = nowMs
@@ -96,9 +101,9 @@ export class EndToEndWork implements Work {
     this.#late = setTimeout(() => {
       const missing = this.#produce.tally.totalRecords - this.#tally.totalRecords
       this.#settle.reject(
-        new Error(`${missing} acknowledged records were not read within ${READ_TIMEOUT_MS} ms.`),
+        new Error(`${missing} acknowledged records were not read within ${readTimeoutMs} ms.`),
       )
-    }, READ_TIMEOUT_MS)
+    }, readTimeoutMs)
     this.#check()
   }
 

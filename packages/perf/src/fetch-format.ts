@@ -1,22 +1,23 @@
 import {
-  ATTRIBUTES_AT,
+  attributesAt,
   BATCH_OVERHEAD,
-  CONTROL_BIT,
+  controlBit,
   Writer,
   apis,
   int32At,
   setInt32,
   setInt64,
   uint32At,
+  errorCodes,
 } from '@trimaran/protocol'
 import { ConnectionError } from '@trimaran/client'
 
 /** Kafka 2.7 and later; earlier brokers have other headers. */
 export const fetchVersionMin = 12
-const TOPIC_ID_VERSION = 13
+const topicIdVersion = 13
 /** The replica's id is a tag from here on, which a consumer leaves out. */
-const REPLICA_TAG_VERSION = 15
-const CORRELATION_ID_AT = 8
+const replicaTagVersion = 15
+const correlationIdAt = 8
 
 export interface FetchTopic {
   readonly topic: string
@@ -57,7 +58,7 @@ export class FetchRequest {
     writer.int32(0)
     writer.nullableString(settings.clientId)
     writer.uvarint(0)
-    if (version < REPLICA_TAG_VERSION) writer.int32(-1)
+    if (version < replicaTagVersion) writer.int32(-1)
     writer.int32(settings.maxWaitMs)
     writer.int32(settings.minBytes)
     writer.int32(settings.maxBytes)
@@ -69,7 +70,7 @@ export class FetchRequest {
     this.#positions = topics.flatMap(([, group]) => group)
     writer.compactArrayLength(topics.length)
     for (const [topic, group] of topics) {
-      if (version >= TOPIC_ID_VERSION) writer.uuid(topic.topicId)
+      if (version >= topicIdVersion) writer.uuid(topic.topicId)
       else writer.compactString(topic.topic)
       writer.compactArrayLength(group.length)
       for (const { partition } of group) {
@@ -95,7 +96,7 @@ export class FetchRequest {
 
   /** Call this only after the last answer: until then the socket may hold these bytes. */
   renew(correlationId: number): Buffer {
-    setInt32(this.bytes, CORRELATION_ID_AT, correlationId)
+    setInt32(this.bytes, correlationIdAt, correlationId)
     this.#positions.forEach((position, index) =>
       setInt64(this.bytes, this.#offsetsAt[index] as number, position.nextOffset),
     )
@@ -113,7 +114,7 @@ export interface FetchedBatch {
 
 /** Names a topic as answers do: by its id, or by its name before version 13. */
 export const topicKey = (version: number, { topic, topicId }: FetchTopic): string =>
-  version >= TOPIC_ID_VERSION ? topicId : topic
+  version >= topicIdVersion ? topicId : topic
 
 export interface FetchEvents {
   /** Called for each partition of an answer, before its batches. */
@@ -125,9 +126,9 @@ export interface FetchEvents {
 }
 
 /** The fields between two batches take less than this; otherwise the bytes are no answer to a fetch. */
-const FIELDS_BYTES_MAX = 64 * 1024
+const fieldsBytesMax = 64 * 1024
 /** How much of a new piece is copied to complete fields that began in an earlier one; more if that is too little. */
-const PIECE_BYTES = 1024
+const pieceBytes = 1024
 
 /** Thrown when a field is cut off and needs more bytes. One object serves for all, since it is no failure. */
 const cutOff = new Error('cut off')
@@ -145,7 +146,7 @@ export class FetchParser {
   #at = 0
   #end = 0
   /** The beginning of fields whose end is still to come. */
-  readonly #rest = Buffer.allocUnsafeSlow(FIELDS_BYTES_MAX)
+  readonly #rest = Buffer.allocUnsafeSlow(fieldsBytesMax)
   #restBytes = 0
   /** Bytes to be skipped before the next step. */
   #skip = 0
@@ -169,7 +170,7 @@ export class FetchParser {
     while (this.#restBytes > 0) {
       // Fields that began in an earlier piece: read them from a copy with a little of this one.
       const kept = this.#restBytes
-      const added = Math.min(end - at, PIECE_BYTES, FIELDS_BYTES_MAX - kept)
+      const added = Math.min(end - at, pieceBytes, fieldsBytesMax - kept)
       if (added === 0 && at < end) throw new ConnectionError('an answer to a fetch has no end')
       bytes.copy(this.#rest, kept, at, at + added)
       this.#restBytes = 0
@@ -187,7 +188,7 @@ export class FetchParser {
     }
     const readTo = this.#read(bytes, at, end, end)
     const left = end - readTo
-    if (left > FIELDS_BYTES_MAX) throw new ConnectionError('an answer to a fetch has no end')
+    if (left > fieldsBytesMax) throw new ConnectionError('an answer to a fetch has no end')
     bytes.copy(this.#rest, 0, readTo, end)
     this.#restBytes = left
   }
@@ -275,7 +276,7 @@ export class FetchParser {
 
   #beginTopic(): void {
     const topic =
-      this.#version >= TOPIC_ID_VERSION
+      this.#version >= topicIdVersion
         ? this.#bytes.toString('base64url', this.#need(16), this.#at)
         : this.#bytes.toString('utf8', this.#need(this.#uvarint() - 1), this.#at)
     const partitions = this.#uvarint() - 1
@@ -298,7 +299,8 @@ export class FetchParser {
     this.#int32()
     const recordBytes = this.#uvarint() - 1
     this.#recordsLeft = Math.max(0, recordBytes)
-    if (errorCode === 0) this.#events.onPartition(this.#topic, partition, highWatermark)
+    if (errorCode === errorCodes.NONE)
+      this.#events.onPartition(this.#topic, partition, highWatermark)
     else this.#events.onError(this.#topic, partition, errorCode)
     this.#step = this.#recordsLeft > 0 ? this.#batch : this.#endPartition
   }
@@ -315,7 +317,7 @@ export class FetchParser {
       throw new ConnectionError('an answer to a fetch has a batch without records')
     if (sizeBytes <= this.#recordsLeft) {
       const baseOffset = int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
-      const isControl = ((bytes[at + ATTRIBUTES_AT + 1] as number) & CONTROL_BIT) !== 0
+      const isControl = ((bytes[at + attributesAt + 1] as number) & controlBit) !== 0
       this.#arriving = {
         baseOffset,
         lastOffset: baseOffset + int32At(bytes, at + 23),

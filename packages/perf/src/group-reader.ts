@@ -96,7 +96,8 @@ export class GroupReader {
     this.#consumer = null
     await this.#member.commit(
       consumer.positions.map(({ topic, partition, nextOffset }) => ({
-        ...{ topic: topic.topic, partition },
+        topic: topic.topic,
+        partition,
         offset: nextOffset,
       })),
     )

@@ -1,11 +1,11 @@
 /** Buckets per power of two: each is at most 1/128 of its values wide. */
-const SUB_BUCKETS = 128
-const SUB_BITS = 7
+const subBuckets = 128
+const subBits = 7
 /** Below this, every microsecond has a bucket of its own. */
-const EXACT_MICROS = 2 * SUB_BUCKETS
+const exactMicros = 2 * subBuckets
 /** Above it, values share the last bucket: 35 minutes. */
-const MICROS_MAX = 2 ** 31 - 1
-const BUCKETS = EXACT_MICROS + (31 - (SUB_BITS + 1)) * SUB_BUCKETS
+const microsMax = 2 ** 31 - 1
+const bucketCount = exactMicros + (31 - (subBits + 1)) * subBuckets
 
 /** A histogram as threads send it to each other. */
 export interface HistogramData {
@@ -27,22 +27,22 @@ export interface LatencySummary {
 }
 
 function bucketOf(micros: number): number {
-  if (micros < EXACT_MICROS) return micros
-  const shift = 31 - Math.clz32(micros) - SUB_BITS
-  return EXACT_MICROS + (shift - 1) * SUB_BUCKETS + (micros >>> shift) - SUB_BUCKETS
+  if (micros < exactMicros) return micros
+  const shift = 31 - Math.clz32(micros) - subBits
+  return exactMicros + (shift - 1) * subBuckets + (micros >>> shift) - subBuckets
 }
 
 /** The middle of a bucket: half its width off at most. */
 function microsOf(bucket: number): number {
-  if (bucket < EXACT_MICROS) return bucket
-  const shift = Math.floor((bucket - EXACT_MICROS) / SUB_BUCKETS) + 1
-  const low = (SUB_BUCKETS + ((bucket - EXACT_MICROS) % SUB_BUCKETS)) * 2 ** shift
+  if (bucket < exactMicros) return bucket
+  const shift = Math.floor((bucket - exactMicros) / subBuckets) + 1
+  const low = (subBuckets + ((bucket - exactMicros) % subBuckets)) * 2 ** shift
   return low + (2 ** shift - 1) / 2
 }
 
 /** Latencies in 25 KiB, however many: log-linear buckets, percentiles at most 0.4 % off. */
 export class LatencyHistogram {
-  readonly #buckets = new Float64Array(BUCKETS)
+  readonly #buckets = new Float64Array(bucketCount)
   #count = 0
   #sumMs = 0
   #maxMs = 0
@@ -57,7 +57,7 @@ export class LatencyHistogram {
 
   /** Counts `times` records that all had this latency. */
   record(latencyMs: number, times = 1): void {
-    const micros = Math.min(MICROS_MAX, Math.max(0, Math.round(latencyMs * 1000)))
+    const micros = Math.min(microsMax, Math.max(0, Math.round(latencyMs * 1000)))
     const bucket = bucketOf(micros)
     this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + times
     this.#count += times
@@ -66,7 +66,7 @@ export class LatencyHistogram {
   }
 
   merge(other: HistogramData): void {
-    for (let at = 0; at < BUCKETS; at++)
+    for (let at = 0; at < bucketCount; at++)
       this.#buckets[at] = (this.#buckets[at] ?? 0) + (other.buckets[at] ?? 0)
     this.#count += other.count
     this.#sumMs += other.sumMs
@@ -86,7 +86,7 @@ export class LatencyHistogram {
   percentileMs(percent: number): number {
     const rank = Math.ceil((percent / 100) * this.#count)
     let seen = 0
-    for (let at = 0; at < BUCKETS; at++) {
+    for (let at = 0; at < bucketCount; at++) {
       seen += this.#buckets[at] ?? 0
       if (seen > 0 && seen >= rank) return Math.min(microsOf(at) / 1000, this.#maxMs)
     }

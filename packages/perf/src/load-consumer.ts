@@ -124,8 +124,14 @@ export class LoadConsumer {
       let link = this.#links.get(nodeId)
       if (link === undefined) {
         link = {
-          ...{ nodeId, positions: [], request: null },
-          ...{ socket: null, isOpening: false, sentMs: null, records: 0, bytes: 0 },
+          nodeId,
+          positions: [],
+          request: null,
+          socket: null,
+          isOpening: false,
+          sentMs: null,
+          records: 0,
+          bytes: 0,
         }
         this.#links.set(nodeId, link)
       }

@@ -75,7 +75,7 @@ interface Link {
 }
 
 /** Kafka's max.request.size. */
-const REQUEST_BYTES_MAX = 1024 * 1024
+const requestBytesMax = 1024 * 1024
 
 /** One producer with a connection per leader and several requests under way on each. Partitions stay in order. */
 export class LoadProducer {
@@ -155,8 +155,13 @@ export class LoadProducer {
     let link = this.#links.get(nodeId)
     if (link === undefined) {
       link = {
-        ...{ nodeId, lanes: [], cursor: 0, socket: null, isOpening: false },
-        ...{ free: [], underWay: [] },
+        nodeId,
+        lanes: [],
+        cursor: 0,
+        socket: null,
+        isOpening: false,
+        free: [],
+        underWay: [],
       }
       this.#links.set(nodeId, link)
     }
@@ -221,7 +226,7 @@ export class LoadProducer {
     const countMax = Math.min(lanes.length, this.#options.partitionsPerRequest)
     let bytes = 0
     for (let step = 0; step < lanes.length && sendings.length < countMax; step++) {
-      if (bytes > 0 && bytes + this.#options.batchBytes > REQUEST_BYTES_MAX) break
+      if (bytes > 0 && bytes + this.#options.batchBytes > requestBytesMax) break
       const lane = lanes[(link.cursor + step) % lanes.length] as Lane
       if (lane.inFlight > 0 && lane.nodeId !== link.nodeId) continue
       const sending = this.#next(lane, nowMs)

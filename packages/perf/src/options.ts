@@ -102,13 +102,13 @@ function whole(name: string, value: number | undefined, min: number, max = 2 ** 
 }
 
 /** Brokers take no larger batches (socket.request.max.bytes is 100 MiB, message.max.bytes 1 MiB). */
-const BATCH_BYTES_MAX = 64 * 1024 * 1024
+const batchBytesMax = 64 * 1024 * 1024
 /** More threads than that are no load but a contest for the processor. */
-const WORKERS_MAX = 64
+const workersMax = 64
 
 function checkLoad(options: LoadOptions): void {
   parseBootstrap(options.bootstrapServers)
-  whole('workers', options.workers, 1, WORKERS_MAX)
+  whole('workers', options.workers, 1, workersMax)
 }
 
 export type CheckedProduce = Required<
@@ -171,11 +171,11 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
 
 function checkSizes(checked: CheckedProduce): void {
   const { recordSizeBytes, payloadFile } = checked
-  whole('recordSizeBytes', recordSizeBytes, 1, BATCH_BYTES_MAX)
+  whole('recordSizeBytes', recordSizeBytes, 1, batchBytesMax)
   whole('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
   whole('durationMs', checked.durationMs, 1)
   whole('warmUpMs', checked.warmUpMs, 0)
-  whole('batchBytes', checked.batchBytes, 1, BATCH_BYTES_MAX)
+  whole('batchBytes', checked.batchBytes, 1, batchBytesMax)
   whole('lingerMs', checked.lingerMs, 0)
   whole('maxInFlight', checked.maxInFlight, 1, 1000)
   whole('partitionsPerRequest', checked.partitionsPerRequest, 1)
@@ -242,7 +242,7 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
 }
 
 /** Eight bytes that tell this run's records from others, eight with the time. */
-export const STAMP_BYTES = 16
+export const stampBytes = 16
 
 export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number }
 
@@ -252,8 +252,8 @@ export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
   if (checked.throughput === -1)
     wrong('throughput must be above 0: latency without a schedule is that of a queue.')
   if (checked.acks === 0) wrong('acks must not be 0: there would be no acknowledgement to measure.')
-  if ((checked.recordSizeBytes ?? 0) < STAMP_BYTES)
-    wrong(`recordSizeBytes must be at least ${STAMP_BYTES}: the value carries its time.`)
+  if ((checked.recordSizeBytes ?? 0) < stampBytes)
+    wrong(`recordSizeBytes must be at least ${stampBytes}: the value carries its time.`)
   whole('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
   return { ...checked, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
 }

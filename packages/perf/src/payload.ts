@@ -4,13 +4,13 @@ import { ClientError } from '@trimaran/client'
 import { PreparedBatch } from './prepared-batch.ts'
 
 /** Only this much of a payload file is used. Its values are repeated. */
-const PAYLOAD_BYTES_MAX = 16 * 1024 * 1024
+const payloadBytesMax = 16 * 1024 * 1024
 /** Random values are repeated after so many bytes. No codec sees more of them in a batch of the usual size. */
-const RANDOM_VALUES_BYTES = 1024 * 1024
+const randomValuesBytes = 1024 * 1024
 /** Length, attributes, timestamp and offset delta, no key, length of the value, no headers. */
-export const RECORD_OVERHEAD_BYTES = 14
+export const recordOverheadBytes = 14
 /** Kafka's own allowance when it guesses how a batch will be compressed. */
-const RATIO_ALLOWANCE = 1.05
+const ratioAllowance = 1.05
 
 export interface PayloadOptions {
   readonly recordSizeBytes?: number | undefined
@@ -23,7 +23,7 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
   const { recordSizeBytes, payloadFile, payloadDelimiter = '\n' } = options
   if (payloadFile !== undefined) return valuesOf(payloadFile, Buffer.from(payloadDelimiter))
   const size = recordSizeBytes ?? 0
-  const count = Math.max(1, Math.floor(RANDOM_VALUES_BYTES / size))
+  const count = Math.max(1, Math.floor(randomValuesBytes / size))
   const letters = Buffer.allocUnsafeSlow(size * count)
   // Kafka's tool sends random capital letters too: they can be compressed to two thirds.
   for (let at = 0; at < letters.length; at++) letters[at] = 65 + Math.floor(Math.random() * 26)
@@ -33,7 +33,7 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
 function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
   const content = readFileSync(file)
   const values: Buffer[] = []
-  for (let at = 0; at < Math.min(content.length, PAYLOAD_BYTES_MAX);) {
+  for (let at = 0; at < Math.min(content.length, payloadBytesMax);) {
     const end = content.indexOf(delimiter, at)
     const value = content.subarray(at, end < 0 ? content.length : end)
     if (value.length > 0) values.push(value)
@@ -50,7 +50,7 @@ function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer
   let bytes = BATCH_OVERHEAD
   for (let at = from; ; at++) {
     const value = values[at % values.length] as Buffer
-    bytes += value.length + RECORD_OVERHEAD_BYTES
+    bytes += value.length + recordOverheadBytes
     if (taken.length > 0 && bytes > bytesMax) return taken
     taken.push(value)
   }
@@ -68,7 +68,7 @@ export function prepareBatches(
     const sample = PreparedBatch.of(fill(values, 0, batchBytes), timestampMs, compression)
     bytesMax = Math.max(
       batchBytes,
-      (batchBytes * sample.payloadBytes) / sample.sizeBytes / RATIO_ALLOWANCE,
+      (batchBytes * sample.payloadBytes) / sample.sizeBytes / ratioAllowance,
     )
   }
   const batches: PreparedBatch[] = []

@@ -13,12 +13,12 @@ import {
   type Compression,
 } from '@trimaran/protocol'
 
-const CRC_AT = 17
-const PRODUCER_ID_AT = 43
-const PRODUCER_EPOCH_AT = 51
-const SEQUENCE_AT = 53
+const crcAt = 17
+const producerIdAt = 43
+const producerEpochAt = 51
+const sequenceAt = 53
 /** Sequences are not negative. */
-const SEQUENCE_BITS = 31
+const sequenceBits = 31
 
 export interface ProducerIdentity {
   /** −1: not idempotent. */
@@ -53,11 +53,11 @@ export class PreparedBatch {
     this.body = body
     this.#isIdempotent = identity.producerId >= 0
     this.#flips = flips
-    setInt64(bytes, PRODUCER_ID_AT, identity.producerId)
-    setInt16(bytes, PRODUCER_EPOCH_AT, identity.producerEpoch)
-    setInt32(bytes, SEQUENCE_AT, this.#isIdempotent ? 0 : -1)
+    setInt64(bytes, producerIdAt, identity.producerId)
+    setInt16(bytes, producerEpochAt, identity.producerEpoch)
+    setInt32(bytes, sequenceAt, this.#isIdempotent ? 0 : -1)
     this.#crc = batchCrc(bytes, 0, bytes.length)
-    setInt32(bytes, CRC_AT, this.#crc)
+    setInt32(bytes, crcAt, this.#crc)
     this.#head = bytes.slice(0, BATCH_OVERHEAD)
   }
 
@@ -94,8 +94,8 @@ export class PreparedBatch {
   writeHead(into: Uint8Array, at: number, sequence: number): number {
     into.set(this.#head, at)
     if (this.#isIdempotent) {
-      setInt32(into, at + SEQUENCE_AT, sequence)
-      setInt32(into, at + CRC_AT, this.crcWith(sequence))
+      setInt32(into, at + sequenceAt, sequence)
+      setInt32(into, at + crcAt, this.crcWith(sequence))
     }
     return at + BATCH_OVERHEAD
   }
@@ -103,11 +103,11 @@ export class PreparedBatch {
 
 /** What each bit of the sequence does to the checksum of a batch of this length. */
 function flipsOf(bytes: Uint8Array): Int32Array {
-  const flips = new Int32Array(SEQUENCE_BITS)
-  setInt32(bytes, SEQUENCE_AT, 0)
+  const flips = new Int32Array(sequenceBits)
+  setInt32(bytes, sequenceAt, 0)
   const crc = batchCrc(bytes, 0, bytes.length)
-  for (let bit = 0; bit < SEQUENCE_BITS; bit++) {
-    setInt32(bytes, SEQUENCE_AT, 2 ** bit)
+  for (let bit = 0; bit < sequenceBits; bit++) {
+    setInt32(bytes, sequenceAt, 2 ** bit)
     flips[bit] = batchCrc(bytes, 0, bytes.length) ^ crc
   }
   return flips

@@ -2,8 +2,8 @@ import { Writer, apis, decodeResponse, int16At, int32At, responseReader } from '
 
 /** Kafka 2.4 and later; earlier brokers have other headers. */
 export const produceVersionMin = 9
-const TOPIC_ID_VERSION = 13
-const CORRELATION_ID_AT = 8
+const topicIdVersion = 13
+const correlationIdAt = 8
 
 export interface ProduceTarget {
   readonly version: number
@@ -15,9 +15,9 @@ export interface ProduceTarget {
 }
 
 /** Bytes of a partition around its batch: index, length and tags. */
-const PARTITION_BYTES_MAX = 4 + 5 + 1
+const partitionBytesMax = 4 + 5 + 1
 /** Partition count and the tags of topic and request. */
-const REQUEST_BYTES_MAX = 5 + 2
+const requestBytesMax = 5 + 2
 
 /** The bytes of produce requests around their batches, and what their answers say. */
 export class ProduceFormat {
@@ -38,7 +38,7 @@ export class ProduceFormat {
     writer.int32(target.timeoutMs)
     writer.compactArrayLength(1)
     const topicAt = writer.sizeBytes
-    if (target.version >= TOPIC_ID_VERSION) writer.uuid(target.topicId)
+    if (target.version >= topicIdVersion) writer.uuid(target.topicId)
     else writer.compactString(target.topic)
     this.#topicNameBytes = writer.sizeBytes - topicAt
     this.#prefix = writer.finishOne()
@@ -47,14 +47,12 @@ export class ProduceFormat {
 
   /** Size of a request with so many partitions, without the bodies of its batches. */
   headBytesMax(partitions: number, batchHeadBytes: number): number {
-    return (
-      this.#prefix.length + REQUEST_BYTES_MAX + partitions * (PARTITION_BYTES_MAX + batchHeadBytes)
-    )
+    return this.#prefix.length + requestBytesMax + partitions * (partitionBytesMax + batchHeadBytes)
   }
 
   begin(into: Buffer, correlationId: number, partitions: number): number {
     into.set(this.#prefix)
-    into.writeInt32BE(correlationId, CORRELATION_ID_AT)
+    into.writeInt32BE(correlationId, correlationIdAt)
     return writeUvarint(into, this.#prefix.length, partitions + 1)
   }
 
@@ -91,10 +89,10 @@ export class ProduceFormat {
       bytes[at + 5] === 2 &&
       count < 127 &&
       // No record errors, messages or tags: 33 bytes each; then tags of the topic, throttle time, tags.
-      partitionsAt + 1 + count * PLAIN_PARTITION_BYTES + 6 === end
+      partitionsAt + 1 + count * plainPartitionBytes + 6 === end
     if (!isPlain) return this.#decode(bytes.subarray(at, end), tell)
     for (let index = 0; index < count; index++) {
-      const partitionAt = partitionsAt + 1 + index * PLAIN_PARTITION_BYTES
+      const partitionAt = partitionsAt + 1 + index * plainPartitionBytes
       tell(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null)
     }
     return int32At(bytes, end - 5)
@@ -114,7 +112,7 @@ export class ProduceFormat {
 }
 
 /** Index, error code, three int64, no record errors, no message, no tags. */
-const PLAIN_PARTITION_BYTES = 4 + 2 + 3 * 8 + 1 + 1 + 1
+const plainPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 
 function writeUvarint(into: Buffer, start: number, value: number): number {
   let at = start

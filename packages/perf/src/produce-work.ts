@@ -11,7 +11,7 @@ import { Tally, type Beat } from './tally.ts'
 import { sharesOf, type Share, type Work, type WorkOutcome } from './work.ts'
 
 /** A broker that cannot get all replicas to answer says so after this time. */
-const REPLICATION_TIMEOUT_MS = 30_000
+const replicationTimeoutMs = 30_000
 
 export interface ProduceExtras {
   /** Makes the value of each record. */
@@ -64,8 +64,11 @@ export class ProduceWork implements Work {
     const { clientId, acks } = this.#options
     const format = new ProduceFormat({
       version: await this.cluster.version(apis.produce, produceVersionMin),
-      ...{ clientId, acks, topic, topicId: this.cluster.topic(topic).topicId },
-      timeoutMs: REPLICATION_TIMEOUT_MS,
+      clientId,
+      acks,
+      topic,
+      topicId: this.cluster.topic(topic).topicId,
+      timeoutMs: replicationTimeoutMs,
     })
     const values = payloads(this.#options)
     const isThrottled = this.#options.throughput > 0
@@ -111,7 +114,13 @@ export class ProduceWork implements Work {
   ): BatchSource {
     const { throughput, producers, compression, batchBytes, lingerMs, partitioner } = this.#options
     const source = new ScheduledSource({
-      ...{ values, identity, compression, batchBytes, lingerMs, partitioner, partitions },
+      values,
+      identity,
+      compression,
+      batchBytes,
+      lingerMs,
+      partitioner,
+      partitions,
       phaseMs: (producer * 1000) / throughput,
       intervalMs: (producers * 1000) / throughput,
       records: this.#recordsOf(producer),
@@ -175,10 +184,10 @@ export class ProduceWork implements Work {
     const leftMs = nextMs - performance.now()
     const isIdle =
       this.#producers.every(producer => !producer.hasUnderWay) && this.#extras.isQuiet?.() !== false
-    if (leftMs > 0 && leftMs < SLEPT_MS && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
+    if (leftMs > 0 && leftMs < sleptMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
     const timerMs = nextMs - performance.now()
     if (timerMs <= 0) setImmediate(() => this.#advance())
-    else this.#pump = setTimeout(() => this.#advance(), Math.max(1, timerMs - (SLEPT_MS - 0.5)))
+    else this.#pump = setTimeout(() => this.#advance(), Math.max(1, timerMs - (sleptMs - 0.5)))
   }
 
   stop(): void {
@@ -215,4 +224,4 @@ export class ProduceWork implements Work {
 }
 
 /** The last part of a wait, which is slept: a timer may be this late. */
-const SLEPT_MS = 2
+const sleptMs = 2

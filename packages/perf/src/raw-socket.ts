@@ -5,9 +5,9 @@ import { responseBytesMax } from '@trimaran/protocol'
 
 const connectTimeoutMs = 3000
 /** Size of a read from the kernel. Larger reads gain nothing, smaller ones cost more system calls. */
-const RECEIVE_BYTES = 256 * 1024
+const receiveBytes = 256 * 1024
 /** Bytes are parsed before the next read, so all sockets of a thread share one buffer that stays in the cache. */
-const received = Buffer.allocUnsafeSlow(RECEIVE_BYTES)
+const received = Buffer.allocUnsafeSlow(receiveBytes)
 
 export interface SocketEvents {
   /** `bytes[0, end)` are valid only during this call. */

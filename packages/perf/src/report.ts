@@ -60,7 +60,9 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 export function moved(records: number, bytes: number, elapsedMs: number): Moved {
   const seconds = elapsedMs / 1000
   return {
-    ...{ records, bytes, elapsedMs },
+    records,
+    bytes,
+    elapsedMs,
     recordsPerSecond: seconds > 0 ? records / seconds : 0,
     megabytesPerSecond: seconds > 0 ? bytes / MEGABYTE / seconds : 0,
   }

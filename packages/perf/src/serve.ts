@@ -57,7 +57,9 @@ export async function serve(port: MessagePort, assignment: Assignment): Promise<
     work.start()
     await Promise.race([work.done, aborted.promise])
     post({
-      ...{ type: 'done', outcome: work.outcome(), beat: work.beat() },
+      type: 'done',
+      outcome: work.outcome(),
+      beat: work.beat(),
       cpuMs: cpuMs() - fromCpuMs,
     })
   } catch (error) {

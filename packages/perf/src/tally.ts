@@ -6,7 +6,7 @@ export interface Beat {
   readonly bytes: number
   readonly latencySumMs: number
   readonly latencyCount: number
-  readonly intervalMaxMs: number
+  readonly intervalMsMax: number
 }
 
 /** What a thread counts. The measured time is from `fromMs` to before `untilMs`. */
@@ -26,7 +26,7 @@ export class Tally {
   retries = 0
   throttledMs = 0
   readonly errors: Record<string, number> = {}
-  #intervalMaxMs = 0
+  #intervalMsMax = 0
   #latencySumMs = 0
   #latencyCount = 0
 
@@ -44,7 +44,7 @@ export class Tally {
   delay(latencyMs: number, records: number, atMs: number): void {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
-    if (latencyMs > this.#intervalMaxMs) this.#intervalMaxMs = latencyMs
+    if (latencyMs > this.#intervalMsMax) this.#intervalMsMax = latencyMs
     if (atMs >= this.fromMs && atMs < this.untilMs) this.latency.record(latencyMs, records)
   }
 
@@ -53,14 +53,14 @@ export class Tally {
   }
 
   beat(): Beat {
-    const intervalMaxMs = this.#intervalMaxMs
-    this.#intervalMaxMs = 0
+    const intervalMsMax = this.#intervalMsMax
+    this.#intervalMsMax = 0
     return {
       records: this.totalRecords,
       bytes: this.totalBytes,
       latencySumMs: this.#latencySumMs,
       latencyCount: this.#latencyCount,
-      intervalMaxMs,
+      intervalMsMax,
     }
   }
 
@@ -68,7 +68,14 @@ export class Tally {
     const { records, bytes, totalRecords, totalBytes, requests, retries, throttledMs, errors } =
       this
     return {
-      ...{ records, bytes, totalRecords, totalBytes, requests, retries, throttledMs, errors },
+      records,
+      bytes,
+      totalRecords,
+      totalBytes,
+      requests,
+      retries,
+      throttledMs,
+      errors,
       latency: this.latency.data(),
       fromMs: performance.timeOrigin + Math.max(this.fromMs, 0),
       firstMs: this.firstMs === Infinity ? null : performance.timeOrigin + this.firstMs,

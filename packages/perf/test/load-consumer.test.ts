@@ -34,7 +34,10 @@ afterAll(async () => {
 /** Reads from offset 0, which has been deleted, until the last record or until it fails. */
 async function readFromZero(host: Partial<ConsumerHost>) {
   const position: FetchPosition = {
-    ...{ topic: load.topic(topic), partition: 0, nextOffset: 0, highWatermark: -1 },
+    topic: load.topic(topic),
+    partition: 0,
+    nextOffset: 0,
+    highWatermark: -1,
   }
   const troubles: string[] = []
   let records = 0

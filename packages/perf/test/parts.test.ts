@@ -41,7 +41,8 @@ test('the checksum put together from the bits of the sequence is that of the bat
       )
       const producerId = Math.floor(next() * 1e9)
       const batch = PreparedBatch.of(values, 1_700_000_000_000, compression).by({
-        ...{ producerId, producerEpoch: 3 },
+        producerId,
+        producerEpoch: 3,
       })
       const around = sequenceAfter(last - 1, batch.recordCount)
       const sequences = [0, 1, 2, 1000, 2 ** 30, last - 1, last, around]
@@ -126,25 +127,36 @@ function answer(version: number, correlationId: number, cutOffBytes: number): Bu
   const records = Buffer.concat([batchOf(10, 3, 100), batchOf(13, 1, 3000), batchOf(14, 9, 50)])
   const topicId = Buffer.alloc(16, 9).toString('base64url')
   const partition = {
-    ...{ errorCode: 0, highWatermark: 23, lastStableOffset: 23, logStartOffset: 0 },
-    ...{ abortedTransactions: null, preferredReadReplica: -1 },
+    errorCode: 0,
+    highWatermark: 23,
+    lastStableOffset: 23,
+    logStartOffset: 0,
+    abortedTransactions: null,
+    preferredReadReplica: -1,
     divergingEpoch: { epoch: -1, endOffset: -1 },
     currentLeader: { leaderId: -1, leaderEpoch: -1 },
     snapshotId: { endOffset: -1, epoch: -1 },
   }
   const parts = encodeResponse(apis.fetch, version, correlationId, {
-    ...{ throttleTimeMs: 4, errorCode: 0, sessionId: 0 },
+    throttleTimeMs: 4,
+    errorCode: 0,
+    sessionId: 0,
     responses: [
       {
-        ...{ topic: 'news', topicId },
+        topic: 'news',
+        topicId,
         partitions: [
           {
-            ...{ ...partition, partitionIndex: 0 },
+            ...partition,
+            partitionIndex: 0,
             records: records.subarray(0, records.length - cutOffBytes),
           },
           { ...partition, partitionIndex: 1, records: null },
           {
-            ...{ ...partition, partitionIndex: 2, errorCode: 6, records: null },
+            ...partition,
+            partitionIndex: 2,
+            errorCode: 6,
+            records: null,
             currentLeader: { leaderId: 3, leaderEpoch: 8 },
           },
         ],
@@ -181,9 +193,22 @@ test.each([12, 13, 16, 18])('answers to fetches of version %i are read in any pi
   const name = version < 13 ? 'news' : Buffer.alloc(16, 9).toString('base64url')
   const rest = [`${name} 1 hw 23`, 'error 2 6']
   expect(seen).toEqual([
-    ...[`${name} 0 hw 23`, '10-12 3', '13-13 1', '14-22 9', ...rest, 'end 1 0 4'],
-    ...[`${name} 0 hw 23`, '10-12 3', '13-13 1', ...rest, 'end 2 0 4'],
-    ...[`${name} 0 hw 23`, '10-12 3', '13-13 1', ...rest, 'end 3 0 4'],
+    `${name} 0 hw 23`,
+    '10-12 3',
+    '13-13 1',
+    '14-22 9',
+    ...rest,
+    'end 1 0 4',
+    `${name} 0 hw 23`,
+    '10-12 3',
+    '13-13 1',
+    ...rest,
+    'end 2 0 4',
+    `${name} 0 hw 23`,
+    '10-12 3',
+    '13-13 1',
+    ...rest,
+    'end 3 0 4',
   ])
   for (const size of [1, 2, 3, 7, 61, 100, 1023, 1024, 1025])
     expect(seenIn(() => size)).toEqual(seen)
@@ -198,7 +223,9 @@ test('a batch is told when its last byte is there', () => {
   let pushed = 0
   const nothing = (): void => {}
   const parser = new FetchParser(13, {
-    ...{ onPartition: nothing, onError: nothing, onEnd: nothing },
+    onPartition: nothing,
+    onError: nothing,
+    onEnd: nothing,
     onBatch: () => toldAt.push(pushed),
   })
   for (; pushed < bytes.length; parser.push(bytes.subarray(pushed - 1, pushed), 1)) pushed++
@@ -234,7 +261,10 @@ test('frames come out whole, however they arrive', () => {
 })
 
 const produce: ProduceOptions = {
-  ...{ bootstrapServers: 'localhost:9092', topic: 't', recordSizeBytes: 100, numRecords: 1 },
+  bootstrapServers: 'localhost:9092',
+  topic: 't',
+  recordSizeBytes: 100,
+  numRecords: 1,
 }
 
 test.each<[Partial<ProduceOptions>, RegExp]>([

@@ -43,8 +43,13 @@ test('so many records are produced as were asked for, by several producers and t
   const name = await topic('counted')
   const seen: Progress[] = []
   const report = await runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 20_003 },
-    ...{ producers: 3, workers: 2, onProgress: progress => seen.push(progress) },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 100,
+    numRecords: 20_003,
+    producers: 3,
+    workers: 2,
+    onProgress: progress => seen.push(progress),
   })
   expect(report).toMatchObject({ records: 20_003, bytes: 2_000_300, aborted: false })
   expect(report.latency.count).toBe(20_003)
@@ -52,7 +57,10 @@ test('so many records are produced as were asked for, by several producers and t
   expect(report.cpuMs).toBeGreaterThan(0)
   expect(await stored(name)).toBe(20_003)
   const read = await runConsume({
-    ...{ bootstrapServers, topics: [name], fromBeginning: true, untilEnd: true },
+    bootstrapServers,
+    topics: [name],
+    fromBeginning: true,
+    untilEnd: true,
   })
   expect(read.records).toBe(20_003)
   expect(read.firstRecordMs).toBeGreaterThanOrEqual(0)
@@ -64,12 +72,19 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
   async codec => {
     const name = await topic(`packed-${codec}`)
     const report = await runProduce({
-      ...{ bootstrapServers, topic: name, recordSizeBytes: 200, numRecords: 2000 },
+      bootstrapServers,
+      topic: name,
+      recordSizeBytes: 200,
+      numRecords: 2000,
       compression: codec,
     })
     expect(report.records).toBe(2000)
     const read = await runEndToEnd({
-      ...{ bootstrapServers, topic: name, recordSizeBytes: 64, numRecords: 50, throughput: 500 },
+      bootstrapServers,
+      topic: name,
+      recordSizeBytes: 64,
+      numRecords: 50,
+      throughput: 500,
       compression: codec,
     })
     expect(read.endToEnd.count).toBe(50)
@@ -85,7 +100,11 @@ test.each([
 ])('produces with %o', async options => {
   const name = await topic(`with-${JSON.stringify(options).replaceAll(/[^a-zA-Z0-9]/g, '')}`)
   const report = await runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 500, numRecords: 3000, ...options },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 500,
+    numRecords: 3000,
+    ...options,
   })
   expect(report.records).toBe(3000)
   await expect.poll(() => stored(name)).toBe(3000)
@@ -96,7 +115,10 @@ test('lines of a file are taken in turn', async () => {
   writeFileSync(file, 'one\ntwo\n\nthree\n')
   const name = await topic('lines', 1)
   const report = await runProduce({
-    ...{ bootstrapServers, topic: name, payloadFile: file, numRecords: 7 },
+    bootstrapServers,
+    topic: name,
+    payloadFile: file,
+    numRecords: 7,
   })
   expect(report).toMatchObject({ records: 7, bytes: 3 + 3 + 5 + 3 + 3 + 5 + 3 })
 })
@@ -104,8 +126,14 @@ test('lines of a file are taken in turn', async () => {
 test('what is due by a schedule is sent at its rate, and latency counts from then', async () => {
   const name = await topic('rated')
   const report = await runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 100, throughput: 2000 },
-    ...{ durationMs: 1500, warmUpMs: 300, producers: 2, lingerMs: 3 },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 100,
+    throughput: 2000,
+    durationMs: 1500,
+    warmUpMs: 300,
+    producers: 2,
+    lingerMs: 3,
   })
   expect(report.records).toBeGreaterThan(3000 * 0.97)
   expect(report.records).toBeLessThanOrEqual(3000)
@@ -125,7 +153,11 @@ test('a stall counts for all that was due in it', async () => {
   const name = await topic('stalled', 1)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 100, throughput: 500, durationMs: 3500 },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 100,
+    throughput: 500,
+    durationMs: 3500,
     onProgress,
   })
   await running
@@ -144,8 +176,14 @@ test('leaders that die in mid-load cost retries, and no record is stored twice',
   const name = await topic('moved', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 200, durationMs: 6000, onProgress },
-    ...{ producers: 2, batchBytes: 4096, retryBackoffMs: 20 },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 200,
+    durationMs: 6000,
+    onProgress,
+    producers: 2,
+    batchBytes: 4096,
+    retryBackoffMs: 20,
   })
   await running
   // A leader that dies has replicated batches that it has not acknowledged yet.
@@ -166,8 +204,13 @@ test('leadership that moves in mid-load costs retries, and no record is stored t
   const name = await topic('handed', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 200, durationMs: 4000, onProgress },
-    ...{ batchBytes: 4096, retryBackoffMs: 20 },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 200,
+    durationMs: 4000,
+    onProgress,
+    batchBytes: 4096,
+    retryBackoffMs: 20,
   })
   await running
   await cluster.restart(1)
@@ -181,7 +224,10 @@ test('a group of three forms and reads everything once', async () => {
   await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 10_000 })
   const options = { bootstrapServers, topics: [name], group: 'three', members: 3 }
   const report = await runConsume({
-    ...{ ...options, workers: 2, fromBeginning: true, untilEnd: true },
+    ...options,
+    workers: 2,
+    fromBeginning: true,
+    untilEnd: true,
   })
   expect(report.records).toBe(10_000)
   expect(report.groupFormedMs).toBeGreaterThan(0)
@@ -194,7 +240,10 @@ test('a consumer stops after so many records', async () => {
   const name = await topic('many')
   await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 5000 })
   const report = await runConsume({
-    ...{ bootstrapServers, topics: [name], fromBeginning: true, numRecords: 1000 },
+    bootstrapServers,
+    topics: [name],
+    fromBeginning: true,
+    numRecords: 1000,
     partitionMaxBytes: 1024,
   })
   expect(report.records).toBeGreaterThanOrEqual(1000)
@@ -206,7 +255,11 @@ test('end to end, both latencies are told', async () => {
   // The measurement does not count records of other producers.
   await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 100 })
   const report = await runEndToEnd({
-    ...{ bootstrapServers, topic: name, recordSizeBytes: 100, throughput: 200, numRecords: 200 },
+    bootstrapServers,
+    topic: name,
+    recordSizeBytes: 100,
+    throughput: 200,
+    numRecords: 200,
   })
   expect(report.acknowledged.count).toBe(200)
   expect(report.endToEnd.count).toBe(200)
@@ -220,19 +273,31 @@ test('an aborted load ends at once, tells what it has done, and leaves nothing b
   const loads = [
     (signal: AbortSignal) =>
       runProduce({
-        ...{ bootstrapServers, topic: name, recordSizeBytes: 100, durationMs: 60_000, signal },
+        bootstrapServers,
+        topic: name,
+        recordSizeBytes: 100,
+        durationMs: 60_000,
+        signal,
       }),
     (signal: AbortSignal) =>
       runConsume({ bootstrapServers, topics: [name], durationMs: 60_000, signal }),
     (signal: AbortSignal) =>
       runConsume({
-        ...{ bootstrapServers, topics: [name], group: 'gone', members: 2, durationMs: 60_000 },
+        bootstrapServers,
+        topics: [name],
+        group: 'gone',
+        members: 2,
+        durationMs: 60_000,
         signal,
       }),
     (signal: AbortSignal) =>
       runEndToEnd({
-        ...{ bootstrapServers, topic: name, recordSizeBytes: 100, durationMs: 60_000 },
-        ...{ throughput: 100, signal },
+        bootstrapServers,
+        topic: name,
+        recordSizeBytes: 100,
+        durationMs: 60_000,
+        throughput: 100,
+        signal,
       }),
   ]
   for (const load of loads) {

@@ -7,7 +7,7 @@
 import { apiByKey, apis } from './apis/index.ts'
 import { codecsOf } from './compile.ts'
 import { ProtocolError } from './errors.ts'
-import { RESPONSE_ELEMENTS_MAX, Reader } from './reader.ts'
+import { responseElementsMax, Reader } from './reader.ts'
 import { type Api, type Decoded, type Encodable, type Struct, isFlexible } from './schema.ts'
 import { Writer } from './writer.ts'
 
@@ -71,9 +71,9 @@ export function encodeResponse<Q extends Struct, R extends Struct>(
   return writer.finishFrame()
 }
 
-/** For clients: a Reader of a response, without the frame's size, that allows RESPONSE_ELEMENTS_MAX. */
+/** For clients: a Reader of a response, without the frame's size, that allows responseElementsMax. */
 export const responseReader = (frame: Uint8Array): Reader =>
-  new Reader(frame, 0, frame.length, RESPONSE_ELEMENTS_MAX)
+  new Reader(frame, 0, frame.length, responseElementsMax)
 
 /** For clients: header and body of a response. The reader stands after the frame's size. */
 export function decodeResponse<Q extends Struct, R extends Struct>(

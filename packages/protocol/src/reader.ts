@@ -8,11 +8,11 @@ import { ProtocolError } from './errors.ts'
  */
 export const REQUEST_ELEMENTS_MAX = 128 * 1024
 /** Array elements in one response. Clients choose their servers: metadata of 1 M partitions with 3 replicas has 7 M. */
-export const RESPONSE_ELEMENTS_MAX = 64 * 1024 * 1024
+export const responseElementsMax = 64 * 1024 * 1024
 
-const INT64_HIGH_MIN = -(2 ** 21)
-const INT64_HIGH_MAX = 2 ** 21
-const SAFE_MAX = Number.MAX_SAFE_INTEGER
+const int64HighMin = -(2 ** 21)
+const int64HighMax = 2 ** 21
+const safeMax = Number.MAX_SAFE_INTEGER
 
 /**
  * Reads Kafka's primitive types from `[offset, end)` of `bytes`. Every length is checked against what remains before
@@ -81,7 +81,7 @@ export class Reader {
     const high = (b[at]! << 24) | (b[at + 1]! << 16) | (b[at + 2]! << 8) | b[at + 3]!
     const low = ((b[at + 4]! << 24) | (b[at + 5]! << 16) | (b[at + 6]! << 8) | b[at + 7]!) >>> 0
     const value = high * 4294967296 + low
-    if (high >= INT64_HIGH_MAX || high < INT64_HIGH_MIN || value < -SAFE_MAX) {
+    if (high >= int64HighMax || high < int64HighMin || value < -safeMax) {
       throw new ProtocolError(`int64 ${high}·2^32 + ${low} is out of the range of ±2^53`)
     }
     return value
@@ -91,7 +91,7 @@ export class Reader {
   saturatedInt64(): number {
     const high = this.int32()
     const value = high * 4294967296 + this.uint32()
-    return Math.max(-SAFE_MAX, Math.min(SAFE_MAX, value))
+    return Math.max(-safeMax, Math.min(safeMax, value))
   }
 
   float64(): number {
@@ -127,7 +127,7 @@ export class Reader {
       raw += (byte & 0x7f) * scale
       scale *= 128
       if (byte >= 0x80) continue
-      if (raw > SAFE_MAX) throw new ProtocolError('varlong is out of the range of ±2^52')
+      if (raw > safeMax) throw new ProtocolError('varlong is out of the range of ±2^52')
       return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2
     }
     throw new ProtocolError('varlong is longer than ten bytes')

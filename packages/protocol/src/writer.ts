@@ -4,14 +4,14 @@ import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 /** Most requests and responses without records fit into this, and it comes from Node's own 8 KiB pool. */
 const FIRST_CHUNK_BYTES = 512
 /** Chunks double up to this: less would mean more parts per write, more would leave more unused. */
-const CHUNK_BYTES_MAX = 64 * 1024
+const chunkBytesMax = 64 * 1024
 /** From here on, handing the bytes over as a part of their own is cheaper than copying them. */
-const PASS_THROUGH_BYTES_MIN = 1024
+const passThroughBytesMin = 1024
 
 /** The most that an int16 length can say, in headers and for strings in versions that are not flexible. */
-const INT16_MAX = 0x7fff
+const int16Max = 0x7fff
 /** Zigzag encoding doubles the value, which is still exact then. */
-const VARLONG_MAX = 2 ** 52 - 1
+const varlongMax = 2 ** 52 - 1
 
 /**
  * Writes Kafka's primitive types into a list of chunks. Nothing is copied when it grows, and large `bytes` and
@@ -98,7 +98,7 @@ export class Writer {
 
   /** Zigzag of 64 bits; `value` is within ±2^52, since twice the value must be exact. */
   varlong(value: number): void {
-    assert(Math.abs(value) <= VARLONG_MAX, `varlong of ${value}`)
+    assert(Math.abs(value) <= varlongMax, `varlong of ${value}`)
     let rest = value >= 0 ? value * 2 : -value * 2 - 1
     while (rest >= 0x80) {
       this.int8((rest % 128) | 0x80)
@@ -117,7 +117,7 @@ export class Writer {
   string(value: string): void {
     const size = textBytes(value)
     assert(
-      size <= INT16_MAX,
+      size <= int16Max,
       `a string of ${size} bytes is too long for this version of the message`,
     )
     this.int16(size)
@@ -171,7 +171,7 @@ export class Writer {
 
   /** The bytes as they are, no length before them. */
   raw(value: Uint8Array): void {
-    if (value.length >= PASS_THROUGH_BYTES_MIN) {
+    if (value.length >= passThroughBytesMin) {
       this.#flush()
       this.#chunks.push(value)
       this.#chunksBytes += value.length
@@ -231,7 +231,7 @@ export class Writer {
     let at = this.#at
     if (at + count > this.#buffer.length) {
       this.#flush()
-      const size = Math.max(count, Math.min(this.#buffer.length * 2, CHUNK_BYTES_MAX))
+      const size = Math.max(count, Math.min(this.#buffer.length * 2, chunkBytesMax))
       this.#buffer = Buffer.allocUnsafe(size)
       this.#start = 0
       at = 0

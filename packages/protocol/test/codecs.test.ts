@@ -21,7 +21,7 @@ interface Case {
 }
 
 /** Longer messages only have longer strings and bytes, so more cuts would test nothing new. */
-const CUTS_MAX = 400
+const cutsMax = 400
 
 const cases: Case[] = []
 for (const definition of Object.values(apis) as Api[]) {
@@ -71,7 +71,7 @@ describe('every version of every message', () => {
     const wrong: string[] = []
     for (const { name, fields, version, codec } of cases) {
       const bytes = encode(codec, anyStruct(new Prng(version, 1), fields, version))
-      for (let end = 0; end < Math.min(bytes.length, CUTS_MAX); end++) {
+      for (let end = 0; end < Math.min(bytes.length, cutsMax); end++) {
         const outcome = outcomeOf(() => codec.decode(new Reader(bytes, 0, end)))
         if (outcome !== 'ProtocolError') wrong.push(`${name} at ${end}: ${outcome}`)
       }

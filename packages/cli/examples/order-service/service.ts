@@ -7,7 +7,7 @@ export interface Order {
   readonly total: number
 }
 
-const ATTEMPTS = 3
+const attemptsMax = 3
 
 export async function sendOrder(producer: Producer, order: Order): Promise<void> {
   const messages = [{ key: order.id, value: JSON.stringify(order) }]
@@ -29,7 +29,7 @@ export async function runOrders(
     eachMessage: async at => {
       const { message, topic, partition } = at
       let cause: unknown
-      for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      for (let attempt = 1; attempt <= attemptsMax; attempt++) {
         try {
           return await handle(JSON.parse(String(message.value)) as Order, at)
         } catch (error) {

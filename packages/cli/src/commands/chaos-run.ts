@@ -51,7 +51,9 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
   const release = onSignals(interrupt, say)
   const topic = `chaos-${scenario.name}-${seed}-${Date.now().toString(36)}`
   const topics = (scenario.compacts === true ? topicsWithCompaction : onlyTopic)(
-    ...([topic, options.partitions, scenario.topicConfigs ?? {}] as const),
+    topic,
+    options.partitions,
+    scenario.topicConfigs ?? {},
   )
   const names = topics.map(({ name }) => name)
   let kept = false
@@ -107,8 +109,18 @@ async function perform(
   let doubts: readonly string[] = []
   try {
     doubts = await runChaos({
-      ...{ scenario, target, seed, durationMs: duration * 1000, signal: interrupt.signal, say },
-      ...{ bootstrapServers, topics, partitions, producers, consumers, file },
+      scenario,
+      target,
+      seed,
+      durationMs: duration * 1000,
+      signal: interrupt.signal,
+      say,
+      bootstrapServers,
+      topics,
+      partitions,
+      producers,
+      consumers,
+      file,
       acks: acks === '1' ? 1 : -1,
       recordsPerSecond: rate,
     })

@@ -23,7 +23,7 @@ interface StatusOptions extends LocalVerbOptions {
 /** With more partitions than this, the status has a row per topic instead of a row per partition. */
 const partitionRowsMax = 40
 /** A healthy device that has much to write back may take a second or two. */
-const diskWaitMaxMs = 3_000
+const diskWaitMsMax = 3_000
 /** Partitions named in the first lines, before "and others". */
 const namesMax = 5
 
@@ -75,7 +75,7 @@ function faultsOf(view: ClusterView): readonly string[] {
           dim('  fewer replicas are in sync than min.insync.replicas asks for'),
         ]),
     ...view.nodes
-      .filter(({ diskWaitMs }) => diskWaitMs > diskWaitMaxMs)
+      .filter(({ diskWaitMs }) => diskWaitMs > diskWaitMsMax)
       .map(({ id, diskWaitMs }) =>
         yellow(`node ${id} has been waiting for its disk for ${Math.round(diskWaitMs / 1000)} s`),
       ),

@@ -58,12 +58,12 @@ const liveLine =
 
 const percentiles = (latency: LatencySummary): string =>
   [
-    ...[
-      `${latency.averageMs.toFixed(2)} ms avg latency`,
-      `${latency.maxMs.toFixed(2)} ms max latency`,
-    ],
-    ...[`${latency.p50Ms.toFixed(1)} ms 50th`, `${latency.p95Ms.toFixed(1)} ms 95th`],
-    ...[`${latency.p99Ms.toFixed(1)} ms 99th`, `${latency.p999Ms.toFixed(1)} ms 99.9th`],
+    `${latency.averageMs.toFixed(2)} ms avg latency`,
+    `${latency.maxMs.toFixed(2)} ms max latency`,
+    `${latency.p50Ms.toFixed(1)} ms 50th`,
+    `${latency.p95Ms.toFixed(1)} ms 95th`,
+    `${latency.p99Ms.toFixed(1)} ms 99th`,
+    `${latency.p999Ms.toFixed(1)} ms 99.9th`,
   ].join(', ')
 
 function printTroubles({ errors, aborted, throttledMs }: LoadReport): void {
@@ -84,8 +84,10 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
     throw new UsageError('Say when it ends: --num-records or --duration.')
   const load = {
     bootstrapServers: options.bootstrapServer,
-    ...{ topic, throughput: options.throughput },
-    ...{ workers: options.workers, producers: options.producers },
+    topic,
+    throughput: options.throughput,
+    workers: options.workers,
+    producers: options.producers,
     ...(numRecords === undefined ? {} : { numRecords }),
     ...milliseconds(duration),
     warmUpMs: (options.warmUp ?? 0) * 1000,
@@ -130,8 +132,12 @@ export async function perfConsume(
     withProfiles(options, () =>
       runConsume({
         bootstrapServers: options.bootstrapServer,
-        ...{ topics, signal, fromBeginning, untilEnd: !hasEnd },
-        ...{ workers: options.workers, members: options.members },
+        topics,
+        signal,
+        fromBeginning,
+        untilEnd: !hasEnd,
+        workers: options.workers,
+        members: options.members,
         ...(group === undefined ? {} : { group }),
         ...(messages === undefined ? {} : { numRecords: messages }),
         ...milliseconds(duration),
@@ -167,7 +173,9 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
   const isOpen = numRecords === undefined && duration === undefined
   const load = {
     bootstrapServers: options.bootstrapServer,
-    ...{ topic, throughput, recordSizeBytes: options.recordSize },
+    topic,
+    throughput,
+    recordSizeBytes: options.recordSize,
     ...(numRecords === undefined ? {} : { numRecords }),
     ...milliseconds(isOpen ? endToEndSeconds : duration),
     warmUpMs: (options.warmUp ?? 0) * 1000,

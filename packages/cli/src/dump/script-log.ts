@@ -1,15 +1,15 @@
 import { basename } from 'node:path'
 import {
   compressions,
-  CONTROL_BIT,
-  COMPRESSION_MASK,
-  DELETE_HORIZON_BIT,
+  controlBit,
+  compressionMask,
+  deleteHorizonBit,
   ProtocolError,
   readBatchHeader,
   recordCursor,
   sequenceAfter,
-  TIMESTAMP_TYPE_BIT,
-  TRANSACTIONAL_BIT,
+  timestampTypeBit,
+  transactionalBit,
   type BatchHeader,
   type RecordCursor,
 } from '@trimaran/protocol'
@@ -95,20 +95,20 @@ export const optional = (value: bigint | number | null): string =>
 function batchLine(batch: StoredBatch): string {
   const { bytes, position, sizeBytes } = batch
   const attributes = bytes.readInt16BE(21)
-  const compression = compressions[attributes & COMPRESSION_MASK]
+  const compression = compressions[attributes & compressionMask]
   if (compression === undefined) {
-    const number = attributes & COMPRESSION_MASK
+    const number = attributes & compressionMask
     throw new CliError(`The batch at byte ${position} has the unknown compression ${number}.`)
   }
   const baseSequence = bytes.readInt32BE(53)
   const lastOffsetDelta = bytes.readInt32BE(23)
   const lastSequence = baseSequence === -1 ? -1 : sequenceAfter(baseSequence, lastOffsetDelta)
-  const deleteHorizonMs = attributes & DELETE_HORIZON_BIT ? bytes.readBigInt64BE(27) : null
+  const deleteHorizonMs = attributes & deleteHorizonBit ? bytes.readBigInt64BE(27) : null
   return (
     `baseOffset: ${bytes.readBigInt64BE(0)} lastOffset: ${lastOffsetOf(batch)} count: ${bytes.readInt32BE(57)}` +
     ` baseSequence: ${baseSequence} lastSequence: ${lastSequence} producerId: ${bytes.readBigInt64BE(43)}` +
     ` producerEpoch: ${bytes.readInt16BE(51)} partitionLeaderEpoch: ${bytes.readInt32BE(12)}` +
-    ` isTransactional: ${(attributes & TRANSACTIONAL_BIT) !== 0} isControl: ${(attributes & CONTROL_BIT) !== 0}` +
+    ` isTransactional: ${(attributes & transactionalBit) !== 0} isControl: ${(attributes & controlBit) !== 0}` +
     ` deleteHorizonMs: ${optional(deleteHorizonMs)} position: ${position}` +
     ` ${timestampType(attributes)}: ${bytes.readBigInt64BE(35)} size: ${sizeBytes} magic: ${bytes.readInt8(16)}` +
     ` compresscodec: ${compression} crc: ${bytes.readUInt32BE(17)} isvalid: ${isValid(batch)}`
@@ -116,7 +116,7 @@ function batchLine(batch: StoredBatch): string {
 }
 
 const timestampType = (attributes: number): string =>
-  attributes & TIMESTAMP_TYPE_BIT ? 'LogAppendTime' : 'CreateTime'
+  attributes & timestampTypeBit ? 'LogAppendTime' : 'CreateTime'
 
 function* recordLines(
   file: ReadOnlyFile,

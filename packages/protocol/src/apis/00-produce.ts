@@ -101,7 +101,6 @@ export const produce = api({
         ),
       }),
     ),
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** Addresses of the leaders named above. */
     nodeEndpoints: tagged(

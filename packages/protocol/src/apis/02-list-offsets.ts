@@ -50,7 +50,6 @@ export const listOffsets = api({
     timeoutMs: since('10+', int32),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('2+', int32),
     topics: array(
       struct({

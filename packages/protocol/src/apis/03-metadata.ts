@@ -43,7 +43,6 @@ export const metadata = api({
     includeTopicAuthorizedOperations: since('8+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('3+', int32),
     /** Live brokers that have the listener on which the request came. */
     brokers: array(

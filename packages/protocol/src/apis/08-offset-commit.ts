@@ -53,7 +53,6 @@ export const offsetCommit = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('3+', int32),
     topics: array(
       struct({

@@ -64,7 +64,6 @@ export const offsetFetch = api({
     requireStable: since('7+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('3+', int32),
     topics: since(
       '0-7',

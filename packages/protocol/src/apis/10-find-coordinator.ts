@@ -19,7 +19,6 @@ export const findCoordinator = api({
     coordinatorKeys: since('4+', array(string)),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /** As `coordinators[].errorCode`. */
     errorCode: since('0-3', int16),

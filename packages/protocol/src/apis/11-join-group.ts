@@ -49,7 +49,6 @@ export const joinGroup = api({
     reason: since('8+', nullable(string)),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('2+', int32),
     /**
      * MEMBER_ID_REQUIRED (v4): join again with `memberId` · UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID ·

@@ -18,7 +18,6 @@ export const heartbeat = api({
     groupInstanceId: since('3+', nullable(string)),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /**
      * REBALANCE_IN_PROGRESS: join again · UNKNOWN_MEMBER_ID: forget your id · ILLEGAL_GENERATION ·

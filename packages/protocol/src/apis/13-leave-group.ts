@@ -28,7 +28,6 @@ export const leaveGroup = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /** NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, … · GROUP_AUTHORIZATION_FAILED · UNKNOWN_MEMBER_ID (before v3) */
     errorCode: int16,

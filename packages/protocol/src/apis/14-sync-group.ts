@@ -28,7 +28,6 @@ export const syncGroup = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /**
      * REBALANCE_IN_PROGRESS: join again · ILLEGAL_GENERATION · UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID ·

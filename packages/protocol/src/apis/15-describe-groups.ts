@@ -27,7 +27,6 @@ export const describeGroups = api({
     includeAuthorizedOperations: since('3+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     groups: array(
       struct({

@@ -17,7 +17,6 @@ export const listGroups = api({
     typesFilter: since('5+', array(string)),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE. */
     errorCode: int16,

@@ -37,7 +37,6 @@ export const apiVersions = api({
         maxVersion: int16,
       }),
     ),
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: since('1+', int32),
     /** Before v4 without features whose minimum is 0, which old clients cannot read. */
     supportedFeatures: tagged(

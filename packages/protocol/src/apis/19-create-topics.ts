@@ -54,7 +54,6 @@ export const createTopics = api({
     validateOnly: boolean,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     topics: array(
       struct({

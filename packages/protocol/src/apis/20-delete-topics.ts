@@ -29,7 +29,6 @@ export const deleteTopics = api({
     timeoutMs: int32,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     responses: array(
       struct({

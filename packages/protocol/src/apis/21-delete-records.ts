@@ -25,7 +25,6 @@ export const deleteRecords = api({
     timeoutMs: int32,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     topics: array(
       struct({

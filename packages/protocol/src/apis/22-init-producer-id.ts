@@ -24,7 +24,6 @@ export const initProducerId = api({
     keepPreparedTxn: since('6+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /**
      * NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE · CONCURRENT_TRANSACTIONS: try again ·

@@ -30,7 +30,6 @@ export const offsetForLeaderEpoch = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     topics: array(
       struct({

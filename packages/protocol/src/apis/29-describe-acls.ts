@@ -27,7 +27,6 @@ export const describeAcls = api({
     permissionType: int8,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** SECURITY_DISABLED: nothing is checked here. */
     errorCode: int16,

@@ -36,7 +36,6 @@ export const describeConfigs = api({
     includeDocumentation: since('3+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     results: array(
       struct({

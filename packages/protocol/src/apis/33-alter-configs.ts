@@ -27,7 +27,6 @@ export const alterConfigs = api({
     validateOnly: boolean,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     responses: array(
       struct({

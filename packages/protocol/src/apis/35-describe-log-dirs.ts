@@ -34,7 +34,6 @@ export const describeLogDirs = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: since('3+', int16),

@@ -32,7 +32,6 @@ export const createPartitions = api({
     validateOnly: boolean,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     results: array(
       struct({

@@ -13,7 +13,6 @@ export const deleteGroups = api({
     groupsNames: array(string),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     results: array(
       struct({

@@ -24,7 +24,6 @@ export const electLeaders = api({
     timeoutMs: int32,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: since('1+', int16),

@@ -28,7 +28,6 @@ export const alterPartitionReassignments = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     allowReplicationFactorChange: since('1+', boolean, true),
     /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */

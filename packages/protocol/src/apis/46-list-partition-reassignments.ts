@@ -20,7 +20,6 @@ export const listPartitionReassignments = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: int16,

@@ -28,7 +28,6 @@ export const describeCluster = api({
     includeFencedBrokers: since('2+', boolean),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** MISMATCHED_ENDPOINT_TYPE: asked at the wrong kind of listener · UNSUPPORTED_ENDPOINT_TYPE: neither 1 nor 2. */
     errorCode: int16,

@@ -10,7 +10,6 @@ export const unregisterBroker = api({
     brokerId: int32,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** BROKER_ID_NOT_REGISTERED · NOT_CONTROLLER · REQUEST_TIMED_OUT · CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: int16,

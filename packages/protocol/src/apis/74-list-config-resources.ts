@@ -14,7 +14,6 @@ export const listConfigResources = api({
     resourceTypes: since('1+', array(int8)),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /** UNSUPPORTED_VERSION for a type that is none · CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: int16,

@@ -24,7 +24,6 @@ export const describeTopicPartitions = api({
     ),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     topics: array(
       struct({

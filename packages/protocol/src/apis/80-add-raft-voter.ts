@@ -41,7 +41,6 @@ export const addRaftVoter = api({
     ackWhenCommitted: since('1+', boolean, true),
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /**
      * DUPLICATE_VOTER · REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not committed ·

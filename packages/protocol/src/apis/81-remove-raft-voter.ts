@@ -14,7 +14,6 @@ export const removeRaftVoter = api({
     voterDirectoryId: uuid,
   },
   response: {
-    /** How long the client is to wait before its next request; 0 unless a quota is used up (KIP-219). */
     throttleTimeMs: int32,
     /**
      * VOTER_NOT_FOUND · REQUEST_TIMED_OUT: another change is not committed, or too few of the other voters are heard ·

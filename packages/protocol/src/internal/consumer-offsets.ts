@@ -25,10 +25,10 @@ import {
 } from '../schema.ts'
 import { decodeVersioned, encodeVersioned } from './versioned.ts'
 
-const OFFSET_COMMIT_KEY_VERSION = 1
-const GROUP_METADATA_KEY_VERSION = 2
-const OFFSET_COMMIT_VALUE_VERSION = 3
-const GROUP_METADATA_VALUE_VERSION = 3
+const offsetCommitKeyVersion = 1
+const groupMetadataKeyVersion = 2
+const offsetCommitValueVersion = 3
+const groupMetadataValueVersion = 3
 
 export const offsetCommitKey = message({
   name: 'OffsetCommitKey',
@@ -122,18 +122,18 @@ export const encodeOffsetCommitKey = (
   topic: string,
   partition: number,
 ): Uint8Array =>
-  encodeVersioned(offsetCommitKey, OFFSET_COMMIT_KEY_VERSION, { group, topic, partition })
+  encodeVersioned(offsetCommitKey, offsetCommitKeyVersion, { group, topic, partition })
 
 export const encodeGroupMetadataKey = (group: string): Uint8Array =>
-  encodeVersioned(groupMetadataKey, GROUP_METADATA_KEY_VERSION, { group })
+  encodeVersioned(groupMetadataKey, groupMetadataKeyVersion, { group })
 
 export const encodeOffsetCommitValue = (
   value: Encodable<(typeof offsetCommitValue)['fields']>,
-): Uint8Array => encodeVersioned(offsetCommitValue, OFFSET_COMMIT_VALUE_VERSION, value)
+): Uint8Array => encodeVersioned(offsetCommitValue, offsetCommitValueVersion, value)
 
 export const encodeGroupMetadataValue = (
   value: Encodable<(typeof groupMetadataValue)['fields']>,
-): Uint8Array => encodeVersioned(groupMetadataValue, GROUP_METADATA_VALUE_VERSION, value)
+): Uint8Array => encodeVersioned(groupMetadataValue, groupMetadataValueVersion, value)
 
 /** @throws ProtocolError if it is cut off or of an unknown version */
 export const decodeOffsetCommitValue = (value: Uint8Array): OffsetCommitValue =>

@@ -2,17 +2,17 @@
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
 import {
-  ATTRIBUTES_AT,
+  attributesAt,
   BATCH_OVERHEAD,
   type BatchHeader,
-  CONTROL_BIT,
+  controlBit,
   type Compression,
-  DELETE_HORIZON_BIT,
+  deleteHorizonBit,
   LOG_OVERHEAD,
   MAGIC,
   MAGIC_AT,
-  TIMESTAMP_TYPE_BIT,
-  TRANSACTIONAL_BIT,
+  timestampTypeBit,
+  transactionalBit,
   type TimestampType,
   compressions,
   readBatchHeader,
@@ -108,12 +108,12 @@ function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: n
   bytes[MAGIC_AT] = MAGIC
   setInt16(
     bytes,
-    ATTRIBUTES_AT,
+    attributesAt,
     compressions.indexOf(batch.compression ?? 'none') |
-      (batch.timestampType === 'logAppendTime' ? TIMESTAMP_TYPE_BIT : 0) |
-      (batch.isTransactional ? TRANSACTIONAL_BIT : 0) |
-      (batch.isControl ? CONTROL_BIT : 0) |
-      (batch.deleteHorizonMs === undefined ? 0 : DELETE_HORIZON_BIT),
+      (batch.timestampType === 'logAppendTime' ? timestampTypeBit : 0) |
+      (batch.isTransactional ? transactionalBit : 0) |
+      (batch.isControl ? controlBit : 0) |
+      (batch.deleteHorizonMs === undefined ? 0 : deleteHorizonBit),
   )
   setInt32(bytes, 23, batch.lastOffsetDelta ?? last?.offsetDelta ?? Math.max(0, records.length - 1))
   setInt64(bytes, 27, baseTimestampMs)

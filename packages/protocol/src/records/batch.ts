@@ -21,25 +21,25 @@ export const BATCH_OVERHEAD = 61
 export const LOG_OVERHEAD = 12
 export const MAGIC = 2
 export const MAGIC_AT = 16
-export const ATTRIBUTES_AT = 21
-const LEADER_EPOCH_AT = 12
-const CRC_AT = 17
-const MAX_TIMESTAMP_AT = 35
+export const attributesAt = 21
+const leaderEpochAt = 12
+const crcAt = 17
+const maxTimestampAt = 35
 
 /** Attribute bits 0–2 hold the number of the codec; 5 to 7 have no meaning. */
 export const compressions = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
 export type Compression = (typeof compressions)[number]
-export const COMPRESSION_MASK = 0x07
-export const TIMESTAMP_TYPE_BIT = 0x08
-export const TRANSACTIONAL_BIT = 0x10
-export const CONTROL_BIT = 0x20
-export const DELETE_HORIZON_BIT = 0x40
+export const compressionMask = 0x07
+export const timestampTypeBit = 0x08
+export const transactionalBit = 0x10
+export const controlBit = 0x20
+export const deleteHorizonBit = 0x40
 
 /** Whether the producer set the timestamps, or the broker gave the whole batch the time when it appended it. */
 export type TimestampType = 'createTime' | 'logAppendTime'
 
 /** Sequences count to 2^31 - 1 and begin again at 0. */
-const SEQUENCE_COUNT = 2 ** 31
+const sequenceCount = 2 ** 31
 
 export interface BatchHeader {
   readonly baseOffset: number
@@ -81,7 +81,7 @@ export const batchSizeBytes = (bytes: Uint8Array, at: number): number =>
 
 /** The sequence of the record `delta` after the one with `sequence`. */
 export function sequenceAfter(sequence: number, delta: number): number {
-  return (sequence + delta) % SEQUENCE_COUNT
+  return (sequence + delta) % sequenceCount
 }
 
 /**
@@ -101,7 +101,7 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
   }
   const magic = bytes[at + MAGIC_AT]!
   if (magic !== MAGIC) throw new ProtocolError(`record batch of format ${magic}`)
-  const attributes = int16At(bytes, at + ATTRIBUTES_AT)
+  const attributes = int16At(bytes, at + attributesAt)
   const baseOffset = int64At(bytes, at)
   const lastOffsetDelta = int32At(bytes, at + 23)
   const baseSequence = int32At(bytes, at + 53)
@@ -109,19 +109,19 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
     baseOffset,
     batchLength,
     sizeBytes: batchLength + LOG_OVERHEAD,
-    partitionLeaderEpoch: int32At(bytes, at + LEADER_EPOCH_AT),
+    partitionLeaderEpoch: int32At(bytes, at + leaderEpochAt),
     magic,
-    crc: uint32At(bytes, at + CRC_AT),
+    crc: uint32At(bytes, at + crcAt),
     attributes,
-    compression: compressions[attributes & COMPRESSION_MASK] ?? 'unknown',
-    timestampType: attributes & TIMESTAMP_TYPE_BIT ? 'logAppendTime' : 'createTime',
-    isTransactional: (attributes & TRANSACTIONAL_BIT) !== 0,
-    isControl: (attributes & CONTROL_BIT) !== 0,
-    hasDeleteHorizon: (attributes & DELETE_HORIZON_BIT) !== 0,
+    compression: compressions[attributes & compressionMask] ?? 'unknown',
+    timestampType: attributes & timestampTypeBit ? 'logAppendTime' : 'createTime',
+    isTransactional: (attributes & transactionalBit) !== 0,
+    isControl: (attributes & controlBit) !== 0,
+    hasDeleteHorizon: (attributes & deleteHorizonBit) !== 0,
     lastOffsetDelta,
     lastOffset: baseOffset + lastOffsetDelta,
     baseTimestampMs: int64At(bytes, at + 27),
-    maxTimestampMs: int64At(bytes, at + MAX_TIMESTAMP_AT),
+    maxTimestampMs: int64At(bytes, at + maxTimestampAt),
     producerId: int64At(bytes, at + 43),
     producerEpoch: int16At(bytes, at + 51),
     baseSequence,
@@ -151,12 +151,12 @@ export function forEachBatch(
 
 /** The checksum of the batch's bytes; `at + sizeBytes` must be within `bytes`. */
 export const batchCrc = (bytes: Uint8Array, at: number, sizeBytes: number): number =>
-  crc32c(bytes, at + ATTRIBUTES_AT, at + sizeBytes)
+  crc32c(bytes, at + attributesAt, at + sizeBytes)
 
 /** False also if the batch is cut off or too small to be one. */
 export function verifyBatchCrc(bytes: Uint8Array, at: number, sizeBytes: number): boolean {
   if (sizeBytes < BATCH_OVERHEAD || at + sizeBytes > bytes.length) return false
-  return uint32At(bytes, at + CRC_AT) === batchCrc(bytes, at, sizeBytes)
+  return uint32At(bytes, at + crcAt) === batchCrc(bytes, at, sizeBytes)
 }
 
 /** What a leader writes into a batch it appends; the checksum does not cover it. */
@@ -167,16 +167,16 @@ export function stampBatch(
   leaderEpoch: number,
 ): void {
   setInt64(bytes, at, baseOffset)
-  setInt32(bytes, at + LEADER_EPOCH_AT, leaderEpoch)
+  setInt32(bytes, at + leaderEpochAt, leaderEpoch)
 }
 
 /** Gives every record of the batch the append time (message.timestamp.type=LogAppendTime) and renews the checksum. */
 export function stampAppendTime(bytes: Uint8Array, at: number, timestampMs: number): void {
-  setInt16(bytes, at + ATTRIBUTES_AT, int16At(bytes, at + ATTRIBUTES_AT) | TIMESTAMP_TYPE_BIT)
-  setInt64(bytes, at + MAX_TIMESTAMP_AT, timestampMs)
+  setInt16(bytes, at + attributesAt, int16At(bytes, at + attributesAt) | timestampTypeBit)
+  setInt64(bytes, at + maxTimestampAt, timestampMs)
   renewCrc(bytes, at, batchSizeBytes(bytes, at))
 }
 
 export function renewCrc(bytes: Uint8Array, at: number, sizeBytes: number): void {
-  setInt32(bytes, at + CRC_AT, batchCrc(bytes, at, sizeBytes))
+  setInt32(bytes, at + crcAt, batchCrc(bytes, at, sizeBytes))
 }

@@ -15,15 +15,15 @@ import { decompressLz4Frame } from './lz4.ts'
  * Window of a zstd frame: 2^27 is what level 22 of Kafka's own clients uses. The decoder touches only as much of it as
  * it puts out, which `maxBytes` bounds; what is reserved beyond that is address space, and freed when the call ends.
  */
-const ZSTD_WINDOW_LOG_MAX = 27
+const zstdWindowLogMax = 27
 
 /** What snappy-java puts around raw snappy: a magic, two versions, then blocks each with its size (int32). */
 const xerialMagic = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0)
-const XERIAL_HEADER_BYTES = 16
+const xerialHeaderBytes = 16
 /** The block size of snappy-java. */
-const XERIAL_BLOCK_BYTES = 32 * 1024
+const xerialBlockBytes = 32 * 1024
 /** Least bytes a snappy block takes: its preamble. Keeps zero-length blocks from being free. */
-const SNAPPY_BLOCK_BYTES_MIN = 1
+const snappyBlockBytesMin = 1
 
 const load = createRequire(import.meta.url)
 let snappyModule: typeof import('snappy') | undefined
@@ -106,7 +106,7 @@ function byZlib(
 
 /** Zstd data may have several frames (RFC 8878, section 3), but Node's function returns only the first one. */
 function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
-  const params = { [zlib.constants.ZSTD_d_windowLogMax]: ZSTD_WINDOW_LOG_MAX }
+  const params = { [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax }
   const frames: Uint8Array[] = []
   let readBytes = 0
   let left = maxBytes
@@ -132,13 +132,13 @@ interface WithInfo {
 }
 
 function compressSnappy(content: Uint8Array): Uint8Array {
-  const header = new Uint8Array(XERIAL_HEADER_BYTES)
+  const header = new Uint8Array(xerialHeaderBytes)
   header.set(xerialMagic)
   setInt32(header, 8, 1)
   setInt32(header, 12, 1)
   const parts: Uint8Array[] = [header]
-  for (let at = 0; at < content.length; at += XERIAL_BLOCK_BYTES) {
-    const block = snappy().compressSync(content.subarray(at, at + XERIAL_BLOCK_BYTES))
+  for (let at = 0; at < content.length; at += xerialBlockBytes) {
+    const block = snappy().compressSync(content.subarray(at, at + xerialBlockBytes))
     const size = new Uint8Array(4)
     setInt32(size, 0, block.length)
     parts.push(size, block)
@@ -150,12 +150,12 @@ function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
   if (!isXerial(packed)) return decompressSnappyBlock(packed, maxBytes)
   const parts: Uint8Array[] = []
   let left = maxBytes
-  let at = XERIAL_HEADER_BYTES
+  let at = xerialHeaderBytes
   while (at < packed.length) {
     if (at + 4 > packed.length) throw new ProtocolError('snappy: the block is cut off')
     const size = int32At(packed, at)
     at += 4
-    if (size < SNAPPY_BLOCK_BYTES_MIN || at + size > packed.length) {
+    if (size < snappyBlockBytesMin || at + size > packed.length) {
       throw new ProtocolError('snappy: the block is cut off')
     }
     const part = decompressSnappyBlock(packed.subarray(at, at + size), left)
@@ -167,7 +167,7 @@ function decompressSnappy(packed: Uint8Array, maxBytes: number): Uint8Array {
 }
 
 const isXerial = (packed: Uint8Array): boolean =>
-  packed.length >= XERIAL_HEADER_BYTES && xerialMagic.every((byte, at) => packed[at] === byte)
+  packed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => packed[at] === byte)
 
 /** Raw snappy says its size first; the native code allocates by it, so it is checked here. */
 function decompressSnappyBlock(block: Uint8Array, maxBytes: number): Uint8Array {

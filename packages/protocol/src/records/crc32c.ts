@@ -4,10 +4,10 @@ import { crc32c as nativeCrc32c } from '@node-rs/crc32'
  * Below this many bytes the table is faster than the call into native code (measured: 100 B 144 against 261 ns,
  * 256 B 346 against 283 ns).
  */
-const NATIVE_BYTES_MIN = 200
+const nativeBytesMin = 200
 
 /** CRC-32C polynomial, bits reversed (RFC 3720 §12.1). */
-const POLYNOMIAL = 0x82f63b78
+const polynomial = 0x82f63b78
 
 /** Eight tables of 256, one after the other: table k advances a byte by k more bytes. */
 const tables = buildTables()
@@ -16,7 +16,7 @@ function buildTables(): Int32Array {
   const built = new Int32Array(8 * 256)
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte
-    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1
+    for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1
     built[byte] = crc
   }
   for (let at = 256; at < built.length; at++) {
@@ -28,7 +28,7 @@ function buildTables(): Int32Array {
 
 /** CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes.length): number {
-  if (end - start >= NATIVE_BYTES_MIN) return nativeCrc32c(bytes.subarray(start, end)) >>> 0
+  if (end - start >= nativeBytesMin) return nativeCrc32c(bytes.subarray(start, end)) >>> 0
   return crc32cByTable(bytes, start, end)
 }
 

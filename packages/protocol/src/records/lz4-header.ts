@@ -2,38 +2,38 @@
  * What Java's clients want of the header of an LZ4 frame (KIP-57). They cannot read past a batch that breaks a rule, so
  * a broker must not store it.
  */
-export const FRAME_MAGIC = 0x184d2204
+export const frameMagic = 0x184d2204
 /** Bits of the frame's flags. */
-export const FLAG_CONTENT_SIZE = 0x08
-export const FLAG_DICTIONARY = 0x01
-const FLAG_RESERVED = 0x02
-const FLAG_INDEPENDENT_BLOCKS = 0x20
-const VERSION = 1
+export const flagContentSize = 0x08
+export const flagDictionary = 0x01
+const flagReserved = 0x02
+const flagIndependentBlocks = 0x20
+const frameVersion = 1
 /** The codes 4 to 7 stand for blocks of 64 KiB to 4 MiB. */
-const BLOCK_SIZE_CODE_MIN = 4
+const blockSizeCodeMin = 4
 
-const PRIME_1 = 0x9e3779b1
-const PRIME_2 = 0x85ebca77
-const PRIME_3 = 0xc2b2ae3d
-const PRIME_4 = 0x27d4eb2f
-const PRIME_5 = 0x165667b1
+const prime1 = 0x9e3779b1
+const prime2 = 0x85ebca77
+const prime3 = 0xc2b2ae3d
+const prime4 = 0x27d4eb2f
+const prime5 = 0x165667b1
 
 export const uint32Le = (bytes: Uint8Array, at: number): number =>
   (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
 
 /** Returns what is wrong with the header, null if every client can read the frame. */
 export function lz4HeaderFault(frame: Uint8Array): string | null {
-  if (frame.length < 7 || uint32Le(frame, 0) !== FRAME_MAGIC) return 'no frame'
+  if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic) return 'no frame'
   const flags = frame[4]!
   const blockSize = frame[5]!
-  if (flags >>> 6 !== VERSION) return `version ${flags >>> 6} of the frame is not supported`
-  if ((flags & FLAG_INDEPENDENT_BLOCKS) === 0)
+  if (flags >>> 6 !== frameVersion) return `version ${flags >>> 6} of the frame is not supported`
+  if ((flags & flagIndependentBlocks) === 0)
     return 'the blocks depend on each other, which Java clients do not read'
-  if ((flags & (FLAG_DICTIONARY | FLAG_RESERVED)) !== 0) return 'dictionaries are not supported'
-  if ((blockSize & 0x8f) !== 0 || blockSize >>> 4 < BLOCK_SIZE_CODE_MIN) {
+  if ((flags & (flagDictionary | flagReserved)) !== 0) return 'dictionaries are not supported'
+  if ((blockSize & 0x8f) !== 0 || blockSize >>> 4 < blockSizeCodeMin) {
     return 'the largest size of a block is not one of the four that there are'
   }
-  const checksumAt = flags & FLAG_CONTENT_SIZE ? 14 : 6
+  const checksumAt = flags & flagContentSize ? 14 : 6
   if (frame.length <= checksumAt) return 'the frame is cut off'
   const checksum = (shortXxHash32(frame, 4, checksumAt) >>> 8) & 0xff
   return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
@@ -43,15 +43,15 @@ const rotated = (value: number, bits: number): number => (value << bits) | (valu
 
 /** XXH32 with seed 0, of less than 16 bytes. */
 function shortXxHash32(bytes: Uint8Array, start: number, end: number): number {
-  let hash = PRIME_5 + (end - start)
+  let hash = prime5 + (end - start)
   let at = start
   for (; at + 4 <= end; at += 4) {
-    hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), PRIME_3), 17), PRIME_4)
+    hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4)
   }
   for (; at < end; at++) {
-    hash = Math.imul(rotated(hash + Math.imul(bytes[at]!, PRIME_5), 11), PRIME_1)
+    hash = Math.imul(rotated(hash + Math.imul(bytes[at]!, prime5), 11), prime1)
   }
-  hash = Math.imul(hash ^ (hash >>> 15), PRIME_2)
-  hash = Math.imul(hash ^ (hash >>> 13), PRIME_3)
+  hash = Math.imul(hash ^ (hash >>> 15), prime2)
+  hash = Math.imul(hash ^ (hash >>> 13), prime3)
   return (hash ^ (hash >>> 16)) >>> 0
 }

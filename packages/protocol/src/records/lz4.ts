@@ -3,19 +3,19 @@
  * the native binding does not offer. The frame's own checksums are not verified: the batch's CRC-32C covers them.
  */
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
-import { FLAG_CONTENT_SIZE, FLAG_DICTIONARY, FRAME_MAGIC, uint32Le } from './lz4-header.ts'
+import { flagContentSize, flagDictionary, frameMagic, uint32Le } from './lz4-header.ts'
 
-const FLAG_BLOCK_CHECKSUM = 0x10
+const flagBlockChecksum = 0x10
 /** A block is at most 4 MiB by the format (§ Block Maximum Size). */
-const BLOCK_BYTES_MAX = 4 * 1024 * 1024
+const blockBytesMax = 4 * 1024 * 1024
 /** First size of the output, per byte of input. It doubles when that does not suffice. */
-const FIRST_GUESS_RATIO = 4
+const firstGuessRatio = 4
 /** Copies up to this long are cheaper byte by byte. */
-const SHORT_COPY_BYTES = 32
-const MATCH_BYTES_MIN = 4
+const shortCopyBytes = 32
+const matchBytesMin = 4
 
 /** Largest buffer that one decoding leaves for the next, if its result is not kept: four times a usual batch. */
-const SCRATCH_BYTES_MAX = 1024 * 1024
+const scratchBytesMax = 1024 * 1024
 let scratch: Uint8Array = new Uint8Array(0)
 
 /** Output so far: `bytes[0, size)`; grows by doubling, never beyond `maxBytes`. */
@@ -47,7 +47,7 @@ class Output {
 
   content(): Uint8Array {
     const { length } = this.bytes
-    if (this.#isTransient && length > scratch.length && length <= SCRATCH_BYTES_MAX)
+    if (this.#isTransient && length > scratch.length && length <= scratchBytesMax)
       scratch = this.bytes
     return this.bytes.subarray(0, this.size)
   }
@@ -63,14 +63,14 @@ export function decompressLz4Frame(
   maxBytes: number,
   isTransient = false,
 ): Uint8Array {
-  if (frame.length < 7 || uint32Le(frame, 0) !== FRAME_MAGIC)
+  if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic)
     throw new ProtocolError('lz4: no frame')
   const flags = frame[4]!
   if (flags >>> 6 !== 1) throw new ProtocolError('lz4: unknown version of the frame')
-  if (flags & FLAG_DICTIONARY) throw new ProtocolError('lz4: dictionaries are not supported')
-  const blockTrailerBytes = flags & FLAG_BLOCK_CHECKSUM ? 4 : 0
-  let at = flags & FLAG_CONTENT_SIZE ? 15 : 7
-  const output = new Output(frame.length * FIRST_GUESS_RATIO, maxBytes, isTransient)
+  if (flags & flagDictionary) throw new ProtocolError('lz4: dictionaries are not supported')
+  const blockTrailerBytes = flags & flagBlockChecksum ? 4 : 0
+  let at = flags & flagContentSize ? 15 : 7
+  const output = new Output(frame.length * firstGuessRatio, maxBytes, isTransient)
   for (;;) {
     if (at + 4 > frame.length) throw new ProtocolError('lz4: the frame is cut off')
     const sizeField = uint32Le(frame, at)
@@ -78,7 +78,7 @@ export function decompressLz4Frame(
     if (sizeField === 0) return output.content()
     const stored = sizeField >= 0x80000000
     const size = stored ? sizeField - 0x80000000 : sizeField
-    if (size > BLOCK_BYTES_MAX || at + size > frame.length)
+    if (size > blockBytesMax || at + size > frame.length)
       throw new ProtocolError('lz4: the block is cut off')
     if (stored) copyStored(frame, at, size, output)
     else decompressBlock(frame, at, at + size, output)
@@ -111,7 +111,7 @@ function decompressBlock(bytes: Uint8Array, start: number, end: number, output: 
     }
     if (at + literalCount > end) throw new ProtocolError('lz4: the literals are cut off')
     if (to + literalCount > into.length) into = output.reserve(to, literalCount)
-    if (literalCount <= SHORT_COPY_BYTES) {
+    if (literalCount <= shortCopyBytes) {
       for (const stop = at + literalCount; at < stop;) into[to++] = bytes[at++]!
     } else {
       into.set(bytes.subarray(at, at + literalCount), to)
@@ -122,8 +122,8 @@ function decompressBlock(bytes: Uint8Array, start: number, end: number, output: 
     if (at + 2 > end) throw new ProtocolError('lz4: the match is cut off')
     const distance = bytes[at]! | (bytes[at + 1]! << 8)
     at += 2
-    let matchCount = (token & 15) + MATCH_BYTES_MIN
-    if (matchCount === 15 + MATCH_BYTES_MIN) {
+    let matchCount = (token & 15) + matchBytesMin
+    if (matchCount === 15 + matchBytesMin) {
       for (let more = 255; more === 255;) {
         if (at >= end) throw new ProtocolError('lz4: the length is cut off')
         more = bytes[at++]!
@@ -133,7 +133,7 @@ function decompressBlock(bytes: Uint8Array, start: number, end: number, output: 
     if (distance === 0 || distance > to) throw new ProtocolError('lz4: match before the start')
     if (to + matchCount > into.length) into = output.reserve(to, matchCount)
     let from = to - distance
-    if (distance >= matchCount && matchCount > SHORT_COPY_BYTES) {
+    if (distance >= matchCount && matchCount > shortCopyBytes) {
       into.copyWithin(to, from, from + matchCount)
       to += matchCount
     } else {

@@ -25,19 +25,19 @@ import { lz4HeaderFault } from './lz4-header.ts'
 import type { RecordCursor } from './record.ts'
 
 /** The first version of Produce that allows zstd (KIP-110). */
-const ZSTD_API_VERSION_MIN = 7
+const zstdApiVersionMin = 7
 /**
  * Bytes that a batch may unpack to per byte of `maxMessageBytes`: with the default of 1 MiB that is 32 MiB, far above
  * the ratio of 2 to 10 of real data, and takes no more than a tenth of a second to check.
  */
-const DECOMPRESSED_RATIO_MAX = 32
+const decompressedRatioMax = 32
 /** Record errors in one answer: enough to see the pattern, and about 10 KiB. */
-const RECORD_ERRORS_MAX = 100
-const MAX_TIMESTAMP_AT = 35
+const recordErrorsMax = 100
+const maxTimestampAt = 35
 /** Length, attributes, timestamp and offset deltas, two lengths and a count, a byte each. */
-const RECORD_BYTES_MIN = 7
+const recordBytesMin = 7
 /** A timestamp of -1 or less is none, and is never refused. */
-const NO_TIMESTAMP_MAX = -1
+const noTimestampMax = -1
 
 export interface ProduceRules {
   readonly apiVersion: number
@@ -140,10 +140,10 @@ function checkHeader(
   header: BatchHeader,
   rules: ProduceRules,
 ): Refusal | undefined {
-  if (header.compression === 'zstd' && rules.apiVersion < ZSTD_API_VERSION_MIN) {
+  if (header.compression === 'zstd' && rules.apiVersion < zstdApiVersionMin) {
     return refuse(
       errorCodes.UNSUPPORTED_COMPRESSION_TYPE,
-      `zstd needs Produce version ${ZSTD_API_VERSION_MIN} or later.`,
+      `zstd needs Produce version ${zstdApiVersionMin} or later.`,
     )
   }
   if (header.baseOffset !== 0)
@@ -195,7 +195,7 @@ function checkRecords(
     if (fault !== null) return invalid(`lz4: ${fault}`)
   }
   const unpackedBytesMax = Math.min(
-    rules.maxMessageBytes * DECOMPRESSED_RATIO_MAX,
+    rules.maxMessageBytes * decompressedRatioMax,
     rules.unpacking?.leftBytes ?? Infinity,
   )
   const unseen =
@@ -224,9 +224,9 @@ function checkRecords(
  */
 const isPlausible = (header: BatchHeader, unpackedBytesMax: number): boolean =>
   header.maxTimestampMs >= header.baseTimestampMs &&
-  header.recordCount * RECORD_BYTES_MIN <= unpackedBytesMax
+  header.recordCount * recordBytesMin <= unpackedBytesMax
 
-/** Both ends are allowed. A record without a timestamp is never outside: see `NO_TIMESTAMP_MAX`. */
+/** Both ends are allowed. A record without a timestamp is never outside: see `noTimestampMax`. */
 interface TimestampRange {
   readonly earliestMs: number
   readonly latestMs: number
@@ -241,7 +241,7 @@ function timestampRange(rules: ProduceRules): TimestampRange {
 }
 
 const isOutside = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): boolean =>
-  timestampMs > latestMs || (timestampMs < earliestMs && timestampMs > NO_TIMESTAMP_MAX)
+  timestampMs > latestMs || (timestampMs < earliestMs && timestampMs > noTimestampMax)
 
 const outsideText = (timestampMs: number, { earliestMs, latestMs }: TimestampRange): string =>
   `The timestamp ${timestampMs} is not between ${earliestMs} and ${latestMs}.`
@@ -265,7 +265,7 @@ function walk(
   const range = timestampRange(rules)
   const { compactedTopic } = rules
   const { baseTimestampMs, recordCount } = header
-  let maxTimestampMs = NO_TIMESTAMP_MAX
+  let maxTimestampMs = noTimestampMax
   const recordErrors: RecordError[] = []
   let errorCode: ErrorCode = errorCodes.INVALID_RECORD
   for (let index = 0; index < recordCount; index++) {
@@ -279,7 +279,7 @@ function walk(
     const outside = isOutside(timestampMs, range)
     if (!keyless && !outside) continue
     if (outside) errorCode = errorCodes.INVALID_TIMESTAMP
-    if (recordErrors.length === RECORD_ERRORS_MAX) continue
+    if (recordErrors.length === recordErrorsMax) continue
     recordErrors.push({
       batchIndex: index,
       batchIndexErrorMessage: keyless
@@ -294,7 +294,7 @@ function walk(
     return { ok: false, errorCode, errorMessage, recordErrors }
   }
   if (maxTimestampMs === header.maxTimestampMs) return { ok: true, header }
-  setInt64(bytes, MAX_TIMESTAMP_AT, maxTimestampMs)
+  setInt64(bytes, maxTimestampAt, maxTimestampMs)
   renewCrc(bytes, 0, header.sizeBytes)
   return { ok: true, header: readBatchHeader(bytes, 0) }
 }

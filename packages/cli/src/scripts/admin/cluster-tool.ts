@@ -50,7 +50,10 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
   const rows = brokers
     .toSorted((a, b) => a.brokerId - b.brokerId)
     .map(({ brokerId, host, port, rack, isFenced }) => [
-      ...[brokerId, host, port, rack ?? 'null'],
+      brokerId,
+      host,
+      port,
+      rack ?? 'null',
       ...(isOfControllers ? ['controller'] : [isFenced ? 'fenced' : 'unfenced', 'broker']),
     ])
   const state = isOfControllers ? [] : ['STATE']

@@ -49,7 +49,10 @@ export const consumerPerfTest: Script = {
       const tellDetails = detailsPrinter(options)
       let lastMs = 0
       return runConsume({
-        ...{ bootstrapServers, topics, numRecords, signal: controller.signal },
+        bootstrapServers,
+        topics,
+        numRecords,
+        signal: controller.signal,
         ...consumerSettings(options),
         fromBeginning: !options.has('from-latest'),
         onProgress: progress => {

@@ -43,7 +43,8 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
       ? [Buffer.from('NO_HEADERS')]
       : headers.flatMap(({ key, value }, at) => [
           ...(at === 0 ? [] : [headerSeparator]),
-          ...[Buffer.from(`${key}:`), headerBytes(value)],
+          Buffer.from(`${key}:`),
+          headerBytes(value),
         ])
   const parts: readonly (readonly [string, (record: ConsumedRecord) => Uint8Array[]])[] = [
     ['print.timestamp', record => [Buffer.from(timestampText(record))]],

@@ -164,12 +164,18 @@ async function copiesOf(
     const answer = await connection.request(apis.fetch, {
       replicaId: debuggingReplicaId,
       replicaState: { replicaId: debuggingReplicaId, replicaEpoch: -1 },
-      ...{ maxWaitMs: 0, minBytes: 0, maxBytes: fetchBytesMax, isolationLevel: 0, rackId: '' },
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: fetchBytesMax,
+      isolationLevel: 0,
+      rackId: '',
       topics: [...Map.groupBy(held, ({ topic }) => topic)].map(([topic, group]) => ({
         topic: topic.name ?? '',
         topicId: topic.topicId,
         partitions: group.map(({ partition, verifiedOffset }) => ({
-          ...{ partition, fetchOffset: verifiedOffset, partitionMaxBytes },
+          partition,
+          fetchOffset: verifiedOffset,
+          partitionMaxBytes,
         })),
       })),
     })
