@@ -24,7 +24,7 @@ const commands = {
   chaos: [...vitest, '--no-file-parallelism', 'test-cluster/chaos'],
   soak: ['test-cluster/soak/main.ts'],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],
-  // A list of slow tests would stand between the reader and what has come of them.
+  // A list of slow tests would push the results off the screen.
   walkthrough: [...vitest, '--slowTestThreshold=600000', 'test-cluster/walkthrough'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],

@@ -19,7 +19,7 @@ const failures: string[] = []
 /** Tests that passed at the second try are named, too: each is a mistake of the test or of the product. */
 const unsteady: string[] = []
 /**
- * For tests that wait for real processes and clocks: if the machine stands still for a second, one of three thousand
+ * Tests with real processes get a second try: if the machine stands still for a second, one of three thousand
  * fails. The simulator and the chaos tests, which judge whether a record was lost, are never tried again.
  */
 const twice = ['--retry=1']

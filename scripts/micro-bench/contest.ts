@@ -13,7 +13,7 @@ export const paces = {
   whole: { rounds: 15, turnMs: 50, warmUpMs: 200 },
 } as const satisfies Record<string, Pace>
 
-/** How often a measure is taken if it misses its must. What disturbs it once seldom does so three times. */
+/** A measurement that misses its bound is taken this often: noise seldom spoils three in a row. */
 const attemptsMax = 3
 
 export interface Outcome {

@@ -14,7 +14,7 @@ const named = { name: 'walk', naive: 'a walk', prepare: () => ({ ours, naive, st
 const ours = walk
 const naive = walk
 
-test('twice the work is half the ratio, and a must above it fails', async () => {
+test('twice the work is half the ratio, and a higher bound fails', async () => {
   const stepBytes = bytes.length
   const same = await measure({ ...named, must: 0.6 }, { ours, naive, stepBytes }, pace)
   expect(same.ratio).toBeGreaterThan(0.6)

@@ -19,7 +19,7 @@ const trimaran = (line: string, input = ''): Promise<Outcome> =>
     environment: { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
   }).ended
 
-test('a change of settings says what they were, and the way back brings them back', async () => {
+test('a change of settings prints the old values and a command that restores them', async () => {
   await trimaran('topics create tuned --config retention.ms=1000')
   const change = 'configs alter topic tuned --set retention.ms=2000 --set segment.ms=5000'
   const { stderr } = await trimaran(change)
@@ -48,7 +48,7 @@ test('a filter without a hit says so', async () => {
   expect(stdout).toBe('There is no such partition.\n')
 })
 
-test('sizes tell which topic takes the room, and what is left of it', async () => {
+test('topics list --size shows the size of each topic and the free disk space', async () => {
   await trimaran('topics create large --replication-factor 3')
   await trimaran('produce large', `${'x'.repeat(200_000)}\n`)
   const { topics, disks } = JSON.parse((await trimaran('topics list --size --json')).stdout)
@@ -66,13 +66,13 @@ test('sizes tell which topic takes the room, and what is left of it', async () =
   ])
 })
 
-test('a broker that does not administer names the one that does', async () => {
+test('a request that gets NOT_CONTROLLER is sent to the controller', async () => {
   const failure = cluster.failNext({ api: 'createTopics', error: 'NOT_CONTROLLER' })
   expect(await trimaran('topics create elsewhere')).toMatchObject({ code: 0, stderr: '' })
   await failure.happened
 })
 
-test('a request that waits for a quorum is told after a moment', async () => {
+test('the user is warned when a request waits for a quorum', async () => {
   await using alone = await startCluster({ nodes: 3 })
   const [first = ''] = alone.bootstrapServers.split(',')
   await alone.pause(2)
@@ -86,7 +86,7 @@ test('a request that waits for a quorum is told after a moment', async () => {
   await waiting.ended
 })
 
-test('lag is known at most where nothing is committed, and offsets move by time, by number and for all topics', async () => {
+test('lag is an upper bound without commits, and offsets are reset by time, by number and for all topics', async () => {
   await trimaran('topics create first')
   await trimaran('topics create second')
   await trimaran('produce first', 'a\nb\nc\nd\n')
@@ -125,7 +125,7 @@ test('lag is known at most where nothing is committed, and offsets move by time,
   await reading.ended
 })
 
-test('whoever sits at a terminal is asked before records may be lost', async () => {
+test('a user at a terminal is asked before records may be lost', async () => {
   const answer = async (text: string): Promise<boolean> => {
     const input = Object.assign(new PassThrough(), { isTTY: true })
     input.end(`${text}\n`)

@@ -18,7 +18,7 @@ test('an older Node is told what is needed, in one line', () => {
   expect(status).toBe(1)
 })
 
-test('a newer one is not', () => {
+test('a newer Node runs the program without a warning', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
     ['--import', asNode('100.0.0'), bin, '--version'],

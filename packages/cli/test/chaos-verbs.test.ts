@@ -27,7 +27,7 @@ const poll = (...records: [offset: number, value: number][]): object => ({
 const readToEnd = { f: 'read-to-end', partition: 'orders/0' }
 const lossy = [...sent, poll([0, 1]), readToEnd]
 
-test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for what is no history', async () => {
+test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for a file that is not a history', async () => {
   const outcome = async (name: string, lines: readonly unknown[]): Promise<number> => {
     const path = join(scratch, name)
     writeFileSync(path, `${lines.map(line => JSON.stringify(line)).join('\n')}\n`)

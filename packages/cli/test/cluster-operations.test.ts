@@ -162,7 +162,9 @@ test('a node is added and taken out again, with all that it had', async () => {
 
   const removed = await cluster('remove', '3')
   expect(removed).toMatchObject({ code: 0, stderr: '' })
-  expect(removed.stdout).toContain('2 partitions moved to the other nodes.\nIt votes no more.')
+  expect(removed.stdout).toContain(
+    '2 partitions moved to the other nodes.\nIt is removed from the voters.',
+  )
   expect(removed.stdout).toContain('Node 3 is gone, with its data; the cluster has 1, 2.')
   const status = JSON.parse((await cluster('status', '--json')).stdout)
   expect(status).toMatchObject({

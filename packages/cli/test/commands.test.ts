@@ -24,7 +24,7 @@ const trimaran = (
   environment: NodeJS.ProcessEnv = { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers },
 ): Promise<Outcome> => startTrimaran(args, { input, environment }).ended
 
-test('a reader that has seen enough ends a command quietly', async () => {
+test('a closed output pipe ends a command quietly', async () => {
   const environment = { TRIMARAN_BOOTSTRAP_SERVER: cluster.bootstrapServers }
   const { child, ended } = startTrimaran(['quorum', 'status'], { environment })
   child.stdout?.destroy()
@@ -169,7 +169,7 @@ test('acks=0 sends everything before it ends', { timeout: 60_000 }, async () => 
 })
 
 test.each(['gzip', 'snappy', 'lz4', 'zstd'])(
-  'what goes in compressed with %s comes out',
+  'records that are produced with %s are consumed unchanged',
   async codec => {
     const topic = `packed-${codec}`
     await trimaran(['produce', topic, '--compression', codec], 'one\ntwo\nthree\n')
@@ -258,7 +258,7 @@ test('a group that does not consume is described without partitions', async () =
   await client.close()
 })
 
-test('a node that is down is not waited for until it can vote', async () => {
+test('quorum add fails at once for a node that is down', async () => {
   await using own = await startCluster({ nodes: 3 })
   const environment = { TRIMARAN_BOOTSTRAP_SERVER: own.bootstrapServers }
   const quorum = (...args: readonly string[]): Promise<Outcome> =>
@@ -294,14 +294,14 @@ test('settings are shown and changed, bad ones are refused with the reason', asy
   expect(JSON.parse(all.stdout).length).toBeGreaterThan(100)
 })
 
-test('the quorum tells its leader, and an election that nobody needs is none', async () => {
+test('quorum status names the leader, and elect reports that no election was needed', async () => {
   const quorum = JSON.parse((await trimaran(['quorum', 'status', '--json'])).stdout)
   expect(quorum.leaderId).toBe(cluster.controller())
   expect(quorum.replicas).toHaveLength(3)
   expect((await trimaran(['elect'])).code).toBe(0)
 })
 
-test('voters of the quorum are removed and added, and what cannot be done says why', async () => {
+test('voters of the quorum are removed and added, and a refused change says why', async () => {
   const { leaderId, clusterId, replicas } = JSON.parse(
     (await trimaran(['quorum', 'status', '--json'])).stdout,
   )
@@ -315,7 +315,7 @@ test('voters of the quorum are removed and added, and what cannot be done says w
   const removed = await trimaran(['quorum', 'remove', '--id', `${id}`, '--json'])
   expect(JSON.parse(removed.stdout)).toEqual({ id, directoryId, voters: left })
   const again = await trimaran(['quorum', 'remove', '--id', `${id}`])
-  expect(again.stderr).toContain(`Node ${id} is no voter; the voters are ${left.join(', ')}.`)
+  expect(again.stderr).toContain(`Node ${id} is not a voter; the voters are ${left.join(', ')}.`)
   const brief = ['--timeout', '300']
   const strange = await trimaran(['quorum', 'add', '--id', `${id}`, ...wrong, ...brief])
   expect(strange.stderr).toContain(`Node ${id} runs with directory ${directoryId}, not `)

@@ -40,7 +40,7 @@ function stored(bytes: Uint8Array): string {
   return join(directory, `${first}.log`)
 }
 
-test('a partition is the batches of all its segments', async () => {
+test('the dump of a partition has the batches of all its segments', async () => {
   const { lines, error } = await dump(orders)
   expect(error).toBeNull()
   expect(lines).toHaveLength(2 * 2 + 12 + 40)
@@ -98,15 +98,15 @@ test('every file beside a segment can be read', async () => {
   )
 })
 
-test('a data directory is one line for each partition, and one for each damage', async () => {
+test('the dump of a data directory has a line for each partition and each damaged place', async () => {
   const { items: found, error } = await items(samples)
   expect(error).toBe('2 places are damaged.')
   const verdicts = found.filter(item => item['kind'] === 'partition')
   expect(verdicts.map(item => item['problemCount'])).toEqual([0, 0, 1, 0, 1])
   const problems = found.filter(item => item['kind'] === 'problem')
   expect(problems.map(item => [item['position'], item['problem']])).toEqual([
-    [0, 'checksum mismatch in the batch of offsets 0 to 2; 193 bytes are no good batch'],
-    [1851, 'half a batch header; 49 bytes are no good batch'],
+    [0, 'checksum mismatch in the batch of offsets 0 to 2; 193 bytes are not a good batch'],
+    [1851, 'half a batch header; 49 bytes are not a good batch'],
   ])
 })
 
@@ -120,7 +120,7 @@ test('indexes that do not fit their log are named with what they say', async () 
   expect((await items(orders, { verifyIndexOnly: true })).error).toBeNull()
 })
 
-test('a file that is no log is damage at its first byte, and an empty one is fine', async () => {
+test('a file that is not a log is reported as damaged at its first byte, and an empty one is fine', async () => {
   const text = stored(
     Buffer.from('This is a letter to the editor, and by no means a log.\n'.repeat(9)),
   )
@@ -130,7 +130,7 @@ test('a file that is no log is damage at its first byte, and an empty one is fin
   expect((await dump(stored(new Uint8Array(0)))).error).toBeNull()
 })
 
-test('what cannot be read is said in one line', async () => {
+test('an unreadable path is reported in one line', async () => {
   expect((await dump(join(samples, 'none'))).error).toMatch(
     /cannot be read: there is no such file\.$/,
   )
@@ -138,7 +138,7 @@ test('what cannot be read is said in one line', async () => {
     /has no log: name a segment, or the directory/,
   )
   copyFileSync(segment, join(scratch, 'notes.txt'))
-  expect((await dump(join(scratch, 'notes.txt'))).error).toMatch(/is no file of a log/)
+  expect((await dump(join(scratch, 'notes.txt'))).error).toMatch(/is not a file of a log/)
   expect((await dump(orders, { metadata: true })).error).toMatch(/has no metadata log/)
 })
 
@@ -159,7 +159,7 @@ test('a reader that goes away ends the dump without an error', async () => {
   await expect(dumpLog([orders], {}, closed)).resolves.toBeUndefined()
 })
 
-test('whatever happens to a byte, the other batches are still shown, and nothing but damage is said', async () => {
+test('whatever happens to a byte, the other batches are still shown, and only damage is reported', async () => {
   const whole = readFileSync(segment)
   const batches: { from: number; to: number }[] = []
   forEachBatch(whole, (header, at) => batches.push({ from: at, to: at + header.sizeBytes }))

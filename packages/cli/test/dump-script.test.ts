@@ -25,9 +25,12 @@ const home = process.cwd()
 beforeAll(() => process.chdir(testdata))
 afterAll(() => process.chdir(home))
 
-test.each(readAnswers())('as Apache says it: $command', async ({ command, ...answer }) => {
-  expect(await dump(optionsOf(command))).toEqual(answer)
-})
+test.each(readAnswers())(
+  'the output equals that of Kafka: $command',
+  async ({ command, ...answer }) => {
+    expect(await dump(optionsOf(command))).toEqual(answer)
+  },
+)
 
 const first = '00000000000000000000'
 
@@ -54,7 +57,7 @@ test('a class that is not known is refused before anything is printed', async ()
   expect(stderr).toMatch(/^The decoder org\.example\.Decoder is not known/)
 })
 
-test('no file is changed by a look at it', async () => {
+test('a dump changes no file', async () => {
   const path = join(testdata, 'dump/orders-0', `${first}.index`)
   const before = readFileSync(path)
   await dump({ files: [path], indexSanityCheck: true })

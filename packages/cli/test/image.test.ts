@@ -61,7 +61,7 @@ describe('the data directory', () => {
 })
 
 describe('a mounted file of settings', () => {
-  test('is found where each image has it, and the sample of the scripts is none', () => {
+  test('is found where each image has it, and the sample beside the scripts is ignored', () => {
     const root = join(scratch, 'root')
     expect(mountedSettings(root)).toBe(null)
     file('root/opt/kafka/config/server.properties', sampleFiles['server.properties'] ?? '')

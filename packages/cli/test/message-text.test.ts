@@ -62,6 +62,6 @@ test('the text says what was encoded', () => {
   }
 })
 
-test('control characters have capital digits, and a backslash stays one', () => {
+test('control characters have capital digits, and a backslash is preserved', () => {
   expect(quoted('\u001f\n"\\u001f€')).toBe(String.raw`"\u001F\n\"\\u001f€"`)
 })

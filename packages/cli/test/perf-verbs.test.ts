@@ -32,7 +32,7 @@ function trimaran(
 const rate = String.raw`[\d.]+ records/sec \([\d.]+ MB/sec\)`
 const latencies = String.raw`[\d.]+ ms avg latency, [\d.]+ ms max latency, [\d.]+ ms 50th, [\d.]+ ms 95th, [\d.]+ ms 99th, [\d.]+ ms 99\.9th\.`
 
-test('perf produce tells a line each second and a closing line, in the words of Kafka', async () => {
+test('perf produce prints a line each second and a closing line, in the words of Kafka', async () => {
   const args = ['perf', 'produce', 'loaded', '--throughput', '500', '--num-records', '1200']
   const { code, stdout, stderr } = await trimaran([...args, '--record-size', '100'])
   expect([code, stderr]).toEqual([0, ''])
@@ -45,7 +45,7 @@ test('perf produce tells a line each second and a closing line, in the words of 
   expect(lines.at(-1)).toMatch(new RegExp(`^1200 records sent, ${rate}, ${latencies}$`))
 })
 
-test('perf consume reads them alone and as a group', async () => {
+test('perf consume reads records alone and as a group', async () => {
   await trimaran(['perf', 'produce', 'loaded', '--num-records', '800', '--record-size', '100'])
   const alone = await trimaran(['perf', 'consume', 'loaded', '--from-beginning'])
   expect([alone.code, alone.stderr]).toEqual([0, ''])
@@ -57,7 +57,7 @@ test('perf consume reads them alone and as a group', async () => {
   expect(JSON.parse(together.stdout).groupFormedMs).toBeGreaterThan(0)
 })
 
-test('perf e2e tells both latencies', async () => {
+test('perf e2e reports both latencies', async () => {
   const args = ['perf', 'e2e', 'loaded', '--throughput', '200', '--num-records', '100']
   const text = await trimaran(args)
   expect(text.code).toBe(0)
@@ -69,7 +69,7 @@ test('perf e2e tells both latencies', async () => {
   expect(json.acknowledged.p99Ms).toBeGreaterThan(0)
 })
 
-test('one JSON document, and Ctrl-C ends a load with what it has measured', async () => {
+test('--json prints one document, and Ctrl-C ends a load with what it has measured', async () => {
   const args = ['perf', 'produce', 'loaded', '--duration', '60', '--json']
   const { code, stdout } = await trimaran([...args, '--throughput', '100'], { interruptMs: 3000 })
   expect(code).toBe(0)
@@ -102,7 +102,7 @@ test.each<[readonly string[], number, RegExp]>([
   expect(outcome.code).toBe(code)
 })
 
-test("properties by Kafka's names", () => {
+test("producer properties have Kafka's names", () => {
   expect(
     producerProperties([
       'acks=all',

@@ -106,7 +106,7 @@ test('a plan is generated, executed and verified; one that waits for a dead brok
   await cluster.restart(3)
 })
 
-test('what cannot be is said: what is wrong, where, and what to do', async () => {
+test('an impossible reassignment is refused with the reason and advice', async () => {
   await trimaran('topics', 'create', 'strict', '--replica-assignment', '1:2')
   const move = (replicas: string, ...more: readonly string[]): Promise<Outcome> =>
     trimaran('reassign', 'strict', '--partition', '0', '--replicas', replicas, ...more)
@@ -140,7 +140,7 @@ test('what cannot be is said: what is wrong, where, and what to do', async () =>
 })
 
 test.each([
-  ['{', 'is no reassignment file'],
+  ['{', 'is not a reassignment file'],
   ['{}', 'it has no list "partitions"'],
   ['{"partitions":[{"partition":0,"replicas":[1]}]}', 'partitions[0] has no topic'],
   [
@@ -151,13 +151,13 @@ test.each([
     '{"partitions":[{"topic":"a","partition":0,"replicas":[1]},{"topic":"a","partition":0,"replicas":[2]}]}',
     'a-0 is there twice',
   ],
-])('a file that is none is refused: %s', (text, why) => {
+])('an invalid plan file is refused: %s', (text, why) => {
   const file = join(directory, 'bad.json')
   writeFileSync(file, text)
   expect(() => readPlan(file)).toThrow(why)
 })
 
-test('what leaves goes where least is, and a copy is given up only if that was allowed', () => {
+test('replicas move to the broker with the fewest, and a copy is dropped only if that was allowed', () => {
   const at = (partition: number, ...replicas: number[]) => ({ topic: 'a', partition, replicas })
   const current = [at(0, 1, 4), at(1, 4, 2), at(2, 1, 2), at(3, 1, 2, 3, 4)]
   expect(() => evacuate(current, 4, [1, 2, 3], false)).toThrow('--fewer-copies')

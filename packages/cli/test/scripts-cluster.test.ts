@@ -43,7 +43,7 @@ function file(name: string, content: unknown): string {
   return path
 }
 
-test('the quorum is told in a summary and node by node', async () => {
+test('the quorum is described in a summary and node by node', async () => {
   const status = await ok('kafka-metadata-quorum.sh describe --status')
   const leader = cluster.controller()
   expect(status).toMatch(/^ClusterId: {14}\S{22}\n/)
@@ -62,7 +62,7 @@ test('the quorum is told in a summary and node by node', async () => {
   expect(rows[2]?.[4]).toMatch(/^\d+ ms ago$/)
 })
 
-test('a voter goes, and comes back by the file of its node', async () => {
+test('a voter is removed, and added again with the properties file of its node', async () => {
   const id = cluster.nodeIds.find(nodeId => nodeId !== cluster.controller()) ?? 0
   const tool = 'kafka-metadata-quorum.sh'
   const remove = `${tool} remove-controller --controller-id ${id}`
@@ -177,7 +177,7 @@ test('records before an offset are deleted', async () => {
   expect(refused.stderr).toContain('contains duplicate topic partitions: orders-0')
 })
 
-test('an application of Kafka Streams is set back, and its own topics go', async () => {
+test('an application of Kafka Streams is reset, and its internal topics are deleted', async () => {
   await commitOffsets(client, 'app', [{ topic: 'orders', partition: 0, offset: 50 }], {
     memberId: '',
     generationId: -1,

@@ -28,7 +28,7 @@ const script = (name: string, line: string): Promise<Outcome> =>
   kafkaScript(name, ['--bootstrap-server', cluster.bootstrapServers, ...line.split(' ')])
 const configs = (line: string): Promise<Outcome> => script('kafka-configs.sh', line)
 
-test('settings of a topic are set, shown with what they hide, and taken back', async () => {
+test('settings of a topic are set, shown with their synonyms, and deleted', async () => {
   const file = join(directory, 'topic.properties')
   writeFileSync(file, 'segment.ms=100000\n')
   const changes = `--add-config retention.ms=5000,cleanup.policy=[compact,delete] --add-config-file ${file}`
@@ -53,7 +53,7 @@ test('settings of a topic are set, shown with what they hide, and taken back', a
   )
 })
 
-test('brokers have settings of their own and those of all', async () => {
+test('brokers have settings of their own and cluster-wide defaults', async () => {
   expect((await configs('--alter --broker 1 --add-config log.cleaner.threads=2')).stdout).toBe(
     'Completed updating config for broker 1.\n',
   )
@@ -70,7 +70,7 @@ test('brokers have settings of their own and those of all', async () => {
   expect((await configs('--describe --broker-defaults')).stdout).toContain('message.max.bytes')
 })
 
-test('what is not there is said, and nothing is set', async () => {
+test('an unknown entity is reported, and nothing is set', async () => {
   expect(await configs('--describe --topic nosuch')).toMatchObject({
     code: 0,
     stdout: "The topic 'nosuch' doesn't exist and doesn't have dynamic config.\n",
@@ -96,7 +96,7 @@ test.each([
   expect(stderr).toContain(message)
 })
 
-test('nobody has quotas, which is an empty list', async () => {
+test('the list of quotas is empty', async () => {
   expect(await configs('--describe --entity-type users')).toEqual({
     code: 0,
     stdout: '',

@@ -102,7 +102,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect(await consume(...how, '--skip-message-on-error')).toMatchObject({ code: 0 })
   })
 
-  test('a reader that has seen enough ends the consumer', async () => {
+  test('a closed output pipe ends the consumer', async () => {
     await produce(['--topic', 'enough'], 'one\ntwo\nthree\n')
     const main = join(import.meta.dirname, '../src/main.ts')
     const from = `--bootstrap-server ${cluster.bootstrapServers} --topic enough --from-beginning`
@@ -110,7 +110,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect((await promisify(exec)(command)).stdout).toBe('one\n')
   })
 
-  test('a topic that is deleted ends nothing, and a name that none may have does', async () => {
+  test('the consumer survives a deleted topic, and fails for an illegal name', async () => {
     const servers = ['--bootstrap-server', cluster.bootstrapServers]
     const waiting = startTrimaran([
       'script',
@@ -171,7 +171,7 @@ describe('bytes of records', () => {
     )
   })
 
-  test('a line without what it should have is a value if errors are to be ignored', () => {
+  test('a malformed line becomes a value if errors are to be ignored', () => {
     const read = lineReader(
       new Map([
         ['parse.key', 'true'],

@@ -69,7 +69,7 @@ test('the verifiable tools say what they wrote, read and committed', async () =>
   ])
 })
 
-test('the performance tools print what scripts take apart', async () => {
+test('the performance tools print the formats that scripts parse', async () => {
   const settings = ['--producer-props', 'acks=1', 'linger.ms=5', 'buffer.memory=1000000']
   const size = ['--num-records', '2000', '--record-size', '100', '--throughput', '-1']
   const wrote = await script('kafka-producer-perf-test', '--topic', 'load', ...size, ...settings)
@@ -218,7 +218,7 @@ describe('records of internal topics', () => {
     expect(await print(`${scala}OffsetsMessageFormatter`, empty)).toBe('')
   })
 
-  test('those of 4.x print JSON', async () => {
+  test('the formatters of 4.x print JSON', async () => {
     const tools = 'org.apache.kafka.tools.consumer'
     expect(await print(`${tools}.OffsetsMessageFormatter`, committed)).toBe(
       '{"key":{"type":1,"data":{"group":"g","topic":"t","partition":1}},"value":{"version":3,"data":{"offset":5,"leaderEpoch":-1,"metadata":"","commitTimestamp":9}}}',

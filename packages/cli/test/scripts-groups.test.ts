@@ -102,7 +102,7 @@ test.each([
   [['--to-datetime', '2020-01-01T00:00:00.000'], 0, 0],
   [['--by-duration', 'PT1H'], 0, 0],
   [['--by-duration', 'PT0S'], 100, 0],
-])('%s is a place to go on from', async (scenario, first, second) => {
+])('offsets are reset with %s', async (scenario, first, second) => {
   const args = ['--reset-offsets', '--group', 'billing', '--topic', 'orders', ...scenario]
   const table = `
 GROUP           TOPIC           PARTITION  NEW-OFFSET
@@ -124,7 +124,7 @@ billing         orders          1          ${second}
   )
 })
 
-test('a shift goes from where the group is, and an export is a file for the way back', async () => {
+test('a shift starts at the committed offset, and an exported file restores the offsets', async () => {
   const reset = ['--reset-offsets', '--group', 'billing', '--execute']
   const exported = await groups(...reset, '--all-topics', '--shift-by', '-10', '--export')
   expect(exported).toBe('orders,0,30\n\n')
@@ -186,9 +186,9 @@ test('times are in UTC unless they say otherwise, and durations those of Java', 
     '14:00+02',
   ]
   expect(zones.map(time => momentMs(`2026-01-31T${time}`))).toEqual(zones.map(() => noonMs))
-  expect(() => momentMs('yesterday')).toThrow('"yesterday" is no time')
+  expect(() => momentMs('yesterday')).toThrow('"yesterday" is not a time')
   expect(['PT1.5S', 'P1DT2H', '-PT1M', 'PT-1M'].map(durationMs)).toEqual([
     1500, 93_600_000, -60_000, -60_000,
   ])
-  expect(() => durationMs('PT')).toThrow('"PT" is no duration')
+  expect(() => durationMs('PT')).toThrow('"PT" is not a duration')
 })

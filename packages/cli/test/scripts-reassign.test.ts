@@ -48,7 +48,7 @@ test('a plan is proposed, with the present one before it', async () => {
   for (const { replicas } of partitions) expect(replicas.toSorted()).toEqual([1, 3])
 })
 
-test('a plan is carried out, and what is left of throttles goes at the end', async () => {
+test('a plan is carried out, and throttles are cleared at the end', async () => {
   const plan = planFor('orders', [3, 2], [1, 2, 3])
   const { code, stdout, stderr } = await reassign(`--execute ${plan} --throttle 1000000`)
   expect(code).toBe(0)
@@ -81,7 +81,7 @@ Clearing topic-level throttles on topic orders
   )
 })
 
-test('what a dead node leaves is told and not waited for', async () => {
+test('partitions of a dead node are reported without waiting', async () => {
   const scripts = (line: string): Promise<Outcome> => {
     const [name = '', ...args] = line.split(' ')
     return run(name, args.join(' '))

@@ -132,7 +132,7 @@ describe('scripts for nodes', () => {
     expect(info.stdout).toContain(`cluster.id=${id.trim()}`)
   })
 
-  test('kafka-dump-log reads what a node has stored, and says which file is none', async () => {
+  test('kafka-dump-log reads what a node has stored, and names a file that it cannot read', async () => {
     const segment = join(home, 'data-0', 'replicated-0', '00000000000000000000.log')
     const { stdout } = await script('kafka-dump-log.sh', '--files', segment, '--print-data-log')
     expect(stdout).toContain(`Dumping ${segment}`)
@@ -141,7 +141,7 @@ describe('scripts for nodes', () => {
     expect(missing.stderr).toContain('none.log')
   })
 
-  test('a class of Kafka is the script that does the same', async () => {
+  test('kafka-run-class runs the script that matches the class', async () => {
     const help = await script('kafka-run-class.sh', 'kafka.admin.TopicCommand', '--help')
     expect(help).toMatchObject({ code: 0, stderr: '' })
     expect(help.stdout).toContain('--replication-factor')
@@ -160,7 +160,7 @@ describe('scripts for nodes', () => {
     expect(log).toEqual(['quorum not grown'])
   })
 
-  test('a file for several machines is told what joins them', () => {
+  test('settings for several machines get a notice on how to join them', () => {
     const of = (zookeeper: string, voters = ''): string | null =>
       noticeOfOtherMachines(
         new Map([
@@ -173,7 +173,7 @@ describe('scripts for nodes', () => {
     expect(of('192.0.2.7:2181', '1@192.0.2.7:9193')).toBeNull()
   })
 
-  test('the port for nodes is none of the brokers beside it, nor one for outgoing connections', () => {
+  test('the port for nodes avoids the ports of other brokers and the ephemeral range', () => {
     for (const ports of [
       [9092, 9093, 9094],
       [9092, 19_092, 29_092],

@@ -79,7 +79,7 @@ test.each([
   expect((await topics(line)).stderr).toContain(message)
 })
 
-test('what is there or gone already is no error where that is said', async () => {
+test('--if-exists and --if-not-exists suppress their errors', async () => {
   await topics('--create --topic there')
   for (const line of [
     '--create --topic there --if-not-exists',

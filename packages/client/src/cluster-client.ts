@@ -46,7 +46,7 @@ export function parseBootstrap(text: string): HostPort[] {
     const match = /^\s*(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part)
     if (match === null) {
       throw new ClientError(
-        `"${part}" is no broker address; it is written host:port, as in localhost:9092.`,
+        `"${part}" is not a broker address; it is written host:port, as in localhost:9092.`,
         { kind: 'badOption' },
       )
     }

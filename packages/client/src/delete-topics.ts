@@ -4,7 +4,7 @@ import type { ClusterClient } from './cluster-client.ts'
 
 const requestTimeoutMs = 30_000
 
-/** Resolves with what came of each topic: one may be refused while the others are deleted. */
+/** Resolves with the outcome for each topic: one may be refused while the others are deleted. */
 export async function deleteTopics(
   client: ClusterClient,
   names: readonly string[],

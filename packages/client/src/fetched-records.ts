@@ -6,7 +6,7 @@ import {
   type TimestampType,
 } from '@trimaran/protocol'
 
-/** A record, and whose clock its timestamp is from. */
+/** A record, with the type of its timestamp. */
 export interface FetchedRecord extends DecodedRecord {
   readonly timestampType: TimestampType
 }

@@ -44,11 +44,11 @@ describe('what a fetch brought', () => {
     expect(read.nextOffset).toBe(7)
   })
 
-  test('everything that was written comes where the broker names no transactions', () => {
+  test('all records are returned if the broker lists no aborted transactions', () => {
     expect(valuesOf(fetchedRecords(twoProducers, 0, null))).toHaveLength(4)
   })
 
-  test('a producer without transactions is not left out for its number', () => {
+  test('a producer without transactions is not left out because of its producer id', () => {
     const plain = { ...written(0, 7, 'plain'), isTransactional: false }
     const read = fetchedRecords(log(plain), 0, [{ producerId: 7, firstOffset: 0 }])
     expect(valuesOf(read)).toEqual(['plain'])

@@ -7,7 +7,7 @@ import type { Delay } from '../src/producer.ts'
 
 const text = (value: string) => ({ key: null, value: Buffer.from(value) })
 
-test('what follows a batch of unknown outcome is stored, too, and not taken for its repetition', async () => {
+test('the batch after one of unknown outcome is stored, and not taken for a duplicate', async () => {
   await using cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 3 })
   const leader = cluster.leaderOf('orders', 0)
@@ -38,7 +38,7 @@ test('what follows a batch of unknown outcome is stored, too, and not taken for 
   expect(deliveries.map(({ baseOffset }) => baseOffset)).toEqual([0, -1, 2, 3])
 })
 
-test('who leads is told at once, while produces wait for a replica that hangs', async () => {
+test('metadata are answered at once, while produces wait for a replica that hangs', async () => {
   await using cluster = await startCluster({ nodes: 3 })
   const partitions = 6
   await cluster.createTopic({ name: 'orders', partitions, replicationFactor: 3 })
@@ -78,7 +78,7 @@ test('who leads is told at once, while produces wait for a replica that hangs', 
   expect(deliveries.every(({ error }) => error === null)).toBe(true)
 })
 
-test('a leader that the others cut off is not asked who leads', async () => {
+test('a leader that the others cut off is not asked for metadata', async () => {
   await using cluster = await startCluster({
     nodes: 3,
     config: { 'broker.session.timeout.ms': '1500' },
@@ -107,7 +107,7 @@ test('a leader that the others cut off is not asked who leads', async () => {
   expect(deliveries.map(({ error }) => error)).toEqual([null, null])
 }, 20_000)
 
-test('a client that is closed connects to nobody any more, whatever was under way', async () => {
+test('a closed client opens no connection, even for an operation that was under way', async () => {
   const sockets: Socket[] = []
   const silent = createServer(socket => sockets.push(socket.resume())).listen(0, '127.0.0.1')
   await expect.poll(() => silent.listening).toBe(true)

@@ -69,7 +69,7 @@ const loadBatch = (prepared: PreparedBatch): LoadBatch => ({
 export interface ScheduleOptions {
   /** When the first record is due, counted from the beginning. */
   readonly phaseMs: number
-  /** Between two records of this producer. */
+  /** This much time lies between two records of this producer. */
   readonly intervalMs: number
   readonly records: number
   readonly values: readonly Buffer[]

@@ -82,7 +82,7 @@ export class ConsumeWork implements Work {
     return found
   }
 
-  /** For a reader that is slower than retention, or whose next records were deleted. */
+  /** A reader goes on here if retention or a request has deleted its next records. */
   async #resetOffset({ topic: { topic }, partition }: FetchPosition): Promise<number> {
     const timestamp = this.#options.fromBeginning ? earliest : latest
     const offsets = await listOffsets(this.#cluster.client, topic, [partition], timestamp)

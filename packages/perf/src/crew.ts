@@ -24,7 +24,7 @@ interface Thread {
   readonly done: PromiseWithResolvers<void>
   readonly exited: Promise<void>
   beat: Beat | null
-  /** It has been asked for a beat and has not answered. */
+  /** True if the thread has been asked for a beat and has not answered. */
   owesBeat: boolean
   isDone: boolean
 }

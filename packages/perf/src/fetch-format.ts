@@ -130,7 +130,7 @@ const fieldsBytesMax = 64 * 1024
 /** How much of a new piece is copied to complete fields that began in an earlier one; more if that is too little. */
 const pieceBytes = 1024
 
-/** Thrown when a field is cut off and needs more bytes. One object serves for all, since it is no failure. */
+/** Thrown when a field is cut off and needs more bytes. One object serves for all, since it is not a failure. */
 const cutOff = new Error('cut off')
 
 /**

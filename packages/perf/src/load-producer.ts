@@ -384,7 +384,7 @@ export class LoadProducer {
     this.#search.request()
   }
 
-  /** Once a second: an answer that does not come is as good as a broken connection. */
+  /** Runs once a second, and treats an overdue answer as a broken connection. */
   checkTimeouts(nowMs: number): void {
     for (const link of this.#links.values()) {
       const oldest = link.underWay[0]

@@ -103,7 +103,7 @@ function whole(name: string, value: number | undefined, min: number, max = 2 ** 
 
 /** Brokers take no larger batches (socket.request.max.bytes is 100 MiB, message.max.bytes 1 MiB). */
 const batchBytesMax = 64 * 1024 * 1024
-/** More threads than that are no load but a contest for the processor. */
+/** More threads would only compete for the processor. */
 const workersMax = 64
 
 function checkLoad(options: LoadOptions): void {
@@ -241,7 +241,7 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
   return checked
 }
 
-/** Eight bytes that tell this run's records from others, eight with the time. */
+/** Each value begins with eight bytes that mark the run, and eight with the time. */
 export const stampBytes = 16
 
 export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number }

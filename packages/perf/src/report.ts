@@ -6,7 +6,7 @@ export const MEGABYTE = 1024 * 1024
 
 /** Records and bytes in the measured time. */
 export interface Moved {
-  /** In the measured time: acknowledged, or read. */
+  /** These records were acknowledged, or read, in the measured time. */
   readonly records: number
   /** Bytes of the produced values, or of the stored batches that were read. */
   readonly bytes: number
@@ -17,7 +17,7 @@ export interface Moved {
 
 /** What every load reports. */
 export interface LoadReport extends Moved {
-  /** Of the whole run, the warm-up included. */
+  /** This counts the whole run, the warm-up included. */
   readonly totalRecords: number
   readonly totalBytes: number
   readonly requests: number

@@ -5,7 +5,7 @@ import type { TallyData, Beat } from './tally.ts'
 export interface Work {
   open(): Promise<void>
   start(): void
-  /** Begins nothing new. */
+  /** Stops sending new requests. */
   stop(): void
   /** Called when every member of the group has its partitions. */
   formed(): void

@@ -2,7 +2,7 @@ import { enableCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import type { Assignment } from './serve.ts'
 
-// Before the first TypeScript module: with a warm cache the thread need not load the compiler at all.
+// Enable the cache before the first TypeScript module: with a warm one the thread does not load the compiler.
 enableCompileCache()
 const { serve } = await import('./serve.ts')
 if (parentPort !== null) await serve(parentPort, workerData as Assignment)

@@ -69,7 +69,7 @@ test('a batch without a producer id has no sequence and a right checksum', () =>
 })
 
 test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
-  'batches with %s fill what they may be large',
+  'batches with %s are filled up to the batch size',
   compression => {
     const values = payloads({ recordSizeBytes: 100 })
     const batches = prepareBatches(values, 16_384, compression)
@@ -105,7 +105,7 @@ test('percentiles are at most 1 % off, merged or not', () => {
   expect(one.summary().averageMs).toBeCloseTo(sum / values.length, 6)
 })
 
-test('a histogram bears nothing, zero, and what never ends', () => {
+test('a histogram handles no values, zero and huge values', () => {
   const histogram = new LatencyHistogram()
   expect(histogram.summary()).toMatchObject({ count: 0, averageMs: 0, p99Ms: 0, maxMs: 0 })
   histogram.record(0)
@@ -217,7 +217,7 @@ test.each([12, 13, 16, 18])('answers to fetches of version %i are read in any pi
     expect(seenIn(() => 1 + Math.floor(next() * 1500))).toEqual(seen)
 })
 
-test('a batch is told when its last byte is there', () => {
+test('a batch is reported when its last byte has arrived', () => {
   const bytes = answer(13, 1, 0)
   const toldAt: number[] = []
   let pushed = 0
@@ -277,12 +277,12 @@ test.each<[Partial<ProduceOptions>, RegExp]>([
   [{ compression: 'brotli' as never }, /one of none, gzip, snappy, lz4, zstd/],
   [{ workers: 2 }, /2 workers need at least as many producers/],
   [{ batchBytes: 0 }, /batchBytes must be a whole number from 1/],
-  [{ bootstrapServers: 'localhost' }, /is no broker address/],
-])('options of a produce load that are wrong: %o', (change, text) => {
+  [{ bootstrapServers: 'localhost' }, /is not a broker address/],
+])('wrong options of a produce load are refused: %o', (change, text) => {
   expect(() => checkProduce({ ...produce, ...change })).toThrow(text)
 })
 
-test('options of the other loads that are wrong', () => {
+test('wrong options of the other loads are refused', () => {
   const consume = { bootstrapServers: 'localhost:9092', topics: ['t'] }
   expect(() => checkConsume(consume)).toThrow(/numRecords, durationMs or untilEnd/)
   expect(() => checkConsume({ ...consume, untilEnd: true, members: 2 })).toThrow(/need a group/)

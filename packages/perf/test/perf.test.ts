@@ -123,7 +123,7 @@ test('lines of a file are taken in turn', async () => {
   expect(report).toMatchObject({ records: 7, bytes: 3 + 3 + 5 + 3 + 3 + 5 + 3 })
 })
 
-test('what is due by a schedule is sent at its rate, and latency counts from then', async () => {
+test('a schedule sends at its rate, and latency counts from when a record was due', async () => {
   const name = await topic('rated')
   const report = await runProduce({
     bootstrapServers,
@@ -149,7 +149,7 @@ function whenRunning(): { onProgress: (progress: Progress) => void; running: Pro
   return { onProgress: ({ records }) => records > 0 && resolve(), running: promise }
 }
 
-test('a stall counts for all that was due in it', async () => {
+test('a stall adds to the latency of every record that was due during it', async () => {
   const name = await topic('stalled', 1)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
@@ -168,7 +168,7 @@ test('a stall counts for all that was due in it', async () => {
   expect(await stored(name)).toBe(report.totalRecords)
   expect(report.latency.count).toBe(1750)
   expect(report.latency.maxMs).toBeGreaterThan(100)
-  // Of 1,750 records fifty and more were due during the stall. All of them count, not only those that were in flight.
+  // At least fifty of 1,750 records were due during the stall. All of them count, not only those that were in flight.
   expect(report.latency.p99Ms).toBeGreaterThan(25)
 }, 60_000)
 
@@ -250,7 +250,7 @@ test('a consumer stops after so many records', async () => {
   expect(report.records).toBeLessThan(5000)
 })
 
-test('end to end, both latencies are told', async () => {
+test('an end-to-end load reports both latencies', async () => {
   const name = await topic('round')
   // The measurement does not count records of other producers.
   await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 100 })
@@ -311,7 +311,7 @@ test('an aborted load ends at once, tells what it has done, and leaves nothing b
   )
 }, 60_000)
 
-test('a topic that does not exist, a partition it does not have, and a cluster that is not there', async () => {
+test('a load fails for a missing topic, a missing partition and an unreachable cluster', async () => {
   const options = { bootstrapServers, topic: 'missing', recordSizeBytes: 10, numRecords: 1 }
   await expect(runProduce(options)).rejects.toMatchObject({
     problem: { kind: 'noTopic', topic: 'missing' },

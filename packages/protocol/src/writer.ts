@@ -2,7 +2,7 @@ import { assert } from '@trimaran/common'
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
 /** Most requests and responses without records fit into this, and it comes from Node's own 8 KiB pool. */
-const FIRST_CHUNK_BYTES = 512
+const firstChunkBytesDefault = 512
 /** Chunks double up to this: less would mean more parts per write, more would leave more unused. */
 const chunkBytesMax = 64 * 1024
 /** From here on, handing the bytes over as a part of their own is cheaper than copying them. */
@@ -26,7 +26,7 @@ export class Writer {
   #start = 0
   #at = 0
 
-  constructor(firstChunkBytes: number = FIRST_CHUNK_BYTES) {
+  constructor(firstChunkBytes: number = firstChunkBytesDefault) {
     this.#buffer = Buffer.allocUnsafe(firstChunkBytes)
   }
 

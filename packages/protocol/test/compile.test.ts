@@ -64,7 +64,7 @@ const decode = (version: number, bytesOf: Uint8Array) =>
   codecOf(sample, version).decode(new Reader(bytesOf))
 
 describe('versions', () => {
-  test('what a version does not carry has its fallback when read', () => {
+  test('a field that a version lacks has its fallback when read', () => {
     const read = decode(0, encode(0, { ...whole, note: 'lost' }))
     expect(read).toStrictEqual({ ...whole, members: [{ name: 'n', weight: 7 }] })
   })
@@ -120,7 +120,7 @@ describe('tagged fields', () => {
     expect(read.note).toBe('b')
   })
 
-  test('a known one may be longer than what is known of it', () => {
+  test('extra bytes at the end of a known one are skipped', () => {
     const head = encode(2, whole).subarray(0, -1)
     expect(decode(2, Uint8Array.from([...head, 1, 3, 4, 2, 0x61, 0xff, 0xff])).note).toBe('a')
   })
@@ -152,7 +152,7 @@ describe('the compiled source', () => {
     expect(codecsOf(apis.heartbeat).request(4)).toBe(codecsOf(apis.heartbeat).request(4))
   })
 
-  test('refuses names that are not names', () => {
+  test('refuses field names that are not identifiers', () => {
     const evil = message({
       name: 'Evil',
       versions: '0',

@@ -12,13 +12,13 @@ const retriable = [
   100, 103, 106, 122, 123, 133,
 ]
 
-test('what clients retry, and what they do not', () => {
+test('the same errors are retriable as in the Java client', () => {
   const ours = Object.values(errorCodes).filter(code => errorInfo(code).retriable)
   expect(ours.toSorted((a, b) => a - b)).toEqual(retriable)
   expect(errorInfo(6)).toMatchObject({ name: 'NOT_LEADER_OR_FOLLOWER', code: 6 })
 })
 
-test('a code from the future has a name that tells', () => {
+test('an unknown code gets a descriptive name', () => {
   expect(errorInfo(9999)).toMatchObject({
     name: 'UNKNOWN_ERROR_9999',
     code: 9999,

@@ -123,7 +123,7 @@ describe('consumer protocol', () => {
     rackId: 'r',
   }
 
-  test('subscription and assignment', () => {
+  test('subscriptions and assignments are read as they were written', () => {
     expect(decodeConsumerSubscription(encodeConsumerSubscription(subscription))).toEqual(
       subscription,
     )

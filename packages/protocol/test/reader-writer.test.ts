@@ -166,7 +166,7 @@ describe('text', () => {
 })
 
 describe('chunks', () => {
-  test('growing keeps what was written, whatever falls on the seams', () => {
+  test('growing keeps what was written, wherever a chunk ends', () => {
     const numbers = Array.from({ length: 100_000 }, (_, n) => n)
     const bytes = written(w => numbers.forEach(n => w.uvarint(n)))
     const reader = new Reader(bytes)

@@ -236,7 +236,7 @@ describe('records', () => {
     expect(codeOf(packed(...frames, text('garbage')))).toBe(errorCodes.INVALID_RECORD)
   })
 
-  test('what is stored unseen has a header that can be true, or is looked into', () => {
+  test('a batch is stored without inspection only if its header is plausible', () => {
     const unseen = { inspectCompressed: false }
     const noMaximum = changed(copy => copy.writeBigInt64BE(0n, 35), { compression: 'lz4' })
     const result = validateProduceBatch(noMaximum, { ...rules, ...unseen })

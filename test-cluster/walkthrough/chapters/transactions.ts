@@ -11,7 +11,7 @@ async function needTransactions(kafka: KafkaFolder): Promise<void> {
     throw new NotSupported('there are no transactions; idempotent producers work')
 }
 
-/** For behaviour that only shows inside the coordinator: a test there has to prove it. */
+/** This behaviour only shows inside the coordinator, so a test there has to prove it. */
 async function needProof(kafka: KafkaFolder): Promise<never> {
   await needTransactions(kafka)
   throw new Error('there are transactions: this row names the test that proves it')

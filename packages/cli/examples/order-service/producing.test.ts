@@ -27,7 +27,7 @@ test('kafkajs: an answer that gets lost stores no order twice', async ({ cluster
   expect(await cluster.records('orders')).toHaveLength(1)
 })
 
-test('@platformatic/kafka: the same', async ({ cluster }) => {
+test('@platformatic/kafka: an answer that gets lost stores no order twice', async ({ cluster }) => {
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Producer, { serializers: stringSerializers, idempotent: true })
   const { happened } = cluster.failNext({ api: 'produce', after: 'stored' })

@@ -32,7 +32,7 @@ export function parseBrokers(option: string, text: string): readonly number[] {
 export function readPlan(file: string): readonly Move[] {
   const bad = (why: string): CliError =>
     new UsageError(
-      `${file} is no reassignment file: ${why}. It is written ` +
+      `${file} is not a reassignment file: ${why}. It is written ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
   let text: string
@@ -55,7 +55,7 @@ export function readPlan(file: string): readonly Move[] {
     if (typeof topic !== 'string' || topic === '') throw bad(`${where} has no topic`)
     if (!isId(partition)) throw bad(`${where} has no partition number`)
     if (!Array.isArray(replicas) || !replicas.every(isId)) {
-      throw bad(`the replicas of ${where} are no list of broker ids`)
+      throw bad(`the replicas of ${where} are not a list of broker ids`)
     }
     return { topic, partition, replicas: replicas as number[] }
   })

@@ -42,7 +42,7 @@ export async function removeNode(id: number, options: RemoveOptions): Promise<vo
   await withClient({ bootstrapServer: bootstrapServersOf(others) }, async client => {
     moved = await moveAway(client, id, options)
     say(`${count(moved, 'partition')} moved to the other nodes.`)
-    if (await takeVote(client, id)) say('It votes no more.')
+    if (await takeVote(client, id)) say('It is removed from the voters.')
     await stopNodes(options.dir, [id])
     say('It is stopped.')
     await unregister(client, id)

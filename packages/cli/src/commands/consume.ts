@@ -66,7 +66,7 @@ function checkOptions(topics: readonly string[], options: ConsumeOptions): void 
   if (options.partition !== undefined && topics.length > 1)
     throw new UsageError('--partition goes with one topic.')
   if (options.group !== undefined && options.partition !== undefined) {
-    throw new UsageError('--group shares the partitions out itself; leave --partition away.')
+    throw new UsageError('--group shares the partitions out itself; omit --partition.')
   }
 }
 

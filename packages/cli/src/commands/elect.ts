@@ -34,7 +34,7 @@ export async function elect(options: ElectOptions): Promise<void> {
     const answer = await electLeaders(client, options.type === 'unclean', partitions)
     requireSuccess(answer)
     const items = answer.outcomes
-      // A partition that already has the requested leader is no failure.
+      // A partition that already has the requested leader is not a failure.
       .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
       .map(each => ({ ...each, name: nameOf(each) }))
     if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', items)

@@ -62,7 +62,7 @@ export function producerProperties(lines: readonly string[]): Properties {
     {},
     ...lines.map(line => {
       const at = line.indexOf('=')
-      if (at < 1) throw new UsageError(`"${line}" is no property; it is written key=value.`)
+      if (at < 1) throw new UsageError(`"${line}" is not a property; it is written key=value.`)
       const key = line.slice(0, at)
       const read = Object.hasOwn(properties, key) ? properties[key] : undefined
       if (read === undefined) {

@@ -67,7 +67,7 @@ function delayText(topic: string, { partition, error, leader, ...copies }: Delay
     leader < 0
       ? 'it has no leader'
       : `${error}; in sync: ${copies.inSync.join(', ')}${missing.length === 0 ? '' : `, not ${missing.join(', ')}`}`
-  return `${topic}-${partition} takes no records yet (${why}). Trying on…`
+  return `${topic}-${partition} takes no records yet (${why}). Retrying…`
 }
 
 async function sendLines(producer: Producer, options: ProduceOptions): Promise<void> {

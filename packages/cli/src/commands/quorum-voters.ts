@@ -99,7 +99,7 @@ export async function remove(options: VoterOptions): Promise<void> {
     const directoryId = options.directoryId ?? voter?.directoryId
     if (directoryId === undefined) {
       const ids = quorum.voters.map(({ id }) => id).join(', ')
-      throw new CliError(`Node ${options.id} is no voter; the voters are ${ids}.`)
+      throw new CliError(`Node ${options.id} is not a voter; the voters are ${ids}.`)
     }
     await removeVoter(client, options.id, directoryId)
     const voters = quorum.voters.map(({ id }) => id).filter(id => id !== options.id)

@@ -42,7 +42,7 @@ const modes = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 export async function reassign(topics: readonly string[], options: ReassignOptions): Promise<void> {
   const [mode = 'execute', other] = modes.filter(each => options[each] === true)
   if (other !== undefined)
-    throw new UsageError(`--${mode} and --${other} are two things; ask for one.`)
+    throw new UsageError(`--${mode} and --${other} exclude each other; give only one.`)
   await withClient(options, async client => {
     switch (mode) {
       case 'generate':
@@ -349,7 +349,7 @@ async function cancel(
     moving.map(({ topic, partition: number }) => ({ topic, partition: number, replicas: null })),
     options,
   )
-  // A reassignment that has ended meanwhile is no failure.
+  // A reassignment that has ended meanwhile is not a failure.
   const items = outcomes
     .filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS)
     .map(each => ({ ...each, name: nameOf(each) }))

@@ -156,7 +156,7 @@ async function describedTopics(
     const isGone = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (isGone) throw new CliError(`There is no topic "${topic.name}".`)
     if (topic.errorCode === errorCodes.INVALID_TOPIC_EXCEPTION)
-      throw new CliError(`"${topic.name}" is no legal topic name.`)
+      throw new CliError(`"${topic.name}" is not a legal topic name.`)
   }
   return metadata.topics.toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
 }

@@ -33,7 +33,7 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
     if (isTorn && file.hasGrown()) return
     const next = positionOfBatchAfter(file, { from: position, to: end, minOffset: 0 }) ?? end
     const problem = typeof header === 'string' ? header : mismatch(header)
-    const lost = `${next - position} bytes are no good batch`
+    const lost = `${next - position} bytes are not a good batch`
     yield { kind: 'damage', position, problem: `${problem}; ${lost}` }
     position = next
   }

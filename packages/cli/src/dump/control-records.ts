@@ -19,7 +19,7 @@ const controlMessages: ReadonlyMap<number, readonly [string, Message]> = new Map
 ])
 const markerNames = ['ABORT', 'COMMIT']
 
-/** @throws ProtocolError if it is no control record */
+/** @throws ProtocolError if it is not a control record */
 export function controlText({
   bytes,
   keyAt,

@@ -114,7 +114,7 @@ async function dumpFile(path: string, run: DumpRun): Promise<void> {
     return run.isAboutIndexes ? dumpIndexesOf(path, run) : dumpSegment(path, run)
   }
   if (!dumpSmallFile(path, run)) {
-    throw new UsageError(`${path} is no file of a log: none of them has such a name.`)
+    throw new UsageError(`${path} is not a file of a log: none of them has such a name.`)
   }
 }
 

@@ -22,7 +22,7 @@ export class ReadOnlyFile {
     const stats = attempt(path, () => fstatSync(this.#descriptor))
     if (!stats.isFile()) {
       closeSync(this.#descriptor)
-      throw new CliError(`${path} is no file.`)
+      throw new CliError(`${path} is not a file.`)
     }
     this.sizeBytes = stats.size
   }

@@ -135,7 +135,7 @@ async function logOptions(options: DumpLogScriptOptions): Promise<LogScriptOptio
   }
 }
 
-/** Of several decoders the first one in this order counts, as in Apache's tool. Tables are loaded only if needed. */
+/** The first decoder in this order counts, as in Apache's tool. Tables are loaded only if needed. */
 async function topicDecoderOf(options: DumpLogScriptOptions): Promise<RecordDecoder | null> {
   const { offsetsDecoder, transactionLogDecoder, clusterMetadataDecoder, shareGroupStateDecoder } =
     options

@@ -13,7 +13,7 @@ import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
 /** An option of `kafka-server-start` for the JVM, which has no effect here. */
 const forJvm = '-loggc'
 const daemon = /^--?daemon$/
-/** Gives way if it is taken: Kafka's images open no such port, so a compose file may give it to another service. */
+/** Another port is used if this one is taken: a compose file written for Kafka may give it to another service. */
 const httpDefault = '0.0.0.0:8080'
 
 /** Runs the node of this container until it is told to stop, or starts it in the background with -daemon. */

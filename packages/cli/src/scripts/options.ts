@@ -59,7 +59,7 @@ export class ScriptOptions {
     return this.#of(name) ?? []
   }
 
-  /** For options that a command cannot do without. */
+  /** Returns the value of a required option. */
   need(name: string): string {
     const value = this.one(name)
     if (value === undefined) throw new UsageError(`Missing required argument "[${name}]"`)
@@ -71,7 +71,7 @@ export class ScriptOptions {
     if (text === undefined) return undefined
     const value = Number(text)
     if (text.trim() !== '' && Number.isSafeInteger(value)) return value
-    throw new UsageError(`--${name} is a whole number, and "${text}" is none.`)
+    throw new UsageError(`--${name} must be a whole number, not "${text}".`)
   }
 
   /** An upper limit. Without the option, or with a negative number, there is none. */

@@ -13,7 +13,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
   const name = called.replace(/\.sh$/, '')
   const load = Object.hasOwn(scripts, name) ? scripts[name] : undefined
   if (load === undefined) {
-    process.stderr.write(`${called} is none of Kafka's scripts. There are:\n`)
+    process.stderr.write(`${called} is not one of Kafka's scripts. There are:\n`)
     process.stderr.write(`${Object.keys(scripts).toSorted().join('\n')}\n`)
     return failed
   }

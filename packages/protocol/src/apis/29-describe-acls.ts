@@ -1,7 +1,7 @@
 import { api, array, int16, int32, int8, nullable, string, struct } from '../schema.ts'
 
 /**
- * DescribeAcls: who may do what.
+ * DescribeAcls lists access rules.
  *
  * v1 pattern types (KIP-290) · v2 flexible · v3 users as resources
  */

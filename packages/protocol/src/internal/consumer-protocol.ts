@@ -22,7 +22,7 @@ import {
 } from '../schema.ts'
 import { encodeVersioned } from './versioned.ts'
 
-const LAST_VERSION = 3
+const knownVersionMax = 3
 
 /** v1 owned partitions (KIP-429) · v2 generation (KIP-792) · v3 rack (KIP-881) */
 export const consumerProtocolSubscription = message({
@@ -71,18 +71,18 @@ export const decodeConsumerAssignment = (encoded: Uint8Array): ConsumerAssignmen
 
 export const encodeConsumerSubscription = (
   value: Encodable<(typeof consumerProtocolSubscription)['fields']>,
-  version: number = LAST_VERSION,
+  version: number = knownVersionMax,
 ): Uint8Array => encodeVersioned(consumerProtocolSubscription, version, value)
 
 export const encodeConsumerAssignment = (
   value: Encodable<(typeof consumerProtocolAssignment)['fields']>,
-  version: number = LAST_VERSION,
+  version: number = knownVersionMax,
 ): Uint8Array => encodeVersioned(consumerProtocolAssignment, version, value)
 
 function decodeForward<S extends Struct>(
   definition: Message<S>,
   encoded: Uint8Array,
-  lastVersion = LAST_VERSION,
+  lastVersion = knownVersionMax,
 ): Decoded<S> {
   const reader = new Reader(encoded)
   const version = reader.int16()

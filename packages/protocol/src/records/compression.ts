@@ -125,7 +125,7 @@ function decompressZstd(packed: Uint8Array, maxBytes: number): Uint8Array {
   return frames.length === 1 ? frames[0]! : concatBytes(frames)
 }
 
-/** What `info: true` makes of a result, which the type declarations leave out. */
+/** With `info: true` the result has this shape, which the type declarations leave out. */
 interface WithInfo {
   readonly buffer: Buffer
   readonly engine: { readonly bytesWritten: number }

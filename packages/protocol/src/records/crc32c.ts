@@ -1,9 +1,6 @@
 import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 
-/**
- * Below this many bytes the table is faster than the call into native code (measured: 100 B 144 against 261 ns,
- * 256 B 346 against 283 ns).
- */
+/** Below this many bytes the table is faster than the call into native code. */
 const nativeBytesMin = 200
 
 /** CRC-32C polynomial, bits reversed (RFC 3720 §12.1). */

@@ -9,7 +9,7 @@ export function momentMs(text: string): number {
   const timestampMs = Date.parse(time + (/^.\d\d$/.test(zone) ? `${zone}:00` : zone))
   if (match !== null && !Number.isNaN(timestampMs)) return timestampMs
   throw new UsageError(
-    `"${text}" is no time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
+    `"${text}" is not a time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`,
   )
 }
 
@@ -24,7 +24,7 @@ const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]
 export function durationMs(text: string): number {
   const [, sign, ...parts] = durationPattern.exec(text) ?? []
   if (!parts.some(part => part !== undefined))
-    throw new UsageError(`"${text}" is no duration; it is written PnDTnHnMnS, as in PT2H.`)
+    throw new UsageError(`"${text}" is not a duration; it is written PnDTnHnMnS, as in PT2H.`)
   const sum = parts.reduce((total, part, at) => total + Number(part ?? 0) * (unitsMs[at] ?? 0), 0)
   return sign === '-' ? -sum : sum
 }

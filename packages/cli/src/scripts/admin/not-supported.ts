@@ -50,11 +50,11 @@ function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
 }
 
 export const acls = absent({
-  purpose: 'Shows and changes who may do what.',
+  purpose: 'Shows and changes access rules.',
   lists: ['--list'],
   // CreateAcls, since Trimaran also serves DescribeAcls: it answers as a Kafka without ACLs.
   apiKey: 30,
-  why: 'ACLs are not supported: whoever reaches a broker may do everything. Let only those reach its port who may.',
+  why: 'ACLs are not supported: every client that reaches a broker may do everything. Restrict access to its port.',
 })
 
 export const delegationTokens = absent({

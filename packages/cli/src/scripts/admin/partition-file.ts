@@ -17,7 +17,7 @@ export function partitionsIn<const F extends string>(
     const each = (item ?? {}) as Readonly<Record<string, unknown>>
     if (typeof each['topic'] !== 'string') throw bad(`partitions[${at}] has no topic`)
     const wrong = ['partition', ...fields].find(field => !Number.isSafeInteger(each[field]))
-    if (wrong !== undefined) throw bad(`${wrong} of partitions[${at}] is no whole number`)
+    if (wrong !== undefined) throw bad(`${wrong} of partitions[${at}] is not a whole number`)
     return each as unknown as AssignedPartition & Record<F, number>
   })
   const names = partitions.map(({ topic, partition }) => partitionName(topic, partition))

@@ -19,7 +19,7 @@ export async function changeVoters(
   const { voters } = await describedQuorum(client)
   const directoryId =
     options.one('controller-directory-id') ?? voters.find(each => each.id === id)?.directoryId
-  if (directoryId === undefined) throw new CliError(`Controller ${id} is no voter.`)
+  if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
   const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'
   // Kafka's tool prints two blanks here, too.

@@ -39,7 +39,7 @@ const formatters: Readonly<Record<string, (settings: Settings) => Promise<Format
 const internal = (): Promise<typeof import('./internal-formatters.ts')> =>
   import('./internal-formatters.ts')
 
-/** @throws UsageError for a class that is none of Kafka's */
+/** @throws UsageError for a class that is not one of Kafka's */
 export async function formatterFor(className: string, settings: Settings): Promise<Formatter> {
   // Tutorials protect the dollar sign with a backslash, also where the shell leaves it in place.
   const name = className.replaceAll('\\', '').split('.').at(-1) ?? ''

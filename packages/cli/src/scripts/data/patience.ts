@@ -19,7 +19,7 @@ export async function pollPatiently<T>(
     return await stop.orDone(poll())
   } catch (error) {
     if (!isOutage(error)) throw error
-    logLine('WARN', `${messageOf(error)} Trying on.`)
+    logLine('WARN', `${messageOf(error)} Retrying.`)
     return []
   }
 }

@@ -5,7 +5,7 @@ import type { ScriptOptions } from '../options.ts'
 /** `name=value` as it was typed: blanks and further equals signs belong to the value. */
 function settingOf(text: string): readonly [name: string, value: string] {
   const at = text.indexOf('=')
-  if (at === 0) throw new UsageError(`"${text}" is no property; it is written name=value.`)
+  if (at === 0) throw new UsageError(`"${text}" is not a property; it is written name=value.`)
   return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)]
 }
 
@@ -21,7 +21,7 @@ export function settingsOf(
 
 export const isTrue = (text: string | undefined): boolean => text?.trim().toLowerCase() === 'true'
 
-/** @throws UsageError if the setting is there and is no whole number */
+/** @throws UsageError if the setting is there and is not a whole number */
 export function wholeSetting(
   settings: ReadonlyMap<string, string>,
   name: string,
@@ -29,5 +29,5 @@ export function wholeSetting(
   const text = settings.get(name)
   if (text === undefined) return undefined
   if (/^\d{1,15}$/.test(text.trim())) return Number(text)
-  throw new UsageError(`${name} is a whole number, and "${text}" is none.`)
+  throw new UsageError(`${name} must be a whole number, not "${text}".`)
 }

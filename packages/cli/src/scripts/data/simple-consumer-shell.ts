@@ -37,7 +37,7 @@ export const simpleConsumerShell: Script = {
     let left = options.limit('max-messages')
     return withCluster(options, context, async client => {
       const start = options.wholeNumber('offset') ?? earliest
-      if (start < earliest) throw new UsageError(`${start} is no offset.`)
+      if (start < earliest) throw new UsageError(`${start} is not an offset.`)
       const nextOffset =
         start >= 0
           ? start
