@@ -44,7 +44,7 @@ export function layerViolations(root: string): string[] {
   return violations
 }
 
-export function describeTower(): string {
+function describeTower(): string {
   const level = (index: number): string => `L${index}  ${(layers[index] ?? []).join('   ')}`
   return layers.map((_, index) => level(layers.length - 1 - index)).join('\n')
 }

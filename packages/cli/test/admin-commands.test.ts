@@ -1,17 +1,14 @@
 import { PassThrough, Writable } from 'node:stream'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startCluster } from '@trimaran/cluster'
+import { expect, test } from 'vitest'
 import { confirmed } from '../src/confirm.ts'
 import { sizeText } from '../src/commands/topic-sizes.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
+import { sharedCluster } from './support/fixtures.ts'
 
 /** What commands tell a user who changes a cluster. */
 
-let cluster: Cluster
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3, config: { 'group.initial.rebalance.delay.ms': '0' } })
-})
-afterAll(async () => cluster.stop())
+const { cluster } = await sharedCluster(3)
 
 const trimaran = (line: string, input = ''): Promise<Outcome> =>
   startTrimaran(line.split(' '), {

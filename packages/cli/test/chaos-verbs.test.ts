@@ -1,15 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { run } from '../src/program.ts'
+import { scratchDirectory, closedPort } from './support/fixtures.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'trimaran-history-'))
-afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+const scratch = scratchDirectory()
 afterEach(() => {
   process.exitCode = undefined
 })
 
+const gone = `127.0.0.1:${await closedPort()}`
 const at = { process: 'producer', partition: 'orders/0' }
 const sent = [
   { f: 'send', type: 'invoke', op: 1, time: 10, values: [1, 2], acks: -1, idempotent: true, ...at },
@@ -31,6 +31,7 @@ test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for a fi
   const outcome = async (name: string, lines: readonly unknown[]): Promise<number> => {
     const path = join(scratch, name)
     writeFileSync(path, `${lines.map(line => JSON.stringify(line)).join('\n')}\n`)
+    process.exitCode = undefined
     return run(['node', 'trimaran', 'chaos', 'check', path, '--json'])
   }
   expect(await outcome('lossy.jsonl', lossy)).toBe(1)
@@ -45,15 +46,15 @@ test.each([
   [['--scenario', 'leader-kill', '--acks', '2']],
   [['--scenario', 'leader-kill', '--rate', '1000000', '--duration', '100']],
   [['--scenario', 'leader-kill', '--dir', '/nowhere/at/all']],
-  [['--scenario', 'leader-kill', '--bootstrap-server', 'localhost:1']],
+  [['--scenario', 'leader-kill', '--bootstrap-server', gone]],
   [['--scenario', 'leader-kill', '--kill-command', 'true {}']],
   [['--scenario', 'leader-kill', '--hooks', 'x']],
-  [['--scenario', 'leader-kill', '-b', 'localhost:1', '--kill-command', 'true {}']],
-  [['--scenario', 'leader-kill', '-b', 'localhost:1', '--hooks', '/nowhere/hooks']],
+  [['--scenario', 'leader-kill', '-b', gone, '--kill-command', 'true {}']],
+  [['--scenario', 'leader-kill', '-b', gone, '--hooks', '/nowhere/hooks']],
   [['--scenario', 'leader-kill', '--dir', 'x', '--override', 'a=b']],
   [['--scenario', 'leader-kill', '--override', 'a']],
-  [['--scenario', 'leader-kill', '--dir', 'x', '--bootstrap-server', 'localhost:1']],
+  [['--scenario', 'leader-kill', '--dir', 'x', '--bootstrap-server', gone]],
   [[]],
-])('chaos run %j is wrong usage', async args => {
+])('chaos run reports wrong usage, case %#', async args => {
   expect(await run(['node', 'trimaran', 'chaos', 'run', ...args])).toBe(2)
 })

@@ -4,19 +4,13 @@ import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { apis } from '@trimaran/protocol'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startCluster } from '@trimaran/cluster'
+import { expect, test } from 'vitest'
 import { ClusterClient } from '@trimaran/client'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
+import { sharedCluster, closedPort } from './support/fixtures.ts'
 
-let cluster: Cluster
-
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3, config: { 'group.initial.rebalance.delay.ms': '0' } })
-})
-afterAll(async () => {
-  await cluster.stop()
-})
+const { cluster } = await sharedCluster(3)
 
 const trimaran = (
   args: readonly string[],
@@ -34,7 +28,10 @@ test('a closed output pipe ends a command quietly', async () => {
 test('without -b every node of the local cluster is asked, whichever of them is down', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-cli-'))
   const environment = { TRIMARAN_CLUSTER_DIR: directory }
-  const ports = [1, ...cluster.bootstrapServers.split(',').map(each => Number(each.split(':')[1]))]
+  const ports = [
+    await closedPort(),
+    ...cluster.bootstrapServers.split(',').map(each => Number(each.split(':')[1])),
+  ]
   const nodes = ports.map((port, at) => ({ id: at + 1, port }))
   const stateFile = join(directory, 'cluster.json')
   writeFileSync(stateFile, JSON.stringify({ nodes }))
@@ -333,7 +330,7 @@ test('voters of the quorum are removed and added, and a refused change says why'
 test('wrong usage and a cluster that is not there have their own exit codes and say what to do', async () => {
   expect((await trimaran(['topics', 'create'])).code).toBe(2)
   expect((await trimaran(['nonsense'])).code).toBe(2)
-  const unreachable = await trimaran(['topics', 'list', '-b', '127.0.0.1:1'])
+  const unreachable = await trimaran(['topics', 'list', '-b', `127.0.0.1:${await closedPort()}`])
   expect(unreachable.code).toBe(3)
   expect(unreachable.stderr).toContain('Is the cluster up')
   expect((await trimaran(['topics', '--help'])).code).toBe(0)

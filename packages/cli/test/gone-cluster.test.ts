@@ -1,10 +1,11 @@
 import { startCluster } from '@trimaran/cluster'
 import { expect, test } from 'vitest'
 import { startTrimaran, trimaran, type Running } from './support/local-cli.ts'
+import { closedPort } from './support/fixtures.ts'
 
 /** Longer than a person waits after Ctrl-C, and far shorter than clients wait for a cluster. */
 const endedWithinMs = 5000
-const nobody = '127.0.0.1:1'
+const nobody = `127.0.0.1:${await closedPort()}`
 
 async function endingOf({ child, ended }: Running): Promise<number> {
   const startMs = performance.now()
@@ -50,7 +51,7 @@ test.each([
     const there = ['--bootstrap-server', cluster.bootstrapServers]
     let reading: Running
     try {
-      await trimaran('topics', 'create', 'letters', ...servers)
+      await trimaran('topics', 'create', 'letters', ...there)
       await startTrimaran(['produce', 'letters', ...there], { input: 'a\n' }).ended
       reading = startTrimaran([...args, '--from-beginning', ...there])
       await expect.poll(() => reading.output(), { timeout: 10_000 }).toBe('a\n')

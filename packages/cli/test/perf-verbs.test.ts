@@ -1,22 +1,16 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { beforeAll, expect, test } from 'vitest'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { producerProperties } from '../src/commands/perf-properties.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
-const scratch = mkdtempSync(join(tmpdir(), 'trimaran-perf-verbs-'))
-let cluster: Cluster
+const scratch = scratchDirectory()
+const { cluster } = await sharedCluster(3)
 
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({ name: 'loaded', partitions: 3 })
-})
-afterAll(async () => {
-  await cluster.stop()
-  rmSync(scratch, { recursive: true, force: true })
 })
 
 function trimaran(

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import {
   currentMoves,
@@ -12,17 +10,10 @@ import {
   propose,
   readPlan,
 } from '../src/admin/reassign-plan.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-reassign-'))
-let cluster: Cluster
-
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 4 })
-})
-afterAll(async () => {
-  rmSync(directory, { recursive: true })
-  await cluster.stop()
-})
+const directory = scratchDirectory()
+const { cluster } = await sharedCluster(4)
 
 const trimaran = (...args: readonly string[]): Promise<Outcome> =>
   startTrimaran(args, {

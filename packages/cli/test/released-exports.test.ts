@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
+import { released } from './support/released.ts'
 import * as main from 'trimaran'
 import * as chaos from 'trimaran/chaos'
 import * as client from 'trimaran/client'
 import * as history from 'trimaran/history'
 import * as perf from 'trimaran/perf'
-import { released } from './support/released.ts'
 
 /** Release 0.1.0 exported these types. The compiler fails if one is gone. */
 export type Released = readonly [

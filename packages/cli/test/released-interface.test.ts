@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { loadConfig } from '@trimaran/server/config/config'
+import { loadConfig } from '@trimaran/server/config/server-config'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { buildProgram } from '../src/program.ts'
 import { trimaran } from './support/local-cli.ts'
@@ -45,8 +45,18 @@ test.each(Object.entries(released.verbs))('%s takes its flags and has a help', (
 })
 
 test('a node knows every key of 0.1.0', () => {
+  // An empty value stands for the default, except with these keys.
+  const values: Record<string, string> = {
+    port: '9092',
+    'advertised.port': '9092',
+    'log.dir': 'data',
+    'log.dirs': 'data',
+    'log.level': 'info',
+    'process.roles': 'broker,controller',
+    'test.faults': 'false',
+  }
   const isUnknown = (key: string): boolean =>
-    loadConfig({ overrides: { [key]: '' } }).notices.some(({ phrase }) =>
+    loadConfig({ overrides: { [key]: values[key] ?? '' } }).notices.some(({ phrase }) =>
       phrase.includes('unknown'),
     )
   expect([...released.nodeKeys.split(' '), 'no.such.key'].filter(isUnknown)).toEqual([
@@ -62,7 +72,7 @@ describe('a running node', () => {
     fetch(`http://127.0.0.1:${port + 2000}${path}`, { method })
   beforeAll(async () => {
     const up = await run(`cluster up -d -n 1 -p ${port} -o test.faults=true --dir ${directory}`)
-    expect(up.code, up.stderr).toBe(0)
+    if (up.code !== 0) throw new Error(up.stderr)
   })
   afterAll(async () => {
     await run(`cluster down --dir ${directory}`)

@@ -1,28 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { ClusterClient, commitOffsets, fetchCommitted } from '@trimaran/client'
+import { beforeAll, expect, test } from 'vitest'
+import { commitOffsets, fetchCommitted } from '@trimaran/client'
 import { fill, kafkaScript } from './support/kafka-script.ts'
 import type { Outcome } from './support/local-cli.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 /** These tests expect what the tools of Kafka 4.3.1 print about the same cluster. */
 
-let cluster: Cluster
-let client: ClusterClient
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-scripts-'))
+const { cluster, client } = await sharedCluster(3)
+const directory = scratchDirectory()
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3 })
-  client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   for (const name of ['orders', 'app-counts-changelog', 'app-output'])
     await cluster.createTopic({ name, partitions: 2, replicationFactor: 2 })
   await fill(client, 'orders', 0, 100)
-})
-afterAll(async () => {
-  await client.close()
-  await cluster.stop()
-  rmSync(directory, { recursive: true, force: true })
 })
 
 /** `line` begins with the name of the script. */
@@ -109,7 +100,10 @@ test('controllers answer where no broker is asked', async () => {
   expect(await ask('kafka-reassign-partitions.sh', '--list')).toContain('No partition reassign')
   const topics = ['--describe', '--entity-type', 'topics', '--bootstrap-controller', place]
   const { code, stderr } = await kafkaScript('kafka-configs.sh', topics)
-  expect([code, stderr]).toEqual([1, expect.stringContaining('Controllers do not tell of topics')])
+  expect([code, stderr]).toEqual([
+    1,
+    expect.stringContaining('Controllers do not describe topics. Ask a broker'),
+  ])
 })
 
 test('features have their levels, and keep them', async () => {

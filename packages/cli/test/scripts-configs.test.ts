@@ -1,31 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { ClusterClient } from '@trimaran/client'
-import { fill, kafkaScript } from './support/kafka-script.ts'
+import { beforeAll, expect, test } from 'vitest'
+import { fill } from './support/kafka-script.ts'
 import type { Outcome } from './support/local-cli.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 /** These tests expect what the tools of Kafka 4.3.1 print about the same cluster. */
 
-let cluster: Cluster
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-scripts-'))
+const { cluster, client, script } = await sharedCluster(1)
+const directory = scratchDirectory()
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1 })
   for (const name of ['orders', 'payments'])
     await cluster.createTopic({ name, partitions: 3, replicationFactor: 1 })
-  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   await fill(client, 'orders', 0, 100)
-  await client.close()
-})
-afterAll(async () => {
-  await cluster.stop()
-  rmSync(directory, { recursive: true, force: true })
 })
 
-const script = (name: string, line: string): Promise<Outcome> =>
-  kafkaScript(name, ['--bootstrap-server', cluster.bootstrapServers, ...line.split(' ')])
 const configs = (line: string): Promise<Outcome> => script('kafka-configs.sh', line)
 
 test('settings of a topic are set, shown with their synonyms, and deleted', async () => {

@@ -3,18 +3,14 @@ import { writeFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { javaDecimal } from '../src/java-decimal.ts'
 import { deserializerOf } from '../src/scripts/data/deserializers.ts'
 import { lineReader } from '../src/scripts/data/line-reader.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
+import { sharedCluster } from './support/fixtures.ts'
 
-let cluster: Cluster
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1, config: { 'group.initial.rebalance.delay.ms': '0' } })
-})
-afterAll(async () => cluster?.stop())
+const { cluster } = await sharedCluster(1)
 
 const script = (name: string, args: readonly string[], input?: string): Promise<Outcome> =>
   startTrimaran(['script', name, '--bootstrap-server', cluster.bootstrapServers, ...args], {

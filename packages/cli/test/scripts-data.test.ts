@@ -8,18 +8,15 @@ import {
   groupMetadataValue,
   offsetCommitValue,
 } from '@trimaran/protocol'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { startCluster } from '@trimaran/cluster'
+import { describe, expect, test } from 'vitest'
 import type { ConsumedRecord } from '@trimaran/client'
 import { dateText } from '../src/scripts/data/consumer-perf-test.ts'
 import { formatterFor } from '../src/scripts/data/formatters.ts'
 import { startTrimaran, type Outcome, type Running } from './support/local-cli.ts'
+import { sharedCluster } from './support/fixtures.ts'
 
-let cluster: Cluster
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1, config: { 'group.initial.rebalance.delay.ms': '0' } })
-})
-afterAll(async () => cluster?.stop())
+const { cluster } = await sharedCluster(1)
 
 const start = (name: string, args: readonly string[], input?: string): Running =>
   startTrimaran(['script', name, '--bootstrap-server', cluster.bootstrapServers, ...args], {

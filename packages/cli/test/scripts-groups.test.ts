@@ -1,29 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { ClusterClient, commitOffsets, fetchCommitted, GroupMember } from '@trimaran/client'
+import { beforeAll, beforeEach, expect, test } from 'vitest'
+import { commitOffsets, fetchCommitted, GroupMember } from '@trimaran/client'
 import { durationMs, momentMs } from '../src/scripts/admin/moments.ts'
 import { fill, kafkaScript } from './support/kafka-script.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 /** These tests expect what the tools of Kafka 4.3.1 print about the same cluster. */
 
-let cluster: Cluster
-let client: ClusterClient
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-scripts-'))
+const { cluster, client } = await sharedCluster(1)
+const directory = scratchDirectory()
 
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1, config: { 'group.initial.rebalance.delay.ms': '0' } })
-  client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
   for (const name of ['orders', 'payments'])
     await cluster.createTopic({ name, partitions: 2, replicationFactor: 1 })
   await fill(client, 'orders', 0, 100)
-})
-afterAll(async () => {
-  await client.close()
-  await cluster.stop()
-  rmSync(directory, { recursive: true, force: true })
 })
 
 /** Returns what kafka-consumer-groups.sh prints. The call must succeed. */

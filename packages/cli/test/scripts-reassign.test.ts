@@ -1,26 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { kafkaScript } from './support/kafka-script.ts'
+import { beforeAll, expect, test } from 'vitest'
 import type { Outcome } from './support/local-cli.ts'
+import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 /** These tests expect what kafka-reassign-partitions of Kafka 4.3.1 prints about the same cluster. */
 
-let cluster: Cluster
-const directory = mkdtempSync(join(tmpdir(), 'trimaran-scripts-'))
+const { cluster, script: run } = await sharedCluster(3)
+const directory = scratchDirectory()
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3 })
   await run('kafka-topics.sh', '--create --topic orders --replica-assignment 1:2,2:3')
 })
-afterAll(async () => {
-  await cluster.stop()
-  rmSync(directory, { recursive: true, force: true })
-})
 
-const run = (name: string, line: string): Promise<Outcome> =>
-  kafkaScript(name, ['--bootstrap-server', cluster.bootstrapServers, ...line.split(' ')])
 const reassign = (line: string): Promise<Outcome> => run('kafka-reassign-partitions.sh', line)
 
 function file(content: object): string {

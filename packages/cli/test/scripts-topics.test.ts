@@ -1,23 +1,14 @@
-import { createServer } from 'node:net'
-import { startCluster, type Cluster } from '@trimaran/cluster'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { startCluster } from '@trimaran/cluster'
+import { expect, test } from 'vitest'
 import { kafkaScript } from './support/kafka-script.ts'
 import type { Outcome } from './support/local-cli.ts'
+import { sharedCluster, closedPort } from './support/fixtures.ts'
 
 /** These tests expect what the tools of Kafka 4.3.1 print about the same cluster. */
 
-let cluster: Cluster
-beforeAll(async () => {
-  cluster = await startCluster({ nodes: 3 })
-})
-afterAll(async () => cluster.stop())
+const { cluster, script } = await sharedCluster(3)
 
-const topics = (line: string): Promise<Outcome> =>
-  kafkaScript('kafka-topics.sh', [
-    '--bootstrap-server',
-    cluster.bootstrapServers,
-    ...line.split(' '),
-  ])
+const topics = (line: string): Promise<Outcome> => script('kafka-topics.sh', line)
 
 test('a topic is created, described, changed and deleted', async () => {
   const configs = '--config retention.ms=1000 --config cleanup.policy=compact,delete'
@@ -113,10 +104,7 @@ test('every broker says which requests it serves', async () => {
 })
 
 test('a broker that is not up fails a health check at once, and is waited for by others', async () => {
-  const place = createServer().listen(0, '127.0.0.1')
-  await new Promise(settle => place.once('listening', settle))
-  const { port } = place.address() as { readonly port: number }
-  await new Promise(settle => place.close(settle))
+  const port = await closedPort()
   const args = ['--bootstrap-server', `127.0.0.1:${port}`]
   const check = await kafkaScript('kafka-broker-api-versions.sh', args)
   expect(check).toMatchObject({ code: 1, stdout: '' })

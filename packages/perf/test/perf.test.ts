@@ -25,6 +25,13 @@ const topic = async (name: string, partitions = 3): Promise<string> => {
   return name
 }
 
+const into = (name: string, recordSizeBytes = 100) => ({
+  bootstrapServers,
+  topic: name,
+  recordSizeBytes,
+})
+const outOf = (name: string) => ({ bootstrapServers, topics: [name] })
+
 /** The number of records in the logs: the end offsets of all partitions, added up. */
 async function stored(name: string): Promise<number> {
   const client = new ClusterClient({ bootstrapServers })
@@ -43,9 +50,7 @@ test('so many records are produced as were asked for, by several producers and t
   const name = await topic('counted')
   const seen: Progress[] = []
   const report = await runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 100,
+    ...into(name),
     numRecords: 20_003,
     producers: 3,
     workers: 2,
@@ -56,12 +61,7 @@ test('so many records are produced as were asked for, by several producers and t
   expect(report.latency.p50Ms).toBeLessThanOrEqual(report.latency.p99Ms)
   expect(report.cpuMs).toBeGreaterThan(0)
   expect(await stored(name)).toBe(20_003)
-  const read = await runConsume({
-    bootstrapServers,
-    topics: [name],
-    fromBeginning: true,
-    untilEnd: true,
-  })
+  const read = await runConsume({ ...outOf(name), fromBeginning: true, untilEnd: true })
   expect(read.records).toBe(20_003)
   expect(read.firstRecordMs).toBeGreaterThanOrEqual(0)
   expect(read.groupFormedMs).toBeNull()
@@ -71,18 +71,10 @@ test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)(
   'batches with %s can be read',
   async codec => {
     const name = await topic(`packed-${codec}`)
-    const report = await runProduce({
-      bootstrapServers,
-      topic: name,
-      recordSizeBytes: 200,
-      numRecords: 2000,
-      compression: codec,
-    })
+    const report = await runProduce({ ...into(name, 200), numRecords: 2000, compression: codec })
     expect(report.records).toBe(2000)
     const read = await runEndToEnd({
-      bootstrapServers,
-      topic: name,
-      recordSizeBytes: 64,
+      ...into(name, 64),
       numRecords: 50,
       throughput: 500,
       compression: codec,
@@ -99,13 +91,7 @@ test.each([
   { maxInFlight: 1 },
 ])('produces with %o', async options => {
   const name = await topic(`with-${JSON.stringify(options).replaceAll(/[^a-zA-Z0-9]/g, '')}`)
-  const report = await runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 500,
-    numRecords: 3000,
-    ...options,
-  })
+  const report = await runProduce({ ...into(name, 500), numRecords: 3000, ...options })
   expect(report.records).toBe(3000)
   await expect.poll(() => stored(name)).toBe(3000)
 })
@@ -126,9 +112,7 @@ test('lines of a file are taken in turn', async () => {
 test('a schedule sends at its rate, and latency counts from when a record was due', async () => {
   const name = await topic('rated')
   const report = await runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 100,
+    ...into(name),
     throughput: 2000,
     durationMs: 1500,
     warmUpMs: 300,
@@ -152,14 +136,7 @@ function whenRunning(): { onProgress: (progress: Progress) => void; running: Pro
 test('a stall adds to the latency of every record that was due during it', async () => {
   const name = await topic('stalled', 1)
   const { onProgress, running } = whenRunning()
-  const load = runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 100,
-    throughput: 500,
-    durationMs: 3500,
-    onProgress,
-  })
+  const load = runProduce({ ...into(name), throughput: 500, durationMs: 3500, onProgress })
   await running
   const leader = cluster.leaderOf(name, 0) as number
   await cluster.kill(leader)
@@ -176,9 +153,7 @@ test('leaders that die in mid-load cost retries, and no record is stored twice',
   const name = await topic('moved', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 200,
+    ...into(name, 200),
     durationMs: 6000,
     onProgress,
     producers: 2,
@@ -204,9 +179,7 @@ test('leadership that moves in mid-load costs retries, and no record is stored t
   const name = await topic('handed', 6)
   const { onProgress, running } = whenRunning()
   const load = runProduce({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 200,
+    ...into(name, 200),
     durationMs: 4000,
     onProgress,
     batchBytes: 4096,
@@ -221,8 +194,8 @@ test('leadership that moves in mid-load costs retries, and no record is stored t
 
 test('a group of three forms and reads everything once', async () => {
   const name = await topic('shared', 7)
-  await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 10_000 })
-  const options = { bootstrapServers, topics: [name], group: 'three', members: 3 }
+  await runProduce({ ...into(name), numRecords: 10_000 })
+  const options = { ...outOf(name), group: 'three', members: 3 }
   const report = await runConsume({
     ...options,
     workers: 2,
@@ -238,10 +211,9 @@ test('a group of three forms and reads everything once', async () => {
 
 test('a consumer stops after so many records', async () => {
   const name = await topic('many')
-  await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 5000 })
+  await runProduce({ ...into(name), numRecords: 5000 })
   const report = await runConsume({
-    bootstrapServers,
-    topics: [name],
+    ...outOf(name),
     fromBeginning: true,
     numRecords: 1000,
     partitionMaxBytes: 1024,
@@ -253,14 +225,8 @@ test('a consumer stops after so many records', async () => {
 test('an end-to-end load reports both latencies', async () => {
   const name = await topic('round')
   // The measurement does not count records of other producers.
-  await runProduce({ bootstrapServers, topic: name, recordSizeBytes: 100, numRecords: 100 })
-  const report = await runEndToEnd({
-    bootstrapServers,
-    topic: name,
-    recordSizeBytes: 100,
-    throughput: 200,
-    numRecords: 200,
-  })
+  await runProduce({ ...into(name), numRecords: 100 })
+  const report = await runEndToEnd({ ...into(name), throughput: 200, numRecords: 200 })
   expect(report.acknowledged.count).toBe(200)
   expect(report.endToEnd.count).toBe(200)
   expect(report.endToEnd.averageMs).toBeGreaterThan(0)
@@ -271,34 +237,12 @@ test('an aborted load ends at once, tells what it has done, and leaves nothing b
   const name = await topic('aborted')
   const before = process.getActiveResourcesInfo().filter(each => each === 'MessagePort').length
   const loads = [
+    (signal: AbortSignal) => runProduce({ ...into(name), durationMs: 60_000, signal }),
+    (signal: AbortSignal) => runConsume({ ...outOf(name), durationMs: 60_000, signal }),
     (signal: AbortSignal) =>
-      runProduce({
-        bootstrapServers,
-        topic: name,
-        recordSizeBytes: 100,
-        durationMs: 60_000,
-        signal,
-      }),
+      runConsume({ ...outOf(name), group: 'gone', members: 2, durationMs: 60_000, signal }),
     (signal: AbortSignal) =>
-      runConsume({ bootstrapServers, topics: [name], durationMs: 60_000, signal }),
-    (signal: AbortSignal) =>
-      runConsume({
-        bootstrapServers,
-        topics: [name],
-        group: 'gone',
-        members: 2,
-        durationMs: 60_000,
-        signal,
-      }),
-    (signal: AbortSignal) =>
-      runEndToEnd({
-        bootstrapServers,
-        topic: name,
-        recordSizeBytes: 100,
-        durationMs: 60_000,
-        throughput: 100,
-        signal,
-      }),
+      runEndToEnd({ ...into(name), durationMs: 60_000, throughput: 100, signal }),
   ]
   for (const load of loads) {
     const startMs = performance.now()
@@ -320,7 +264,10 @@ test('a load fails for a missing topic, a missing partition and an unreachable c
   await expect(runProduce({ ...options, topic: 'small', partitions: [5] })).rejects.toThrow(
     /no partition 5; it has 2/,
   )
-  await expect(runProduce({ ...options, bootstrapServers: '127.0.0.1:1' })).rejects.toMatchObject({
+  const stopped = await startCluster({ nodes: 1 })
+  const gone = stopped.bootstrapServers
+  await stopped.stop()
+  await expect(runProduce({ ...options, bootstrapServers: gone })).rejects.toMatchObject({
     name: 'CliError',
     exitCode: 3,
   })

@@ -16,7 +16,7 @@ export function anyStruct(prng: Prng, fields: Struct, version: number): Record<s
 }
 
 /** What decoding yields for a field that is not on the wire. */
-export function fallbackOf(field: Field): unknown {
+function fallbackOf(field: Field): unknown {
   const { wire, facts } = field
   if (facts.fallback !== undefined) return facts.fallback
   if (typeof wire === 'string') throw new Error(`${wire} without a fallback`)

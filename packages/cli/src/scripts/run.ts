@@ -6,7 +6,7 @@ import { messageOf, printStack } from '../output.ts'
 /** Kafka's tools end with 1 whatever went wrong. */
 const failed = 1
 /** The release whose options and output the scripts follow. */
-export const kafkaRelease = '4.3.1'
+const kafkaRelease = '4.3.1'
 
 /** Carries out one of Kafka's scripts; the result is the exit code. */
 export async function runScript(called: string, args: readonly string[]): Promise<number> {

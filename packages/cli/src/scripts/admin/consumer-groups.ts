@@ -126,7 +126,7 @@ async function carryOut(
 /** Lookaround and backreferences, which JavaScript has and RE2 does not. */
 const beyondRe2 = /\(\?<?[=!]|\\[1-9]/
 
-export function regexVerdict(text: string): string {
+function regexVerdict(text: string): string {
   const title = `The regular expression \`${text}\` is`
   if (beyondRe2.test(text)) return `${title} invalid: invalid or unsupported Perl syntax.`
   try {

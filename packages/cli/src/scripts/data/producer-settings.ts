@@ -5,13 +5,13 @@ import { wholeSetting } from './settings.ts'
 
 const acksByName = { all: -1, '-1': -1, '1': 1, '0': 0 } as const
 
-export function acksOf(text: string): -1 | 0 | 1 {
+function acksOf(text: string): -1 | 0 | 1 {
   const name = text.trim().toLowerCase()
   if (Object.hasOwn(acksByName, name)) return acksByName[name as keyof typeof acksByName]
   throw new UsageError(`acks is all, -1, 0 or 1, and not "${text}".`)
 }
 
-export function compressionOf(text: string): Compression {
+function compressionOf(text: string): Compression {
   const found = compressions.find(name => name === text.trim().toLowerCase())
   if (found !== undefined) return found
   throw new UsageError(`Unknown compression name: ${text}; there are ${compressions.join(', ')}.`)
