@@ -3,6 +3,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
+import { productVersion } from '@trimaran/common/tool'
 import { connect, withConnection, untilGiven, type Address } from './client.ts'
 import type { Processes } from './processes.ts'
 
@@ -82,7 +83,7 @@ async function quorumLeaderIfHealthy(
 export async function factsOf(addresses: readonly Address[]): Promise<ClusterFacts> {
   return withConnection(addresses, async connection => {
     const { brokers, clusterId } = await connection.request(apis.metadata, { topics: [] })
-    const software = { clientSoftwareName: 'trimaran-bench', clientSoftwareVersion: '0.1.0' }
+    const software = { clientSoftwareName: 'trimaran-bench', clientSoftwareVersion: productVersion }
     const { finalizedFeatures } = await connection.request(apis.apiVersions, software)
     const level = finalizedFeatures.find(({ name }) => name === 'metadata.version')
     return {

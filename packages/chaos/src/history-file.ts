@@ -1,8 +1,13 @@
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
-import { CliError, exitCodes } from '@trimaran/client/output'
-import { History, HistoryFormatError, HistoryReader } from './history/index.ts'
-import type { Poll, Send } from './history/index.ts'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import {
+  History,
+  HistoryFormatError,
+  HistoryReader,
+  type Poll,
+  type Send,
+} from './history/index.ts'
 
 /** Lines are buffered up to this size, so that not every one costs a system call. */
 const bufferBytesMax = 64 * 1024
@@ -21,10 +26,7 @@ export class HistoryFile {
     try {
       this.#file = openSync(path, 'w')
     } catch (error) {
-      throw new CliError(
-        `The history cannot be written: ${(error as Error).message}`,
-        exitCodes.usage,
-      )
+      throw new UsageError(`The history cannot be written: ${(error as Error).message}`)
     }
   }
 
@@ -122,19 +124,22 @@ export async function readHistory(path: string): Promise<History> {
   let broken: string | null = null
   try {
     for await (const line of createInterface({ input: createReadStream(path) })) {
-      if (broken !== null) throw new CliError(broken, exitCodes.usage)
+      if (broken !== null) throw new UsageError(broken)
       number++
       try {
         reader.take(line)
       } catch (error) {
         if (!(error instanceof HistoryFormatError)) throw error
         broken = `${path}:${number}: ${error.message}. docs/history-format.md has the format.`
-        if (line.endsWith('}')) throw new CliError(broken, exitCodes.usage)
+        if (line.endsWith('}')) throw new UsageError(broken)
       }
     }
   } catch (error) {
     if (error instanceof CliError) throw error
-    throw new CliError(`The history cannot be read: ${(error as Error).message}`, exitCodes.usage)
+    throw new UsageError(`The history cannot be read: ${(error as Error).message}`)
   }
   return history
 }
+
+/** Formats a time of the history for a column of text. */
+export const clock = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)

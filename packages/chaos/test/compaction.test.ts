@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest'
 import { findAnomalies } from '../src/history/checks.ts'
-import { History } from '../src/history/history.ts'
-import type { Poll, Send } from '../src/history/history.ts'
+import { History, type Poll, type Send } from '../src/history/history.ts'
 import { HistoryFormatError } from '../src/history/json-lines.ts'
 import { judge } from '../src/history/verdict.ts'
-import { verdictLines } from '../src/report.ts'
 import { historyOf } from './history-lines.ts'
 
 const partition = 'prices/0'
@@ -189,12 +187,8 @@ test('the verdict counts lost keys as lost, and says how much was checked and cl
     lost: 1,
     compaction: { topics: 1, keys: 2, cleaned: 1 },
   })
-  expect(verdictLines(verdict, 'x', options).join('\n')).toContain(
-    '1 topic, 2 keys checked; 1 superseded record cleaned away',
-  )
   const idle = judge(new Story().send('a', 1, 0).end([0, 1]).history, options)
   expect(idle).toMatchObject({ kept: true, compaction: { topics: 1, keys: 1, cleaned: 0 } })
-  expect(verdictLines(idle, 'x', options).join('\n')).toContain('no segment was cleaned')
 })
 
 test('a line of the history says what is compacted, and sends have keys', () => {

@@ -35,3 +35,21 @@ export const poll = (time: number, ...records: [number, number][]): object => ({
   partition,
   records,
 })
+
+export const readToEnd = { f: 'read-to-end', partition }
+export const kill = (node: number, time: number): object => ({
+  f: 'fault',
+  time,
+  what: 'kill',
+  node,
+  harms: true,
+})
+
+/** The example in the description of the format. */
+export const lossy = [
+  send(1, [1, 2], 10.5),
+  kill(2, 12),
+  ok(1, 0, 14.1),
+  poll(16, [0, 1]),
+  readToEnd,
+]

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterEach, expect, test } from 'vitest'
 import { run } from '../src/program.ts'
 import { scratchDirectory, closedPort } from './support/fixtures.ts'
+import { kill, lossy, ok, poll, readToEnd, send } from '../../chaos/test/history-lines.ts'
 
 const scratch = scratchDirectory()
 afterEach(() => {
@@ -10,22 +11,6 @@ afterEach(() => {
 })
 
 const gone = `127.0.0.1:${await closedPort()}`
-const at = { process: 'producer', partition: 'orders/0' }
-const sent = [
-  { f: 'send', type: 'invoke', op: 1, time: 10, values: [1, 2], acks: -1, idempotent: true, ...at },
-  { f: 'fault', time: 12, what: 'kill', node: 1, harms: true },
-  { f: 'send', type: 'ok', op: 1, time: 14, offset: 0 },
-]
-const poll = (...records: [offset: number, value: number][]): object => ({
-  f: 'poll',
-  time: 16,
-  invoked: 16,
-  records,
-  process: 'reader',
-  partition: 'orders/0',
-})
-const readToEnd = { f: 'read-to-end', partition: 'orders/0' }
-const lossy = [...sent, poll([0, 1]), readToEnd]
 
 test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for a file that is not a history', async () => {
   const outcome = async (name: string, lines: readonly unknown[]): Promise<number> => {
@@ -35,7 +20,15 @@ test('chaos check ends with 1 for a loss, with 0 without it, and with 2 for a fi
     return run(['node', 'trimaran', 'chaos', 'check', path, '--json'])
   }
   expect(await outcome('lossy.jsonl', lossy)).toBe(1)
-  expect(await outcome('fine.jsonl', [...sent, poll([0, 1], [1, 2]), readToEnd])).toBe(0)
+  expect(
+    await outcome('fine.jsonl', [
+      send(1, [1, 2], 10),
+      kill(1, 12),
+      ok(1, 0, 14),
+      poll(16, [0, 1], [1, 2]),
+      readToEnd,
+    ]),
+  ).toBe(0)
   expect(await outcome('wrong.jsonl', [{ f: 'jump' }, readToEnd])).toBe(2)
   expect(await outcome('wrong-at-last.jsonl', [...lossy, { f: 'jump' }])).toBe(2)
 })

@@ -5,7 +5,7 @@ import { shellWord } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { ClusterClient } from '@trimaran/client'
 import { signal } from '@trimaran/cluster/processes/processes'
-import { CliError, exitCodes } from '@trimaran/client/output'
+import { CliError, UsageError } from '@trimaran/common/tool'
 import { untilHealed } from '@trimaran/cluster/processes/wait-until'
 import { faults, isFault, remedyOf, type Action, type Fault } from '../faults.ts'
 import type { Leaders, Target } from './target.ts'
@@ -54,10 +54,7 @@ export class HookTarget implements Target {
   static async open(hooks: Hooks, topics: readonly string[]): Promise<HookTarget> {
     for (const command of Object.values(hooks.commands)) {
       if (command.includes('{}')) continue
-      throw new CliError(
-        `"${command}" has no {} for the id of the node that it is about.`,
-        exitCodes.usage,
-      )
+      throw new UsageError(`"${command}" has no {} for the id of the node that it is about.`)
     }
     const client = new ClusterClient({
       bootstrapServers: hooks.bootstrapServers,
@@ -134,14 +131,13 @@ export class HookTarget implements Target {
  * `FILE <fault or remedy> <node>` carries one out.
  */
 export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
-  if (!existsSync(file)) throw new CliError(`There is no file ${file}.`, exitCodes.usage)
+  if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
   const command = shellWord(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
   const strange = words.filter(word => !isFault(word))
   if (strange.length > 0 || words.length === 0) {
-    throw new CliError(
+    throw new UsageError(
       `"${file} can" said "${words.join(' ')}"; it prints some of: ${faults.join(' ')}.`,
-      exitCodes.usage,
     )
   }
   const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])

@@ -1,7 +1,7 @@
 import { readHistory } from '@trimaran/chaos/history-file'
 import { judge } from '@trimaran/chaos/history'
-import { verdictLines } from '@trimaran/chaos/report'
 import { exitCodes } from '@trimaran/common/tool'
+import { verdictLines } from './chaos-report.ts'
 import { printJson, printLine } from '../output.ts'
 
 /** Judges a history of `chaos run`, or of any other client. */

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { textOfFile } from '@trimaran/server/text-file'
-import { CliError } from '@trimaran/client/output'
+import { CliError } from '@trimaran/common/tool'
 import { settingsOf } from './settings.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 

@@ -1,4 +1,4 @@
-import { CliError } from '@trimaran/client/output'
+import { CliError } from '@trimaran/common/tool'
 import type { LocalNode } from './state.ts'
 
 const { request } = process.getBuiltinModule('node:http')

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
-import { CliError } from '@trimaran/client/output'
+import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { signal } from './processes.ts'
 import { bootstrapServersOf, readPid, type LocalCluster } from './state.ts'

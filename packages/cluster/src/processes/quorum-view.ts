@@ -1,5 +1,5 @@
 import type { NodeStatus } from '@trimaran/server'
-import { count } from '@trimaran/client/output'
+import { count } from '@trimaran/common/tool'
 
 export interface QuorumView {
   /** −1 if no leader answers. */

@@ -1,5 +1,4 @@
-import { CliError, exitCodes } from '@trimaran/client/output'
-import { parseOverrides } from './overrides.ts'
+import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import type { LocalCluster, LocalNode } from './state.ts'
 
 /** Keys of `server.properties` that somebody gave on the command line, with their values. */
@@ -34,9 +33,8 @@ function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
   )
   if (known.includes(key)) return
   const there = known.length === 0 ? 'none' : [...new Set(known)].join(', ')
-  throw new CliError(
+  throw new UsageError(
     `--override wants key=value, not "${key}". A key alone takes a setting of the cluster back to its default, and the cluster has ${there}.`,
-    exitCodes.usage,
   )
 }
 

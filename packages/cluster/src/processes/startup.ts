@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { randomUuid } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
-import { CliError } from '@trimaran/client/output'
+import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { writeNodeConfig } from './node-config.ts'
 import { lastLogLines } from './node-log.ts'

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { CliError, exitCodes } from '@trimaran/client/output'
+import { UsageError } from '@trimaran/common/tool'
 
 /** `cluster up` saves this state, so that every other `cluster` command finds the nodes again. */
 export interface LocalCluster {
@@ -45,9 +45,8 @@ export function readState(directory: string): LocalCluster | null {
 export function requireState(directory: string): LocalCluster {
   const state = readState(directory)
   if (state === null) {
-    throw new CliError(
+    throw new UsageError(
       `There is no cluster in ${resolve(directory)}. Start one with: trimaran cluster up --dir ${directory}`,
-      exitCodes.usage,
     )
   }
   return state
@@ -64,7 +63,7 @@ export function requireNode(state: LocalCluster, id: number): LocalNode {
   const node = state.nodes.find(candidate => candidate.id === id)
   if (node === undefined) {
     const ids = state.nodes.map(candidate => candidate.id).join(', ')
-    throw new CliError(`There is no node ${id}; the cluster has nodes ${ids}.`, exitCodes.usage)
+    throw new UsageError(`There is no node ${id}; the cluster has nodes ${ids}.`)
   }
   return node
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { CliError } from '@trimaran/client/output'
+import { CliError } from '@trimaran/common/tool'
 
 type NotYet = false | null | undefined
 

@@ -1,8 +1,6 @@
 import { deserialize, serialize } from 'node:v8'
-import { ClusterError } from '@trimaran/common'
-import type { ClusterErrorCode } from '@trimaran/common'
-import { CliError } from '@trimaran/client/output'
-import type { ExitCode } from '@trimaran/client/output'
+import { ClusterError, type ClusterErrorCode } from '@trimaran/common'
+import { CliError, type ExitCode } from '@trimaran/common/tool'
 
 /** A test sends this to the process that has the clusters. */
 export interface Question {

@@ -8,11 +8,11 @@ import {
   latest,
   listOffsets,
   PartitionReader,
+  type ConsumedRecord,
+  type Position,
 } from '@trimaran/client'
-import type { ConsumedRecord, Position } from '@trimaran/client'
-import { CliError } from '@trimaran/client/output'
-import { inOrder } from './record.ts'
-import type { EncodedSeed, RawRecord } from './record.ts'
+import { CliError } from '@trimaran/common/tool'
+import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 
 /** Pause between two looks for new records. */
 const lookAgainMs = 5

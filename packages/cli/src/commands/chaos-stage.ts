@@ -4,18 +4,18 @@ import { join } from 'node:path'
 import { withClient } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { stopNodes } from '@trimaran/cluster/processes/processes'
-import { parseOverrides } from '@trimaran/cluster/processes/overrides'
 import { requireState } from '@trimaran/cluster/processes/state'
-import { CliError, count, dim, exitCodes } from '@trimaran/client/output'
+import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
-import { isFault, meansOf } from './faults.ts'
-import { cleaningSettings } from './load/topics.ts'
-import { LinkNetwork } from './network/link-network.ts'
-import type { Scenario } from './scenarios/scenario.ts'
-import { HookTarget, commandsOfFile, type Hooks } from './targets/hook-target.ts'
-import { LocalTarget } from './targets/local-target.ts'
-import type { Target } from './targets/target.ts'
+import { isFault, meansOf } from '@trimaran/chaos/faults'
+import { cleaningSettings } from '@trimaran/chaos/load/topics'
+import { LinkNetwork } from '@trimaran/chaos/network/link-network'
+import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
+import { HookTarget, commandsOfFile, type Hooks } from '@trimaran/chaos/targets/hook-target'
+import { LocalTarget } from '@trimaran/chaos/targets/local-target'
+import type { Target } from '@trimaran/chaos/targets/target'
+import { dim } from '../output.ts'
 
 export interface StageOptions {
   readonly nodes: number
@@ -37,7 +37,6 @@ export interface Stage {
 }
 
 type Say = (line: string) => void
-const usage = (text: string): CliError => new CliError(text, exitCodes.usage)
 
 export function stageOf(
   options: StageOptions,
@@ -46,15 +45,17 @@ export function stageOf(
 ): Promise<Stage> | Stage {
   const { dir, bootstrapServer, hooks, killCommand, healCommand, override } = options
   if (bootstrapServer === undefined && (hooks ?? killCommand ?? healCommand) !== undefined) {
-    throw usage(
+    throw new UsageError(
       '--hooks, --kill-command and --heal-command are for the cluster of a --bootstrap-server.',
     )
   }
   if (dir !== undefined && bootstrapServer !== undefined) {
-    throw usage('--dir and --bootstrap-server are two clusters; give one.')
+    throw new UsageError('--dir and --bootstrap-server are two clusters; give one.')
   }
   if (override.length > 0 && (dir ?? bootstrapServer) !== undefined) {
-    throw usage('--override is for the nodes of a temporary cluster; --dir and -b have theirs.')
+    throw new UsageError(
+      '--override is for the nodes of a temporary cluster; --dir and -b have theirs.',
+    )
   }
   if (dir !== undefined) return localStage(new ProcessCluster(dir, requireState(dir)), null)
   if (bootstrapServer === undefined) return temporaryStage(options, scenario, say)
@@ -66,10 +67,10 @@ function hookStage(
   { hooks, killCommand, healCommand }: StageOptions,
 ): Stage {
   if ((killCommand === undefined) !== (healCommand === undefined)) {
-    throw usage('--kill-command and --heal-command are given together.')
+    throw new UsageError('--kill-command and --heal-command are given together.')
   }
   if (hooks === undefined && killCommand === undefined) {
-    throw usage(
+    throw new UsageError(
       'A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in "docker kill broker-{}".',
     )
   }

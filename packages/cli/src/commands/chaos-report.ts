@@ -1,15 +1,16 @@
-import { bold, count, dim, green, red, yellow } from '@trimaran/client/output'
-import { median, type FaultCost } from './history/progress.ts'
+import { count } from '@trimaran/common/tool'
+import { median, type FaultCost } from '@trimaran/chaos/history/progress'
 import {
   losses,
   reorderings,
   type Evidence,
   type Verdict,
   type VerdictOptions,
-} from './history/index.ts'
+} from '@trimaran/chaos/history'
+import { clock } from '@trimaran/chaos/history-file'
+import { bold, dim, green, red, yellow } from '../output.ts'
 
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
-export const clock = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)
 
 /** Returns the verdict as lines for a terminal: the answer first, then what it rests on. */
 export function verdictLines(

@@ -1,0 +1,76 @@
+import { expect, test } from 'vitest'
+import { judge } from '@trimaran/chaos/history'
+import { verdictLines } from '../src/commands/chaos-report.ts'
+import { historyOf, lossy, ok, poll, readToEnd, send } from '../../chaos/test/history-lines.ts'
+
+const all = { countLeaderAcks: false }
+
+test('a verdict counts what was acknowledged, and shows what was lost with the fault in between', () => {
+  const verdict = judge(historyOf(lossy), all)
+  expect(verdict).toMatchObject({
+    kept: false,
+    records: { acknowledged: 2, unknown: 0, refused: 0, read: 1 },
+    lost: 1,
+    duplicated: 0,
+    reordered: 0,
+    anomalies: { unseen: 1 },
+  })
+  expect(verdictLines(verdict, 'orders.jsonl', all).join('\n')).toMatchInlineSnapshot(`
+    "A promise was broken.
+
+      acknowledged  2 records
+      lost          1
+      duplicated    0
+      reordered     0
+      no progress   0.00 s median, 0.00 s at most, of one partition in each of 1 fault (orders/0, after kill node 2)
+      stalest read  0.00 s behind (reader, orders/0)
+      history       orders.jsonl
+
+    P1 unseen: 2 of producer in orders/0, acked at 1
+        0.011 s  producer  sends 1 to 2 (acks=all): acknowledged at offset 0 to 1 after 3.6 ms
+        0.012 s  fault  kill node 2
+        0.016 s  reader  reads 1 at 0"
+  `)
+})
+
+test('a loss with acks=1 is reported only on request', () => {
+  const history = historyOf([send(1, [1], 1, 1), ok(1, 0, 2), readToEnd])
+  const uncounted = judge(history, all)
+  expect(uncounted).toMatchObject({ kept: true, lost: 0, records: { leaderOnly: 1 } })
+  const hint = '1 record acknowledged by a leader alone not looked at; --count-acks-1 counts those'
+  expect(verdictLines(uncounted, 'x', all).join('\n')).toContain(hint)
+  const counting = { countLeaderAcks: true }
+  const counted = judge(history, counting)
+  expect(counted).toMatchObject({ kept: false, lost: 1 })
+  expect(verdictLines(counted, 'x', counting).join('\n')).not.toContain('--count-acks-1')
+})
+
+test('silences are reported by kind of fault if there are several kinds', () => {
+  const fault = (at: number, what: string): object => ({
+    f: 'fault',
+    time: at,
+    what,
+    node: 1,
+    harms: true,
+  })
+  const history = historyOf([
+    fault(0, 'kill'),
+    send(1, [1], 1),
+    ok(1, 0, 1000),
+    fault(2000, 'unplug'),
+    send(2, [2], 2001),
+    ok(2, 1, 5000),
+    poll(6000, [0, 1], [1, 2]),
+    readToEnd,
+  ])
+  const text = verdictLines(judge(history, all), 'x', all).join('\n')
+  expect(text).toMatch(/kill +1.00 s median, 1.00 s at most, in 1\n +unplug +4.00 s median/)
+})
+
+test.each([
+  [1, '1 superseded record cleaned away'],
+  [0, 'no segment was cleaned'],
+])('the report says that compaction has cleaned %i records', (cleaned, text) => {
+  const verdict = { ...judge(historyOf([]), all), compaction: { topics: 1, keys: 2, cleaned } }
+  expect(verdictLines(verdict, 'x', all).join('\n')).toContain(`1 topic, 2 keys checked; ${text}`)
+})
