@@ -1,8 +1,9 @@
-/** Our own linter: what the general ones cannot know about this repository. */
+/** Checks the rules of this repository that general linters cannot know. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { mayImport } from './layers.ts'
+import { checkComments, checkReferences, type TidyFile } from './tidy-prose.ts'
 
 const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
@@ -13,11 +14,6 @@ const topLevel = new Set(
   ),
 )
 
-export interface TidyFile {
-  readonly path: string
-  readonly text: string
-}
-
 /** The files of the repository: all that are neither installed nor made by a run. */
 export function ownFiles(root: string, hasGit = true): TidyFile[] {
   const listed = hasGit ? gitLists(root) : null
@@ -26,7 +22,7 @@ export function ownFiles(root: string, hasGit = true): TidyFile[] {
     .map(path => ({ path, text: readFileSync(join(root, path), 'latin1') }))
 }
 
-/** Null: a machine without git, or a copy without its history. */
+/** Returns null on a machine without git, or in a copy without its history. */
 function gitLists(root: string): string[] | null {
   try {
     const listed = execFileSync('git', ['ls-files', '-co', '--exclude-standard', '-z'], {
@@ -55,6 +51,9 @@ function filesBelow(root: string, directory = ''): string[] {
   })
 }
 
+/** These files have to write down what is forbidden elsewhere. */
+const spellsOutRules = (path: string): boolean => /^scripts\/(test\/)?tidy/.test(path)
+
 export function checkFile({ path, text }: TidyFile): string[] {
   const problems: string[] = []
   const top = path.split('/')[0] ?? ''
@@ -68,12 +67,12 @@ export function checkFile({ path, text }: TidyFile): string[] {
   const lines = text.split('\n').length
   if (lines > fileLinesMax && !path.includes('/generated/'))
     problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
-  const isTidy = path === 'scripts/tidy.ts' || path === 'scripts/test/tidy.test.ts'
-  if (!isTidy && /\b(FIXME|TODO|XXX|HACK)\b/.test(text))
+  if (spellsOutRules(path)) return problems
+  problems.push(...checkComments({ path, text }))
+  if (/\b(FIXME|TODO|XXX|HACK)\b/.test(text))
     problems.push(`${path}: an unfinished thought (TODO, FIXME, …)`)
-  if (!isTidy && /@ts-(ignore|nocheck)\b/.test(text))
-    problems.push(`${path}: silences the compiler`)
-  if (!isTidy && /\b(it|test|describe)\.(only|skip|todo)[.(]/.test(text))
+  if (/@ts-(ignore|nocheck)\b/.test(text)) problems.push(`${path}: silences the compiler`)
+  if (/\b(it|test|describe)\.(only|skip|todo)[.(]/.test(text))
     problems.push(`${path}: a test that does not run`)
   if (/^packages\/[a-z]+\/src\//.test(path) && /vi\.(mock|fn|spyOn)\(/.test(text))
     problems.push(`${path}: a mock`)
@@ -122,10 +121,14 @@ function checkTestdata(files: readonly TidyFile[]): string[] {
     .map(file => `${file.path}: no test uses it`)
 }
 
+const hasProse = (path: string): boolean =>
+  !/^generated\/|^pnpm-lock/.test(path) && !spellsOutRules(path)
+
 export function tidyProblems(root: string): string[] {
   const files = ownFiles(root)
   return [
     ...files.flatMap(checkFile),
+    ...checkReferences(files.map(file => (hasProse(file.path) ? file : { ...file, text: '' }))),
     ...checkPackages(root),
     ...checkHandlers(root),
     ...checkTestdata(files),

@@ -1,7 +1,12 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, layerViolations } from '../check-layers.ts'
 import { checkFile, ownFiles, tidyProblems } from '../tidy.ts'
+import { checkReferences } from '../tidy-prose.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -28,7 +33,7 @@ test('the files are the same where git is not there', () => {
   expect(pathsOf(false)).toEqual(pathsOf(true))
 })
 
-test('tidy sees what it must', () => {
+test('unfinished thoughts, skipped tests, stray files and long files are reported', () => {
   const unfinished = { path: 'packages/log/src/a.ts', text: '// TODO later' }
   expect(checkFile(unfinished)).toHaveLength(1)
   expect(
@@ -36,4 +41,54 @@ test('tidy sees what it must', () => {
   ).toHaveLength(1)
   expect(checkFile({ path: 'notes.md', text: '' })).toHaveLength(1)
   expect(checkFile({ path: 'packages/log/src/a.ts', text: 'x\n'.repeat(601) })).toHaveLength(1)
+})
+
+test.each([
+  ['// Who is in sync.', 1],
+  ['/** Whose copy is damaged. */', 1],
+  ['/**\n * Whoever waits.\n */', 1],
+  ['const a = 1 // Of the answer.', 1],
+  ['// Whom it asks.\n/* For what is no bean. */\n/** What of a delta counts. */', 3],
+  ['// Offsets rise.\n/** Whole batches are sent. */', 0],
+])('the comment %j has %i problems', (text, count) => {
+  expect(checkFile({ path: 'packages/log/src/a.ts', text })).toHaveLength(count)
+})
+
+test.each([
+  ['See gone.md §6, and [this](./architecture.md#glossary).', 'gone.md'],
+  ['`broker/src/gone.ts`', 'broker/src/gone.ts'],
+  ['`log/src/dispatch.ts`', 'log/src/dispatch.ts'],
+  ['`patch.ts`', 'patch.ts'],
+  ['`broker/src/gone-*.ts`', 'broker/src/gone-*.ts'],
+  ['`broker/src/gone/`', 'broker/src/gone/'],
+])('%s names a file that is not there', (wrong, name) => {
+  const right =
+    '`broker/src/dispatch.ts` `src/dis*.ts` `broker/src/` `api/NN-name.ts` https://example.org/a.md'
+  const files = [
+    { path: 'docs/architecture.md', text: `${right}\n${wrong}` },
+    { path: 'packages/broker/src/dispatch.ts', text: '// See docs/architecture.md.' },
+  ]
+  expect(checkReferences(files)).toEqual([
+    `docs/architecture.md:2: ${name} is not in the repository`,
+  ])
+})
+
+test.each([
+  ['import', true],
+  ['import type', false],
+])('the linter fails for a circle of `%s`: %s', (keyword, fails) => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-circle-'))
+  const write = (name: string, text: string) => writeFileSync(join(directory, name), text)
+  write('a.ts', "import { B } from './b.ts'\nexport class A extends B {}")
+  write('b.ts', `${keyword} { A } from './a.ts'\nexport class B { a?: A }`)
+  const linter = join(root, 'node_modules/.bin/oxlint')
+  const { status, stdout } = spawnSync(linter, ['--quiet', '-c', join(root, '.oxlintrc.json')], {
+    cwd: directory,
+  })
+  rmSync(directory, { recursive: true })
+  expect([status !== 0, stdout.includes('no-cycle')]).toEqual([fails, fails])
+})
+
+test('the product reports the version of its manifest', () => {
+  expect(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version).toBe(productVersion)
 })

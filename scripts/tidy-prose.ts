@@ -1,0 +1,44 @@
+/** Checks comments and documents: how comments begin, and whether the files that a text names exist. */
+import { dirname, join } from 'node:path'
+
+export interface TidyFile {
+  readonly path: string
+  readonly text: string
+}
+
+const placeOf = ({ path, text }: TidyFile, at: number): string =>
+  `${path}:${text.slice(0, at).split('\n').length}`
+
+/** A comment that begins like this has no subject, or treats a machine as a person. */
+const riddle = /(?<=^|\s)(?:\/\/|\/\*)[\s*]*(Who|Whom|Whose|Whoever|Of|For what|What of)\b/g
+
+export const checkComments = (file: TidyFile): string[] =>
+  [...file.text.matchAll(riddle)].map(
+    ({ index, 1: words }) =>
+      `${placeOf(file, index)}: a comment begins with "${words}"; name its subject`,
+  )
+
+const documentName = /(?<![\w/.:*}-])[\w./-]*\w\.md\b/g
+/** Documents name source files in backticks, and folders too if the path goes through `src` or `test`. */
+const sourceName =
+  /(?<=`)(?:\w[\w./*-]*\.(?:ts|mjs|proto)|[\w./-]*\b(?:src|test|test-cluster)\/(?:[\w-]+\/)*)(?=`)/g
+const placeholder = /NAME|NN/
+/** These pages name files of the reader's project, or of earlier commits. */
+const pagesWithOtherFiles = ['CHANGELOG.md', 'docs/testing.md', 'docs/exports.md']
+
+/** A name may leave out the beginning of its path, as `broker/src/dispatch.ts` does, and may have `*` in it. */
+export function checkReferences(files: readonly TidyFile[]): string[] {
+  const tree = files.map(({ path }) => `/${path}`).join('\n')
+  const exists = (name: string): boolean => {
+    const pattern = name.replaceAll('.', '\\.').replaceAll('*', '[^/\\n]*')
+    return new RegExp(`/${pattern}${name.endsWith('/') ? '' : '$'}`, 'm').test(tree)
+  }
+  return files.flatMap(file => {
+    const { path, text } = file
+    const namesSources = path.endsWith('.md') && !pagesWithOtherFiles.includes(path)
+    return [...text.matchAll(documentName), ...(namesSources ? text.matchAll(sourceName) : [])]
+      .filter(([name]) => !placeholder.test(name))
+      .filter(([name]) => !exists(name.startsWith('.') ? join(dirname(path), name) : name))
+      .map(({ index, 0: name }) => `${placeOf(file, index)}: ${name} is not in the repository`)
+  })
+}
