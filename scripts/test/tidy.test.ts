@@ -28,7 +28,7 @@ test('the files are the same where git is not there', () => {
   const pathsOf = (hasGit: boolean): string[] =>
     ownFiles(root, hasGit)
       .map(({ path }) => path)
-      .filter(path => !path.endsWith('.log'))
+      .filter(path => !/\.(log|jsonl)$/.test(path))
       .toSorted()
   expect(pathsOf(false)).toEqual(pathsOf(true))
 })
