@@ -31,7 +31,7 @@ const refusals: ReadonlySet<number> = new Set([
   errorCodes.INVALID_RECORD,
 ])
 
-/** Of the producers that send each batch once, one batch in so many has no keys. */
+/** Producers that send each batch once leave the keys out of one batch in so many. */
 const keylessOneIn = 8
 
 interface Batch {
