@@ -51,7 +51,10 @@ const swapOperationsMax = 16
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
-/** Carries out the faults of a seed, as far as the `FaultBudget` allows them. Those of the network are in network-faults.ts. */
+/**
+ * Carries out the faults of a seed, as far as the `FaultBudget` allows them. Those of the network are in
+ * network-faults.ts.
+ */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
   readonly #options: NemesisOptions

@@ -14,7 +14,10 @@ async function main(options: SoakOptions): Promise<number> {
   const until = Number.isFinite(durationMs) ? `for ${durationMs / 1000} s` : 'until Ctrl-C'
   console.log(`soak: seed ${seed}, ${until}`)
   const finding = await soak({
-    ...{ turns: plan(options), durationMs, signal: interrupt.signal, say: console.log },
+    turns: plan(options),
+    durationMs,
+    signal: interrupt.signal,
+    say: console.log,
     directory: resolve(options.directory),
   })
   if (finding !== null) console.log(finding)

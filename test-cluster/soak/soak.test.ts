@@ -12,7 +12,10 @@ const scratch = mkdtempSync(join(tmpdir(), 'trimaran-soak-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
 const options: PlanOptions = {
-  ...{ seed: 7, seedsPerTurn: 40, secondsPerTurn: 60, port: 29_192 },
+  seed: 7,
+  seedsPerTurn: 40,
+  secondsPerTurn: 60,
+  port: 29_192,
   bug: null,
 }
 const planned = (count: number, seed = 7): Turn[] => {
@@ -53,7 +56,10 @@ test('invalid options are a usage error', () => {
 })
 
 const turn = (name: string, code: string, expects: Turn['expects'] = 'kept'): Turn => ({
-  ...{ name, args: ['-e', code], expects, limitMs: 60_000 },
+  name,
+  args: ['-e', code],
+  expects,
+  limitMs: 60_000,
 })
 async function soaked(turns: readonly Turn[], durationMs = 60_000) {
   const directory = mkdtempSync(join(scratch, 'run-'))

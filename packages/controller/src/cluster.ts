@@ -19,7 +19,6 @@ export interface ControllerConfig {
   readonly sessionTimeoutMs: number
   readonly defaultPartitionCount: number
   readonly defaultReplicationFactor: number
-  readonly uncleanLeaderElectionEnable: boolean
   /** The configuration in the node's own file, which is in force where nothing is set dynamically. */
   readonly staticBrokerConfig: ReadonlyMap<string, string>
   readonly autoLeaderRebalanceEnable: boolean

@@ -95,7 +95,7 @@ export function electLeaders(
  * Leaderships that one round of the background rebalance moves, as in Kafka. Each move makes clients look for the new
  * leader. The next round moves more.
  */
-export const rebalancedPerRoundMax = 1000
+const rebalancedPerRoundMax = 1000
 
 /** Gives leadership back to first replicas that can take it. */
 export function rebalanceLeaders(cluster: Cluster): MetadataRecord[] {

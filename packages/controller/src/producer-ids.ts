@@ -7,7 +7,7 @@ type Allocation = ControllerRequests['allocateProducerIds']
  * The size is Kafka's. A broker asks again when it has given out most of its ids. Those that it loses in a crash are
  * never used.
  */
-export const producerIdBlockSize = 1000
+const producerIdBlockSize = 1000
 
 export function allocateProducerIds(
   cluster: Cluster,

@@ -4,7 +4,6 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { Controller, type ControllerConfig, type MetadataLog } from '@trimaran/controller'
 import {
   type ControllerRequests,
-  emptyImage,
   encodeRecords,
   type Image,
   type MetadataEntry,
@@ -70,7 +69,6 @@ export class TestCluster {
         sessionTimeoutMs: 9000,
         defaultPartitionCount: 1,
         defaultReplicationFactor: 3,
-        uncleanLeaderElectionEnable: false,
         staticBrokerConfig: new Map(),
         autoLeaderRebalanceEnable: false,
         leaderImbalanceCheckIntervalMs: 300_000,
@@ -235,7 +233,7 @@ export class TestCluster {
       ],
     })
     const [answer] = topics
-    assert(answer?.errorCode === 0, `topic ${name}: ${answer?.errorMessage}`)
+    assert(answer?.errorCode === errorCodes.NONE, `topic ${name}: ${answer?.errorMessage}`)
     return answer.topicId
   }
 
@@ -312,5 +310,3 @@ export class TestCluster {
 
 export const nameOf = (code: number): string =>
   Object.entries(errorCodes).find(([, each]) => each === code)?.[0] ?? `${code}`
-
-export const noImage: Image = emptyImage

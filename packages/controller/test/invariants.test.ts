@@ -20,7 +20,7 @@ import { TestCluster } from './harness.ts'
  * Names the rules that an image breaks. `isSettled` means that no further entry follows: brokers that fell silent
  * together are fenced one after the other, and none of them is elected meanwhile.
  *
- * P and M are ids of docs/invariants.md, as far as one image shows them; I2 to I9 are rules of this test alone.
+ * P and M are ids of docs/invariants.md, as far as one image shows them; the other rules have no id.
  */
 function brokenRules(image: Image, isSettled: boolean): string[] {
   const broken: string[] = []
@@ -35,16 +35,16 @@ function brokenRules(image: Image, isSettled: boolean): string[] {
     for (const partition of topic.partitions) {
       const { isr, replicas, leader, elr = [], lastKnownElr = [] } = partition
       const name = `${topic.name}-${partition.partition}`
-      rule(`I3 ${name} leader in ISR`, leader === -1 || isr.includes(leader))
+      rule(`${name} leader in ISR`, leader === -1 || isr.includes(leader))
       rule(
-        `I3 ${name} ISR part of replicas`,
+        `${name} ISR part of replicas`,
         isr.every(id => replicas.includes(id)),
       )
       rule(
-        `I3 ${name} leader online`,
+        `${name} leader online`,
         leader === -1 || replicaStateOf(image, topic.id, partition.partition, leader) === 'online',
       )
-      rule(`I4 ${name} ISR not empty`, isr.length > 0)
+      rule(`${name} ISR not empty`, isr.length > 0)
       rule(`P2 ${name} ISR up`, leader === -1 || isr.every(isUp))
       rule(`P2 ${name} ISR and ELR disjoint`, !elr.some(id => isr.includes(id)))
       rule(
@@ -72,13 +72,13 @@ function brokenRules(image: Image, isSettled: boolean): string[] {
   }
   const deletions = [...image.deletions.values()]
   for (const { topicId, brokerId, state } of deletions) {
-    rule(`I6 ${topicId} is gone`, !image.topicsById.has(topicId))
+    rule(`${topicId} is gone`, !image.topicsById.has(topicId))
     rule(
-      `I7 ${topicId} is forgotten with its last replica`,
+      `${topicId} is forgotten with its last replica`,
       deletions.some(each => each.topicId === topicId && each.state !== 'successful'),
     )
     rule(
-      `I9 ${topicId}@${brokerId} goes on while its broker is up`,
+      `${topicId}@${brokerId} goes on while its broker is up`,
       state !== 'ineligible' || !isUp(brokerId),
     )
     rule(
@@ -100,15 +100,14 @@ function regressions(before: Image, after: Image, epochsOfLeaders: Map<string, n
       const name = `${topic.id}-${partition.partition}`
       if (old !== undefined && old !== partition) {
         const changed = JSON.stringify(old) !== JSON.stringify(partition)
-        if (changed && partitionEpoch <= old.partitionEpoch)
-          broken.push(`I8 partition epoch ${name}`)
-        if (leaderEpoch < old.leaderEpoch) broken.push(`I8 leader epoch ${name}`)
+        if (changed && partitionEpoch <= old.partitionEpoch) broken.push(`partition epoch ${name}`)
+        if (leaderEpoch < old.leaderEpoch) broken.push(`leader epoch ${name}`)
         const isLeft = old.replicas.some(id => !partition.replicas.includes(id))
-        if (isLeft && leaderEpoch === old.leaderEpoch) broken.push(`I8 replica left ${name}`)
+        if (isLeft && leaderEpoch === old.leaderEpoch) broken.push(`replica left ${name}`)
       }
       if (leader === -1) continue
       const key = `${name}@${leaderEpoch}`
-      if ((epochsOfLeaders.get(key) ?? leader) !== leader) broken.push(`I2 two leaders of ${key}`)
+      if ((epochsOfLeaders.get(key) ?? leader) !== leader) broken.push(`two leaders of ${key}`)
       epochsOfLeaders.set(key, leader)
     }
   }

@@ -281,7 +281,6 @@ export class ClusterNode {
         sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
         defaultPartitionCount: settings.number('num.partitions'),
         defaultReplicationFactor: settings.number('default.replication.factor'),
-        uncleanLeaderElectionEnable: settings.boolean('unclean.leader.election.enable'),
         staticBrokerConfig: config.properties,
         autoLeaderRebalanceEnable: settings.boolean('auto.leader.rebalance.enable'),
         leaderImbalanceCheckIntervalMs:

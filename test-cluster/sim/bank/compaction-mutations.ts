@@ -1,12 +1,9 @@
-import type { Edit, Mutation } from './mutation.ts'
+import { at, type Mutation } from './mutation.ts'
 
-const at =
-  (file: string) =>
-  (find: string, replace: string): Edit => ({ file: `log/src/${file}`, find, replace })
-const log = at('partition-log.ts')
-const recovery = at('recovery/recovery.ts')
-const compaction = at('compaction/compaction.ts')
-const filter = at('compaction/compaction-filter.ts')
+const log = at('log/src/partition-log.ts')
+const recovery = at('log/src/recovery/recovery.ts')
+const compaction = at('log/src/compaction/compaction.ts')
+const filter = at('log/src/compaction/compaction-filter.ts')
 
 /** Compaction, and opening compacted logs. */
 export const compactionMutations = {
@@ -22,7 +19,7 @@ export const compactionMutations = {
   },
   B13: {
     row: 'B13',
-    rule: 'what is not committed yet is compacted and takes the place of what is (KAFKA-13194)',
+    rule: 'compaction lets uncommitted records supersede committed ones (KAFKA-13194)',
     edits: [compaction('    if (end > limits.stableOffset) break\n', '')],
   },
   B39: {

@@ -1,8 +1,5 @@
-import type { Edit, Mutation } from './mutation.ts'
+import { at, type Mutation } from './mutation.ts'
 
-const at =
-  (file: string) =>
-  (find: string, replace: string): Edit => ({ file, find, replace })
 const shard = at('coordinator/src/shard.ts')
 const restore = at('coordinator/src/group/restore.ts')
 const loader = at('coordinator/src/shard-loader.ts')

@@ -1,16 +1,13 @@
-import type { Edit, Mutation } from './mutation.ts'
+import { at, type Mutation } from './mutation.ts'
 
-const at =
-  (file: string) =>
-  (find: string, replace: string): Edit => ({ file: `log/src/${file}`, find, replace })
-const log = at('partition-log.ts')
-const truncation = at('truncation.ts')
-const flusher = at('flusher.ts')
-const recovery = at('recovery/recovery.ts')
-const directory = at('directory/log-directory.ts')
-const producers = at('producers/producer-state.ts')
-const checkpoints = at('directory/directory-checkpoints.ts')
-const retention = at('retention.ts')
+const log = at('log/src/partition-log.ts')
+const truncation = at('log/src/truncation.ts')
+const flusher = at('log/src/flusher.ts')
+const recovery = at('log/src/recovery/recovery.ts')
+const directory = at('log/src/directory/log-directory.ts')
+const producers = at('log/src/producers/producer-state.ts')
+const checkpoints = at('log/src/directory/directory-checkpoints.ts')
+const retention = at('log/src/retention.ts')
 
 /** Segments, recovery, idempotence. */
 export const logMutations = {
@@ -117,7 +114,7 @@ export const logMutations = {
   },
   B72: {
     row: 'B72',
-    rule: 'what a deleted topic has left is there when one of its name is created again (KAFKA-12257)',
+    rule: 'a new topic inherits the log of a deleted topic with the same name (KAFKA-12257)',
     edits: [
       directory(
         'return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix))',

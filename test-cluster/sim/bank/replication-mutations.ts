@@ -1,28 +1,21 @@
-import type { Edit, Mutation } from './mutation.ts'
+import { at, type Mutation } from './mutation.ts'
 
-const at =
-  (file: string) =>
-  (find: string, replace: string): Edit => ({
-    file: `broker/src/replication/${file}`,
-    find,
-    replace,
-  })
-const epochEnds = at('epoch-ends.ts')
-const follower = at('follower/follower-state.ts')
-const followerSide = at('follower/follower-side.ts')
-const fetcher = at('follower/fetcher.ts')
-const leader = at('leader/leader-state.ts')
-const leaderSide = at('leader/leader-side.ts')
-const produce = at('leader/produce.ts')
-const replicaFetch = at('leader/replica-fetch.ts')
-const deleteRecords = at('leader/delete-records.ts')
-const isrChanges = at('leader/isr-changes.ts')
-const table = at('partition-table.ts')
-const reads = at('consumer/consumer-reads.ts')
-const lookups = at('consumer/list-offsets.ts')
-const manager = at('replica-manager.ts')
-const flusher = at('flusher.ts')
-const partition = at('partition.ts')
+const epochEnds = at('broker/src/replication/epoch-ends.ts')
+const follower = at('broker/src/replication/follower/follower-state.ts')
+const followerSide = at('broker/src/replication/follower/follower-side.ts')
+const fetcher = at('broker/src/replication/follower/fetcher.ts')
+const leader = at('broker/src/replication/leader/leader-state.ts')
+const leaderSide = at('broker/src/replication/leader/leader-side.ts')
+const produce = at('broker/src/replication/leader/produce.ts')
+const replicaFetch = at('broker/src/replication/leader/replica-fetch.ts')
+const deleteRecords = at('broker/src/replication/leader/delete-records.ts')
+const isrChanges = at('broker/src/replication/leader/isr-changes.ts')
+const table = at('broker/src/replication/partition-table.ts')
+const reads = at('broker/src/replication/consumer/consumer-reads.ts')
+const lookups = at('broker/src/replication/consumer/list-offsets.ts')
+const manager = at('broker/src/replication/replica-manager.ts')
+const flusher = at('broker/src/replication/flusher.ts')
+const partition = at('broker/src/replication/partition.ts')
 
 /** These mutations break the rules of leaders, followers, high watermarks and reads. */
 export const replicationMutations = {

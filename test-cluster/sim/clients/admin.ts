@@ -50,8 +50,8 @@ export class Admin {
           { timeoutMs: 3_000 },
         )
         const errorCode = answer.topics[0]?.errorCode
-        if (errorCode === 0) this.counts.created++
-        if (errorCode === 0 || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
+        if (errorCode === errorCodes.NONE) this.counts.created++
+        if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
       } catch (error) {
         if (!(error instanceof NoAnswer)) throw error
       }
@@ -77,7 +77,7 @@ export class Admin {
         timeoutMs: 2_000,
       }),
     )
-    if (answer?.responses[0]?.errorCode === 0) this.counts.deleted++
+    if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.counts.deleted++
   }
 
   async addPartition(name: string): Promise<void> {
@@ -92,7 +92,7 @@ export class Admin {
         validateOnly: false,
       }),
     )
-    if (answer?.results[0]?.errorCode === 0) this.counts.partitionsAdded++
+    if (answer?.results[0]?.errorCode === errorCodes.NONE) this.counts.partitionsAdded++
   }
 
   async electPreferred(): Promise<void> {
@@ -103,7 +103,7 @@ export class Admin {
         timeoutMs: 2_000,
       }),
     )
-    if (answer?.errorCode === 0) this.counts.elections++
+    if (answer?.errorCode === errorCodes.NONE) this.counts.elections++
   }
 
   async setRetention(name: string): Promise<void> {
@@ -123,7 +123,7 @@ export class Admin {
         validateOnly: false,
       }),
     )
-    if (answer?.responses[0]?.errorCode === 0) this.counts.configs++
+    if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
   }
 
   /** `replicas` null cancels the reassignment that is under way. */
@@ -139,7 +139,7 @@ export class Admin {
         topics: [{ name, partitions }],
       }),
     )
-    if (answer?.responses[0]?.partitions[0]?.errorCode !== 0) return
+    if (answer?.responses[0]?.partitions[0]?.errorCode !== errorCodes.NONE) return
     if (replicas === null) this.counts.reassignmentsCancelled++
     else this.counts.reassigned++
   }
@@ -164,7 +164,7 @@ export class Admin {
           voterDirectoryId: voter.replicaDirectoryId ?? '',
         }),
       )
-      if (answer?.errorCode === 0) this.counts.votersRemoved++
+      if (answer?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
       return
     }
     const observer = quorum.observers.find(isMeant)
@@ -180,7 +180,7 @@ export class Admin {
         ackWhenCommitted: client.random.chance(3, 4),
       }),
     )
-    if (answer?.errorCode === 0) this.counts.votersAdded++
+    if (answer?.errorCode === errorCodes.NONE) this.counts.votersAdded++
   }
 
   async #ask<T>(answer: Promise<T>): Promise<T | null> {

@@ -207,7 +207,7 @@ export class GroupMember {
     for (const { partitions: all } of told.topics) {
       for (const committed of all) {
         const { partitionIndex, committedOffset, committedLeaderEpoch } = committed
-        if (committed.errorCode !== 0) return null
+        if (committed.errorCode !== errorCodes.NONE) return null
         this.#client.shared.history.offsetFetches.push({
           process: this.#client.name,
           group,
@@ -291,8 +291,8 @@ export class GroupMember {
       for (const { partitionIndex, errorCode } of partitions) {
         const commit = commits.find(({ partition }) => partition.endsWith(`/${partitionIndex}`))
         if (commit === undefined) continue
-        commit.status = errorCode === 0 ? 'acked' : 'unknown'
-        if (errorCode === 0) {
+        commit.status = errorCode === errorCodes.NONE ? 'acked' : 'unknown'
+        if (errorCode === errorCodes.NONE) {
           this.commits++
           this.#committed.set(String(partitionIndex), commit.offset)
         } else this.#failed(errorCode)
@@ -332,7 +332,7 @@ export class GroupMember {
         coordinatorKeys: [group],
       })
       const told = answer.coordinators[0] ?? answer
-      if (told.errorCode === 0) this.#coordinator = told.nodeId
+      if (told.errorCode === errorCodes.NONE) this.#coordinator = told.nodeId
     } catch (error) {
       if (!(error instanceof NoAnswer)) throw error
     }

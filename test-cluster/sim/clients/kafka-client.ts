@@ -5,6 +5,7 @@ import {
   encodeRequest,
   responseReader,
   versionRange,
+  errorCodes,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'
@@ -199,7 +200,7 @@ export class KafkaClient {
       let isComplete = true
       for (const { errorCode, name, topicId, partitions } of answer.topics) {
         if (name === null) continue
-        if (errorCode !== 0) {
+        if (errorCode !== errorCodes.NONE) {
           isComplete = false
           continue
         }

@@ -167,9 +167,9 @@ export class Producer {
     void this.#attempt(address, batch).then(outcome => {
       if (outcome !== null) this.#client.shared.marks.told('produce', outcome.errorCode)
       if (outcome === null) this.#end(batch, 'unknown', -1)
-      else if (outcome.errorCode === 0) this.#end(batch, 'acked', outcome.baseOffset)
+      else if (outcome.errorCode === errorCodes.NONE) this.#end(batch, 'acked', outcome.baseOffset)
       else this.#end(batch, refusals.has(outcome.errorCode) ? 'failed' : 'unknown', -1)
-      if (outcome?.errorCode !== 0) void this.#client.refresh([this.#profile.topic])
+      if (outcome?.errorCode !== errorCodes.NONE) void this.#client.refresh([this.#profile.topic])
     })
   }
 
@@ -228,7 +228,7 @@ export class Producer {
       case errorCodes.DUPLICATE_SEQUENCE_NUMBER:
         line.ackedEpoch = Math.max(line.ackedEpoch, leaderEpoch)
         line.queue.splice(line.queue.indexOf(batch), 1)
-        this.#end(batch, 'acked', errorCode === 0 ? baseOffset : -1)
+        this.#end(batch, 'acked', errorCode === errorCodes.NONE ? baseOffset : -1)
         return true
       case errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER:
       case errorCodes.UNKNOWN_PRODUCER_ID:
@@ -372,7 +372,7 @@ export class Producer {
         transactionalId: null,
         transactionTimeoutMs: 60_000,
       } as never)
-      if (answer.errorCode !== 0) return false
+      if (answer.errorCode !== errorCodes.NONE) return false
       this.#producerId = answer.producerId
       this.#producerEpoch = answer.producerEpoch
       this.#client.shared.oracle.producerId(answer.producerId)

@@ -137,7 +137,7 @@ export class Reader {
         })),
         rackId: '',
       } as never)
-      let isStale = answer.errorCode !== 0
+      let isStale = answer.errorCode !== errorCodes.NONE
       let hasRecords = false
       for (const { topic, topicId, partitions } of answer.responses) {
         for (const told of partitions) {
@@ -147,7 +147,7 @@ export class Reader {
               (one.topicId === topicId || one.topic === topic),
           )
           if (position === undefined || asked.get(position) !== position.offset) continue
-          if (told.errorCode !== 0) {
+          if (told.errorCode !== errorCodes.NONE) {
             client.shared.marks.told('fetch', told.errorCode)
             isStale = true
             this.#failed(position, told.errorCode, node)
@@ -303,7 +303,7 @@ export async function endOffset(
     )
     const told = answer.topics[0]?.partitions[0]
     client.shared.marks.told('listOffsets', told?.errorCode ?? 0)
-    if (told === undefined || told.errorCode !== 0) return null
+    if (told === undefined || told.errorCode !== errorCodes.NONE) return null
     if (timestamp === -1) {
       client.shared.history.endOffsets.push({
         process: client.name,

@@ -15,13 +15,13 @@ export interface KeyProfile {
   readonly tombstoneOneIn: number
 }
 
-export function encodeValue(value: number, fillerBytes: number): Uint8Array {
+function encodeValue(value: number, fillerBytes: number): Uint8Array {
   const bytes = Buffer.allocUnsafe(numberBytes + fillerBytes)
   bytes.writeUInt32BE(value)
   return bytes.fill(0, numberBytes)
 }
 
-export function decodeValue(bytes: Uint8Array): number {
+function decodeValue(bytes: Uint8Array): number {
   let value = 0
   for (let at = 0; at < numberBytes; at++) value = value * 256 + (bytes[at] as number)
   return value
