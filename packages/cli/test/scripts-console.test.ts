@@ -3,7 +3,7 @@ import { writeFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { javaDecimal } from '../src/java-decimal.ts'
 import { deserializerOf } from '../src/scripts/data/deserializers.ts'
 import { lineReader } from '../src/scripts/data/line-reader.ts'
@@ -77,7 +77,18 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
 
   test('a topic that does not exist yet is waited for, and read from its first record', async () => {
     const topic = ['--bootstrap-server', cluster.bootstrapServers, '--include', 'later.*']
-    const waiting = startTrimaran(['script', 'kafka-console-consumer', ...topic])
+    const requests = vi.spyOn(cluster.node(1), 'handle')
+    const named = ['--consumer-property', 'client.id=waiting-consumer']
+    const waiting = startTrimaran(['script', 'kafka-console-consumer', ...topic, ...named])
+    // A topic that exists at the consumer's first search is read from its end, so wait until the search repeats.
+    const sent = () =>
+      requests.mock.calls
+        .flat()
+        .filter(
+          each => each instanceof Uint8Array && Buffer.from(each).includes('waiting-consumer'),
+        )
+    await expect.poll(() => sent().length, { timeout: 10_000 }).toBeGreaterThan(3)
+    requests.mockRestore()
     await produce(['--topic', 'later-on', '--sync'], 'here\n')
     await expect.poll(() => waiting.output(), { timeout: 10_000 }).toBe('here\n')
     waiting.child.kill('SIGINT')
