@@ -29,18 +29,22 @@ export const isPassing = (bytes: Uint8Array): boolean =>
   bytes.length > 0 && passing.has(bytes.buffer)
 
 /** Buffers that are still read, for instance by a disk that writes them, with the number of their readers. */
-const holds = new Map<ArrayBufferLike, { count: number; isGivenBack: boolean }>()
+const holds = new WeakMap<ArrayBufferLike, { count: number; isGivenBack: boolean }>()
+/** Each of these views holds its buffer until it is given back. */
+const lent = new WeakSet<Uint8Array>()
 
 /**
  * Frees the memory of a buffer that was passed on; its last holder calls this. Every view on the buffer is empty from
- * then on, or as soon as the last reader has called `letGo`. Bytes that were not passed on, such as views on a log's
- * tail, belong to others and stay.
+ * then on, or as soon as the last reader has called `letGo`. Bytes that were not passed on belong to others and
+ * stay.
  */
 export function giveBack(bytes: Uint8Array): void {
   const { buffer } = bytes
   const held = holds.get(buffer)
-  if (held !== undefined) held.isGivenBack = true
-  else if (passing.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+  if (held === undefined) {
+    if (passing.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+  } else if (lent.delete(bytes)) letGo(bytes)
+  else held.isGivenBack = true
 }
 
 /** Keeps the bytes as they are until `letGo`, even if their holder gives them back meanwhile. */
@@ -56,4 +60,22 @@ export function letGo(bytes: Uint8Array): void {
   if (held === undefined || --held.count > 0) return
   holds.delete(bytes.buffer)
   if (held.isGivenBack) giveBack(bytes)
+}
+
+/**
+ * Makes a new buffer one that its owner lends to many readers. Its memory is freed when the owner has called `letGo`
+ * and every lent view has been given back. Returns `bytes`.
+ */
+export function share<T extends Uint8Array>(bytes: T): T {
+  hold(passOn(bytes))
+  giveBack(bytes)
+  return bytes
+}
+
+/** Lends a view on a shared buffer. It stays valid until this very view is given back, which need never happen. */
+export function lend(view: Uint8Array): Uint8Array {
+  if (!passing.has(view.buffer)) return view
+  hold(view)
+  lent.add(view)
+  return view
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { giveBack, isPassing, passOn } from '../src/index.ts'
+import { giveBack, isPassing, lend, letGo, passOn, share } from '../src/index.ts'
 
 test('a buffer that was passed on is freed once, through any view on it', () => {
   const whole = passOn(new Uint8Array(100_000))
@@ -27,4 +27,19 @@ test('five bytes of framing around a message belong to it', () => {
   const message = passOn(new Uint8Array(50_005).subarray(5))
   giveBack(message)
   expect(message.length).toBe(0)
+})
+
+test('a shared buffer is freed when its owner and all its readers are done, in any order', () => {
+  for (const isOwnerFirst of [true, false]) {
+    const block = share(new Uint8Array(100_000))
+    const [first, second] = [lend(block.subarray(0, 10)), lend(block.subarray(5, 25))]
+    if (isOwnerFirst) letGo(block)
+    // A reader ends its own loan only, however often and by whichever view it gives back.
+    for (const view of [first, first, second.subarray(1)]) giveBack(view)
+    expect(second.length).toBe(20)
+    giveBack(second)
+    expect(block.length).toBe(isOwnerFirst ? 0 : 100_000)
+    if (!isOwnerFirst) letGo(block)
+    expect(block.length).toBe(0)
+  }
 })

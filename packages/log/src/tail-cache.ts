@@ -1,4 +1,4 @@
-import { emptyBytes, type Offset, passOn } from '@trimaran/common'
+import { emptyBytes, lend, letGo, passOn, share, type Offset } from '@trimaran/common'
 import type { ReadLimits } from './segment/segment.ts'
 
 /** Bytes of recent batches that a log keeps: twice what a producer has under way on one partition. */
@@ -125,7 +125,7 @@ export class TailCache {
     if (end === low) return emptyBytes
     const { block, at } = batches[low] as TailBatch
     const last = batches[end - 1] as TailBatch
-    if (last.block === block) return block.bytes.subarray(at, last.at + last.sizeBytes)
+    if (last.block === block) return lend(block.bytes.subarray(at, last.at + last.sizeBytes))
     return this.#join(low, end)
   }
 
@@ -190,7 +190,7 @@ export class TailCache {
   /** The first block of a log is small. A block that follows a full one gets its full size at once. */
   #room(last: Block | undefined, sizeBytes: number): Uint8Array {
     const usualBytes = last === undefined ? firstBlockBytes : blockBytesMax
-    return Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes))
+    return share(Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes)))
   }
 
   /** Readers keep their views of the old buffer. */
@@ -206,7 +206,10 @@ export class TailCache {
   #dropOldest(): void {
     const { block } = this.#batches[this.#first] as TailBatch
     this.#batches[this.#first++] = goneBatch
-    if (this.#batches[this.#first]?.block !== block) this.#sizeBytes -= block.bytes.length
+    if (this.#batches[this.#first]?.block !== block) {
+      this.#sizeBytes -= block.bytes.length
+      letGo(block.bytes)
+    }
     // The list is cut seldom, because shifting a long one for every batch would cost more than the batch.
     if (this.#first * 2 < this.#batches.length) return
     this.#batches = this.#batches.slice(this.#first)

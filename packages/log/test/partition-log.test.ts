@@ -1,3 +1,4 @@
+import { giveBack } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, renewCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -149,6 +150,20 @@ test('a view from the tail stays as it was while batches follow', () => {
   const before = Buffer.from(view)
   bench.appendMany(100, { valueBytes: 50_000 })
   expect(before.equals(view)).toBe(true)
+})
+
+test('a block that has left the tail is freed as soon as its last reader is done', () => {
+  const bench = new Bench()
+  bench.append({ valueBytes: 300_000 })
+  const read = () => bench.read(0, { minOneBatch: true })
+  const [first, second] = [read(), read()]
+  const before = Buffer.from(second)
+  giveBack(first)
+  for (let number = 0; number < 5; number++) bench.append({ valueBytes: 300_000 })
+  expect(second.length).toBeGreaterThan(300_000)
+  expect(before.equals(second)).toBe(true)
+  giveBack(second)
+  expect(second.buffer.byteLength).toBe(0)
 })
 
 test('the tail keeps about a thousand batches at most, however small they are', () => {
