@@ -29,8 +29,8 @@ export function letHeapGrow(): void {
 }
 
 /**
- * How often the node looks whether it is quiet. Loading and the first election are over at the first look. The nodes of
- * a cluster become quiet together, so each adds up to `LOOK_SPREAD_MS` at random, and they do not pause together.
+ * How often the node looks whether it is quiet. The nodes of a cluster become quiet together, so each adds up to
+ * `LOOK_SPREAD_MS` at random, and they do not pause together.
  */
 const LOOK_EVERY_MS = 2_000
 const LOOK_SPREAD_MS = 1_000
@@ -63,18 +63,19 @@ const HEAP_BYTES_MAX = 64 * 1024 * 1024
 export function releaseMemoryWhenQuiet(random: Random): void {
   const periodMs = LOOK_EVERY_MS + random.between(0, LOOK_SPREAD_MS)
   let keptBytes = 0
-  // The first look may already collect what loading has left.
-  let quietLooks = QUIET_LOOKS_MIN - 1
-  let cpu: NodeJS.CpuUsage | null = null
+  let quietLooks = 0
+  let cpu = process.cpuUsage()
   const timer = setInterval(() => {
-    const spent = cpu === null ? null : process.cpuUsage(cpu)
+    const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
-    const isQuiet = spent === null || (spent.user + spent.system) / 1_000 <= periodMs * QUIET_SHARE
+    const isQuiet = (spent.user + spent.system) / 1_000 <= periodMs * QUIET_SHARE
     quietLooks = isQuiet ? quietLooks + 1 : 0
     const heap = getHeapStatistics()
     // V8 may have given memory back by itself.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
-    if (quietLooks < QUIET_LOOKS_MIN || heap.used_heap_size > HEAP_BYTES_MAX) return
+    // One quiet look is enough for the first collection, which frees what loading has left.
+    const isDue = quietLooks >= (keptBytes === 0 ? 1 : QUIET_LOOKS_MIN)
+    if (!isDue || heap.used_heap_size > HEAP_BYTES_MAX) return
     if (heap.total_physical_size - keptBytes < GROWN_BYTES_MIN) return
     const isThorough = heap.used_heap_size <= THOROUGH_BYTES_MAX
     void collectGarbage(isThorough ? 'last-resort' : 'regular').then(() => {

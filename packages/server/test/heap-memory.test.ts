@@ -44,3 +44,25 @@ test(
     expect(after).toBeLessThan(before / 2)
   },
 )
+
+/** Works from its start on, and prints how many full collections it has from the first look on. */
+const busyProcess = `
+  import { constants, PerformanceObserver } from 'node:perf_hooks'
+  import { releaseMemoryWhenQuiet } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  globalThis.kept = Array.from({ length: 100_000 }, (_, at) => ({ at }))
+  releaseMemoryWhenQuiet({ between: min => min })
+  const lookMs = performance.now() + 1_900
+  const isFull = ({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR
+  let count = 0
+  new PerformanceObserver(list => {
+    count += list.getEntries().filter(entry => isFull(entry) && entry.startTime > lookMs).length
+  }).observe({ entryTypes: ['gc'] })
+  for (const endMs = performance.now() + 3_000; performance.now() < endMs; ) await new Promise(done => setImmediate(done))
+  console.log(String(count))
+`
+
+test('a process that is busy from its start on is not held up by a collection', async () => {
+  const args = ['--input-type=module', '--eval', busyProcess]
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(stdout).toMatch(/^0$/m)
+})
