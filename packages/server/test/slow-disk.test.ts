@@ -6,6 +6,7 @@ import type { LaterDisk } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
+import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
 import { NodeHost } from '../src/node-host.ts'
 import { openDiskStorage } from '../src/node-storage.ts'
 import { systemClock } from '../src/ports/clock.ts'
@@ -93,7 +94,9 @@ test('a disk that takes half a second for everything never keeps the event loop 
         random,
         onFailure: error => failures.push(error),
       })
-      const disk: LaterDisk = slowed(storage.disk, () => isSlow)
+      // The wrapper of `test.faults` must not block either.
+      const faulty = new FaultyDisk(storage.disk, directory, new DiskTrouble(random))
+      const disk: LaterDisk = slowed(faulty, () => isSlow)
       return { ...storage, disk }
     },
     onFatal: error => failures.push(error),

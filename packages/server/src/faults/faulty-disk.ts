@@ -1,3 +1,4 @@
+import { access } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterError, LaterDisk, LaterFile, OpenOptions } from '@trimaran/common'
@@ -66,6 +67,7 @@ export class FaultyDisk implements LaterDisk {
   readonly unsynced = new UnsyncedWrites()
   readonly #disk: LaterDisk
   readonly #root: string
+  readonly #nameChanges = new Set<Promise<void>>()
   readonly #trouble: DiskTrouble
 
   constructor(disk: LaterDisk, root: string, trouble: DiskTrouble) {
@@ -75,19 +77,22 @@ export class FaultyDisk implements LaterDisk {
   }
 
   open(path: string, options?: OpenOptions): LaterFile {
-    const isNew = this.#makes(path, options)
+    const isNew = options?.create === true && !this.#disk.exists(path)
+    if (isNew) this.#trouble.requireRoom('open', path)
     return this.#opened(path, isNew, this.#disk.open(path, options))
   }
 
   async openLater(path: string, options?: OpenOptions): Promise<LaterFile> {
-    const isNew = this.#makes(path, options)
+    const isNew = options?.create === true && !(await this.#existsLater(path))
+    if (isNew) this.#trouble.requireRoom('open', path)
     return this.#opened(path, isNew, await this.#disk.openLater(path, options))
   }
 
-  #makes(path: string, options: OpenOptions | undefined): boolean {
-    const isNew = options?.create === true && !this.#disk.exists(path)
-    if (isNew) this.#trouble.requireRoom('open', path)
-    return isNew
+  #existsLater(path: string): Promise<boolean> {
+    return access(this.#full(path)).then(
+      () => true,
+      () => false,
+    )
   }
 
   #opened(path: string, isNew: boolean, file: LaterFile): LaterFile {
@@ -97,17 +102,41 @@ export class FaultyDisk implements LaterDisk {
 
   async makeDirectoryLater(directory: string): Promise<void> {
     await this.#trouble.delay()
-    this.makeDirectory(directory)
+    const made: string[] = []
+    for (let at = this.#full(directory); !(await this.#existsLater(at)); at = dirname(at))
+      made.unshift(at)
+    if (made.length === 0) return
+    this.#trouble.requireRoom('make directory', directory)
+    await this.#changeName(this.#disk.makeDirectoryLater(directory), () => {
+      for (const path of made) this.unsynced.madeDirectory(path)
+    })
   }
 
   async renameLater(from: string, to: string): Promise<void> {
     await this.#trouble.delay()
-    this.rename(from, to)
+    const replaces = await this.#existsLater(to)
+    await this.#changeName(this.#disk.renameLater(from, to), () =>
+      this.unsynced.renamed(this.#full(from), this.#full(to), replaces),
+    )
   }
 
   async removeFileLater(path: string): Promise<void> {
     await this.#trouble.delay()
-    this.removeFile(path)
+    await this.#changeName(this.#disk.removeFileLater(path), () =>
+      this.unsynced.removed(this.#full(path)),
+    )
+  }
+
+  async #changeName(change: Promise<void>, note: () => void): Promise<void> {
+    const noted: Promise<void> = change.then(note).finally(() => this.#nameChanges.delete(noted))
+    this.#nameChanges.add(noted)
+    await noted
+  }
+
+  /** Calls `use` at a moment when no name is being changed, so that `unsynced` knows where every file is. */
+  betweenNameChanges(use: () => void): void {
+    if (this.#nameChanges.size === 0) use()
+    else void Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use))
   }
 
   async writeFileAtomicLater(path: string, content: Uint8Array): Promise<void> {

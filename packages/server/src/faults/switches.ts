@@ -97,10 +97,13 @@ export class FaultSwitches {
   }
 
   #cutPower(): string | null {
-    if (this.#disk === null) return 'the node has no disk yet'
-    const lost = this.#disk.unsynced.cutPower(this.#options.random)
-    this.#options.logEvent('fatal', 'power is cut, on command', { ...lost })
-    this.#options.die()
+    const disk = this.#disk
+    if (disk === null) return 'the node has no disk yet'
+    disk.betweenNameChanges(() => {
+      const lost = disk.unsynced.cutPower(this.#options.random)
+      this.#options.logEvent('fatal', 'power is cut, on command', { ...lost })
+      this.#options.die()
+    })
     return null
   }
 }
