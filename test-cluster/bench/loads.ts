@@ -7,6 +7,7 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
+import { runConsume } from 'trimaran/perf'
 import type { Address } from './client.ts'
 import { bootstrapOf, megabytesPerSecond, produceTo } from './load.ts'
 import type { BenchContext } from './measurement.ts'
@@ -15,12 +16,12 @@ const run = promisify(execFile)
 export const recordBytes = 1024
 /** Each rate is the mean over this time. */
 export const stretchMs = 10_000
+/** A load lasts so many stretches in each round. */
+export const stretchCount = 4
 const stretchSeconds = stretchMs / 1000
 
 export interface Load {
   readonly name: string
-  /** How many stretches it lasts. */
-  readonly stretchCount: number
   /** The least ratio of its rate to that with the cluster beside. */
   readonly ratioMin: number
   /** Resolves with MB per second in each stretch. */
@@ -59,10 +60,9 @@ async function buildFranzGo({ root, directory }: BenchContext): Promise<string> 
 
 const franzGo = (program: string): Load => ({
   name: 'three franz-go clients',
-  stretchCount: 4,
   ratioMin: 1.3,
   async produce(brokers, topic) {
-    const seconds = this.stretchCount * stretchSeconds
+    const seconds = stretchCount * stretchSeconds
     const options = ['-servers', bootstrapOf(brokers), '-topic', topic, '-seconds', String(seconds)]
     const child = spawn(program, options, { stdio: ['ignore', 'pipe', 'inherit'] })
     const records: number[] = []
@@ -88,7 +88,6 @@ function ratesOf(counts: readonly number[], perStretch: number): number[] {
 /** kafka-producer-perf-test says every five seconds how many records it has sent. */
 const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
   name: "Apache's producer (perf-test)",
-  stretchCount: 2,
   ratioMin: 1.2,
   async produce(brokers, topic) {
     // It cannot send all these records. The first stretch is left out, because the JVM is cold.
@@ -106,7 +105,7 @@ const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
     }
     onEnd(async () => end())
     const counts: number[] = []
-    const wanted = (this.stretchCount + 1) * 2
+    const wanted = (stretchCount + 1) * 2
     for await (const line of createInterface({ input: child.stdout })) {
       const sent = /^(\d+) records sent/.exec(line)?.[1]
       if (sent !== undefined) counts.push(Number(sent))
@@ -136,11 +135,10 @@ function writeLines({ directory }: BenchContext): string {
 /** Calls kcat again and again, each time with a quarter of a gigabyte. Its start counts, too. */
 const kcat = (path: string): Load => ({
   name: 'kcat',
-  stretchCount: 2,
   ratioMin: 1.2,
   async produce(brokers, topic) {
     const settings = ['acks=all', 'enable.idempotence=true', 'linger.ms=5', 'batch.size=65536']
-    const endMs = performance.now() + this.stretchCount * stretchMs
+    const endMs = performance.now() + stretchCount * stretchMs
     const rates: number[] = []
     while (performance.now() < endMs) {
       const startMs = performance.now()
@@ -154,18 +152,25 @@ const kcat = (path: string): Load => ({
   },
 })
 
+/** The generator writes while a consumer follows it at the end of the logs. */
 const generator: Load = {
-  name: 'trimaran perf',
-  stretchCount: 2,
+  name: 'trimaran perf with a consumer',
   ratioMin: 1.2,
   async produce(brokers, topic) {
+    const consuming = runConsume({
+      bootstrapServers: bootstrapOf(brokers),
+      topics: [topic],
+      fromBeginning: true,
+      durationMs: stretchCount * stretchMs,
+    })
     const rates: number[] = []
-    for (let at = 0; at < this.stretchCount; at++) {
+    for (let at = 0; at < stretchCount; at++) {
       const load = { recordSizeBytes: recordBytes, batchBytes: 64 * 1024, warmUpMs: 0 }
       rates.push(
         megabytesPerSecond(await produceTo(brokers, topic, { ...load, durationMs: stretchMs })),
       )
     }
+    await consuming
     return rates
   },
 }

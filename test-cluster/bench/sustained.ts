@@ -3,7 +3,7 @@ import { runProduce } from 'trimaran/perf'
 import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
 import { bootstrapOf, partitionCount, withTopic } from './load.ts'
-import { loadsOf, recordBytes, stretchMs, type Load } from './loads.ts'
+import { loadsOf, recordBytes, stretchCount, stretchMs, type Load } from './loads.ts'
 import type { Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning, type RunningTurns } from './running.ts'
@@ -58,12 +58,9 @@ export const sustained: Measurement = {
       }
       return all
     })
-    const times = loads.map(
-      ({ name, stretchCount }) => `${name} ${(stretchCount * stretchMs) / 1000} s`,
-    )
     return {
       figures,
-      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${times.join(', ')}); retention keeps 1 GiB of each partition. franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, as the end of a bucket (16, 32, 64, 128 ms, …) that holds the latest.${besideNote(context)}`,
+      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, rounded up to 16, 32, 64, 128 ms, … or to the longest since the nodes started.${besideNote(context)}`,
     }
   },
 }
@@ -124,7 +121,7 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
       recordSizeBytes: recordBytes,
       throughput: modestRate,
       lingerMs: 5,
-      durationMs: load.stretchCount * stretchMs,
+      durationMs: stretchCount * stretchMs,
     })
     const rates = await load.produce(addresses, topic)
     const usedMs = processorTime() - beforeMs
@@ -142,10 +139,15 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
   return withTopic(addresses, topic, () => withTopic(addresses, modestTopic, bothAtOnce), settings)
 }
 
-/** How late the event loops of the nodes were, in buckets that double; null: the cluster does not tell. */
-async function delaysOf(
-  addresses: readonly Address[],
-): Promise<ReadonlyMap<number, number> | null> {
+/** How late the event loops of the nodes have been since they started. */
+interface Delays {
+  /** The number of delays up to each length in milliseconds. The lengths double. */
+  readonly counts: ReadonlyMap<number, number>
+  readonly maxMs: number
+}
+
+/** Resolves with null if the cluster does not tell. */
+async function delaysOf(addresses: readonly Address[]): Promise<Delays | null> {
   const texts = await Promise.all(
     addresses.map(({ host, port }) =>
       fetch(`http://${host}:${port + httpDistance}/metrics`).then(
@@ -154,30 +156,27 @@ async function delaysOf(
       ),
     ),
   )
+  const text = texts.join('')
   const counts = new Map<number, number>()
-  for (const text of texts)
-    for (const [, end, count] of text.matchAll(delayBucket)) {
-      const endMs = end === '+Inf' ? Number.POSITIVE_INFINITY : Number(end) * 1000
-      counts.set(endMs, (counts.get(endMs) ?? 0) + Number(count))
-    }
-  return counts.size === 0 ? null : counts
+  for (const [, end, count] of text.matchAll(delayBucket)) {
+    const endMs = end === '+Inf' ? Number.POSITIVE_INFINITY : Number(end) * 1000
+    counts.set(endMs, (counts.get(endMs) ?? 0) + Number(count))
+  }
+  const maxima = Array.from(text.matchAll(delayMax), ([, seconds]) => Number(seconds) * 1000)
+  return counts.size === 0 ? null : { counts, maxMs: Math.max(...maxima) }
 }
 
 const delayBucket = /^nodejs_eventloop_delay_seconds_bucket\{le="([^"]+)"\} (\d+)$/gm
+const delayMax = /^nodejs_eventloop_lag_max_seconds (\S+)$/gm
 
-/**
- * The upper end of the bucket that holds the longest delay between the two readings. The delay is more than half of it.
- */
-function longestOf(
-  before: ReadonlyMap<number, number> | null,
-  after: ReadonlyMap<number, number> | null,
-): number | null {
+/** Returns an upper bound of the longest delay between the two readings. The delay is more than half of it. */
+function longestOf(before: Delays | null, after: Delays | null): number | null {
   if (before === null || after === null) return null
-  const grown = [...after].map(([endMs, count]) => ({
+  const grown = [...after.counts].map(([endMs, count]) => ({
     endMs,
-    by: count - (before.get(endMs) ?? 0),
+    by: count - (before.counts.get(endMs) ?? 0),
   }))
   const all = Math.max(...grown.map(({ by }) => by))
   // Buckets are cumulative: the first that has grown by as many as the last one holds the longest.
-  return Math.min(...grown.filter(({ by }) => by === all).map(({ endMs }) => endMs))
+  return Math.min(after.maxMs, ...grown.filter(({ by }) => by === all).map(({ endMs }) => endMs))
 }
