@@ -72,7 +72,7 @@ export function share<T extends Uint8Array>(bytes: T): T {
   return bytes
 }
 
-/** Lends a view on a shared buffer. It stays valid until this very view is given back, which need never happen. */
+/** Keeps the buffer until this very view on it is given back. If that never happens, the buffer is garbage as usual. */
 export function lend(view: Uint8Array): Uint8Array {
   if (!passing.has(view.buffer)) return view
   hold(view)

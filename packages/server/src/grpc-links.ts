@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { ClusterError } from '@trimaran/common'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
 import { GrpcTransport } from './grpc-transport.ts'
-import type { LinkStream } from './grpc-transport.ts'
+import type { LinkStream } from './link-stream.ts'
 import { decodeEnvelope, encodeEnvelope } from './rpc/envelope.ts'
 import type { Hello } from './rpc/envelope.ts'
 import { cutFrame, FrameAssembler, frameBytesMax } from './rpc/frame-assembler.ts'
@@ -68,8 +68,8 @@ interface Peer {
 }
 
 /**
- * Links to peers over gRPC: one long-lived stream per pair, of raw envelope frames. Either side may dial; both sides
- * write to the stream that came first. The first frame in each direction is a hello; no other frame is looked at before.
+ * Links to peers over gRPC: one long-lived link per pair, of raw envelope frames. Either side may dial; both sides
+ * write to the link that came first. The first frame in each direction is a hello; no other frame is looked at before.
  */
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions

@@ -1,9 +1,11 @@
+import { randomUUID } from 'node:crypto'
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Http2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { emptyBytes, giveBack, passOn } from '@trimaran/common'
+import { assert, emptyBytes, giveBack, passOn } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
+import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
 import { NodePort } from './listener/node-port.ts'
 import { sizeOf } from './rpc/wire.ts'
 
@@ -23,7 +25,13 @@ const MAX_STREAMS_PER_CONNECTION = 16
 /** MB that one HTTP/2 session of a peer may hold: windows, and frames written but not sent. */
 const MAX_SESSION_MEMORY_MB = 64
 
+/** The dialling node writes to the first stream, and the accepting node to the second (link-stream.ts says why). */
 const LINK_PATH = '/trimaran.Peer/Link'
+const linkBackPath = '/trimaran.Peer/LinkBack'
+/** Both streams of a link carry the same value under this key of their metadata. */
+const linkIdKey = 'trimaran-link-id'
+
+type ServerCall = Grpc.ServerDuplexStream<Buffer, Gathered>
 
 const commonOptions: Grpc.ChannelOptions = {
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
@@ -31,20 +39,6 @@ const commonOptions: Grpc.ChannelOptions = {
   'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
   'grpc.enable_channelz': 0,
-}
-
-/** One end of a stream between two nodes. */
-export interface LinkStream {
-  /** Sends a message. Its pieces must not change from then on; those that were passed on (`passOn`) are given back. */
-  write(message: readonly Uint8Array[]): void
-  /** Bytes written and not yet taken by the connection. */
-  readonly queuedBytes: number
-  /** Ends the stream at once. `onClose` is called at both ends, and gets `reason` at the peer. */
-  destroy(reason?: string): void
-  /** Replaces the receiver. Nothing is read before the first one is set. */
-  onMessage(receive: (message: Buffer) => void): void
-  /** Called once, whatever the reason; null for a plain end. Replaces the listener. */
-  onClose(closed: (reason: string | null) => void): void
 }
 
 /** What receives the connections to a port. */
@@ -55,7 +49,7 @@ export interface Visitors {
   readonly logEvent: LogEvent
 }
 
-/** The part of gRPC that touches the network: a server, and a client per dial. Loaded when a node opens its links. */
+/** The part of gRPC that touches the network: a server, and two clients per dial. Loaded when a node opens its links. */
 export class GrpcTransport {
   readonly #grpc: typeof Grpc
   readonly #clients = new Set<Grpc.Client>()
@@ -85,21 +79,17 @@ export class GrpcTransport {
       'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
       'grpc-node.max_session_memory': MAX_SESSION_MEMORY_MB,
     })
+    const pairs = new StreamPairs()
+    const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
+      const [linkId] = call.metadata.get(linkIdKey)
+      const stream = serverStream(call)
+      // A node of version 0.1.0 sends no id, and uses one stream for both directions.
+      const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream
+      if (link !== null) accept(link)
+    }
     server.addService(
-      {
-        link: {
-          path: LINK_PATH,
-          requestStream: true,
-          responseStream: true,
-          requestSerialize: asBuffer,
-          requestDeserialize: asIs,
-          responseSerialize: asBuffer,
-          responseDeserialize: asIs,
-        },
-      },
-      {
-        link: (call: Grpc.ServerDuplexStream<Buffer, Gathered>) => accept(serverStream(call)),
-      },
+      { link: methodAt(LINK_PATH), linkBack: methodAt(linkBackPath) },
+      { link: serve('incoming'), linkBack: serve('outgoing') },
     )
     this.#server = server
     const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure())
@@ -112,28 +102,43 @@ export class GrpcTransport {
     return this.#port
   }
 
-  /** Makes one attempt on a connection of its own, so that gRPC's back-off cannot delay it. */
+  /** Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. */
   dial(host: string, port: number): LinkStream {
-    const client = new this.#grpc.Client(
-      authority(host, port),
-      this.#grpc.credentials.createInsecure(),
-      {
-        ...commonOptions,
-        'grpc.keepalive_permit_without_calls': 1,
-        'grpc.enable_http_proxy': 0,
-        'grpc.enable_retries': 0,
-        'grpc.use_local_subchannel_pool': 1,
-        'grpc.service_config_disable_resolution': 1,
-        'grpc-node.flow_control_window': WINDOW_BYTES,
-        'grpc-node.max_session_memory': MAX_SESSION_MEMORY_MB,
-      },
+    const linkId = randomUUID()
+    const address = authority(host, port)
+    return joinStreams(
+      this.#call(address, LINK_PATH, linkId),
+      this.#call(address, linkBackPath, linkId),
     )
+  }
+
+  #call(address: string, path: string, linkId: string): LinkStream {
+    const client = new this.#grpc.Client(address, this.#grpc.credentials.createInsecure(), {
+      ...commonOptions,
+      'grpc.keepalive_permit_without_calls': 1,
+      'grpc.enable_http_proxy': 0,
+      'grpc.enable_retries': 0,
+      'grpc.use_local_subchannel_pool': 1,
+      'grpc.service_config_disable_resolution': 1,
+      'grpc-node.flow_control_window': WINDOW_BYTES,
+      'grpc-node.max_session_memory': MAX_SESSION_MEMORY_MB,
+    })
     this.#clients.add(client)
-    const call = client.makeBidiStreamRequest<Gathered, Buffer>(LINK_PATH, asBuffer, asIs)
-    return clientStream(call, () => {
+    const metadata = new this.#grpc.Metadata()
+    metadata.set(linkIdKey, linkId)
+    const call = client.makeBidiStreamRequest<Gathered, Buffer>(path, asBuffer, asIs, metadata)
+    const stream = linkStream(call, () => call.cancel(), false)
+    // A status follows every error and says the same.
+    call.on('error', () => {})
+    call.on('status', ({ code, details }) => {
       client.close()
       this.#clients.delete(client)
+      const { OK, UNIMPLEMENTED } = this.#grpc.status
+      // A node of version 0.1.0 does not know the second stream, and answers on the first.
+      if (path !== linkBackPath || code !== UNIMPLEMENTED)
+        stream.finish(code === OK ? null : details)
     })
+    return stream
   }
 
   /** Ends every connection at once. To the peers it looks like a killed process. */
@@ -174,13 +179,15 @@ class Gathered {
       target.set(piece, at)
       at += piece.length
     }
+    // grpc-js copies a message once, and keeps that copy in case it has to send it again.
+    assert(at === targetStart + this.length, 'a piece of a message was freed before it was sent')
+    for (const piece of this.#pieces) giveBack(piece)
     this.#framed = target
     return this.length
   }
 
   /** The connection has taken every byte. */
   sent(): void {
-    for (const piece of this.#pieces) giveBack(piece)
     giveBack(passOn(this.#framed))
   }
 }
@@ -190,23 +197,17 @@ const asBuffer = (message: Gathered): Buffer => message as unknown as Buffer
 const authority = (host: string, port: number): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 
-function clientStream(
-  call: Grpc.ClientDuplexStream<Gathered, Buffer>,
-  release: () => void,
-): LinkStream {
-  let reason: string | null = null
-  const stream = linkStream(call, () => call.cancel(), false)
-  // Ignore the error: a status always follows and says the same.
-  call.on('error', () => {})
-  call.on('status', ({ code, details }) => {
-    if (code !== 0) reason = details
-    release()
-    stream.finish(reason)
-  })
-  return stream
-}
+const methodAt = (path: string) => ({
+  path,
+  requestStream: true,
+  responseStream: true,
+  requestSerialize: asBuffer,
+  requestDeserialize: asIs,
+  responseSerialize: asBuffer,
+  responseDeserialize: asIs,
+})
 
-function serverStream(call: Grpc.ServerDuplexStream<Buffer, Gathered>): LinkStream {
+function serverStream(call: ServerCall): LinkStream {
   const destroy = (reason?: string): void => {
     if (reason === undefined) call.end()
     else call.emit('error', { code: FAILED_PRECONDITION, details: reason })
@@ -257,7 +258,9 @@ function linkStream(
     get queuedBytes() {
       return queuedBytes
     },
-    destroy,
+    destroy(reason) {
+      if (!finished) destroy(reason)
+    },
     onMessage(listener) {
       if (receive === null) {
         call.on('data', (message: Buffer) => {

@@ -2,7 +2,14 @@ import { channel } from 'node:diagnostics_channel'
 import { connect } from 'node:http2'
 import { createServer } from 'node:net'
 import type { AddressInfo, Socket } from 'node:net'
-import { afterEach, expect, test, vi } from 'vitest'
+import {
+  Client,
+  credentials,
+  Server,
+  ServerCredentials,
+  type ServerDuplexStream,
+} from '@grpc/grpc-js'
+import { afterEach, expect, test } from 'vitest'
 import { giveBack, isPassing, passOn, uuidFromBytes } from '@trimaran/common'
 import type { NodeId } from '@trimaran/common'
 import { GrpcLinks } from '../src/grpc-links.ts'
@@ -99,7 +106,7 @@ async function freePort(): Promise<number> {
   return port
 }
 
-test('frames travel both ways, in order, on the one stream that the first sender dialled', async () => {
+test('frames travel both ways, in order, on the link that the first sender dialled', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   await linked(a, b)
   const last = b.next('frame 1')
@@ -125,18 +132,20 @@ test('a peer with a detour is dialled there, whatever it says', async () => {
   await up
 })
 
-test('a frame larger than one message arrives whole', async () => {
+test('frames larger than a message and than the kernel’s buffers cross each other, and arrive whole', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   await linked(a, b)
   const large = systemRandom().bytes(5 * 1024 * 1024 + 17)
   large[0] = 0x12
-  const arrived = b.next('frame 1')
+  // Records that were read from a file are passed on, and must outlive the first chunk.
+  const arrived = [b.next('frame 1'), a.next('frame 2')]
   expect(a.links.send(2, [large.subarray(0, 70_000), large.subarray(70_000)])).toBe(true)
-  await arrived
-  expect(Buffer.compare(b.frames[0] as Uint8Array, large)).toBe(0)
+  expect(b.links.send(1, [passOn(Buffer.from(large))])).toBe(true)
+  await Promise.all(arrived)
+  for (const { frames } of [a, b]) expect(Buffer.compare(frames[0] as Uint8Array, large)).toBe(0)
 })
 
-test('the accepting end of a link frees the buffers that it has sent, and a receiver may free those that it gets', async () => {
+test('a link gives back the buffers that it has sent, and passes on those that it has received', async () => {
   const [a, b] = [await peer(1), await peer(2)]
   await linked(a, b)
   for (const [from, to, toId, fromId] of [
@@ -157,9 +166,7 @@ test('the accepting end of a link frees the buffers that it has sent, and a rece
       expect(isPassing(frame)).toBe(true)
       giveBack(frame)
     }
-    // Node 1 has dialled. gRPC may repeat what the dialling end writes, so these buffers are not given back.
-    const left = from === b ? 0 : count * 900_000
-    await vi.waitFor(() => expect(sent.reduce((sum, { length }) => sum + length, 0)).toBe(left))
+    expect(sent.filter(({ length }) => length > 0)).toHaveLength(0)
   }
 })
 
@@ -270,6 +277,70 @@ test('a stream that sends frames before its hello is closed', async () => {
   await closed
   expect(a.frames).toEqual([])
   transport.close()
+})
+
+test('a node of version 0.1.0, which has one stream for both directions, is linked whichever side dials', async () => {
+  const asIs = (bytes: Buffer): Buffer => bytes
+  const link = {
+    path: '/trimaran.Peer/Link',
+    requestStream: true,
+    responseStream: true,
+    requestSerialize: asIs,
+    requestDeserialize: asIs,
+    responseSerialize: asIs,
+    responseDeserialize: asIs,
+  }
+  const oldServer = new Server()
+  oldServer.addService(
+    { link },
+    {
+      link: (call: ServerDuplexStream<Buffer, Buffer>) =>
+        call.on('data', bytes => call.write(bytes)),
+    },
+  )
+  const oldPort = await new Promise<number>(bound =>
+    oldServer.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (_, port) =>
+      bound(port),
+    ),
+  )
+  const transport = await GrpcTransport.load()
+  const dialled = transport.dial('127.0.0.1', oldPort)
+  // The link outlasts the refusal of its second stream, which comes within the first rounds.
+  for (let round = 0; round < 50; round++) {
+    dialled.write([Buffer.from([round])])
+    expect(await new Promise(echoed => dialled.onMessage(echoed))).toEqual(Buffer.from([round]))
+  }
+
+  const port = await transport.listen(
+    { host: '127.0.0.1', port: 0 },
+    {
+      accept: stream => stream.onMessage(message => stream.write([message])),
+      clients: socket => socket.destroy(),
+      logEvent: () => {},
+    },
+  )
+  const oldClient = new Client(`127.0.0.1:${port}`, credentials.createInsecure())
+  const call = oldClient.makeBidiStreamRequest(link.path, asIs, asIs).on('error', () => {})
+  call.write(Buffer.from('hello'))
+  expect(String(await new Promise(echoed => call.on('data', echoed)))).toBe('hello')
+  oldClient.close()
+  transport.close()
+  oldServer.forceShutdown()
+})
+
+test('a stream whose other half never comes is closed', async () => {
+  const session = connect(`http://127.0.0.1:${(await peer(1)).port}`)
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': '/trimaran.Peer/LinkBack',
+    'content-type': 'application/grpc+proto',
+    'trimaran-link-id': 'alone',
+  })
+  expect(await new Promise(ended => stream.on('response', ended))).toHaveProperty(
+    'grpc-status',
+    '0',
+  )
+  session.destroy()
 })
 
 test('an empty host listens on every interface, as Kafka means it', async () => {

@@ -17,7 +17,7 @@ interface Link {
 
 /**
  * The network of a local cluster. One proxy stands in front of each node's client listener, and one between each node
- * and each other node that it dials. Two nodes share one stream, which either of them may have dialled. So what node 1
+ * and each other node that it dials. Two nodes share one link, which either of them may have dialled. So what node 1
  * sends to node 2 goes forward through one proxy, or back through the other.
  */
 export class LinkNetwork {

@@ -1,4 +1,4 @@
-import { ClusterError, giveBack, passOn } from '@trimaran/common'
+import { ClusterError, giveBack, lend, passOn } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 import { sizeOf } from './wire.ts'
 
@@ -19,7 +19,8 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
   let room = pieceBytesMax
   for (const piece of frame) {
     for (let at = 0; at < piece.length;) {
-      const part = piece.subarray(at, at + room)
+      // Each message gives its parts back when it is sent, and the buffer must last until the last one is.
+      const part = lend(piece.subarray(at, at + room))
       chunk.push(part)
       at += part.length
       room -= part.length
@@ -30,6 +31,7 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
     }
   }
   if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk))
+  for (const piece of frame) giveBack(piece)
   return messages
 }
 

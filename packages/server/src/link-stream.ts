@@ -1,0 +1,84 @@
+/**
+ * A link between two nodes has one connection for each direction, and the dialling node opens both.
+ *
+ * One connection would not do. Node's HTTP/2 session stops reading while its socket does not take a write. If two nodes
+ * send each other more than the kernel buffers, each then waits for the other to read, until the keepalive ends the link.
+ */
+
+/** One end of a stream between two nodes. */
+export interface LinkStream {
+  /** Sends a message. Its pieces must not change from then on; those that were passed on (`passOn`) are given back. */
+  write(message: readonly Uint8Array[]): void
+  /** Bytes written and not yet taken by the connection. */
+  readonly queuedBytes: number
+  /** Ends the stream at once. `onClose` is called at both ends, and gets `reason` at the peer. */
+  destroy(reason?: string): void
+  /** Replaces the receiver. Nothing is read before the first one is set. */
+  onMessage(receive: (message: Buffer) => void): void
+  /** Called once, whatever the reason; null for a plain end. Replaces the listener. */
+  onClose(closed: (reason: string | null) => void): void
+}
+
+/** Joins two streams into one that writes to the first, reads from both, and ends when either does. */
+export function joinStreams(outgoing: LinkStream, incoming: LinkStream): LinkStream {
+  const both = [outgoing, incoming]
+  let closed: (reason: string | null) => void = () => {}
+  let isDestroyed = false
+  let isClosed = false
+  const destroy = (reason?: string): void => {
+    if (isDestroyed) return
+    isDestroyed = true
+    for (const stream of both) stream.destroy(reason)
+  }
+  for (const stream of both) {
+    stream.onClose(reason => {
+      if (isClosed) return
+      isClosed = true
+      destroy()
+      closed(reason)
+    })
+  }
+  return {
+    write: message => outgoing.write(message),
+    get queuedBytes() {
+      return outgoing.queuedBytes
+    },
+    destroy,
+    onMessage(receive) {
+      for (const stream of both) {
+        stream.onMessage(message => {
+          if (!isClosed) receive(message)
+        })
+      }
+    },
+    onClose(listener) {
+      closed = listener
+    },
+  }
+}
+
+/** The dialling node opens both streams at once, and gives up after a second. */
+const pairWaitMaxMs = 2_000
+
+/** Pairs the accepted streams that carry the same link id. */
+export class StreamPairs {
+  readonly #waiting = new Map<string, { stream: LinkStream; forget: () => void }>()
+
+  /** Returns the link if its other stream is there already. */
+  add(linkId: string, stream: LinkStream, direction: 'incoming' | 'outgoing'): LinkStream | null {
+    const other = this.#waiting.get(linkId)
+    if (other !== undefined) {
+      other.forget()
+      if (direction === 'outgoing') return joinStreams(stream, other.stream)
+      return joinStreams(other.stream, stream)
+    }
+    const timer = setTimeout(() => stream.destroy(), pairWaitMaxMs).unref()
+    const forget = (): void => {
+      clearTimeout(timer)
+      this.#waiting.delete(linkId)
+    }
+    stream.onClose(forget)
+    this.#waiting.set(linkId, { stream, forget })
+    return null
+  }
+}
