@@ -138,14 +138,12 @@ const kcat = (path: string): Load => ({
   ratioMin: 1.2,
   async produce(brokers, topic) {
     const settings = ['acks=all', 'enable.idempotence=true', 'linger.ms=5', 'batch.size=65536']
+    const options = ['-P', '-q', '-b', bootstrapOf(brokers), '-t', topic, '-l', path]
     const endMs = performance.now() + stretchCount * stretchMs
     const rates: number[] = []
     while (performance.now() < endMs) {
       const startMs = performance.now()
-      await run('kcat', [
-        ...['-P', '-q', '-b', bootstrapOf(brokers), '-t', topic, '-l', path],
-        ...settings.flatMap(setting => ['-X', setting]),
-      ])
+      await run('kcat', [...options, ...settings.flatMap(setting => ['-X', setting])])
       rates.push((lineCount * recordBytes) / 1_000 / (performance.now() - startMs))
     }
     return rates

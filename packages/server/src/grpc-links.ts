@@ -10,26 +10,26 @@ import type { PeerAddress, PeerLinks, PeerReceiver } from './rpc/peer-links.ts'
 import { sizeOf } from './rpc/wire.ts'
 
 /** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/decisions.md, 15). */
-const GONE_AFTER_MS = 200
+const goneAfterMs = 200
 /** A dial is given up after this: a peer that starts up can be slow without being gone. */
-const DIAL_TIMEOUT_MS = 1_000
-const REDIAL_BACKOFF_MIN_MS = 20
-const REDIAL_BACKOFF_MAX_MS = 200
+const dialTimeoutMs = 1_000
+const redialBackoffMinMs = 20
+const redialBackoffMaxMs = 200
 /**
  * A pause before the next dial to a peer that has refused the link by name: it is of another cluster, is another node,
  * or is still linked to a former process of this node.
  */
-const REFUSED_BACKOFF_MS = 500
+const refusedBackoffMs = 500
 /** A peer to which nothing was sent for this long is not dialled again by itself. */
-const INTEREST_MS = 10_000
+const interestMs = 10_000
 /** A stream that sends no hello for this long is closed. */
-const HELLO_TIMEOUT_MS = 2_000
+const helloTimeoutMs = 2_000
 /** Interval at which the configured addresses are dialled until any node is linked, and the time limit of each dial. */
-const SEEK_INTERVAL_MS = 500
+const seekIntervalMs = 500
 /** Stands for the peer's node id in the hello of a dial that knows only an address. */
-const ANYBODY = -1
+const anyNodeId = -1
 /** Bytes that may wait for a slow peer: one of the largest frames and ten usual ones. Beyond, frames are dropped. */
-const MAX_QUEUED_BYTES = frameBytesMax + 16 * 1024 * 1024
+const queuedBytesMax = frameBytesMax + 16 * 1024 * 1024
 
 export interface GrpcLinksOptions {
   readonly clock: Clock
@@ -118,7 +118,7 @@ export class GrpcLinks implements PeerLinks {
   /** Dials the known peers, which are the voters, so that the quorum's first message need not wait for a connection. */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
-    const wantedUntilMs = this.#options.clock.monotonicMs() + INTEREST_MS
+    const wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
     for (const peer of this.#peers.values()) {
       peer.wantedUntilMs = wantedUntilMs
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
@@ -134,7 +134,7 @@ export class GrpcLinks implements PeerLinks {
     const known = peer.address
     if (known !== null && known.host === address.host && known.port === address.port) return
     peer.address = address
-    peer.backoffMs = REDIAL_BACKOFF_MIN_MS
+    peer.backoffMs = redialBackoffMinMs
     if (peer.cancelRedial !== null) this.#dial(peer)
   }
 
@@ -151,13 +151,13 @@ export class GrpcLinks implements PeerLinks {
   send(to: NodeId, frame: readonly Uint8Array[]): boolean {
     if (this.#closed) return false
     const peer = this.#peer(to)
-    peer.wantedUntilMs = this.#options.clock.monotonicMs() + INTEREST_MS
+    peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
     const link = peer.links[0]
     if (link === undefined) {
       if (peer.dialing === null && peer.cancelRedial === null) this.#dial(peer)
       return false
     }
-    if (link.stream.queuedBytes > MAX_QUEUED_BYTES || sizeOf(frame) > frameBytesMax) return false
+    if (link.stream.queuedBytes > queuedBytesMax || sizeOf(frame) > frameBytesMax) return false
     for (const message of cutFrame(frame)) link.stream.write(message)
     return true
   }
@@ -185,7 +185,7 @@ export class GrpcLinks implements PeerLinks {
         links: [],
         dialing: null,
         suspect: false,
-        backoffMs: REDIAL_BACKOFF_MIN_MS,
+        backoffMs: redialBackoffMinMs,
         wantedUntilMs: 0,
         cancelRedial: null,
         refusal: null,
@@ -214,8 +214,8 @@ export class GrpcLinks implements PeerLinks {
     const stream = this.#transport.dial(peer.address.host, peer.address.port)
     peer.dialing = stream
     const startMs = clock.monotonicMs()
-    const cancelGone = clock.wakeAt(startMs + GONE_AFTER_MS, () => this.#judge(peer))
-    const cancelTimeout = clock.wakeAt(startMs + DIAL_TIMEOUT_MS, () => stream.destroy())
+    const cancelGone = clock.wakeAt(startMs + goneAfterMs, () => this.#judge(peer))
+    const cancelTimeout = clock.wakeAt(startMs + dialTimeoutMs, () => stream.destroy())
     const settled = (): void => {
       cancelGone()
       cancelTimeout()
@@ -240,13 +240,13 @@ export class GrpcLinks implements PeerLinks {
   #dialFailed(peer: Peer, reason: string | null): void {
     if (this.#closed) return
     this.#options.logEvent('debug', 'dial failed', { peer: peer.nodeId, reason })
-    if (reason?.startsWith(REFUSED) === true) this.#refused(peer, reason)
+    if (reason?.startsWith(refusalPrefix) === true) this.#refused(peer, reason)
     this.#judge(peer)
     const { clock } = this.#options
     const nowMs = clock.monotonicMs()
     if (peer.links.length > 0 || nowMs > peer.wantedUntilMs || peer.cancelRedial !== null) return
-    const waitMs = peer.refusal === null ? peer.backoffMs : REFUSED_BACKOFF_MS
-    peer.backoffMs = Math.min(peer.backoffMs * 2, REDIAL_BACKOFF_MAX_MS)
+    const waitMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
+    peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
     peer.cancelRedial = clock.wakeAt(nowMs + waitMs, () => this.#dial(peer))
   }
 
@@ -270,7 +270,7 @@ export class GrpcLinks implements PeerLinks {
     if (this.#closed || this.#cancelSeek !== null || this.#sought.length === 0 || isLinked) return
     for (const server of this.#sought) this.#dialServer(server)
     const { clock } = this.#options
-    this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + SEEK_INTERVAL_MS, () => {
+    this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => {
       this.#cancelSeek = null
       this.#seekAnybody()
     })
@@ -279,10 +279,10 @@ export class GrpcLinks implements PeerLinks {
   #dialServer({ host, port }: HostPort): void {
     const { clock } = this.#options
     const stream = this.#transport.dial(host, port)
-    const cancel = clock.wakeAt(clock.monotonicMs() + SEEK_INTERVAL_MS, () => stream.destroy())
+    const cancel = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => stream.destroy())
     stream.onClose(reason => {
       cancel()
-      if (reason?.startsWith(REFUSED) !== true || this.#seekRefusal === reason) return
+      if (reason?.startsWith(refusalPrefix) !== true || this.#seekRefusal === reason) return
       this.#seekRefusal = reason
       this.#options.logEvent('warn', 'link refused', { server: `${host}:${port}`, reason })
     })
@@ -298,7 +298,7 @@ export class GrpcLinks implements PeerLinks {
       this.learn({ nodeId: hello.nodeId, host: hello.host, port: hello.port })
       this.#established(peer, stream, hello)
     })
-    stream.write(this.#hello(ANYBODY))
+    stream.write(this.#hello(anyNodeId))
   }
 
   // Incoming.
@@ -310,7 +310,7 @@ export class GrpcLinks implements PeerLinks {
     }
     this.#anonymous.add(stream)
     const { clock } = this.#options
-    const cancel = clock.wakeAt(clock.monotonicMs() + HELLO_TIMEOUT_MS, () => stream.destroy())
+    const cancel = clock.wakeAt(clock.monotonicMs() + helloTimeoutMs, () => stream.destroy())
     const settled = (): void => {
       cancel()
       this.#anonymous.delete(stream)
@@ -326,7 +326,7 @@ export class GrpcLinks implements PeerLinks {
         this.#established(peer, stream, hello)
       } else {
         this.#refused(peer, objection)
-        stream.destroy(`${REFUSED}${objection}`)
+        stream.destroy(`${refusalPrefix}${objection}`)
       }
     })
   }
@@ -361,7 +361,7 @@ export class GrpcLinks implements PeerLinks {
     if (expected !== null && hello.nodeId !== expected) {
       return `node ${hello.nodeId} answers where node ${expected} should`
     }
-    if (hello.toNodeId !== nodeId && hello.toNodeId !== ANYBODY)
+    if (hello.toNodeId !== nodeId && hello.toNodeId !== anyNodeId)
       return `node ${nodeId} is not node ${hello.toNodeId}`
     const linked = this.#peers.get(hello.nodeId)?.links[0]
     if (linked !== undefined && linked.incarnationId !== hello.incarnationId) {
@@ -376,7 +376,7 @@ export class GrpcLinks implements PeerLinks {
     peer.links.push({ stream, incarnationId })
     peer.suspect = false
     peer.refusal = null
-    peer.backoffMs = REDIAL_BACKOFF_MIN_MS
+    peer.backoffMs = redialBackoffMinMs
     peer.cancelRedial?.()
     peer.cancelRedial = null
     const assembler = new FrameAssembler()
@@ -419,4 +419,4 @@ export class GrpcLinks implements PeerLinks {
 }
 
 /** Begins the gRPC status text of a refusal by name, so that the dialling node can tell it from a dead peer. */
-const REFUSED = 'refused: '
+const refusalPrefix = 'refused: '

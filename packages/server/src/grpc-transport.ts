@@ -12,21 +12,21 @@ import { sizeOf } from './rpc/wire.ts'
 /**
  * HTTP/2 windows, per stream and per connection. With Node's 64 KiB, a message of that size takes three times as long.
  */
-const WINDOW_BYTES = 4 * 1024 * 1024
+const windowBytes = 4 * 1024 * 1024
 /** Chunks are 1 MiB (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
-const MAX_MESSAGE_BYTES = 2 * 1024 * 1024
+const messageBytesMax = 2 * 1024 * 1024
 /**
  * Half-open connections, as after a pulled cable, are found within the sum of the two. Session timeouts are near 9 s.
  */
-const KEEPALIVE_TIME_MS = 5_000
-const KEEPALIVE_TIMEOUT_MS = 4_000
+const keepaliveTimeMs = 5_000
+const keepaliveTimeoutMs = 4_000
 /** One link per peer and direction, and dials that are about to be refused. */
-const MAX_STREAMS_PER_CONNECTION = 16
+const streamsPerConnectionMax = 16
 /** MB that one HTTP/2 session of a peer may hold: windows, and frames written but not sent. */
-const MAX_SESSION_MEMORY_MB = 64
+const sessionMemoryMbMax = 64
 
 /** The dialling node writes to the first stream, and the accepting node to the second (link-stream.ts says why). */
-const LINK_PATH = '/trimaran.Peer/Link'
+const linkPath = '/trimaran.Peer/Link'
 const linkBackPath = '/trimaran.Peer/LinkBack'
 /** Both streams of a link carry the same value under this key of their metadata. */
 const linkIdKey = 'trimaran-link-id'
@@ -34,10 +34,10 @@ const linkIdKey = 'trimaran-link-id'
 type ServerCall = Grpc.ServerDuplexStream<Buffer, Gathered>
 
 const commonOptions: Grpc.ChannelOptions = {
-  'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
-  'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
-  'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
-  'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
+  'grpc.max_receive_message_length': messageBytesMax,
+  'grpc.max_send_message_length': messageBytesMax,
+  'grpc.keepalive_time_ms': keepaliveTimeMs,
+  'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
   'grpc.enable_channelz': 0,
 }
 
@@ -76,8 +76,8 @@ export class GrpcTransport {
     const grpc = this.#grpc
     const server = new grpc.Server({
       ...commonOptions,
-      'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION,
-      'grpc-node.max_session_memory': MAX_SESSION_MEMORY_MB,
+      'grpc.max_concurrent_streams': streamsPerConnectionMax,
+      'grpc-node.max_session_memory': sessionMemoryMbMax,
     })
     const pairs = new StreamPairs()
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
@@ -88,7 +88,7 @@ export class GrpcTransport {
       if (link !== null) accept(link)
     }
     server.addService(
-      { link: methodAt(LINK_PATH), linkBack: methodAt(linkBackPath) },
+      { link: methodAt(linkPath), linkBack: methodAt(linkBackPath) },
       { link: serve('incoming'), linkBack: serve('outgoing') },
     )
     this.#server = server
@@ -107,7 +107,7 @@ export class GrpcTransport {
     const linkId = randomUUID()
     const address = authority(host, port)
     return joinStreams(
-      this.#call(address, LINK_PATH, linkId),
+      this.#call(address, linkPath, linkId),
       this.#call(address, linkBackPath, linkId),
     )
   }
@@ -120,8 +120,8 @@ export class GrpcTransport {
       'grpc.enable_retries': 0,
       'grpc.use_local_subchannel_pool': 1,
       'grpc.service_config_disable_resolution': 1,
-      'grpc-node.flow_control_window': WINDOW_BYTES,
-      'grpc-node.max_session_memory': MAX_SESSION_MEMORY_MB,
+      'grpc-node.flow_control_window': windowBytes,
+      'grpc-node.max_session_memory': sessionMemoryMbMax,
     })
     this.#clients.add(client)
     const metadata = new this.#grpc.Metadata()
@@ -210,7 +210,7 @@ const methodAt = (path: string) => ({
 function serverStream(call: ServerCall): LinkStream {
   const destroy = (reason?: string): void => {
     if (reason === undefined) call.end()
-    else call.emit('error', { code: FAILED_PRECONDITION, details: reason })
+    else call.emit('error', { code: failedPrecondition, details: reason })
     stream.finish(null)
   }
   const stream = linkStream(call, destroy, true)
@@ -224,7 +224,7 @@ function serverStream(call: ServerCall): LinkStream {
 }
 
 /** gRPC's status of a refusal by name: it holds as long as the peer belongs to another cluster or is another node. */
-const FAILED_PRECONDITION = 9
+const failedPrecondition = 9
 
 /**
  * What grpc-js's streams of servers and clients have in common. `tellsWhenSent` is true for a server: its write is done
@@ -302,8 +302,8 @@ function onServerStream(message: unknown): void {
     headers: Record<string, unknown>
   }
   const { session } = stream
-  if (headers[':path'] !== LINK_PATH || session === undefined || raised.has(session)) return
+  if (headers[':path'] !== linkPath || session === undefined || raised.has(session)) return
   raised.add(session)
-  session.settings({ initialWindowSize: WINDOW_BYTES })
-  session.setLocalWindowSize(WINDOW_BYTES)
+  session.settings({ initialWindowSize: windowBytes })
+  session.setLocalWindowSize(windowBytes)
 }

@@ -6,7 +6,7 @@ import type { Random } from '@trimaran/common'
  * How much the heap may grow, as a percentage of what survives a collection; docs/performance.md compares several
  * values. V8 itself adds only 16 MB to a heap of 20 MB.
  */
-const HEAP_GROWTH_PERCENT = 250
+const heapGrowthPercent = 250
 
 /**
  * Sets V8 up for a node. A node's heap is small, and its traffic passes through buffers outside of the heap, which only
@@ -23,37 +23,37 @@ const HEAP_GROWTH_PERCENT = 250
  * This takes effect with the next collection. Call it only in a process that is a node and nothing else.
  */
 export function letHeapGrow(): void {
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`)
+  setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
   setFlagsFromString('--no-parallel-scavenge')
 }
 
 /**
  * How often the node looks whether it is quiet. The nodes of a cluster become quiet together, so each adds up to
- * `LOOK_SPREAD_MS` at random, and they do not pause together.
+ * `lookSpreadMs` at random, and they do not pause together.
  */
-const LOOK_EVERY_MS = 2_000
-const LOOK_SPREAD_MS = 1_000
+const lookEveryMs = 2_000
+const lookSpreadMs = 1_000
 /**
  * Quiet looks in a row before a collection. Loads often follow one another after a few seconds, and a collection would
  * hold up the next one for 0.1 to 0.3 s.
  */
-const QUIET_LOOKS_MIN = 4
+const quietLooksMin = 4
 /**
  * A node is quiet below this share of a processor. A node with 10,000 idle partitions uses half of it, and one that
  * serves a hundred requests a second uses twice as much.
  */
-const QUIET_SHARE = 0.03
+const quietShare = 0.03
 /**
  * How much the heap must have grown since the last collection. An idle node produces that much garbage in some minutes.
  */
-const GROWN_BYTES_MIN = 6 * 1024 * 1024
+const grownBytesMin = 6 * 1024 * 1024
 /** Up to this size the heap is collected thoroughly: several collections in a row, which take 2 ms per MB in use. */
-const THOROUGH_BYTES_MAX = 32 * 1024 * 1024
+const thoroughBytesMax = 32 * 1024 * 1024
 /**
  * Up to this size there is a single collection, after which V8 gives pages back gradually. Larger heaps are V8's own.
  */
-const HEAP_BYTES_MAX = 64 * 1024 * 1024
+const heapBytesMax = 64 * 1024 * 1024
 
 /**
  * Collects the heap of a node that has become quiet. Loading, a thousand new topics or an hour of traffic leave garbage
@@ -61,23 +61,23 @@ const HEAP_BYTES_MAX = 64 * 1024 * 1024
  * that has not grown since the last collection is left alone.
  */
 export function releaseMemoryWhenQuiet(random: Random): void {
-  const periodMs = LOOK_EVERY_MS + random.between(0, LOOK_SPREAD_MS)
+  const periodMs = lookEveryMs + random.between(0, lookSpreadMs)
   let keptBytes = 0
   let quietLooks = 0
   let cpu = process.cpuUsage()
   const timer = setInterval(() => {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
-    const isQuiet = (spent.user + spent.system) / 1_000 <= periodMs * QUIET_SHARE
+    const isQuiet = (spent.user + spent.system) / 1_000 <= periodMs * quietShare
     quietLooks = isQuiet ? quietLooks + 1 : 0
     const heap = getHeapStatistics()
     // V8 may have given memory back by itself.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
     // One quiet look is enough for the first collection, which frees what loading has left.
-    const isDue = quietLooks >= (keptBytes === 0 ? 1 : QUIET_LOOKS_MIN)
-    if (!isDue || heap.used_heap_size > HEAP_BYTES_MAX) return
-    if (heap.total_physical_size - keptBytes < GROWN_BYTES_MIN) return
-    const isThorough = heap.used_heap_size <= THOROUGH_BYTES_MAX
+    const isDue = quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)
+    if (!isDue || heap.used_heap_size > heapBytesMax) return
+    if (heap.total_physical_size - keptBytes < grownBytesMin) return
+    const isThorough = heap.used_heap_size <= thoroughBytesMax
     void collectGarbage(isThorough ? 'last-resort' : 'regular').then(() => {
       keptBytes = getHeapStatistics().total_physical_size
     })

@@ -13,16 +13,16 @@ import type { KafkaListener } from './listener/kafka-listener.ts'
 import { openFileLimit } from './ports/open-file-limit.ts'
 import { diskBytes, openFileCount } from './ports/process-files.ts'
 
-const MICROSECONDS_PER_SECOND = 1e6
-const MS_PER_SECOND = 1000
+const microsecondsPerSecond = 1e6
+const msPerSecond = 1000
 /**
  * How often the delay of the event loop is measured. A stall of this length is never missed, and a shorter one is seen
  * as often as it would delay a request that comes at any time. More samples cost noticeable CPU (docs/performance.md).
  */
-const SAMPLE_INTERVAL_MS = 100
+const sampleIntervalMs = 100
 /** Kafka updates the rates of its beans as often. */
-const RATES_INTERVAL_MS = 5_000
-const IDLE_WINDOW_MS = 60_000
+const ratesIntervalMs = 5_000
+const idleWindowMs = 60_000
 /** Seconds: 1 ms … 16 s. */
 const delayBounds = { smallest: 0.001, count: 15 }
 
@@ -45,7 +45,7 @@ class LoopDelay {
     this.#samples.add(sample)
     if (this.#timer === undefined) {
       this.#lastMs = performance.now()
-      this.#timer = setInterval(() => this.#look(), SAMPLE_INTERVAL_MS).unref()
+      this.#timer = setInterval(() => this.#look(), sampleIntervalMs).unref()
     }
     return () => {
       this.#samples.delete(sample)
@@ -58,21 +58,21 @@ class LoopDelay {
   #look(): void {
     const nowMs = performance.now()
     const elapsedMs = nowMs - this.#lastMs
-    const lateMs = Math.max(0, elapsedMs - SAMPLE_INTERVAL_MS)
+    const lateMs = Math.max(0, elapsedMs - sampleIntervalMs)
     this.#lastMs = nowMs
     const utilization = performance.eventLoopUtilization()
     const busy = performance.eventLoopUtilization(utilization, this.#utilization).utilization
     this.#utilization = utilization
-    this.idleShare += (1 - Math.exp(-elapsedMs / IDLE_WINDOW_MS)) * (1 - busy - this.idleShare)
-    this.seconds.record(lateMs / MS_PER_SECOND)
-    this.maxSeconds = Math.max(this.maxSeconds, lateMs / MS_PER_SECOND)
+    this.idleShare += (1 - Math.exp(-elapsedMs / idleWindowMs)) * (1 - busy - this.idleShare)
+    this.seconds.record(lateMs / msPerSecond)
+    this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond)
     for (const sample of this.#samples) sample()
   }
 }
 
 const loopDelay = new LoopDelay()
 
-const startSeconds = performance.timeOrigin / MS_PER_SECOND
+const startSeconds = performance.timeOrigin / msPerSecond
 
 /**
  * Registers metrics of the node's clients, and measures the delay of the event loop from now on. The result ends this.
@@ -149,7 +149,7 @@ const cpuMicroseconds = new Meter(0)
 
 /** The share of all processors that the process has used in the last minute. */
 export const cpuLoad = (): number =>
-  cpuMicroseconds.oneMinuteRate / MICROSECONDS_PER_SECOND / availableParallelism()
+  cpuMicroseconds.oneMinuteRate / microsecondsPerSecond / availableParallelism()
 
 /** Updates the rates and recent values in the registries again and again. The result ends it. */
 export function keepRates(clock: Clock, registries: () => readonly MetricsRegistry[]): () => void {
@@ -159,7 +159,7 @@ export function keepRates(clock: Clock, registries: () => readonly MetricsRegist
     const { user, system } = process.cpuUsage()
     cpuMicroseconds.look(nowMs, user + system)
     for (const registry of registries()) registry.look(nowMs)
-    cancel = clock.wakeAt(nowMs + RATES_INTERVAL_MS, look)
+    cancel = clock.wakeAt(nowMs + ratesIntervalMs, look)
   }
   look()
   return () => cancel()
@@ -189,7 +189,7 @@ export function processMetricsText(): string {
     )
   const cpu = 'process_cpu_seconds_total'
   lines.push(`# HELP ${cpu} User and system\n# TYPE ${cpu} counter\n`)
-  lines.push(`${cpu} ${(user + system) / MICROSECONDS_PER_SECOND}\n`)
+  lines.push(`${cpu} ${(user + system) / microsecondsPerSecond}\n`)
   lines.push(
     histogramText(
       'nodejs_eventloop_delay_seconds',

@@ -16,10 +16,10 @@ export interface FaultSwitchesOptions {
   readonly die: () => void
 }
 
-const SLOW_MAX_MS = 10_000
-const SLOW_DEFAULT_MS = 300
-const BYTES_PER_MEGABYTE = 1024 * 1024
-const TEXT = 'text/plain; charset=utf-8'
+const delayMaxMs = 10_000
+const slowDefaultMs = 300
+const bytesPerMegabyte = 1024 * 1024
+const plainText = 'text/plain; charset=utf-8'
 
 /**
  * Makes a node under test fail on command: POST /faults/… at its http.listener, from this machine only. Unless the
@@ -39,8 +39,11 @@ export class FaultSwitches {
     this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#trouble)
     const store = new FaultyQuorumStore(storage.store, this.#trouble, this.#options.onFailure)
     return {
-      ...{ identity: storage.identity, durable: storage.durable },
-      ...{ logDirectory: storage.logDirectory, disk: this.#disk, store },
+      identity: storage.identity,
+      durable: storage.durable,
+      logDirectory: storage.logDirectory,
+      disk: this.#disk,
+      store,
       close: () => storage.close(),
       abandon: () => storage.abandon(),
     }
@@ -52,7 +55,7 @@ export class FaultSwitches {
     if (!url.startsWith('/faults/')) return false
     const { pathname, searchParams } = new URL(url, 'http://localhost')
     const send = (code: number, text: string): void => {
-      response.writeHead(code, { 'content-type': TEXT, 'cache-control': 'no-store' })
+      response.writeHead(code, { 'content-type': plainText, 'cache-control': 'no-store' })
       response.end(`${text}\n`)
     }
     if (!isLoopback(request.socket.remoteAddress)) send(403, 'faults are for this machine only')
@@ -71,12 +74,12 @@ export class FaultSwitches {
         const rate = parameters.get('mbPerSecond')
         const megabytes = numberIn(rate)
         if (rate !== null && megabytes < 1) return 'mbPerSecond must be a whole number from 1 on'
-        const slowMs = numberIn(parameters.get('ms') ?? (rate === null ? SLOW_DEFAULT_MS : 0))
-        if (slowMs > SLOW_MAX_MS || (slowMs < 1 && rate === null))
-          return `ms must be 1 to ${SLOW_MAX_MS}`
+        const slowMs = numberIn(parameters.get('ms') ?? (rate === null ? slowDefaultMs : 0))
+        if (slowMs > delayMaxMs || (slowMs < 1 && rate === null))
+          return `ms must be 1 to ${delayMaxMs}`
         logEvent('warn', 'disk is slow, on command', { slowMs, mbPerSecond: rate })
         this.#trouble.slowMaxMs = slowMs
-        this.#trouble.bytesPerSecond = rate === null ? Infinity : megabytes * BYTES_PER_MEGABYTE
+        this.#trouble.bytesPerSecond = rate === null ? Infinity : megabytes * bytesPerMegabyte
         return null
       }
       case 'full-disk':

@@ -7,13 +7,13 @@ import type { LaterDisk, LaterFile, OpenOptions, VolumeSize } from '@trimaran/co
 import { diskError } from './disk-errors.ts'
 
 /** Linux takes no more parts than this in one writev (IOV_MAX). */
-const MAX_PARTS_PER_WRITE = 1024
+const partsPerWriteMax = 1024
 /**
  * Smaller reads use Node's pool. Larger ones get their own buffer, so that keeping one keeps nothing else in memory.
  */
-const POOLED_READ_BYTES = 1024
+const pooledReadBytes = 1024
 
-const FILE_MODE = 0o644
+const fileMode = 0o644
 
 const openFlags = (options: OpenOptions | undefined): number =>
   fs.constants.O_RDWR | (options?.create === true ? fs.constants.O_CREAT : 0)
@@ -45,7 +45,7 @@ export class NodeDisk implements LaterDisk {
   open(path: string, options?: OpenOptions): LaterFile {
     const full = this.#resolve(path)
     return attempt('open', full, () => {
-      const fd = fs.openSync(full, openFlags(options), FILE_MODE)
+      const fd = fs.openSync(full, openFlags(options), fileMode)
       return new NodeDiskFile(path, full, fd, fs.fstatSync(fd).size)
     })
   }
@@ -53,7 +53,7 @@ export class NodeDisk implements LaterDisk {
   openLater(path: string, options?: OpenOptions): Promise<LaterFile> {
     const full = this.#resolve(path)
     return attemptLater('open', full, async () => {
-      const fd = await later.open(full, openFlags(options), FILE_MODE)
+      const fd = await later.open(full, openFlags(options), fileMode)
       return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size)
     })
   }
@@ -79,7 +79,7 @@ export class NodeDisk implements LaterDisk {
     const full = this.#resolve(path)
     return attemptLater('write', full, async () => {
       const temporary = `${full}.tmp`
-      const handle = await fs.promises.open(temporary, 'w', FILE_MODE)
+      const handle = await fs.promises.open(temporary, 'w', fileMode)
       try {
         await handle.writeFile(content)
         await handle.sync()
@@ -226,7 +226,7 @@ class NodeDiskFile implements LaterFile {
     this.#open()
     const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
     const into =
-      wanted < POOLED_READ_BYTES ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted)
+      wanted < pooledReadBytes ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted)
     return attempt('read', this.#full, () => {
       let got = 0
       while (got < wanted) {
@@ -266,7 +266,7 @@ class NodeDiskFile implements LaterFile {
     return new Promise((resolve, reject) => {
       const writeOn = (pending: readonly Uint8Array[]): void => {
         const some =
-          pending.length > MAX_PARTS_PER_WRITE ? pending.slice(0, MAX_PARTS_PER_WRITE) : pending
+          pending.length > partsPerWriteMax ? pending.slice(0, partsPerWriteMax) : pending
         fs.writev(this.#fd, some, this.#sizeBytes, (error, written) => {
           if (error === null) {
             this.#sizeBytes += written
@@ -356,7 +356,7 @@ function writeAll(fd: number, parts: readonly Uint8Array[], position: number): n
   let pending = parts
   let written = 0
   while (pending.length > 0) {
-    const count = fs.writevSync(fd, pending.slice(0, MAX_PARTS_PER_WRITE), position + written)
+    const count = fs.writevSync(fd, pending.slice(0, partsPerWriteMax), position + written)
     written += count
     pending = after(pending, count)
   }
