@@ -1,7 +1,7 @@
 import type { Clock, LogEvent } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
-import type { BrokerConfig } from './config.ts'
+import type { BrokerConfig, TopicToCreate } from './config.ts'
 import { forward } from './forward.ts'
 import {
   clusterMetadataTopic,
@@ -15,14 +15,6 @@ import {
 const inFlightMax = 1000
 /** A creation that failed is not tried again before this time. Clients ask every tenth of a second. */
 const retryAfterMs = 250
-
-export interface TopicToCreate {
-  readonly name: string
-  /** −1: the cluster's default. */
-  readonly partitionCount: number
-  readonly replicationFactor: number
-  readonly configs: readonly { readonly name: string; readonly value: string | null }[]
-}
 
 /**
  * Creates topics that clients name before they exist (`auto.create.topics.enable`) and the internal ones. A name is asked

@@ -1,7 +1,6 @@
 import { type Uuid } from '@trimaran/common'
 import type { GroupConfig } from '@trimaran/coordinator'
 import { type Endpoint, rackAwareSelector, Settings } from '@trimaran/metadata'
-import type { TopicToCreate } from './auto-create.ts'
 import type { ReplicaConfig } from './replication/types.ts'
 import { consumerOffsetsTopic } from './topics.ts'
 
@@ -14,6 +13,14 @@ export interface BrokerIdentity {
   readonly nodePort: number
   /** `directory.id` of the data directory. */
   readonly directoryId: Uuid
+}
+
+export interface TopicToCreate {
+  readonly name: string
+  /** −1: the cluster's default. */
+  readonly partitionCount: number
+  readonly replicationFactor: number
+  readonly configs: readonly { readonly name: string; readonly value: string | null }[]
 }
 
 /** The broker's configuration as numbers and booleans. `brokerConfig` shows the key behind each. */

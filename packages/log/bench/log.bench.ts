@@ -11,8 +11,8 @@ import {
 import { join } from 'node:path'
 import type { Contest, Lab, Measure } from '@trimaran/common/testing/measure'
 import { crc32c, encodeBatch, readBatchHeader, setInt32 } from '@trimaran/protocol'
-import { defaultLogConfig, type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
-import { unwritten } from '../src/testing/index.ts'
+import { type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
+import { defaultLogConfig, unwritten } from '../src/testing/index.ts'
 
 const topicId = 'ordersAAAAAAAAAAAAAAAA'
 const topicName = 'orders'

@@ -1,5 +1,5 @@
 export type { CheckpointEntry } from './directory/checkpoints.ts'
-export { defaultLogConfig, type LogConfig } from './config.ts'
+export type { LogConfig } from './config.ts'
 export { type DamageListener, type DamagedLog, LogDirectory } from './directory/log-directory.ts'
 export type { LogDirectoryOptions, NewLog } from './directory/context.ts'
 export type { RecordPosition } from './segment/lookups.ts'

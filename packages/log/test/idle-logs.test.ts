@@ -1,9 +1,8 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { defaultLogConfig } from '../src/index.ts'
 import { newLogsPerTurn } from '../src/segment/pending-files.ts'
-import { type DiskOperation, SimDisk } from '../src/testing/index.ts'
+import { defaultLogConfig, type DiskOperation, SimDisk } from '../src/testing/index.ts'
 import { batch, Bench, topicId, topicName } from './support.ts'
 
 const logCount = 1_000

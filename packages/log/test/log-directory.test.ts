@@ -1,7 +1,7 @@
 import type { Uuid } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import { defaultLogConfig } from '../src/index.ts'
+import { defaultLogConfig } from '../src/testing/index.ts'
 import { batch, Bench, errorWith, topicId, topicName } from './support.ts'
 
 const otherId: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg'

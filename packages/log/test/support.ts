@@ -9,14 +9,13 @@ import {
   setInt32,
 } from '@trimaran/protocol'
 import { expect } from 'vitest'
+import { type LogConfig, LogDirectory, type PartitionLog, type ReadLimits } from '../src/index.ts'
 import {
+  type CrashMode,
   defaultLogConfig,
-  type LogConfig,
-  LogDirectory,
-  type PartitionLog,
-  type ReadLimits,
-} from '../src/index.ts'
-import { type CrashMode, type DiskOperation, SimDisk } from '../src/testing/index.ts'
+  type DiskOperation,
+  SimDisk,
+} from '../src/testing/index.ts'
 
 export const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ'
 export const topicName = 'orders'

@@ -1,12 +1,7 @@
 import { type BrokerEpoch, type BrokerId, type LogEvent, must, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import {
-  type DamageListener,
-  defaultLogConfig,
-  type LogConfig,
-  LogDirectory,
-  type PartitionLog,
-} from '@trimaran/log'
+import { type DamageListener, type LogConfig, LogDirectory, type PartitionLog } from '@trimaran/log'
+import { defaultLogConfig } from '@trimaran/log/testing'
 import type { MetadataRecord } from '@trimaran/metadata'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
 import type { ReplicaFetchRequest, ReplicaFetchResponse } from '../../src/channels.ts'

@@ -11,8 +11,9 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { defaultLogConfig } from '@trimaran/log/testing'
 import { systemClock, NodeDisk } from '@trimaran/server/testing'
-import { defaultLogConfig, LogDirectory, type LogConfig, type PartitionLog } from '@trimaran/log'
+import { LogDirectory, type LogConfig, type PartitionLog } from '@trimaran/log'
 import {
   compressions,
   encodeBatch,
