@@ -108,10 +108,7 @@ export const groups: Chapter = {
     {
       id: 'H13',
       what: 'consumers ask, and wait for `fetch.min.bytes` or `fetch.max.wait.ms`',
-      proof: [
-        'packages/broker/test/replication-reads.test.ts',
-        'a fetch waits for its least bytes',
-      ],
+      proof: ['packages/broker/test/replication/reads.test.ts', 'a fetch waits for minBytes'],
     },
     {
       id: 'H14',

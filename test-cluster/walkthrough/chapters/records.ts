@@ -66,7 +66,10 @@ export const records: Chapter = {
       id: 'C07',
       what: 'a consumer on another host reaches brokers by `advertised.listeners`',
       untried: 'there is one host; brokers on one machine are reached by what they advertise',
-      proof: ['packages/broker/test/metadata-api.test.ts', 'brokers are told by the listener'],
+      proof: [
+        'packages/broker/test/metadata-api.test.ts',
+        'brokers are listed with their endpoints',
+      ],
     },
     { id: 'D01', what: 'MySQL with `binlog-format=ROW`', untried: noMySql },
     { id: 'D02', what: 'a user of MySQL for Canal', untried: noMySql },
