@@ -60,7 +60,7 @@ export class Tally {
       faults: this.#faults,
       counts: this.#counts,
       marks: this.#marks,
-      marksMissed: marksWanted.filter(mark => !(mark in this.#marks)),
+      marksMissed: marksWanted.filter(mark => (this.#marks[mark] ?? 0) === 0),
       states: this.#states.size,
     }
   }
