@@ -54,10 +54,10 @@ export interface Disk {
   /** How large the volume of this disk is, and how full. Null or absent if it cannot be told. */
   volume?(): Promise<VolumeSize | null>
   /**
-   * For a disk that works off the event loop: calls for `directory` from now on take effect after all earlier calls,
-   * whichever directory those were for. Absent if all calls take effect in their order.
+   * For a disk that works off the event loop: calls for this directory or checkpoint from now on take effect after all
+   * earlier calls, whichever directory those were for. Absent if all calls take effect in their order.
    */
-  inOrder?(directory: string): void
+  inOrder?(path: string): void
   /** Resolves when such a disk has done everything that was asked for, in one directory or in all. */
   settled?(directory?: string): Promise<void>
 }

@@ -1,5 +1,8 @@
-import { Prng, type Disk, type DiskFile } from '@trimaran/common'
-import { SimDisk } from '@trimaran/log/testing'
+import { must, Prng, type Disk, type DiskFile } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { LogDirectory } from '@trimaran/log'
+import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
+import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { LateDisk } from '../src/late-disk/late-disk.ts'
 
@@ -196,4 +199,35 @@ describe('a late disk', () => {
     expect(disk.content(`${root}/a`)).toHaveLength(0)
     await late.settled()
   })
+})
+
+test('no checkpoint reaches the disk before the compaction that it vouches for', async () => {
+  const config = { ...defaultLogConfig, cleanupCompact: true }
+  const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0 }
+  const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
+  const open = (disk: Disk) =>
+    LogDirectory.open({
+      disk,
+      directory: root,
+      clock: new SimClock(),
+      configFor: () => config,
+      logEvent: () => {},
+    })
+  for (let seed = 0; seed < 10; seed++) {
+    const { disk, late, answerOne } = slowDisk(seed)
+    const logs = open(late)
+    late.beLate()
+    const log = logs.create({ ...identity, config })
+    for (let count = 0; count < 3; count++) log.appendAsLeader(encodeBatch({ records }), 0)
+    log.roll()
+    const pass = must(log.startCompaction(3, 2), 'there is something to compact')
+    while (pass.step());
+    logs.checkpointRecoveryPoints()
+    while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
+    // Recovery takes a short segment below the checkpoint for a compacted one, and not for one that lost its end.
+    disk.crash('process')
+    const recovered = open(disk).log(identity.topicId, 0)
+    expect(recovered?.logEndOffset).toBe(3)
+    expect(recovered?.sizeBytes).toBe(log.sizeBytes)
+  }
 })

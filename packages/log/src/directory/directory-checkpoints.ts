@@ -55,6 +55,8 @@ class OffsetsFile {
 
   write(): void {
     if (!this.#isDirty) return
+    // Recovery trusts a checkpoint, so it must not overtake the compaction or the deletion that it tells of.
+    this.#disk.inOrder?.(this.#path)
     this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()))
     this.#isDirty = false
     this.#deletedKeys.clear()

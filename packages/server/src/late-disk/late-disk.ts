@@ -13,7 +13,7 @@ import { isBelow, LateNames, parentOf } from './late-names.ts'
  *
  * The changes of one directory are made in the order of the calls, so that a process that is killed leaves the
  * directory as it was a moment earlier. Files directly below the root are checkpoints, each with an order of its own.
- * `inOrder` makes a directory wait for them.
+ * `inOrder` makes a directory or a checkpoint wait for all others.
  */
 export class LateDisk implements Disk {
   readonly #disk: LaterDisk
@@ -61,8 +61,8 @@ export class LateDisk implements Disk {
     return this.#lanes.settled(directory)
   }
 
-  inOrder(directory: string): void {
-    this.#lanes.waitForAll(directory)
+  inOrder(path: string): void {
+    this.#lanes.waitForAll(path)
   }
 
   open(path: string, options: OpenOptions = {}): DiskFile {
