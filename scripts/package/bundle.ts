@@ -1,6 +1,5 @@
 /** The code of the package: one module per package of the tower, and one per part of the command line. */
-import { rolldown } from 'rolldown'
-import type { OutputChunk } from 'rolldown'
+import { type OutputChunk, rolldown } from 'rolldown'
 import { isExternal, levelBinary, libraryOf } from './libraries.ts'
 import { fileOf, processEntries, publicEntries, root } from './entries.ts'
 

@@ -1,8 +1,7 @@
 /** The types of the package: one file per subpath, with what `tsc` has declared in .types and an export can reach. */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { rolldown } from 'rolldown'
-import type { OutputChunk, Plugin } from 'rolldown'
+import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { isOwn } from './bundle.ts'
 import { fileOf, publicEntries, root } from './entries.ts'

@@ -8,8 +8,7 @@ import {
   type ProduceOptions,
   type ProduceReport,
 } from 'trimaran/perf'
-import { createTopic, layoutOf, withConnection, untilGiven } from './client.ts'
-import type { Address } from './client.ts'
+import { type Address, createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
 import { deleteTopics } from './many-topics.ts'
 
 /**

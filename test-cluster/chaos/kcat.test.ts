@@ -1,10 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
-import { kcatConsume, kcatIsThere, kcatProducer } from '../support/kcat.ts'
-import type { Line } from '../support/kcat.ts'
-import { measured, seconds, until } from '../support/run.ts'
-import type { Running } from '../support/run.ts'
+import { kcatConsume, kcatIsThere, kcatProducer, type Line } from '../support/kcat.ts'
+import { measured, type Running, seconds, until } from '../support/run.ts'
 
 /**
  * docs/first-steps.md sends a million lines, which takes half a minute. The kills strike in the middle of any number.

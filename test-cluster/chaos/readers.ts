@@ -1,4 +1,4 @@
-import { ClusterClient, PartitionReader, earliest, listOffsets } from 'trimaran/client'
+import { ClusterClient, earliest, listOffsets, PartitionReader } from 'trimaran/client'
 import type { ConsumedRecord, Position } from 'trimaran/client'
 import type { History } from 'trimaran/history'
 import { kcatConsume, kcatIsThere } from '../support/kcat.ts'

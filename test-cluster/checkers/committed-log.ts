@@ -1,6 +1,5 @@
 import type { NodeId, Offset, TopicId } from '@trimaran/common'
-import { decodeBatch } from '@trimaran/protocol'
-import type { BatchHeader, DecodedRecord } from '@trimaran/protocol'
+import { type BatchHeader, decodeBatch, type DecodedRecord } from '@trimaran/protocol'
 import { Compaction, isClosing, keyedRecords, type Remains } from './compaction.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'

@@ -1,6 +1,5 @@
 import type { Offset } from '@trimaran/common'
-import { crc32c, decodeBatch } from '@trimaran/protocol'
-import type { BatchHeader, DecodedRecord } from '@trimaran/protocol'
+import { type BatchHeader, crc32c, decodeBatch, type DecodedRecord } from '@trimaran/protocol'
 import type { KeyedRecord, StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'
 

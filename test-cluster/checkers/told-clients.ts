@@ -1,6 +1,5 @@
 import type { NodeId } from '@trimaran/common'
-import { Deletion } from './log-starts.ts'
-import type { Cluster } from './log-starts.ts'
+import { type Cluster, Deletion } from './log-starts.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { violated } from './violation.ts'

@@ -1,8 +1,8 @@
 import {
   ConfigResourceTypes,
   IncrementalAlterConfigOperationTypes,
-  MessagesStreamModes,
   ListOffsetTimestamps,
+  MessagesStreamModes,
 } from '@platformatic/kafka'
 import type { Admin, CompressionAlgorithmValue, MessagesStream } from '@platformatic/kafka'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'

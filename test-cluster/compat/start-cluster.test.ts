@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Kafka, Producer } from 'kafkajs'
 import { afterEach, expect, test } from 'vitest'
-import { startCluster } from 'trimaran'
-import type { Cluster, StartClusterOptions } from 'trimaran'
+import { type Cluster, startCluster, type StartClusterOptions } from 'trimaran'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { until } from '../support/run.ts'
 

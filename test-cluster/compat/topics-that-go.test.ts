@@ -1,6 +1,5 @@
 import { afterEach, expect, test } from 'vitest'
-import { startCluster } from 'trimaran'
-import type { Cluster, StartClusterOptions } from 'trimaran'
+import { type Cluster, startCluster, type StartClusterOptions } from 'trimaran'
 import { kafkaJs } from '../support/kafkajs.ts'
 import { OnePartition } from '../support/one-partition.ts'
 import { until } from '../support/run.ts'

@@ -3,8 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { within } from '../support/run.ts'
-import { mountSmallDisk } from './support/damage.ts'
-import type { SmallDisk } from './support/damage.ts'
+import { mountSmallDisk, type SmallDisk } from './support/damage.ts'
 import { Scene } from './support/scene.ts'
 
 const place = mkdtempSync(join(tmpdir(), 'trimaran-small-'))

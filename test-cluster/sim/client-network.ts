@@ -1,5 +1,4 @@
-import { CloseConnection } from '@trimaran/broker'
-import type { ConnectionContext } from '@trimaran/broker'
+import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import type { World } from './world.ts'
@@ -30,7 +29,7 @@ class ServerContext implements ConnectionContext {
   close(): void {
     if (this.closed) return
     this.closed = true
-    for (const listener of [...this.#listeners]) listener()
+    for (const listener of Array.from(this.#listeners)) listener()
     this.#listeners.clear()
   }
 }

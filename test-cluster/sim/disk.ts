@@ -1,11 +1,9 @@
 import type { Prng } from '@trimaran/common'
-import { SimDisk } from '@trimaran/log/testing'
-import type { CrashMode } from '@trimaran/log/testing'
+import { type CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { QuorumStore, QuorumWrite } from '@trimaran/raft'
 import { SimulatedStore } from '@trimaran/raft/testing'
 import { SimClock } from './ports.ts'
-import { Owner } from './world.ts'
-import type { World } from './world.ts'
+import { Owner, type World } from './world.ts'
 
 export interface DiskProfile {
   readonly syncMinUs: number

@@ -1,5 +1,4 @@
-import { concatBytes } from '@trimaran/common'
-import type { NodeId, Prng } from '@trimaran/common'
+import { concatBytes, type NodeId, type Prng } from '@trimaran/common'
 import type { Message } from '@trimaran/raft'
 import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server'
 import { decodeEnvelope } from '@trimaran/server/testing'
@@ -162,19 +161,19 @@ export class SimNetwork {
   heal(): void {
     this.#blocked.clear()
     this.#slowUs.clear()
-    for (const pipe of [...this.#stalled]) this.#release(pipe)
+    for (const pipe of Array.from(this.#stalled)) this.#release(pipe)
   }
 
   unblock(from: number | string, to: number | string): void {
     this.#blocked.delete(`${from}→${to}`)
-    for (const pipe of [...this.#stalled]) {
+    for (const pipe of Array.from(this.#stalled)) {
       if (pipe.from.host.nodeId === from && pipe.to.host.nodeId === to) this.#release(pipe)
     }
   }
 
   /** Breaks all connections between the two nodes, and both learn of it. */
   breakLink(a: NodeId, b: NodeId): void {
-    for (const end of [...this.#ends]) {
+    for (const end of Array.from(this.#ends)) {
       if (!end.isOpen || end.host.nodeId !== a || end.peer.host.nodeId !== b) continue
       this.counts.broken++
       this.push(end.out, closing)
@@ -186,7 +185,7 @@ export class SimNetwork {
   died(host: Host, how: 'dead' | 'vanished'): void {
     host.state = how
     host.links = null
-    for (const end of [...this.#ends]) {
+    for (const end of Array.from(this.#ends)) {
       if (end.host !== host) continue
       end.isOpen = false
       this.#ends.delete(end)
@@ -334,7 +333,7 @@ export class SimNetwork {
 
   /** Keepalive: a side that hears nothing for long gives its connection up. Must be called regularly. */
   keepAlive(): void {
-    for (const end of [...this.#ends]) {
+    for (const end of Array.from(this.#ends)) {
       const { host, peer } = end
       const from = peer.host.nodeId
       // A ping and its answer need both directions.

@@ -2,10 +2,8 @@ import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import { ClusterNode } from '@trimaran/server/node'
-import { noFault } from './disk.ts'
-import type { NodeDisks } from './disk.ts'
-import { SimLinks } from './network.ts'
-import type { Host, SimNetwork } from './network.ts'
+import { type NodeDisks, noFault } from './disk.ts'
+import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import type { Owner, World } from './world.ts'
 
@@ -273,7 +271,7 @@ export class SimNode {
     this.owner.pausedUntilUs = 0
     this.disks.crash(mode)
     this.#network.died(this.host, how)
-    for (const client of [...this.clients]) client.serverDied(how === 'dead')
+    for (const client of Array.from(this.clients)) client.serverDied(how === 'dead')
     this.clients.clear()
   }
 }

@@ -1,6 +1,5 @@
 import type { BrokerEpoch, NodeId, TopicId } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
-import { emptyImage } from '@trimaran/metadata'
+import { emptyImage, type Image } from '@trimaran/metadata'
 import type { NodeView, ReplicaView } from '../checkers/cluster-view.ts'
 import type { SimNode } from './node-host.ts'
 

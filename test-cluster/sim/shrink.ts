@@ -3,8 +3,7 @@ import type { BugName } from './bank/mutations.ts'
 import { type Decision, decisionText } from './plan.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 import { faultKinds } from './swarm.ts'
-import { isTrimName, trimNames } from './trims.ts'
-import type { TrimName } from './trims.ts'
+import { isTrimName, type TrimName, trimNames } from './trims.ts'
 
 /** The smallest part of a seed that still fails. `--replay` runs it, and `regressions/` keeps it. */
 export interface Scenario {

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { Simulation } from './simulation.ts'
-import type { Outcome } from './simulation.ts'
+import { type Outcome, Simulation } from './simulation.ts'
 import { Owner, World } from './world.ts'
 
 const simulate = (seed: number): Promise<Outcome> =>

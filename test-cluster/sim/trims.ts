@@ -1,5 +1,4 @@
-import { calmNetwork } from './swarm.ts'
-import type { Swarm } from './swarm.ts'
+import { calmNetwork, type Swarm } from './swarm.ts'
 
 /** Parts of a seed that shrinking tries to leave out. */
 const trims = {

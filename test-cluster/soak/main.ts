@@ -1,7 +1,6 @@
 /** `npm run soak`: the nightly tier. See options.ts for what it takes, plan.ts for what it does. */
 import { resolve } from 'node:path'
-import { parseOptions, usage, UsageError } from './options.ts'
-import type { SoakOptions } from './options.ts'
+import { parseOptions, type SoakOptions, usage, UsageError } from './options.ts'
 import { plan } from './plan.ts'
 import { soak } from './soak.ts'
 

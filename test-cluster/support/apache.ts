@@ -1,5 +1,4 @@
-import { ownEnvironment, run, runOk } from './run.ts'
-import type { Outcome } from './run.ts'
+import { type Outcome, ownEnvironment, run, runOk } from './run.ts'
 
 /** The path of a script that runs Apache Kafka's own tools: `SCRIPT tool kafka-topics ARGS…`. */
 const script = process.env['TRIMARAN_APACHE_KAFKA'] ?? ''

@@ -1,5 +1,4 @@
-import { installed, runOk, Running } from './run.ts'
-import type { Outcome } from './run.ts'
+import { installed, type Outcome, Running, runOk } from './run.ts'
 
 /** kcat is librdkafka's own client. The tests need version 1.7 or later. */
 export const kcatIsThere = installed('kcat', ['-V'], 'apt-get install kcat brings it')

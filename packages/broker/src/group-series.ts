@@ -1,8 +1,7 @@
 import type { TopicId } from '@trimaran/common'
 import { labelText } from '@trimaran/common/metrics'
 import type { GroupOffsets } from '@trimaran/coordinator'
-import { itemsText } from './item-series.ts'
-import type { ItemFamily } from './item-series.ts'
+import { type ItemFamily, itemsText } from './item-series.ts'
 
 /** The committed offset of a group in a partition, and its lag. */
 interface Position {

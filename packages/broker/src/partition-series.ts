@@ -1,5 +1,4 @@
-import { itemsText } from './item-series.ts'
-import type { ItemFamily } from './item-series.ts'
+import { type ItemFamily, itemsText } from './item-series.ts'
 import type { HostedPartition } from './replication/types.ts'
 
 type PartitionFamily = ItemFamily<HostedPartition>

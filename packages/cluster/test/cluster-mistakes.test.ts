@@ -1,7 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { startCluster } from '../src/index.ts'
+import { type Cluster, startCluster } from '../src/index.ts'
 import { ClusterError } from '@trimaran/server'
-import type { Cluster } from '../src/index.ts'
 import { produceSomewhere, start } from './support/clusters.ts'
 
 afterEach(() => {

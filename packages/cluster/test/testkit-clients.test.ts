@@ -1,7 +1,6 @@
 import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka'
 import { Kafka } from 'kafkajs'
-import { startCluster } from 'trimaran'
-import type { LocalCluster } from 'trimaran'
+import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { silentLog } from '../src/testkit/kafkajs-log.ts'
 

@@ -1,6 +1,5 @@
 import { Kafka } from 'kafkajs'
-import { Cluster, startCluster } from 'trimaran'
-import type { LocalCluster } from 'trimaran'
+import { Cluster, type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 
 let cluster: LocalCluster

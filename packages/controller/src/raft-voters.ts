@@ -1,5 +1,4 @@
-import { zeroUuid } from '@trimaran/common'
-import type { NodeId, VoterChange, VoterRefusal } from '@trimaran/common'
+import { type NodeId, type VoterChange, type VoterRefusal, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests, Outcome } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 

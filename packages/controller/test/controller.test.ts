@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { VoterRefusal } from '@trimaran/common'
+import { ClusterError, type VoterRefusal } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { type ControllerRequests, encodeSnapshot } from '@trimaran/metadata'
 import { expect, test } from 'vitest'

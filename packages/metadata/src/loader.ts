@@ -1,5 +1,4 @@
-import { assert } from '@trimaran/common'
-import type { Offset } from '@trimaran/common'
+import { assert, type Offset } from '@trimaran/common'
 import { Delta } from './delta.ts'
 import { deltaBetween } from './delta-between.ts'
 import { emptyImage } from './image.ts'

@@ -1,5 +1,4 @@
-import { assert, noLeader } from '@trimaran/common'
-import type { BrokerId } from '@trimaran/common'
+import { assert, type BrokerId, noLeader } from '@trimaran/common'
 import type { Image, PartitionImage } from './image-types.ts'
 import type { PartitionChangeRecord, PartitionRecord } from './records.ts'
 import { isBrokerActive } from './replica-states.ts'

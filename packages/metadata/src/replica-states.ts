@@ -1,5 +1,4 @@
-import { assert } from '@trimaran/common'
-import type { BrokerId, TopicId } from '@trimaran/common'
+import { assert, type BrokerId, type TopicId } from '@trimaran/common'
 import type { BrokerImage, Image, PartitionImage, ReplicaDeletionImage } from './image-types.ts'
 import { isLegal, legalPaths, type TransitionTable } from './transitions.ts'
 

@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { Offset } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import { Delta } from './delta.ts'
 import { emptyImage } from './image.ts'
 import type { BrokerImage, Image, ReplicaDeletionImage, TopicImage } from './image-types.ts'

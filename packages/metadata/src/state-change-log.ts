@@ -1,5 +1,4 @@
-import { assert } from '@trimaran/common'
-import type { BrokerId, LeaderEpoch, TopicId } from '@trimaran/common'
+import { assert, type BrokerId, type LeaderEpoch, type TopicId } from '@trimaran/common'
 import type { BrokerImage, Image, PartitionImage, TopicImage } from './image-types.ts'
 import { isLegalPartitionTransition, partitionPath, partitionStateOf } from './partition-states.ts'
 import type { PartitionState } from './partition-states.ts'

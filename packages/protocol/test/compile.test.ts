@@ -1,24 +1,24 @@
 import { describe, expect, test } from 'vitest'
 import {
-  Reader,
-  Writer,
   apis,
   array,
   bytes,
   codecOf,
-  codecSource,
   codecsOf,
+  codecSource,
   int16,
   int32,
   int64,
   message,
   nullable,
+  Reader,
   since,
   string,
   struct,
   tagged,
   uuid,
   withFallback,
+  Writer,
 } from '../src/index.ts'
 import type { OutgoingRequestOf, RequestOf, ResponseOf } from '../src/index.ts'
 

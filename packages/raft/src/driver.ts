@@ -1,5 +1,15 @@
-import type { Clock, LogEvent, NodeId, Offset, QuorumEpoch, Random, Uuid } from '@trimaran/common'
-import type { Voter, VoterChange, VoterRefusal } from '@trimaran/common'
+import type {
+  Clock,
+  LogEvent,
+  NodeId,
+  Offset,
+  QuorumEpoch,
+  Random,
+  Uuid,
+  Voter,
+  VoterChange,
+  VoterRefusal,
+} from '@trimaran/common'
 import type { Envelope, Input, Notice } from './effects.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
 import { describe as describeMajority } from './majority.ts'

@@ -1,5 +1,4 @@
-import { assert, must, ownBytes } from '@trimaran/common'
-import type { Offset, QuorumEpoch } from '@trimaran/common'
+import { assert, must, type Offset, ownBytes, type QuorumEpoch } from '@trimaran/common'
 import type { Entry, SnapshotId } from './messages.ts'
 import { entryOverheadBytes } from './limits.ts'
 

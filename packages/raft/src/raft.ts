@@ -1,5 +1,5 @@
-import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
 import { unreachable } from '@trimaran/common'
+import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
 import type { Effects, Input } from './effects.ts'
 import {
   countVotes,
@@ -11,8 +11,7 @@ import {
   onVoteResponse,
 } from './election.ts'
 import { fetchIfDue, onFetchResponse } from './following.ts'
-import { coldStartMs, defaultLimits } from './limits.ts'
-import type { Limits } from './limits.ts'
+import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
 import { refusalOf } from './membership.ts'
 import type { Message } from './messages.ts'
 import type { DurableState, RaftConfig } from './ports.ts'

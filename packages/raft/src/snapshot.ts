@@ -1,5 +1,4 @@
-import { assert, concatBytes } from '@trimaran/common'
-import type { NodeId, Offset } from '@trimaran/common'
+import { assert, concatBytes, type NodeId, type Offset } from '@trimaran/common'
 import { noteLeaderAlive } from './following.ts'
 import { snapshotBytesMax, snapshotHoldMaxMs } from './limits.ts'
 import type { Message, SnapshotId } from './messages.ts'

@@ -1,5 +1,4 @@
-import { assert } from '@trimaran/common'
-import type { NodeId, Offset } from '@trimaran/common'
+import { assert, type NodeId, type Offset } from '@trimaran/common'
 import { checkQuorumFactor, successorStepMs } from './limits.ts'
 import type { Quorum } from './quorum.ts'
 import { newProgress } from './roles.ts'

@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { NodeId, Offset, Uuid, Voter } from '@trimaran/common'
+import { ClusterError, type NodeId, type Offset, type Uuid, type Voter } from '@trimaran/common'
 import type { VoterSet } from './messages.ts'
 
 /**

@@ -1,7 +1,6 @@
 import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common'
 import type { Effects, Envelope, Input, Notice } from '../src/effects.ts'
-import { defaultLimits } from '../src/limits.ts'
-import type { Limits } from '../src/limits.ts'
+import { defaultLimits, type Limits } from '../src/limits.ts'
 import type { Message } from '../src/messages.ts'
 import type { QuorumWrite } from '../src/ports.ts'
 import { Raft } from '../src/raft.ts'

@@ -1,8 +1,7 @@
 import { expect, test } from 'vitest'
 import type { Message } from '../src/messages.ts'
 import type { Follower } from '../src/roles.ts'
-import { Lab, fetchTimeoutMs } from './lab.ts'
-import type { Parcel } from './lab.ts'
+import { fetchTimeoutMs, Lab, type Parcel } from './lab.ts'
 
 type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { runScript } from '@trimaran/common/testing'
-import type { Directive } from '@trimaran/common/testing'
+import { type Directive, runScript } from '@trimaran/common/testing'
 import { expect, test } from 'vitest'
 import { encode, Lab } from './lab.ts'
 

@@ -4,10 +4,8 @@
  *
  *   node packages/server/bench/empty-wires.ts
  */
-import { fork } from 'node:child_process'
-import type { ChildProcess } from 'node:child_process'
-import { connect, createServer } from 'node:net'
-import type { AddressInfo, Socket } from 'node:net'
+import { type ChildProcess, fork } from 'node:child_process'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 

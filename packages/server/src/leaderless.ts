@@ -1,5 +1,4 @@
-import { shellWord } from '@trimaran/common'
-import type { BrokerId, Offset } from '@trimaran/common'
+import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
 import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
 
 /**

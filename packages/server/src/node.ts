@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId } from '@trimaran/common'
 import {
   Broker,
   brokerConfig,
@@ -13,16 +12,13 @@ import type { BrokerConfig, ConnectionContext, ControllerChannel } from '@trimar
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
-import { emptyImage, MetadataLoader, Settings } from '@trimaran/metadata'
-import type { Delta, Image } from '@trimaran/metadata'
-import { RaftDriver } from '@trimaran/raft'
-import type { RaftListener } from '@trimaran/raft'
+import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
+import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { GuardedDisk } from './node/guarded-disk.ts'
 import { type LateDisk, lateDiskFor } from './late-disk/late-disk.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
-import { describeQuorum, nodeStatus } from './node/node-status.ts'
-import type { NodeStatus } from './node/node-status.ts'
+import { describeQuorum, nodeStatus, type NodeStatus } from './node/node-status.ts'
 import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { FailStop } from './node/fail-stop.ts'

@@ -1,7 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import { connect } from 'node:http2'
-import { createServer } from 'node:net'
-import type { AddressInfo, Socket } from 'node:net'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
 import {
   Client,
   credentials,
@@ -10,8 +9,7 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
-import { giveBack, isPassing, passOn, uuidFromBytes } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { giveBack, isPassing, type NodeId, passOn, uuidFromBytes } from '@trimaran/common'
 import { GrpcLinks } from '../src/grpc-links.ts'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 import { systemClock } from '../src/ports/clock.ts'

@@ -1,5 +1,4 @@
-import { connect, createServer } from 'node:http2'
-import type { ClientHttp2Session } from 'node:http2'
+import { type ClientHttp2Session, connect, createServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { NodePort } from '../src/listener/node-port.ts'

@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { AssertionError, concatBytes, Prng } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { AssertionError, concatBytes, type NodeId, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import type { QuorumStore } from '@trimaran/raft'
@@ -10,8 +9,7 @@ import { ClosableContext } from '../src/listener/kafka-connection.ts'
 import { ClusterNode } from '../src/node.ts'
 import { MemoryDisk } from '../src/ports/memory-disk.ts'
 import { MemoryQuorumStore } from '../src/quorum-store/memory-quorum-store.ts'
-import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
-import type { Envelope } from '../src/rpc/envelope.ts'
+import { decodeEnvelope, encodeEnvelope, type Envelope } from '../src/rpc/envelope.ts'
 import type { PeerReceiver } from '../src/rpc/peer-links.ts'
 
 /** One node in virtual time, without sockets: what the simulator does, as small as it can be. */

@@ -2,13 +2,14 @@ import { execFileSync } from 'node:child_process'
 import {
   closeSync,
   fsyncSync,
+  mkdirSync,
   openSync,
   readdirSync,
   readSync,
   statSync,
   truncateSync,
+  writeSync,
 } from 'node:fs'
-import { mkdirSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 
 /** Flips one bit. `at` counts from the end if negative. */

@@ -1,6 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import { NoAnswer } from './kafka-client.ts'
-import type { KafkaClient } from './kafka-client.ts'
+import { type KafkaClient, NoAnswer } from './kafka-client.ts'
 
 export interface TopicSpec {
   readonly name: string

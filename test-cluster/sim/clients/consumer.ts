@@ -1,6 +1,5 @@
 import type { KafkaClient } from './kafka-client.ts'
-import { endOffset, Reader } from './reader.ts'
-import type { ReaderOptions } from './reader.ts'
+import { endOffset, Reader, type ReaderOptions } from './reader.ts'
 
 /** A consumer without a group. It reads all partitions of a topic from the beginning, and starts over now and then. */
 export class Consumer {

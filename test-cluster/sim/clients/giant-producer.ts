@@ -1,8 +1,7 @@
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { Send } from 'trimaran/history'
 import { violated } from '../../checkers/violation.ts'
-import { NoAnswer } from './kafka-client.ts'
-import type { KafkaClient, PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
 import type { Values } from './values.ts'
 
 /**

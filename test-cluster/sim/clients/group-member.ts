@@ -8,10 +8,8 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
-import { NoAnswer } from './kafka-client.ts'
-import type { KafkaClient } from './kafka-client.ts'
-import { Reader } from './reader.ts'
-import type { Position } from './reader.ts'
+import { type KafkaClient, NoAnswer } from './kafka-client.ts'
+import { type Position, Reader } from './reader.ts'
 
 export interface MemberProfile {
   readonly group: string

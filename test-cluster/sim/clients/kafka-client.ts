@@ -3,9 +3,9 @@ import {
   apis,
   decodeResponse,
   encodeRequest,
+  errorCodes,
   responseReader,
   versionRange,
-  errorCodes,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'

@@ -1,8 +1,7 @@
 import { apis, batchSizeBytes, decodeBatch, errorCodes } from '@trimaran/protocol'
 import type { NodeId } from '@trimaran/common'
 import { violated } from '../../checkers/violation.ts'
-import { NoAnswer } from './kafka-client.ts'
-import type { KafkaClient, PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
 import { numberOf } from './values.ts'
 
 export interface Position {

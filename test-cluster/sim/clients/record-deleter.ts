@@ -1,8 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { Deletion } from 'trimaran/history'
 import { isRefusal } from '../../checkers/log-starts.ts'
-import { NoAnswer } from './kafka-client.ts'
-import type { KafkaClient, PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
 import { endOffset } from './reader.ts'
 
 /** Deletes records from the front of partitions while others write and read there. */

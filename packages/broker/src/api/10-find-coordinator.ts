@@ -11,8 +11,7 @@
  * Not done: coordinators of transactions (as InitProducerId: UNSUPPORTED_VERSION) and of share groups
  * (INVALID_REQUEST).
  */
-import { apis, errorCodes } from '@trimaran/protocol'
-import type { RequestOf, ResponseOf } from '@trimaran/protocol'
+import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { consumerOffsetsTopic, endpointOf, isAlive } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 

@@ -1,6 +1,6 @@
 import { must } from '@trimaran/common'
-import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
 import { apis, encodeConsumerSubscription, errorCodes } from '@trimaran/protocol'
+import type { Api, IncomingResponseOf, OutgoingRequestOf } from '@trimaran/protocol'
 import type { TestClient } from './client.ts'
 import type { TestCluster } from './test-cluster.ts'
 

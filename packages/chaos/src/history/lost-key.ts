@@ -1,7 +1,6 @@
 import type { Anomaly } from './anomaly.ts'
-import { seenLogs } from './seen-log.ts'
+import { type SeenLog, seenLogs } from './seen-log.ts'
 import type { History, PartitionName } from './history.ts'
-import type { SeenLog } from './seen-log.ts'
 import type { KeyedLog, KeyedWrite } from './keyed-log.ts'
 import type { LostWriteOptions } from './lost-write.ts'
 

@@ -1,7 +1,6 @@
 import type { Anomaly } from './anomaly.ts'
-import { seenLogs, statusIn, transactionsById } from './seen-log.ts'
+import { type SeenLog, seenLogs, statusIn, transactionsById } from './seen-log.ts'
 import type { History } from './history.ts'
-import type { SeenLog } from './seen-log.ts'
 
 export interface LostWriteOptions {
   /** Records that only a leader has acknowledged may be lost without breaking a promise. They count only on request. */

@@ -1,7 +1,6 @@
 import type { Anomaly, AnomalyName } from './anomaly.ts'
-import { seenLogs, transactionsById } from './seen-log.ts'
+import { type SeenLog, seenLogs, transactionsById } from './seen-log.ts'
 import type { History } from './history.ts'
-import type { SeenLog } from './seen-log.ts'
 
 interface Position {
   readonly last: number | undefined

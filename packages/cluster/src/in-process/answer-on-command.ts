@@ -1,6 +1,5 @@
 import { CloseConnection } from '@trimaran/broker'
-import { zeroUuid } from '@trimaran/common'
-import type { TopicId } from '@trimaran/common'
+import { type TopicId, zeroUuid } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import {
   apiByKey,

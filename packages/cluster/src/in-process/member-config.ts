@@ -1,9 +1,7 @@
 import { join } from 'node:path'
 import type { LogEvent, NodeId } from '@trimaran/common'
-import { loadConfig } from '@trimaran/server/config/server-config'
-import type { ServerConfig } from '@trimaran/server/config/server-config'
-import { asText } from './options.ts'
-import type { StartClusterOptions } from './options.ts'
+import { loadConfig, type ServerConfig } from '@trimaran/server/config/server-config'
+import { asText, type StartClusterOptions } from './options.ts'
 
 export const loopbackHost = '127.0.0.1'
 

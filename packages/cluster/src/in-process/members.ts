@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import type { LinkFaults } from './link-faults.ts'

@@ -1,6 +1,5 @@
 import type { ConnectionContext } from '@trimaran/broker'
-import { ClusterError, pause } from '@trimaran/common'
-import type { Clock, NodeId } from '@trimaran/common'
+import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { Reader } from '@trimaran/protocol'
 import type { Answer, HandlesRequests } from '@trimaran/server/node-host'

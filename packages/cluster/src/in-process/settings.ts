@@ -1,6 +1,5 @@
 import type { Image } from '@trimaran/metadata'
-import type { Admin } from './admin.ts'
-import { mustSucceed } from './admin.ts'
+import { type Admin, mustSucceed } from './admin.ts'
 
 const brokerPrefix = 'broker:'
 

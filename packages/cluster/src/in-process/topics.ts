@@ -2,10 +2,8 @@ import { internalTopics } from '@trimaran/broker'
 import { ClusterError } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { mustSucceed } from './admin.ts'
-import type { Admin } from './admin.ts'
-import type { NewTopicOptions } from './options.ts'
-import { asText } from './options.ts'
+import { type Admin, mustSucceed } from './admin.ts'
+import { asText, type NewTopicOptions } from './options.ts'
 
 /** The topics of a cluster, made and removed through its controller. */
 export class Topics {

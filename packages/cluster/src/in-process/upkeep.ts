@@ -1,6 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import { effectiveTopicConfig, emptyImage } from '@trimaran/metadata'
-import type { TopicImage } from '@trimaran/metadata'
+import { effectiveTopicConfig, emptyImage, type TopicImage } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { Admin } from './admin.ts'
 import type { Topics } from './topics.ts'

@@ -1,9 +1,7 @@
-import { ClusterError, zeroUuid } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import { mustSucceed } from './admin.ts'
-import type { Admin } from './admin.ts'
+import { type Admin, mustSucceed } from './admin.ts'
 import { loopbackHost } from './member-config.ts'
 
 /** Makes a node a voter of the quorum (KIP-853). Resolves when that is committed. */

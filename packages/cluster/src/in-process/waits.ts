@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId } from '@trimaran/common'
 import { systemClock } from '@trimaran/server/ports/clock'
 import { timersMove } from './fake-timers.ts'
 

@@ -2,8 +2,7 @@
  * Each process of a local cluster begins here. It does what `start --config FILE` does, but saves the time that the
  * parser of the command line takes to load.
  */
-import { enableCompileCache, registerHooks } from 'node:module'
-import type { ResolveFnOutput } from 'node:module'
+import { enableCompileCache, registerHooks, type ResolveFnOutput } from 'node:module'
 
 enableCompileCache()
 // Our relative imports name the file itself, and our packages are the same for all of our files. So this hook skips

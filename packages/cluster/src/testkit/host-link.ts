@@ -1,8 +1,6 @@
-import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
-import type { MessagePort } from 'node:worker_threads'
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { ClusterError, beside } from '@trimaran/common'
-import { pack, unpack, unpackError } from './messages.ts'
-import type { Answer } from './messages.ts'
+import { type Answer, pack, unpack, unpackError } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
 /** The clock is saved when the module loads, since tests may replace the global one by a fake. */

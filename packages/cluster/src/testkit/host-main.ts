@@ -2,8 +2,7 @@
  * The process that has the clusters of a test run. A channel connects it with its parent, the test runner. When the
  * runner ends, in whatever way, the channel closes, and this process ends, too.
  */
-import { openHost } from './host.ts'
-import type { Host } from './host.ts'
+import { type Host, openHost } from './host.ts'
 import { packError } from './messages.ts'
 import { ClusterPool } from './pool.ts'
 import type { HostOptions } from './host-process.ts'

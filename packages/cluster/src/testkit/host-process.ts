@@ -3,8 +3,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { ClusterError, beside } from '@trimaran/common'
 import type { StartClusterOptions } from '../index.ts'
-import { unpackError } from './messages.ts'
-import type { PackedError } from './messages.ts'
+import { type PackedError, unpackError } from './messages.ts'
 
 /** Tells the workers of a test runner where the clusters are, and the secret that lets them in. */
 export const hostVariable = 'TRIMARAN_TEST_HOST'

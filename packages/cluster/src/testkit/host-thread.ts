@@ -3,8 +3,7 @@
  * `leaderOf` and the like can return their answer without a promise.
  */
 import { createConnection } from 'node:net'
-import { workerData } from 'node:worker_threads'
-import type { MessagePort } from 'node:worker_threads'
+import { type MessagePort, workerData } from 'node:worker_threads'
 import { framed, FrameReader } from './frames.ts'
 
 export interface ThreadData {

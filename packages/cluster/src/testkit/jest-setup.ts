@@ -1,6 +1,5 @@
 /** For `globalSetup` of Jest: one process with the clusters of the whole run. It ends with Jest. */
-import { hostVariable, startHost } from './host-process.ts'
-import type { HostOptions } from './host-process.ts'
+import { type HostOptions, hostVariable, startHost } from './host-process.ts'
 
 /**
  * A setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests share one

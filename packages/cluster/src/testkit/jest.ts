@@ -5,8 +5,7 @@
 import type { StartClusterOptions } from '../index.ts'
 import { afterAll, beforeAll, expect, test as jest } from '@jest/globals'
 import { HostLender } from './lender.ts'
-import { lendingTests } from './lending-tests.ts'
-import type { ClusterTest } from './lending-tests.ts'
+import { type ClusterTest, lendingTests } from './lending-tests.ts'
 
 export { expect }
 export type { ClusterTest, Fixtures } from './lending-tests.ts'

@@ -1,6 +1,5 @@
 import type { StartClusterOptions } from '../index.ts'
-import { waitWithin } from './lender.ts'
-import type { Lender } from './lender.ts'
+import { type Lender, waitWithin } from './lender.ts'
 import type { TestCluster } from './test-cluster.ts'
 
 /** The function of a test gets these. */

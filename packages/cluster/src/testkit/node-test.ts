@@ -2,12 +2,10 @@
  * For Node's own test runner: `test('…', async ({ cluster }) => …)`. With `--test-global-setup` the clusters are in one
  * process for the whole run, without it each test file starts its own.
  */
-import { after, before, test as node } from 'node:test'
-import type { TestContext, TestOptions } from 'node:test'
+import { after, before, test as node, type TestContext, type TestOptions } from 'node:test'
 import type { StartClusterOptions } from '../index.ts'
 import { openLender } from './lender.ts'
-import { runWith } from './lending-tests.ts'
-import type { Fixtures } from './lending-tests.ts'
+import { type Fixtures, runWith } from './lending-tests.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterError } from '@trimaran/common'
 import type { StartClusterOptions } from '../index.ts'
-import { startCluster } from './local-cluster.ts'
-import type { LocalCluster } from './local-cluster.ts'
+import { type LocalCluster, startCluster } from './local-cluster.ts'
 
 /** Brokers notice a closed connection only a moment later. */
 const disconnectMsMax = 50

@@ -1,9 +1,7 @@
 import type { ClusterAccount, FailNextOptions, Failure, StartClusterOptions } from '../index.ts'
-import { Clients } from './clients.ts'
-import type { Connect } from './clients.ts'
+import { Clients, type Connect } from './clients.ts'
 import type { Caller, HostLink } from './host-link.ts'
-import { encodeSeed, toStored } from './record.ts'
-import type { RawRecord, Seed, StoredRecord } from './record.ts'
+import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { TestCluster, TopicOptions, Until, WaitOptions } from './test-cluster.ts'
 import type { plainVerbs } from './verbs.ts'
 

@@ -3,8 +3,7 @@
  * `const { test } = testsFor({ test: it, beforeAll: before, afterAll: after })`
  */
 import { openLender } from './lender.ts'
-import { lendingTests } from './lending-tests.ts'
-import type { ClusterTests, Runner } from './lending-tests.ts'
+import { type ClusterTests, lendingTests, type Runner } from './lending-tests.ts'
 
 export type { ClusterTest, ClusterTests, Fixtures, Runner } from './lending-tests.ts'
 export type { TestCluster } from './test-cluster.ts'

@@ -1,8 +1,6 @@
-import { ClusterError } from '@trimaran/common'
-import type { NodeId } from '@trimaran/common'
+import { ClusterError, type NodeId } from '@trimaran/common'
 import type { Cluster } from '../index.ts'
-import { toStored } from './record.ts'
-import type { StoredRecord } from './record.ts'
+import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
 

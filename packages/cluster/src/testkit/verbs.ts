@@ -1,7 +1,6 @@
 import type { Failure } from '../index.ts'
 import type { LocalCluster } from './local-cluster.ts'
-import { toRaw } from './record.ts'
-import type { RawRecord, StoredRecord } from './record.ts'
+import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
 
 /** Members of a cluster that another process may use as they are. The others need a conversion. */
 export const plainVerbs = [

@@ -1,6 +1,5 @@
 /** For `globalSetup` of vitest: one process with the clusters of the whole run. */
-import { startHost } from './host-process.ts'
-import type { HostOptions } from './host-process.ts'
+import { type HostOptions, startHost } from './host-process.ts'
 
 /**
  * A setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests share one

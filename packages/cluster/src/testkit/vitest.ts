@@ -3,12 +3,9 @@
  * one process for the whole run, without it each worker has its own.
  */
 import type { StartClusterOptions } from '../index.ts'
-import { beforeAll, expect, test as vitest } from 'vitest'
-import type { TestAPI } from 'vitest'
-import { openLender, waitWithin } from './lender.ts'
-import type { Lender } from './lender.ts'
-import { loadMsMax } from './lending-tests.ts'
-import type { Fixtures } from './lending-tests.ts'
+import { beforeAll, expect, test as vitest, type TestAPI } from 'vitest'
+import { type Lender, openLender, waitWithin } from './lender.ts'
+import { type Fixtures, loadMsMax } from './lending-tests.ts'
 
 export { expect }
 export type { Fixtures } from './lending-tests.ts'

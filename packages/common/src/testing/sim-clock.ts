@@ -1,5 +1,4 @@
-import { Heap } from '../heap.ts'
-import type { HeapItem } from '../heap.ts'
+import { Heap, type HeapItem } from '../heap.ts'
 import type { Clock } from '../ports.ts'
 
 interface Wake extends HeapItem {

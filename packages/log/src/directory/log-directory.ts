@@ -182,7 +182,7 @@ export class LogDirectory {
   /** Logs that the metadata does not know are renamed aside and never served. Returns where they are now. */
   strays(known: (topicId: TopicId, partition: number) => boolean): string[] {
     const moved: string[] = []
-    for (const log of [...this.#logs.values()]) {
+    for (const log of Array.from(this.#logs.values())) {
       if (known(log.topicId, log.partition)) continue
       const retired = this.#removeLog(log, 'stray')
       if (retired !== null) moved.push(retired)

@@ -1,5 +1,4 @@
-import { WeakPairs, must } from '@trimaran/common'
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, must, WeakPairs } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 import { type ConfigDef, type ConfigValue, checkedConfigValue } from './config-def.ts'

@@ -1,5 +1,4 @@
-import { Prng } from '@trimaran/common'
-import type { Voter } from '@trimaran/common'
+import { Prng, type Voter } from '@trimaran/common'
 import { RaftDriver } from '../../src/driver.ts'
 import type { Message } from '../../src/messages.ts'
 import type { RaftConfig } from '../../src/ports.ts'

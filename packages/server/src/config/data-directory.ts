@@ -1,7 +1,6 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
-import { ClusterError, randomUuid } from '@trimaran/common'
-import type { NodeId, Random, Uuid } from '@trimaran/common'
+import { ClusterError, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
 import { diskError } from '../ports/disk-errors.ts'
 import { NodeDisk } from '../ports/node-disk.ts'
 import { parseProperties } from './properties-file.ts'

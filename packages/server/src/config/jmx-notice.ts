@@ -1,5 +1,4 @@
-import { isEveryInterface } from '@trimaran/common'
-import type { HostPort } from '@trimaran/common'
+import { type HostPort, isEveryInterface } from '@trimaran/common'
 import type { Environment } from './environment.ts'
 import type { ConfigNotice } from './notices.ts'
 

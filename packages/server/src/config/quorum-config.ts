@@ -1,6 +1,5 @@
 import { hostname } from 'node:os'
-import { isEveryInterface } from '@trimaran/common'
-import type { HostPort, NodeId } from '@trimaran/common'
+import { type HostPort, isEveryInterface, type NodeId } from '@trimaran/common'
 import {
   itemsOf,
   optionalAddress,

@@ -1,11 +1,16 @@
 import { access } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { ClusterError, LaterDisk, LaterFile, OpenOptions } from '@trimaran/common'
-import type { Random, VolumeSize } from '@trimaran/common'
+import type {
+  ClusterError,
+  LaterDisk,
+  LaterFile,
+  OpenOptions,
+  Random,
+  VolumeSize,
+} from '@trimaran/common'
 import { diskError } from '../ports/disk-errors.ts'
-import { UnsyncedWrites } from './unsynced-writes.ts'
-import type { FileState } from './unsynced-writes.ts'
+import { type FileState, UnsyncedWrites } from './unsynced-writes.ts'
 
 /** The faults of a device that holds all files of a node and its quorum log. */
 export class DiskTrouble {

@@ -1,7 +1,6 @@
 import type { ClusterError } from '@trimaran/common'
 import type { QuorumStore, QuorumWrite } from '@trimaran/raft'
-import { noRoom } from './faulty-disk.ts'
-import type { DiskTrouble } from './faulty-disk.ts'
+import { type DiskTrouble, noRoom } from './faulty-disk.ts'
 
 /** The quorum's log on the faulty device. Every write is synced, so a power cut can lose only the one under way. */
 export class FaultyQuorumStore implements QuorumStore {

@@ -1,6 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { ClusterError } from '@trimaran/common'
-import type { LogEvent, Random } from '@trimaran/common'
+import { ClusterError, type LogEvent, type Random } from '@trimaran/common'
 import type { NodeStorage } from '../node-host.ts'
 import type { StorageOnDisk } from '../node-storage.ts'
 import { isLoopback } from '../http/profile.ts'

@@ -1,5 +1,4 @@
-import { itemsText } from '@trimaran/broker'
-import type { ItemFamily } from '@trimaran/broker'
+import { type ItemFamily, itemsText } from '@trimaran/broker'
 import { labelText } from '@trimaran/common/metrics'
 import type { BrokerImage, Image, TopicImage } from '@trimaran/metadata'
 

@@ -1,5 +1,14 @@
-import { assert, ClusterError, type Disk, type DiskFile, type LaterDisk } from '@trimaran/common'
-import type { Clock, LaterFile, LogEvent, OpenOptions, VolumeSize } from '@trimaran/common'
+import { assert, ClusterError } from '@trimaran/common'
+import type {
+  Clock,
+  Disk,
+  DiskFile,
+  LaterDisk,
+  LaterFile,
+  LogEvent,
+  OpenOptions,
+  VolumeSize,
+} from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskWatch } from './disk-watch.ts'
 import { Lanes } from './lanes.ts'
@@ -139,7 +148,7 @@ export class LateDisk implements Disk {
       this.#known.moved(from, to)
     }
     this.#files.delete(to)
-    for (const [path, file] of [...this.#files]) {
+    for (const [path, file] of Array.from(this.#files)) {
       if (path !== from && !isBelow(path, from)) continue
       this.#files.delete(path)
       file.path = to + path.slice(from.length)

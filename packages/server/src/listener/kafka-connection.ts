@@ -1,6 +1,5 @@
 import type { Socket } from 'node:net'
-import { CloseConnection } from '@trimaran/broker'
-import type { ConnectionContext } from '@trimaran/broker'
+import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { giveBack, isPassing, type LogEvent } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'

@@ -1,7 +1,5 @@
-import { createServer } from 'node:net'
-import type { AddressInfo, Server, Socket } from 'node:net'
-import { ClusterError } from '@trimaran/common'
-import type { HostPort, LogEvent } from '@trimaran/common'
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net'
+import { ClusterError, type HostPort, type LogEvent } from '@trimaran/common'
 import { addressesOf } from '../ports/addresses.ts'
 
 /** Connections that the kernel keeps while the event loop is busy. */

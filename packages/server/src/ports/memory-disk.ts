@@ -1,5 +1,4 @@
-import { assert, ClusterError } from '@trimaran/common'
-import type { Disk, DiskFile } from '@trimaran/common'
+import { assert, ClusterError, type Disk, type DiskFile } from '@trimaran/common'
 
 /** A file grows by doubling blocks: small files stay small, large ones waste at most one block. */
 const smallestBlockBytes = 512

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { Prng } from '@trimaran/common'
-import type { Random } from '@trimaran/common'
+import { Prng, type Random } from '@trimaran/common'
 
 /** Small numbers from a generator seeded by the system; bytes (identifiers) from the system itself. */
 export function systemRandom(): Random {

@@ -1,5 +1,4 @@
-import { ClusterError } from '@trimaran/common'
-import type { Offset } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import type { DurableVote, Entry, SnapshotId } from '@trimaran/raft'
 

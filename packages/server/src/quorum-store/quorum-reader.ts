@@ -9,13 +9,10 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ClusterError } from '@trimaran/common'
-import type { Offset } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import type { Entry, SnapshotId } from '@trimaran/raft'
-import { openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
-import type { Database } from './level-quorum-store.ts'
-import { decodeEntry, decodeState } from './quorum-log-codec.ts'
-import type { StoredState } from './quorum-log-codec.ts'
+import { type Database, openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
+import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
 
 /** What the directory of a quorum's log holds: its state, its snapshot and its entries, and problems between them. */
 export type QuorumItem =

@@ -1,5 +1,4 @@
-import { backoffMs, ClusterError } from '@trimaran/common'
-import type { Clock, NodeId } from '@trimaran/common'
+import { backoffMs, type Clock, ClusterError, type NodeId } from '@trimaran/common'
 import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { PeerRpc } from './peer-rpc.ts'

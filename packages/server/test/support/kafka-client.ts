@@ -1,5 +1,4 @@
-import { connect } from 'node:net'
-import type { Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import {
   apis,
   decodeBatch,
@@ -7,10 +6,10 @@ import {
   encodeBatch,
   encodeRequest,
   forEachBatch,
+  FrameReader,
   responseReader,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
-import { FrameReader } from '@trimaran/protocol'
 
 /** One connection for raw requests, which are answered in order. Tests see the server through it as a client does. */
 export class KafkaClient {

@@ -1,5 +1,4 @@
-import { connect } from 'node:net'
-import type { Socket } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { afterEach } from 'vitest'
 import { KafkaListener } from '../../src/listener/kafka-listener.ts'
 import type { KafkaListenerOptions, ListenerLimits } from '../../src/listener/kafka-listener.ts'

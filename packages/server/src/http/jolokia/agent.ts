@@ -1,7 +1,6 @@
 import type { Bean, BeanValue } from '@trimaran/broker'
 import type { BeanTable } from './bean-table.ts'
-import { canonical, nameText, parseObjectName } from './object-name.ts'
-import type { ObjectName } from './object-name.ts'
+import { canonical, nameText, type ObjectName, parseObjectName } from './object-name.ts'
 import type { JolokiaRequest, Options } from './requests.ts'
 
 /** Jolokia's clients expect the names of Java classes as errors. */
