@@ -215,7 +215,10 @@ export const replicationMutations = {
     row: null,
     rule: 'a parked produce is acknowledged when the ISR becomes too small',
     edits: [
-      isrChanges('failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)', 'failProduces(0)'),
+      isrChanges(
+        'failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)',
+        'failUncommitted(0)',
+      ),
     ],
   },
   deletionNotAwaited: {

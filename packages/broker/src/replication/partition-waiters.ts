@@ -35,7 +35,7 @@ export class PartitionWaiters {
   deletions: Set<ParkedDeletion> | null = null
   #untilCommitted: OffsetWaiters<ProducePart> | null = null
   #untilDurable: OffsetWaiters<ProducePart> | null = null
-  /** The error that `failProduces` is handing out. */
+  /** The error of the produces that are being failed. */
   #failureCode: number = errorCodes.NONE
 
   /** Parks a produce with acks=all until the high watermark has reached `endOffset`. */
@@ -58,9 +58,14 @@ export class PartitionWaiters {
     this.#untilDurable?.advance(endOffset)
   }
 
-  failProduces(errorCode: number): void {
+  /** Fails the produces with acks=all. The others do not depend on followers. */
+  failUncommitted(errorCode: number): void {
     this.#failureCode = errorCode
     this.#untilCommitted?.failAll()
+  }
+
+  failProduces(errorCode: number): void {
+    this.failUncommitted(errorCode)
     this.#untilDurable?.failAll()
   }
 

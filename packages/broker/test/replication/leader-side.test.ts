@@ -97,3 +97,13 @@ test('a fetch that skips a session epoch is refused, because the lost one may ha
   await cluster.clock.run(1)
   expect(answer.value?.sessionUnknown).toBe(true)
 })
+
+test('a produce with acks=1 that waits for the disk does not fail when the ISR becomes too small', async () => {
+  const cluster = await startedCluster()
+  const endWrites = cluster.node(1).disk.hold('writes')
+  const answer = watch(cluster.append(1, { acks: 1 }))
+  for (const follower of [2, 3]) cluster.controller.fence(follower)
+  endWrites()
+  await cluster.clock.run(1)
+  expect(answer.value?.errorCode).toBe(errorCodes.NONE)
+})

@@ -60,9 +60,9 @@ export class IsrChanges {
     const { size } = leader.isrState.isr
     if (size < sizeBefore) this.counts.isrShrinks++
     else if (size > sizeBefore) this.counts.isrExpands++
-    // Parked produces cannot be acknowledged before the ISR grows again, so their producers are told at once.
+    // Produces with acks=all cannot be acknowledged before the ISR grows again, so they fail at once.
     if (!leader.hasEnoughReplicas)
-      partition.waiters?.failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
+      partition.waiters?.failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   }
 
   /** The metadata has settled the proposal, or this broker has stopped leading the partition. */
