@@ -1,6 +1,7 @@
 import { apis } from "./protocol.js";
-import { CliError, KafkaConnection, parseBootstrap, printLine, softwareOf } from "./client2.js";
-import "./output.js";
+import { KafkaConnection, parseBootstrap, softwareOf } from "./client2.js";
+import { CliError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { bootstrapServersFor, clusterOptions, withCluster } from "./cluster2.js";
 const kafkaApis = new Map(`
 0 Produce 3 13

@@ -1,6 +1,6 @@
-import { AssertionError, ByPartition, ClusterError, EndOfTurn, OffsetWaiters, Slots, TimerQueue, WeakPairs, assert, emptyBytes, giveBack, must, partitionKey, pause, randomUuid, zeroUuid } from "./common.js";
-import { ProtocolError, Reader, apis, batchBaseOffset, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeResponse, errorCodes, errorInfo, forEachBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
-import { brokerConfigDef, brokerConfigs, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
+import { AssertionError, ByPartition, ClusterError, EndOfTurn, Histogram, MetricsRegistry, OffsetWaiters, Slots, TimerQueue, WeakPairs, assert, backoffMs, bean, braced, countBounds, emptyBytes, errorCodes, errorInfo, giveBack, labelText, must, partitionKey, pause, pushHead, quantiles, randomUuid, shortTimeBounds, sizeBounds, timeBounds, valueOf, zeroUuid } from "./common.js";
+import { ProtocolError, Reader, apis, batchBaseOffset, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeResponse, forEachBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
+import { Settings, brokerConfigDef, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
 import { GroupCoordinator } from "./coordinator.js";
 // packages/broker/src/connection.ts
 var CloseConnection = class extends Error {
@@ -92,12 +92,12 @@ const consumerOffsetsTopic = "__consumer_offsets";
 const transactionStateTopic = "__transaction_state";
 const clusterMetadataTopic = "__cluster_metadata";
 const internalTopics = new Set([consumerOffsetsTopic, transactionStateTopic]);
-const maxTopicNameLength = 249;
+const topicNameLengthMax = 249;
 const topicNamePattern = /^[a-zA-Z0-9._-]+$/;
 function topicNameProblem(name) {
 	if (name === "") return "the empty string is not allowed";
 	if (name === "." || name === "..") return "'.' or '..' is not allowed";
-	if (name.length > maxTopicNameLength) return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${maxTopicNameLength}`;
+	if (name.length > topicNameLengthMax) return `the length of '${name.slice(0, 40)}…' is longer than the max allowed length ${topicNameLengthMax}`;
 	if (!topicNamePattern.test(name)) return `'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`;
 	return null;
 }
@@ -158,7 +158,7 @@ function handler(definition) {
 	return definition;
 }
 // packages/broker/src/api/00-produce.ts
-const maxTimeoutMs$1 = 9e5;
+const timeoutMaxMs$1 = 9e5;
 const unpackedBytesMax = 268435456;
 const produce = handler({
 	api: apis.produce,
@@ -167,14 +167,15 @@ const produce = handler({
 		max: 13
 	},
 	handle: (request, context) => {
-		const { appends, plan } = planAppends(request, context.image(), context);
-		const appended = context.replicas.append({
+		const { topics, batches } = checkRequest(request, context);
+		const acknowledged = context.replicas.produces.append({
 			acks: request.acks,
-			timeoutMs: Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs$1),
-			partitions: appends
+			timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs$1),
+			partitions: batches
 		});
 		giveBackRecords(request);
-		return request.acks === 0 ? appended.then((results) => closeOnError(plan, results, context)) : appended.then((results) => answer$3(plan, results, context));
+		const finish = request.acks === 0 ? closeOnError : answer$3;
+		return acknowledged.then((results) => finish(topics, results, context));
 	},
 	errorResponse: ({ topicData }, errorCode) => ({
 		throttleTimeMs: 0,
@@ -188,57 +189,52 @@ const produce = handler({
 function giveBackRecords({ topicData }) {
 	for (const { partitionData } of topicData) for (const { records } of partitionData) if (records !== null) giveBack(records);
 }
-function planAppends(request, image, context) {
-	const appends = [];
+function checkRequest(request, context) {
+	const image = context.image();
+	const byId = context.header.apiVersion >= 13;
+	const batches = [];
 	const unpacking = { leftBytes: unpackedBytesMax };
 	return {
-		appends,
-		plan: { topics: request.topicData.map((topicRequest) => {
-			const topic = context.header.apiVersion >= 13 ? image.topicsById.get(topicRequest.topicId) : image.topicsByName.get(topicRequest.name);
-			const slots = topicRequest.partitionData.map((partition) => {
-				const slot = {
-					topic,
-					index: partition.index,
-					sizeBytes: partition.records?.length ?? 0
-				};
-				const checked = checkPartition(request, topic, partition, unpacking, context);
-				if (checked.kind === "refused") return {
-					...slot,
-					outcome: {
-						kind: "answered",
-						answer: checked.answer
-					}
-				};
-				appends.push(checked.append);
-				const { topicId, header } = checked.append;
-				const at = appends.length - 1;
-				return {
-					...slot,
-					outcome: {
-						kind: "appends",
-						at,
-						topicId,
-						recordCount: header.recordCount
-					}
-				};
-			});
+		topics: request.topicData.map(({ name, topicId, partitionData }) => {
+			const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name);
 			return {
-				name: topicRequest.name,
-				topicId: topicRequest.topicId,
-				slots
+				name,
+				topicId,
+				partitions: partitionData.map((partition) => {
+					const { index, records } = partition;
+					const sizeBytes = records?.length ?? 0;
+					const checked = checkPartition(request, topic, partition, unpacking, context);
+					if ("errorCode" in checked) return {
+						topic,
+						index,
+						sizeBytes,
+						recordCount: 0,
+						outcome: checked
+					};
+					batches.push(checked);
+					const { recordCount } = checked.header;
+					return {
+						topic,
+						index,
+						sizeBytes,
+						recordCount,
+						outcome: batches.length - 1
+					};
+				})
 			};
-		}) }
+		}),
+		batches
 	};
 }
 function checkPartition(request, topic, partition, unpacking, context) {
 	const { index } = partition;
-	if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) return refused$2(index, errorCodes.INVALID_REQUIRED_ACKS);
+	if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) return failed$14(index, errorCodes.INVALID_REQUIRED_ACKS);
 	if (topic === void 0) {
 		const byId = context.header.apiVersion >= 13;
-		return refused$2(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+		return failed$14(index, byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
 	}
-	if (internalTopics.has(topic.name)) return refused$2(index, errorCodes.INVALID_TOPIC_EXCEPTION, `${topic.name} is written by brokers alone`);
-	if (partitionOf(topic, index) === void 0) return refused$2(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	if (internalTopics.has(topic.name)) return failed$14(index, errorCodes.INVALID_TOPIC_EXCEPTION, `${topic.name} is written by brokers alone`);
+	if (partitionOf(topic, index) === void 0) return failed$14(index, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
 	return checkBatch(request, topic, partition, unpacking, context);
 }
 function checkBatch(request, topic, { index, records }, unpacking, context) {
@@ -255,25 +251,18 @@ function checkBatch(request, topic, { index, records }, unpacking, context) {
 		unpacking,
 		inspectCompressed: context.config.inspectCompressed || config.compressionType !== "producer"
 	});
-	if (!checked.ok) return refused$2(index, checked.errorCode, checked.errorMessage, checked.recordErrors);
-	if (checked.header.isTransactional) return request.transactionalId === null ? refused$2(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) : refused$2(index, errorCodes.INVALID_TXN_STATE, "transactions are not supported");
+	if (!checked.ok) return failed$14(index, checked.errorCode, checked.errorMessage, checked.recordErrors);
+	if (checked.header.isTransactional) return request.transactionalId === null ? failed$14(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) : failed$14(index, errorCodes.INVALID_TXN_STATE, "transactions are not supported");
 	const stored = recompress(records, checked.header, config);
-	if (stored.kind === "refused") return refused$2(index, stored.errorCode, stored.errorMessage);
+	if (stored.kind === "refused") return failed$14(index, stored.errorCode, stored.errorMessage);
 	const { batch, header } = stored;
 	return {
-		kind: "append",
-		append: {
-			topicId: topic.id,
-			partition: index,
-			batch,
-			header
-		}
+		topicId: topic.id,
+		partition: index,
+		batch,
+		header
 	};
 }
-const refused$2 = (...failure) => ({
-	kind: "refused",
-	answer: failed$14(...failure)
-});
 const failed$14 = (index, errorCode, errorMessage = null, recordErrors = []) => ({
 	index,
 	errorCode,
@@ -283,31 +272,28 @@ const failed$14 = (index, errorCode, errorMessage = null, recordErrors = []) => 
 	logAppendTimeMs: -1,
 	logStartOffset: -1
 });
-function answer$3(plan, results, context) {
+function answer$3(topics, results, context) {
 	const hints = new LeaderHints(context.image(), context.connection.listenerName);
 	return {
-		responses: plan.topics.map(({ name, topicId, slots }) => ({
+		responses: topics.map(({ name, topicId, partitions }) => ({
 			name,
 			topicId,
-			partitionResponses: slots.map((slot) => answerSlot(slot, results, {
-				context,
-				hints
-			}))
+			partitionResponses: partitions.map((checked) => answerPartition(checked, results, hints, context))
 		})),
 		throttleTimeMs: 0,
 		nodeEndpoints: hints.nodes
 	};
 }
-function answerSlot(slot, results, { context, hints }) {
-	if (slot.outcome.kind === "answered") {
-		count$1(slot, slot.outcome.answer.errorCode, 0, context);
-		return slot.outcome.answer;
+function answerPartition(checked, results, hints, context) {
+	const { topic, index, outcome } = checked;
+	if (typeof outcome !== "number") {
+		count$1(checked, outcome.errorCode, context);
+		return outcome;
 	}
-	const { at, topicId, recordCount } = slot.outcome;
-	const result = results[at];
-	count$1(slot, result.errorCode, recordCount, context);
+	const result = results[outcome];
+	count$1(checked, result.errorCode, context);
 	const partition = {
-		index: slot.index,
+		index,
 		errorCode: result.errorCode,
 		errorMessage: result.errorMessage,
 		recordErrors: [],
@@ -316,7 +302,7 @@ function answerSlot(slot, results, { context, hints }) {
 		logStartOffset: result.logStartOffset
 	};
 	if (result.errorCode !== errorCodes.NOT_LEADER_OR_FOLLOWER) return partition;
-	const leader = result.currentLeader ?? hints.leaderOf(topicId, slot.index);
+	const leader = result.currentLeader ?? (topic && hints.leaderOf(topic.id, index));
 	if (leader === void 0) return partition;
 	hints.add(leader);
 	return {
@@ -324,26 +310,23 @@ function answerSlot(slot, results, { context, hints }) {
 		currentLeader: leader
 	};
 }
-function closeOnError(plan, results, context) {
+function closeOnError(topics, results, context) {
 	const hints = new LeaderHints(context.image(), context.connection.listenerName);
-	for (const { slots } of plan.topics) for (const slot of slots) {
-		const { errorCode } = answerSlot(slot, results, {
-			context,
-			hints
-		});
+	for (const { partitions } of topics) for (const checked of partitions) {
+		const { errorCode } = answerPartition(checked, results, hints, context);
 		if (errorCode !== errorCodes.NONE) throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`);
 	}
 	return null;
 }
-function count$1(slot, errorCode, recordCount, { metrics }) {
-	const ofTopic = slot.topic === void 0 ? void 0 : metrics.ofTopic(slot.topic.name);
+function count$1(checked, errorCode, { metrics }) {
+	const ofTopic = checked.topic === void 0 ? void 0 : metrics.ofTopic(checked.topic.name);
 	for (const topic of ofTopic === void 0 ? [metrics.allTopics] : [metrics.allTopics, ofTopic]) {
 		topic.produceRequests.add();
-		if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(slot.sizeBytes);
+		if (errorCode === errorCodes.MESSAGE_TOO_LARGE) topic.bytesRejected.add(checked.sizeBytes);
 		if (errorCode !== errorCodes.NONE) topic.failedProduceRequests.add();
 		else {
-			topic.messagesIn.add(recordCount);
-			topic.bytesIn.add(slot.sizeBytes);
+			topic.messagesIn.add(checked.recordCount);
+			topic.bytesIn.add(checked.sizeBytes);
 		}
 	}
 }
@@ -351,13 +334,13 @@ function count$1(slot, errorCode, recordCount, { metrics }) {
 function nearReplica({ image, replicas, nodeId }, { topicId, partition, fetchOffset }, rack) {
 	const { brokers } = image();
 	if (brokers.get(nodeId)?.rack === rack) return null;
-	return replicas.followersWith(topicId, partition, fetchOffset).find((id) => {
+	return replicas.reads.followersWith(topicId, partition, fetchOffset).find((id) => {
 		const broker = brokers.get(id);
 		return broker?.rack === rack && !broker.fenced;
 	}) ?? null;
 }
 // packages/broker/src/api/01-fetch.ts
-const maxWaitMs$1 = 3e5;
+const waitMaxMs$1 = 3e5;
 const answerMaxBytes = 4194304;
 const fetch = handler({
 	api: apis.fetch,
@@ -375,8 +358,8 @@ const fetch = handler({
 			topics
 		}, context);
 		const maxBytes = Math.min(Math.max(request.maxBytes, 0), context.config.fetchMaxBytes, answerMaxBytes);
-		const { responses, ...rest } = answer$2(plan, await context.replicas.fetch({
-			maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), maxWaitMs$1),
+		const { responses, ...rest } = answer$2(plan, await context.replicas.reads.fetch({
+			maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs$1),
 			minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
 			maxBytes,
 			isolation: request.isolationLevel === 1 ? "readCommitted" : "readUncommitted",
@@ -611,7 +594,7 @@ function lookUp(topicName, { partitionIndex, timestamp, currentLeaderEpoch }, re
 	const topic = context.image().topicsByName.get(topicName);
 	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$12(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
 	if (timestamp < 0 && context.header.apiVersion < (sinceVersion.get(timestamp) ?? Number.POSITIVE_INFINITY)) return failed$12(partitionIndex, errorCodes.UNSUPPORTED_VERSION);
-	const found = context.replicas.listOffset({
+	const found = context.replicas.reads.listOffset({
 		topicId: topic.id,
 		partition: partitionIndex,
 		timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
@@ -1250,8 +1233,8 @@ const supportedFeatures = [{
 }];
 // packages/broker/src/api/18-api-versions.ts
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
-const maxSoftwareLength = 256;
-const isSoftwareText = (text) => text.length <= maxSoftwareLength && softwarePattern.test(text);
+const softwareLengthMax = 256;
+const isSoftwareText = (text) => text.length <= softwareLengthMax && softwarePattern.test(text);
 const advertisedFromZero = new Set([apis.produce.key]);
 function advertised(handlers) {
 	return [...handlers].map(({ api, versions }) => ({
@@ -1304,9 +1287,9 @@ function failed$10(_request, errorCode) {
 	};
 }
 // packages/broker/src/forward.ts
-const maxForwardMs = 3e5;
+const forwardMaxMs = 3e5;
 async function forward(controller, kind, request, timeoutMs) {
-	const boundedMs = Math.min(Math.max(timeoutMs, 1), maxForwardMs);
+	const boundedMs = Math.min(Math.max(timeoutMs, 1), forwardMaxMs);
 	try {
 		return {
 			kind: "answered",
@@ -1350,9 +1333,9 @@ function errorCodeOf(error) {
 		case "RPC_INVALID": return errorCodes.UNKNOWN_SERVER_ERROR;
 	}
 }
-// packages/broker/src/api/told-changes.ts
+// packages/broker/src/api/audit-log.ts
 const namesMax = 100;
-function tellChange({ logEvent, header, connection }, phrase, names, fields = {}) {
+function logChange({ logEvent, header, connection }, phrase, names, fields = {}) {
 	if (names.length === 0) return;
 	logEvent("info", phrase, {
 		names: names.slice(0, namesMax),
@@ -1363,7 +1346,7 @@ function tellChange({ logEvent, header, connection }, phrase, names, fields = {}
 	});
 }
 const doneOf = (answers) => answers.filter(({ errorCode }) => errorCode === errorCodes.NONE);
-function tellConfigChange(context, image, { resourceType, resourceName, changes }) {
+function logConfigChange(context, image, { resourceType, resourceName, changes }) {
 	const overrides = image.configs.get(configKey(resourceType, resourceName));
 	const told = changes.map(({ name, operation, value }) => {
 		if ((resourceType === "topic" ? topicConfigs.get(name) : brokerConfigDef(name))?.sensitive !== false) return {
@@ -1377,7 +1360,7 @@ function tellConfigChange(context, image, { resourceType, resourceName, changes 
 			value
 		};
 	});
-	tellChange(context, "settings changed", [`${resourceType} ${resourceName === "" ? "default" : resourceName}`], { changes: told });
+	logChange(context, "settings changed", [`${resourceType} ${resourceName === "" ? "default" : resourceName}`], { changes: told });
 }
 // packages/broker/src/api/19-create-topics.ts
 const createTopics = handler({
@@ -1421,7 +1404,7 @@ async function create(wanted, request, answers, context) {
 		for (const { name } of part) answers.set(name, failed$9(name, errorCode, errorMessage));
 	}
 	if (request.validateOnly) return;
-	tellChange(context, "topics created", created);
+	logChange(context, "topics created", created);
 	await context.imageWaiters.until((image) => created.every((name) => image.topicsByName.has(name)));
 }
 const partitionCountOf$1 = (topic) => Math.max(topic.numPartitions, topic.assignments.length);
@@ -1550,7 +1533,7 @@ async function remove(wanted, { timeoutMs }, context) {
 		const { errorCode, errorMessage } = forwarded;
 		for (const topic of part) answers.push(failed$8(topic, errorCode, errorMessage));
 	}
-	tellChange(context, "topics deleted", doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ""));
+	logChange(context, "topics deleted", doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ""));
 	const gone = answers.flatMap(({ errorCode, topicId }) => errorCode === errorCodes.NONE && topicId !== void 0 ? [topicId] : []);
 	await context.imageWaiters.until((image) => gone.every((id) => !image.topicsById.has(id)));
 	return answers;
@@ -1567,7 +1550,7 @@ const failed$8 = ({ name, topicId }, errorCode, errorMessage) => ({
 	errorMessage
 });
 // packages/broker/src/api/21-delete-records.ts
-const maxTimeoutMs = 3e5;
+const timeoutMaxMs = 3e5;
 const deleteRecords = handler({
 	api: apis.deleteRecords,
 	versions: {
@@ -1575,13 +1558,13 @@ const deleteRecords = handler({
 		max: 2
 	},
 	handle: async (request, context) => {
-		const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), maxTimeoutMs);
+		const timeoutMs = Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs);
 		const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
 		const topics = await Promise.all(request.topics.map(async ({ name, partitions }) => ({
 			name,
 			partitions: await Promise.all(partitions.map(async (partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$7(partition, errorCodes.INVALID_REQUEST) : await deleteBelow(name, partition, timeoutMs, context)))
 		})));
-		tellChange(context, "records deleted", topics.flatMap(({ name, partitions }) => doneOf(partitions).map(({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`)));
+		logChange(context, "records deleted", topics.flatMap(({ name, partitions }) => doneOf(partitions).map(({ partitionIndex, lowWatermark }) => `${name}-${partitionIndex} below ${lowWatermark}`)));
 		return {
 			throttleTimeMs: 0,
 			topics
@@ -1602,7 +1585,7 @@ async function deleteBelow(topicName, partition, timeoutMs, context) {
 	if (internalTopics.has(topicName)) return failed$7(partition, errorCodes.INVALID_TOPIC_EXCEPTION);
 	const { cleanupPolicy } = topicConfig(context.image(), context.config, context.nodeId, topicName);
 	if (!cleanupPolicy.includes("delete")) return failed$7(partition, errorCodes.POLICY_VIOLATION);
-	const result = await context.replicas.deleteRecords({
+	const result = await context.replicas.recordDeletions.delete({
 		topicId: topic.id,
 		partition: partitionIndex,
 		offset,
@@ -1678,7 +1661,7 @@ const offsetForLeaderEpoch = handler({
 						};
 						return {
 							partition,
-							...context.replicas.offsetForLeaderEpoch(asked)
+							...context.replicas.reads.offsetForLeaderEpoch(asked)
 						};
 					})
 				};
@@ -1778,7 +1761,7 @@ async function send(resources, validateOnly, context) {
 	for (const [at, { errorCode }] of outcomes.entries()) {
 		const resource = resources[at];
 		if (errorCode !== errorCodes.NONE || validateOnly || resource === void 0) continue;
-		tellConfigChange(context, before, resource);
+		logConfigChange(context, before, resource);
 	}
 	return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
 		errorCode,
@@ -2018,7 +2001,7 @@ async function grow(wanted, { timeoutMs, validateOnly }, context) {
 	if (!validateOnly) {
 		const done = new Set(doneOf(results).map(({ name }) => name));
 		const grown = topics.filter(({ name }) => done.has(name));
-		tellChange(context, "partitions added", grown.map(({ name, count }) => `${name} to ${count}`));
+		logChange(context, "partitions added", grown.map(({ name, count }) => `${name} to ${count}`));
 		await context.imageWaiters.until((image) => grown.every(({ name, count }) => (image.topicsByName.get(name)?.partitions.length ?? count) >= count));
 	}
 	return results.map(({ name, errorCode, errorMessage }) => ({
@@ -2040,7 +2023,7 @@ const deleteGroups = handler({
 			groupId,
 			...await context.groups.deleteGroup(groupId)
 		})));
-		tellChange(context, "groups deleted", doneOf(results).map(({ groupId }) => groupId));
+		logChange(context, "groups deleted", doneOf(results).map(({ groupId }) => groupId));
 		return {
 			throttleTimeMs: 0,
 			results
@@ -2073,7 +2056,7 @@ const electLeaders = handler({
 		if (forwarded.kind === "failed") return failed$3(partitions, forwarded.errorCode, forwarded.errorMessage);
 		const { errorCode, errorMessage, partitions: results } = forwarded.response;
 		if (errorCode !== errorCodes.NONE) return failed$3(partitions, errorCode, errorMessage);
-		tellChange(context, "leaders elected", doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`), { electionType: kind });
+		logChange(context, "leaders elected", doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`), { electionType: kind });
 		return {
 			throttleTimeMs: 0,
 			errorCode,
@@ -2223,7 +2206,7 @@ async function reassign(wanted, { timeoutMs, allowReplicationFactorChange }, con
 	}
 	const done = new Set(doneOf(answers).map(keyOf));
 	const begun = wanted.filter((each) => done.has(keyOf(each)));
-	tellChange(context, "partitions reassigned", begun.map(({ topic, partition, replicas }) => replicas === null ? `${topic}-${partition} back` : `${topic}-${partition} to ${replicas.join(",")}`));
+	logChange(context, "partitions reassigned", begun.map(({ topic, partition, replicas }) => replicas === null ? `${topic}-${partition} back` : `${topic}-${partition} to ${replicas.join(",")}`));
 	await imageWaiters.until((image) => begun.every((each) => isShown(image, each)));
 	return {
 		answers,
@@ -2529,7 +2512,7 @@ const describeProducers = handler({
 				return {
 					name,
 					partitions: Array.from(partitions, (partitionIndex) => {
-						const { errorCode, producers } = topic !== void 0 && partitionOf(topic, partitionIndex) !== void 0 ? context.replicas.producers(topic.id, partitionIndex) : {
+						const { errorCode, producers } = topic !== void 0 && partitionOf(topic, partitionIndex) !== void 0 ? context.replicas.reads.producers(topic.id, partitionIndex) : {
 							errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
 							producers: []
 						};
@@ -2575,7 +2558,7 @@ const unregisterBroker = handler({
 		const { brokerId } = request;
 		const forwarded = await forward(context.controller, "unregisterBroker", { brokerId }, context.config.requestTimeoutMs);
 		const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-		if (errorCode === errorCodes.NONE) tellChange(context, "broker unregistered", [`${brokerId}`]);
+		if (errorCode === errorCodes.NONE) logChange(context, "broker unregistered", [`${brokerId}`]);
 		return {
 			throttleTimeMs: 0,
 			errorCode,
@@ -2756,7 +2739,7 @@ const adminHandlers = [
 				waitsForCommit: ackWhenCommitted ?? true
 			}, timeoutMs, context);
 			const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-			if (errorCode === errorCodes.NONE) tellChange(context, "voter added", [`${voterId}`]);
+			if (errorCode === errorCodes.NONE) logChange(context, "voter added", [`${voterId}`]);
 			return {
 				throttleTimeMs: 0,
 				errorCode,
@@ -2783,7 +2766,7 @@ const adminHandlers = [
 				directoryId: voterDirectoryId
 			}, context.config.requestTimeoutMs);
 			const { errorCode, errorMessage } = forwarded.kind === "failed" ? forwarded : forwarded.response;
-			if (errorCode === errorCodes.NONE) tellChange(context, "voter removed", [`${voterId}`]);
+			if (errorCode === errorCodes.NONE) logChange(context, "voter removed", [`${voterId}`]);
 			return {
 				throttleTimeMs: 0,
 				errorCode,
@@ -2825,167 +2808,7 @@ const handlers = [
 	describeTopicPartitions
 ];
 const controllerHandlers = [...adminHandlers, describeControllers];
-new Map([...handlers, apiVersions(() => [])].map(({ api, errorResponse }) => [api.key, errorResponse]));
-// packages/broker/src/families.ts
-var Counter = class {
-	value = 0;
-	add(count = 1) {
-		this.value += count;
-	}
-};
-const valueOf = (metric) => metric instanceof Counter ? metric.value : metric();
-// packages/broker/src/histogram.ts
-const timeBounds = {
-	smallest: 1 / 16,
-	count: 20
-};
-const shortTimeBounds = {
-	smallest: 1 / 256,
-	count: 20
-};
-const sizeBounds = {
-	smallest: 64,
-	count: 21
-};
-const countBounds = {
-	smallest: 1,
-	count: 21
-};
-var Histogram = class {
-	count = 0;
-	sum = 0;
-	bounds;
-	counts;
-	#perSmallest;
-	#stepsMax;
-	constructor(bounds) {
-		this.bounds = bounds;
-		this.counts = Array.from({ length: bounds.count + 1 }, () => 0);
-		this.#perSmallest = 1 / bounds.smallest;
-		this.#stepsMax = 2 ** (bounds.count - 1);
-	}
-	record(value) {
-		this.count++;
-		this.sum += value;
-		const steps = Math.ceil(value * this.#perSmallest);
-		const bucket = steps <= 1 ? 0 : steps > this.#stepsMax ? this.bounds.count : 32 - Math.clz32(steps - 1);
-		this.counts[bucket] = this.counts[bucket] + 1;
-	}
-	endOf(bucket) {
-		return this.bounds.smallest * 2 ** bucket;
-	}
-	percentile(percent) {
-		if (this.count === 0) return 0;
-		let below = 0;
-		for (const [bucket, count] of this.counts.entries()) {
-			below += count;
-			if (below >= this.count * percent / 100) return bucket === this.bounds.count ? Number.POSITIVE_INFINITY : this.endOf(bucket);
-		}
-		return Number.POSITIVE_INFINITY;
-	}
-};
-// packages/broker/src/published-names.ts
-function otherNames(name, kind) {
-	const { domain, type } = name;
-	if (type.includes("-")) return [text(domain, type.replaceAll("-", ""), name.name)];
-	const percent = name.name.endsWith("Percent") ? text(domain, type, name.name) : null;
-	if (percent !== null) return [percent.replace(/percent$/, "_percent"), `${percent}_oneminuterate`];
-	const isOfBroker = bitnamisTotals.has(type);
-	if (kind === "counter" && name.name.endsWith("PerSec")) {
-		const plain = text(domain, type, name.name);
-		const names = [
-			plain,
-			`${plain}_total`,
-			`${plain}_count`
-		];
-		return isOfBroker ? [...names, `${text(domain, type, `total_${name.name}`)}_count`] : names;
-	}
-	if (kind !== "gauge") return [];
-	if (isOfBroker) return [`${text(domain, type, `total_${name.name}`)}_value`];
-	return type === "KafkaController" ? [`${text(domain, type, name.name)}_value`] : [];
-}
-const bitnamisTotals = new Set(["ReplicaManager", "KafkaServer"]);
-function prometheusName({ domain, type, name }, kind) {
-	const counted = kind === "counter" ? `${name.replace(/PerSec$/, "")}_total` : name;
-	return text(domain, type, counted);
-}
-const text = (domain, type, name) => `${domain}_${type}_${name}`.toLowerCase().replaceAll(/[^a-z0-9_]/g, "_");
-// packages/broker/src/prometheus-text.ts
-const renamedSeriesMax = 1e3;
-const quantiles = [
-	["0.50", .5],
-	["0.75", .75],
-	["0.95", .95],
-	["0.98", .98],
-	["0.99", .99],
-	["0.999", .999]
-];
-function familiesText(families) {
-	const lines = [];
-	for (const family of families) {
-		if (family.series.size === 0) continue;
-		const name = prometheusName(family.name, family.kind);
-		pushHead(lines, name, family.kind, family.name.help);
-		if (family.kind === "histogram") {
-			for (const [key, { labels, metric, recent }] of family.series) {
-				pushHistogram(lines, name, labels, metric);
-				if (recent === null) continue;
-				const before = key === "" ? "" : `${key},`;
-				for (const [text, share] of quantiles) lines.push(`${name}{${before}quantile="${text}"} ${rounded(recent.quantile(share))}`);
-			}
-			continue;
-		}
-		const samples = [];
-		for (const [key, { metric }] of family.series) {
-			const value = valueOf(metric);
-			if (!Number.isNaN(value)) samples.push(`${braced(key)} ${value}`);
-		}
-		for (const sample of samples) lines.push(name + sample);
-		pushRenamed(lines, family, name, samples);
-	}
-	return lines.length === 0 ? "" : `${lines.join("\n")}\n`;
-}
-const rounded = (value) => Number(value.toPrecision(4));
-function pushRenamed(lines, { name, kind }, ownName, samples) {
-	const shown = samples.length > renamedSeriesMax ? samples.filter((text) => text.startsWith(" ")) : samples;
-	if (shown.length === 0) return;
-	const ofConsumers = shown.filter((text) => text.startsWith(fetchLabels)).map((text) => text.replace("\"Fetch\"", "\"FetchConsumer\""));
-	for (const other of otherNames(name, kind)) {
-		pushHead(lines, other, kind === "gauge" || other.endsWith("_total") ? kind : "untyped", `Another name of ${ownName}`);
-		for (const sample of shown) lines.push(other + sample);
-		for (const sample of ofConsumers) lines.push(other + sample);
-	}
-}
-const fetchLabels = "{request=\"Fetch\"";
-function pushHead(lines, name, kind, help) {
-	if (help !== "") lines.push(`# HELP ${name} ${help}`);
-	lines.push(`# TYPE ${name} ${kind}`);
-}
-function histogramText(name, help, histogram) {
-	const lines = [];
-	pushHead(lines, name, "histogram", help);
-	pushHistogram(lines, name, {}, histogram);
-	return `${lines.join("\n")}\n`;
-}
-function pushHistogram(lines, name, labels, histogram) {
-	const text = labelText(labels);
-	const before = text === "" ? "" : `${text},`;
-	let below = 0;
-	for (let bucket = 0; bucket < histogram.bounds.count; bucket++) {
-		below += histogram.counts[bucket];
-		lines.push(`${name}_bucket{${before}le="${histogram.endOf(bucket)}"} ${below}`);
-	}
-	lines.push(`${name}_bucket{${before}le="+Inf"} ${histogram.count}`, `${name}_sum${braced(text)} ${histogram.sum}`, `${name}_count${braced(text)} ${histogram.count}`);
-}
-const braced = (text) => text === "" ? "" : `{${text}}`;
-function labelText(labels) {
-	let text = "";
-	for (const [label, value] of Object.entries(labels)) {
-		const escaped = value.replaceAll("\\", "\\\\").replaceAll("\"", "\\\"").replaceAll("\n", "\\n");
-		text += `${text === "" ? "" : ","}${label}="${escaped}"`;
-	}
-	return text;
-}
+const errorResponses = new Map([...handlers, apiVersions(() => [])].map(({ api, errorResponse }) => [api.key, errorResponse]));
 // packages/broker/src/item-series.ts
 const itemSeriesMax = 1e3;
 function itemsText(families, items, labelsOf, levels = []) {
@@ -3062,19 +2885,19 @@ const leaderFamilies = [
 	{
 		name: "kafka_cluster_partition_underreplicated",
 		beanName: "UnderReplicated",
-		help: "1: fewer in sync than assigned",
+		help: "1 if fewer replicas are in sync than assigned",
 		value: underReplicated
 	},
 	{
 		name: "kafka_cluster_partition_underminisr",
 		beanName: "UnderMinIsr",
-		help: "1: fewer in sync than min.insync.replicas",
+		help: "1 if fewer replicas are in sync than min.insync.replicas",
 		value: (each) => flag(each.inSyncCount < each.partition.effectiveMinIsr)
 	},
 	{
 		name: "kafka_cluster_partition_atminisr",
 		beanName: "AtMinIsr",
-		help: "1: as many in sync as min.insync.replicas",
+		help: "1 if as many replicas are in sync as min.insync.replicas",
 		value: (each) => flag(each.inSyncCount === each.partition.effectiveMinIsr)
 	},
 	{
@@ -3105,12 +2928,12 @@ const leaderFamilies = [
 	},
 	{
 		name: "kafka_topic_partition_leader_is_preferred",
-		help: "1: the first replica leads",
+		help: "1 if the first replica leads",
 		value: (each) => flag(each.partition.leader === each.partition.replicas[0])
 	},
 	{
 		name: "kafka_topic_partition_under_replicated_partition",
-		help: "1: fewer in sync than assigned",
+		help: "1 if fewer replicas are in sync than assigned",
 		value: underReplicated
 	}
 ];
@@ -3237,7 +3060,7 @@ function ofFamilies(domain, type, families, items) {
 	});
 }
 // packages/broker/src/auto-create.ts
-const maxInFlight = 1e3;
+const inFlightMax = 1e3;
 const retryAfterMs = 250;
 var TopicAutoCreator = class {
 	#clock;
@@ -3259,7 +3082,7 @@ var TopicAutoCreator = class {
 	create(topic) {
 		const underWay = this.#inFlight.get(topic.name);
 		if (underWay !== void 0) return underWay;
-		if (this.#inFlight.size >= maxInFlight) return Promise.resolve(false);
+		if (this.#inFlight.size >= inFlightMax) return Promise.resolve(false);
 		const created = this.#send(topic);
 		this.#inFlight.set(topic.name, created);
 		created.then((isThere) => {
@@ -3300,251 +3123,6 @@ var TopicAutoCreator = class {
 		return false;
 	}
 };
-// packages/broker/src/rates.ts
-const msPerSecond = 1e3;
-const smallestRate = 1e-9;
-var Meter = class {
-	oneMinuteRate = 0;
-	fiveMinuteRate = 0;
-	fifteenMinuteRate = 0;
-	#startMs;
-	#lastMs;
-	#lastCount = 0;
-	#isFirst = true;
-	constructor(startMs) {
-		this.#startMs = startMs;
-		this.#lastMs = startMs;
-	}
-	get meanRate() {
-		const elapsedMs = this.#lastMs - this.#startMs;
-		return elapsedMs === 0 ? 0 : this.#lastCount / elapsedMs * msPerSecond;
-	}
-	look(nowMs, count) {
-		const elapsedSeconds = (nowMs - this.#lastMs) / msPerSecond;
-		if (elapsedSeconds <= 0) return;
-		const rate = (count - this.#lastCount) / elapsedSeconds;
-		this.#lastMs = nowMs;
-		this.#lastCount = count;
-		if (rate === 0 && this.fifteenMinuteRate === 0) return;
-		const moved = (average, windowSeconds) => {
-			const next = average + (this.#isFirst ? 1 : 1 - Math.exp(-elapsedSeconds / windowSeconds)) * (rate - average);
-			return next < smallestRate ? 0 : next;
-		};
-		this.oneMinuteRate = moved(this.oneMinuteRate, 60);
-		this.fiveMinuteRate = moved(this.fiveMinuteRate, 300);
-		this.fifteenMinuteRate = moved(this.fifteenMinuteRate, 900);
-		this.#isFirst = false;
-	}
-};
-var RecentValues = class {
-	#histogram;
-	#weights;
-	#seen;
-	#seenCount = 0;
-	#lastMs;
-	constructor(histogram, startMs) {
-		this.#histogram = histogram;
-		this.#weights = histogram.counts.map(() => 0);
-		this.#seen = histogram.counts.map(() => 0);
-		this.#lastMs = startMs;
-	}
-	look(nowMs) {
-		const { count, counts } = this.#histogram;
-		if (count === this.#seenCount) return;
-		const kept = Math.exp(-.015 * (nowMs - this.#lastMs) / msPerSecond);
-		for (const [bucket, value] of counts.entries()) {
-			const fresh = value - this.#seen[bucket];
-			this.#weights[bucket] = this.#weights[bucket] * kept + fresh;
-			this.#seen[bucket] = value;
-		}
-		this.#seenCount = count;
-		this.#lastMs = nowMs;
-	}
-	quantile(share) {
-		const { bounds } = this.#histogram;
-		const total = this.#weights.reduce((sum, weight) => sum + weight, 0);
-		if (total === 0) return 0;
-		const wanted = total * share;
-		let below = 0;
-		for (let bucket = 0; bucket < bounds.count; bucket++) {
-			const weight = this.#weights[bucket];
-			if (weight > 0 && below + weight >= wanted) {
-				const start = bucket === 0 ? 0 : this.#histogram.endOf(bucket - 1);
-				return start + (this.#histogram.endOf(bucket) - start) * ((wanted - below) / weight);
-			}
-			below += weight;
-		}
-		return this.#histogram.endOf(bounds.count - 1);
-	}
-};
-// packages/broker/src/metrics.ts
-const maxSeriesPerFamily = 1e4;
-var MetricsRegistry = class {
-	#families = new Map();
-	#lookedAtMs = null;
-	counter(name, labels = {}) {
-		const family = this.#family(name, "counter");
-		const key = labelText(labels);
-		const known = family.series.get(key);
-		if (known !== void 0) return known.metric;
-		const counter = new Counter();
-		this.#keep(family, key, labels, counter);
-		return counter;
-	}
-	histogram(name, bounds, labels = {}) {
-		const family = this.#family(name, "histogram");
-		const key = labelText(labels);
-		const known = family.series.get(key);
-		if (known !== void 0) return known.metric;
-		const histogram = new Histogram(bounds);
-		this.#keep(family, key, labels, histogram);
-		return histogram;
-	}
-	gauge(name, read, labels = {}) {
-		this.#keep(this.#family(name, "gauge"), labelText(labels), labels, read);
-	}
-	counted(name, read, labels = {}) {
-		this.#keep(this.#family(name, "counter"), labelText(labels), labels, read);
-	}
-	forget(label, value) {
-		for (const family of this.#families.values()) for (const [key, series] of family.series) if (series.labels[label] === value) family.series.delete(key);
-	}
-	meterOf({ domain, type, name }) {
-		return this.#families.get(`${domain}:${type}:${name}`)?.series.get("")?.meter ?? null;
-	}
-	get families() {
-		return this.#families.values();
-	}
-	look(nowMs) {
-		const sinceMs = this.#lookedAtMs ?? nowMs;
-		for (const { kind, series } of this.#families.values()) {
-			if (kind === "gauge") continue;
-			for (const each of series.values()) {
-				if (each.metric instanceof Histogram) {
-					if (each.metric.count === 0) continue;
-					each.recent ??= new RecentValues(each.metric, sinceMs);
-					each.recent.look(nowMs);
-					continue;
-				}
-				const count = valueOf(each.metric);
-				if (count === 0) continue;
-				each.meter ??= new Meter(sinceMs);
-				each.meter.look(nowMs, count);
-			}
-		}
-		this.#lookedAtMs = nowMs;
-	}
-	prometheusText() {
-		return familiesText(this.#families.values());
-	}
-	#family(name, kind) {
-		const key = `${name.domain}:${name.type}:${name.name}`;
-		let family = this.#families.get(key);
-		if (family === void 0) {
-			family = {
-				name,
-				kind,
-				series: new Map()
-			};
-			this.#families.set(key, family);
-		}
-		return family;
-	}
-	#keep(family, key, labels, metric) {
-		if (family.series.size >= maxSeriesPerFamily && !family.series.has(key)) return;
-		family.series.set(key, {
-			labels,
-			metric,
-			meter: null,
-			recent: null
-		});
-	}
-};
-var BrokerMetrics = class {
-	registry;
-	allTopics;
-	replication;
-	consumerFetchBytes;
-	flushTime;
-	rejectedRequests;
-	#byApi = new Map();
-	#byTopic = new Map();
-	constructor(registry = new MetricsRegistry()) {
-		this.registry = registry;
-		this.allTopics = topicMetrics(registry, {});
-		this.consumerFetchBytes = registry.histogram(fetchedBytes, sizeBounds, { from: "consumer" });
-		this.replication = replicationMetrics(registry);
-		this.flushTime = registry.histogram(bean("kafka.log", "LogFlushStats", "LogFlushRateAndTimeMs", "Fsync of a segment, ms"), timeBounds);
-		this.rejectedRequests = registry.counter(requestBean("RejectedRequestsPerSec", "Requests that closed their connection"));
-	}
-	ofApi(apiKey, apiName) {
-		let metrics = this.#byApi.get(apiKey);
-		if (metrics === void 0) {
-			const labels = { request: apiName };
-			const counter = (name, help) => this.registry.counter(requestBean(name, help), labels);
-			const time = (name, help) => this.registry.histogram(requestBean(name, help), timeBounds, labels);
-			metrics = {
-				requests: counter("RequestsPerSec", "Requests answered"),
-				requestBytes: counter("RequestBytes", "Bytes of requests"),
-				responseBytes: counter("ResponseBytes", "Bytes of answers"),
-				queueTime: time("RequestQueueTimeMs", "From arrival to handling, first in line, ms"),
-				totalTime: time("TotalTimeMs", "From handling to the answer, waits included, ms")
-			};
-			this.#byApi.set(apiKey, metrics);
-		}
-		return metrics;
-	}
-	countError(apiName, error) {
-		const name = requestBean("ErrorsPerSec", "Answers with an error as a whole");
-		this.registry.counter(name, {
-			request: apiName,
-			error
-		}).add();
-	}
-	ofTopic(topic) {
-		let metrics = this.#byTopic.get(topic);
-		if (metrics === void 0) {
-			metrics = topicMetrics(this.registry, { topic });
-			this.#byTopic.set(topic, metrics);
-		}
-		return metrics;
-	}
-	topicDeleted(topic) {
-		if (this.#byTopic.delete(topic)) this.registry.forget("topic", topic);
-	}
-};
-const bean = (domain, type, name, help = "") => ({
-	domain,
-	type,
-	name,
-	help
-});
-const requestBean = (name, help) => bean("kafka.network", "RequestMetrics", name, help);
-const fetchedBytes = bean("kafka.server", "FetchStats", "FetchedBytes", "Bytes of records in one answer to a fetch, by who fetched");
-function topicMetrics(registry, labels) {
-	const counter = (name, help) => registry.counter(bean("kafka.server", "BrokerTopicMetrics", name, help), labels);
-	return {
-		messagesIn: counter("MessagesInPerSec", "Records appended for clients"),
-		bytesIn: counter("BytesInPerSec", "Bytes of batches appended for clients"),
-		bytesOut: counter("BytesOutPerSec", "Bytes of batches sent to consumers"),
-		bytesRejected: counter("BytesRejectedPerSec", "Bytes of batches over max.message.bytes"),
-		produceRequests: counter("TotalProduceRequestsPerSec", "Partitions named in produce requests"),
-		fetchRequests: counter("TotalFetchRequestsPerSec", "Partitions named in fetch requests"),
-		failedProduceRequests: counter("FailedProduceRequestsPerSec", "Of these, answered an error"),
-		failedFetchRequests: counter("FailedFetchRequestsPerSec", "Of these, answered an error")
-	};
-}
-function replicationMetrics(registry) {
-	const ofAppends = (name, help, bounds) => registry.histogram(bean("kafka.log", "LogAppendStats", name, help), bounds);
-	return {
-		batchBytes: ofAppends("BatchBytes", "Bytes of a batch appended as leader", sizeBounds),
-		batchRecords: ofAppends("BatchRecords", "Records of a batch appended as leader", countBounds),
-		appendTime: ofAppends("AppendTimeMs", "Append of a batch to its log, ms", shortTimeBounds),
-		replicationTime: registry.histogram(requestBean("RemoteTimeMs", "From append until every in-sync replica has it, ms"), timeBounds, { request: "Produce" }),
-		followerFetchBytes: registry.histogram(fetchedBytes, sizeBounds, { from: "follower" }),
-		bytesOut: registry.counter(bean("kafka.server", "BrokerTopicMetrics", "ReplicationBytesOutPerSec", "Bytes of batches sent to followers"))
-	};
-}
 // packages/broker/src/broker-gauges.ts
 const stateNumbers = {
 	notRunning: 0,
@@ -3580,17 +3158,17 @@ const replicaGauges = [
 	[
 		"UnderReplicatedPartitions",
 		"underReplicatedPartitions",
-		"Led here with fewer in sync than assigned"
+		"Partitions led here with fewer in-sync than assigned replicas"
 	],
 	[
 		"UnderMinIsrPartitionCount",
 		"underMinIsrPartitionCount",
-		"Led here, below min.insync.replicas"
+		"Partitions led here that are below min.insync.replicas"
 	],
 	[
 		"AtMinIsrPartitionCount",
 		"atMinIsrPartitionCount",
-		"Led here, exactly at min.insync.replicas"
+		"Partitions led here that are exactly at min.insync.replicas"
 	]
 ];
 const replicaCounters = [
@@ -3630,7 +3208,7 @@ function registerGroupGauges(registry, groups) {
 	registry.gauge(groupBean("NumGroups", "Groups coordinated here"), () => groupStates.reduce((sum, state) => sum + countIn(state), 0));
 	for (const state of groupStates) registry.gauge(groupBean(`NumGroups${state}`, `Of these, in state ${state}`), () => countIn(state));
 	registry.gauge(groupBean("NumPartitions", "Partitions of __consumer_offsets led here"), () => groups().partitions);
-	registry.gauge(groupBean("NumPartitionsLoading", "Of these, still being read"), () => groups().loadingPartitions);
+	registry.gauge(groupBean("NumPartitionsLoading", "Partitions of the offsets topic that are still being loaded"), () => groups().loadingPartitions);
 }
 function oncePerMoment(clock, read) {
 	let readAtMs = Number.NEGATIVE_INFINITY;
@@ -3945,15 +3523,15 @@ var Groups = class {
 			}
 		});
 		this.#endListening = replicas.onLeadership({
-			elected: (topicName, partition, leaderEpoch) => {
+			onElected: (topicName, partition, leaderEpoch) => {
 				if (topicName === "__consumer_offsets") this.coordinator.elected(partition, leaderEpoch);
 			},
-			resigned: (topicName, partition) => {
+			onResigned: (topicName, partition) => {
 				if (topicName === "__consumer_offsets") this.coordinator.resigned(partition);
 			}
 		});
 	}
-	onMetadata(delta, _image) {
+	onMetadata(delta) {
 		for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic.name);
 	}
 	stop() {
@@ -3978,7 +3556,7 @@ var ReplicatedOffsetsLog = class {
 			kind: "refused",
 			errorCode: errorCodes.MESSAGE_TOO_LARGE
 		};
-		const [result] = await this.#options.replicas.append({
+		const [result] = await this.#options.replicas.produces.append({
 			acks: -1,
 			timeoutMs: appendTimeoutMs,
 			partitions: [{
@@ -4006,7 +3584,7 @@ var ReplicatedOffsetsLog = class {
 					kind: "refused",
 					errorCode
 				};
-				return this.#decided({
+				return this.#awaitOutcome({
 					topicId,
 					partition,
 					leaderEpoch,
@@ -4026,7 +3604,7 @@ var ReplicatedOffsetsLog = class {
 			lastFetchedEpoch: -1,
 			maxBytes
 		};
-		const [result] = await this.#options.replicas.fetch({
+		const [result] = await this.#options.replicas.reads.fetch({
 			maxWaitMs: 0,
 			minBytes: 0,
 			maxBytes,
@@ -4051,7 +3629,7 @@ var ReplicatedOffsetsLog = class {
 		const hosted = this.#options.replicas.partition(topicId, partition);
 		return hosted?.role === "leader" && hosted.leaderEpoch === leaderEpoch ? hosted : void 0;
 	}
-	async #decided(record) {
+	async #awaitOutcome(record) {
 		const { clock } = this.#options;
 		while (!this.#stopped) {
 			const hosted = this.#led(record.topicId, record.partition, record.leaderEpoch);
@@ -4066,8 +3644,8 @@ var ReplicatedOffsetsLog = class {
 	}
 };
 // packages/broker/src/image-waiters.ts
-const maxWaitMs = 1e3;
-const maxWaiters = 100;
+const waitMaxMs = 1e3;
+const waitersMax = 100;
 var ImageWaiters = class {
 	#clock;
 	#image;
@@ -4077,7 +3655,7 @@ var ImageWaiters = class {
 		this.#image = image;
 	}
 	until(isMet) {
-		if (isMet(this.#image()) || this.#waiting.size >= maxWaiters) return Promise.resolve();
+		if (isMet(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve();
 		const { promise, resolve } = Promise.withResolvers();
 		const settle = () => {
 			cancel();
@@ -4088,20 +3666,31 @@ var ImageWaiters = class {
 			isMet,
 			settle
 		};
-		const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + maxWaitMs, settle);
+		const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMaxMs, settle);
 		this.#waiting.add(waiter);
 		return promise;
 	}
+	withoutDeadline(isMet) {
+		if (isMet(this.#image())) return Promise.resolve();
+		return new Promise((settle) => this.#waiting.add({
+			isMet,
+			settle
+		}));
+	}
 	onImage(image) {
-		for (const waiter of this.#waiting) if (waiter.isMet(image)) waiter.settle();
+		for (const waiter of this.#waiting) {
+			if (!waiter.isMet(image)) continue;
+			this.#waiting.delete(waiter);
+			waiter.settle();
+		}
 	}
 	stop() {
 		for (const waiter of this.#waiting) waiter.settle();
 	}
 };
 // packages/broker/src/lifecycle.ts
-const retryMs$2 = 50;
-const retryMaxMs$2 = 500;
+const retryMs = 50;
+const retryMaxMs = 500;
 const heartbeatsPerSession = 3;
 const shutdownHeartbeatIntervalMs = 100;
 const controlledShutdownMaxMs = 15e3;
@@ -4112,9 +3701,9 @@ var BrokerLifecycle = class {
 	#brokerEpoch = -1;
 	#fenced = true;
 	#image = null;
-	#othersLeave = false;
+	#isAnotherLeaving = false;
 	#busy = false;
-	#again = false;
+	#isNextDue = false;
 	#failures = 0;
 	#cancelTimer = null;
 	#leaving = null;
@@ -4135,21 +3724,21 @@ var BrokerLifecycle = class {
 	start() {
 		if (this.#state !== "notRunning") return;
 		this.#become("starting");
-		this.#act();
+		this.#sendNext();
 	}
 	onMetadata(image) {
 		const before = this.#image;
 		this.#image = image;
-		if (before?.brokers !== image.brokers) this.#othersLeave = this.#isLeftByOthers(image);
+		if (before?.brokers !== image.brokers) this.#isAnotherLeaving = this.#isLeftByOthers(image);
 		if (this.#state === "notRunning" || this.#state === "shuttingDown") return;
 		if (this.#brokerEpoch === -1) return;
 		const me = this.#options.registration.brokerId;
 		const changed = before?.brokers.get(me) !== image.brokers.get(me);
 		const waitsForMetadata = this.#fenced || this.#state === "pendingControlledShutdown";
-		if (changed || waitsForMetadata || this.#othersLeave) this.#act();
+		if (changed || waitsForMetadata || this.#isAnotherLeaving) this.#sendNext();
 	}
 	controllerMoved() {
-		if (this.#brokerEpoch !== -1) this.#act();
+		if (this.#brokerEpoch !== -1) this.#sendNext();
 	}
 	#isLeftByOthers({ brokers }) {
 		const me = this.#options.registration.brokerId;
@@ -4172,7 +3761,7 @@ var BrokerLifecycle = class {
 		this.#cancelDeadline = clock.wakeAt(clock.monotonicMs() + controlledShutdownMaxMs, () => {
 			this.#finish("took too long");
 		});
-		this.#act();
+		this.#sendNext();
 		return promise;
 	}
 	stop() {
@@ -4198,16 +3787,16 @@ var BrokerLifecycle = class {
 	#isOver() {
 		return this.#state === "shuttingDown" || this.#state === "notRunning";
 	}
-	#act() {
+	#sendNext() {
 		if (this.#isOver()) return;
 		if (this.#busy) {
-			this.#again = true;
+			this.#isNextDue = true;
 			return;
 		}
 		this.#cancelTimer?.();
 		this.#cancelTimer = null;
 		this.#busy = true;
-		this.#again = false;
+		this.#isNextDue = false;
 		(this.#brokerEpoch === -1 ? this.#register() : this.#heartbeat()).then((succeeded) => this.#answered(succeeded), (error) => this.#lost(error));
 	}
 	#answered(succeeded) {
@@ -4218,7 +3807,7 @@ var BrokerLifecycle = class {
 			return;
 		}
 		this.#failures = 0;
-		if (this.#again) this.#act();
+		if (this.#isNextDue) this.#sendNext();
 		else this.#wakeIn(this.#intervalMs());
 	}
 	#lost(error) {
@@ -4229,15 +3818,14 @@ var BrokerLifecycle = class {
 		this.#retryLater();
 	}
 	#retryLater() {
-		const backoffMs = Math.min(retryMs$2 * 2 ** Math.min(this.#failures, 5), retryMaxMs$2);
-		this.#failures++;
-		this.#wakeIn(backoffMs + this.#options.random.between(0, backoffMs));
+		const delayMs = backoffMs(retryMs, this.#failures++, retryMaxMs);
+		this.#wakeIn(delayMs + this.#options.random.between(0, delayMs));
 	}
 	#wakeIn(delayMs) {
 		const { clock } = this.#options;
 		this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
 			this.#cancelTimer = null;
-			this.#act();
+			this.#sendNext();
 		});
 	}
 	#intervalMs() {
@@ -4258,7 +3846,7 @@ var BrokerLifecycle = class {
 		this.#options.onRegistered(answer.brokerEpoch);
 		this.#brokerEpoch = answer.brokerEpoch;
 		this.#options.logEvent("info", "broker registered", { brokerEpoch: answer.brokerEpoch });
-		this.#again = true;
+		this.#isNextDue = true;
 		return true;
 	}
 	async #heartbeat() {
@@ -4317,6 +3905,86 @@ var BrokerLifecycle = class {
 		});
 	}
 };
+// packages/broker/src/metrics.ts
+var BrokerMetrics = class {
+	registry;
+	allTopics;
+	replication;
+	consumerFetchBytes;
+	flushTime;
+	rejectedRequests;
+	#byApi = new Map();
+	#byTopic = new Map();
+	constructor(registry = new MetricsRegistry()) {
+		this.registry = registry;
+		this.allTopics = topicMetrics(registry, {});
+		this.consumerFetchBytes = registry.histogram(fetchedBytes, sizeBounds, { from: "consumer" });
+		this.replication = replicationMetrics(registry);
+		this.flushTime = registry.histogram(bean("kafka.log", "LogFlushStats", "LogFlushRateAndTimeMs", "Fsync of a segment, ms"), timeBounds);
+		this.rejectedRequests = registry.counter(requestBean("RejectedRequestsPerSec", "Requests that closed their connection"));
+	}
+	ofApi(apiKey, apiName) {
+		let metrics = this.#byApi.get(apiKey);
+		if (metrics === void 0) {
+			const labels = { request: apiName };
+			const counter = (name, help) => this.registry.counter(requestBean(name, help), labels);
+			const time = (name, help) => this.registry.histogram(requestBean(name, help), timeBounds, labels);
+			metrics = {
+				requests: counter("RequestsPerSec", "Requests answered"),
+				requestBytes: counter("RequestBytes", "Bytes of requests"),
+				responseBytes: counter("ResponseBytes", "Bytes of answers"),
+				queueTime: time("RequestQueueTimeMs", "From arrival to handling, first in line, ms"),
+				totalTime: time("TotalTimeMs", "From handling to the answer, waits included, ms")
+			};
+			this.#byApi.set(apiKey, metrics);
+		}
+		return metrics;
+	}
+	countError(apiName, error) {
+		const name = requestBean("ErrorsPerSec", "Answers with an error as a whole");
+		this.registry.counter(name, {
+			request: apiName,
+			error
+		}).add();
+	}
+	ofTopic(topic) {
+		let metrics = this.#byTopic.get(topic);
+		if (metrics === void 0) {
+			metrics = topicMetrics(this.registry, { topic });
+			this.#byTopic.set(topic, metrics);
+		}
+		return metrics;
+	}
+	topicDeleted(topic) {
+		if (this.#byTopic.delete(topic)) this.registry.forget("topic", topic);
+	}
+};
+const requestBean = (name, help) => bean("kafka.network", "RequestMetrics", name, help);
+const fetchedBytes = bean("kafka.server", "FetchStats", "FetchedBytes", "Bytes of records in one answer to a fetch, by consumers and by followers");
+function topicMetrics(registry, labels) {
+	const counter = (name, help) => registry.counter(bean("kafka.server", "BrokerTopicMetrics", name, help), labels);
+	return {
+		messagesIn: counter("MessagesInPerSec", "Records appended for clients"),
+		bytesIn: counter("BytesInPerSec", "Bytes of batches appended for clients"),
+		bytesOut: counter("BytesOutPerSec", "Bytes of batches sent to consumers"),
+		bytesRejected: counter("BytesRejectedPerSec", "Bytes of batches over max.message.bytes"),
+		produceRequests: counter("TotalProduceRequestsPerSec", "Partitions named in produce requests"),
+		fetchRequests: counter("TotalFetchRequestsPerSec", "Partitions named in fetch requests"),
+		failedProduceRequests: counter("FailedProduceRequestsPerSec", "Partitions failed in produces"),
+		failedFetchRequests: counter("FailedFetchRequestsPerSec", "Partitions failed in fetches")
+	};
+}
+function replicationMetrics(registry) {
+	const ofAppends = (name, help, bounds) => registry.histogram(bean("kafka.log", "LogAppendStats", name, help), bounds);
+	return {
+		batchBytes: ofAppends("BatchBytes", "Bytes of a batch appended as leader", sizeBounds),
+		batchRecords: ofAppends("BatchRecords", "Records of a batch appended as leader", countBounds),
+		appendTime: ofAppends("AppendTimeMs", "Append of a batch to its log, ms", shortTimeBounds),
+		replicationTime: registry.histogram(requestBean("RemoteTimeMs", "From append until every in-sync replica has it, ms"), timeBounds, { request: "Produce" }),
+		followerFetchBytes: registry.histogram(fetchedBytes, sizeBounds, { from: "follower" }),
+		bytesOut: registry.counter(bean("kafka.server", "BrokerTopicMetrics", "ReplicationBytesOutPerSec", "Bytes of batches sent to followers"))
+	};
+}
 // packages/broker/src/producer-ids.ts
 const prefetchAtLeft = 100;
 const blockTimeoutMs = 5e3;
@@ -4410,771 +4078,14 @@ function divergenceOf(fetchOffset, lastFetchedEpoch, log) {
 	if (end.endOffset < 0) return "unknown";
 	return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : null;
 }
-// packages/broker/src/replication/cold-pace.ts
-const busyBytesPerMs = 4e3;
-const coldBytesPerMs = 64e3;
-const lookMs = 50;
-var ColdPace = class {
-	#clock;
-	#timers;
-	#appendedBytes;
-	#lookedMs;
-	#lookedBytes;
-	#isBusy = false;
-	#freeMs = 0;
-	constructor(clock, timers, appendedBytes) {
-		this.#clock = clock;
-		this.#timers = timers;
-		this.#appendedBytes = appendedBytes;
-		this.#lookedMs = clock.monotonicMs();
-		this.#lookedBytes = appendedBytes();
-	}
-	async turn(sizeBytes) {
-		const nowMs = this.#clock.monotonicMs();
-		this.#look(nowMs);
-		if (!this.#isBusy) return;
-		const startMs = Math.max(nowMs, this.#freeMs);
-		this.#freeMs = startMs + sizeBytes / coldBytesPerMs;
-		if (startMs > nowMs) await new Promise((go) => this.#timers.at(startMs, go));
-	}
-	#look(nowMs) {
-		const elapsedMs = nowMs - this.#lookedMs;
-		if (elapsedMs < lookMs) return;
-		const bytes = this.#appendedBytes();
-		this.#isBusy = bytes - this.#lookedBytes >= elapsedMs * busyBytesPerMs;
-		this.#lookedMs = nowMs;
-		this.#lookedBytes = bytes;
-	}
-};
-// packages/broker/src/replication/alter-partition-queue.ts
-const alterPartitionTimeoutMs = 5e3;
-const lostAttemptMaxMs = 3e4;
-const retryMs$1 = 50;
-const retryMaxMs$1 = 1e3;
-const maxPartitionsPerRequest$2 = 500;
-var AlterPartitionQueue = class {
-	#options;
-	#items = new Map();
-	#endOfTurn;
-	#isInFlight = false;
-	#failures = 0;
-	#cancelRetry = null;
-	#isStopped = false;
-	constructor(options) {
-		this.#options = options;
-		this.#endOfTurn = new EndOfTurn(options.clock, () => this.#send());
-	}
-	get size() {
-		return this.#items.size;
-	}
-	submit(partition, proposal) {
-		this.#items.set(partition, {
-			partition,
-			proposal,
-			lostAtMs: -1e400
-		});
-		if (!this.#cancelRetry) this.#endOfTurn.request();
-	}
-	withdraw(partition) {
-		this.#items.delete(partition);
-	}
-	retryNow() {
-		if (!this.#cancelRetry) return;
-		this.#cancelRetry();
-		this.#cancelRetry = null;
-		this.#endOfTurn.request();
-	}
-	stop() {
-		this.#isStopped = true;
-		this.#endOfTurn.stop();
-		this.#cancelRetry?.();
-		this.#items.clear();
-	}
-	#send() {
-		if (this.#isInFlight || this.#items.size === 0 || this.#isStopped) return;
-		const items = [...this.#items.values()].slice(0, maxPartitionsPerRequest$2);
-		const brokerEpoch = this.#options.brokerEpoch();
-		const { brokerId, controller } = this.#options;
-		this.#isInFlight = true;
-		const request = {
-			brokerId,
-			brokerEpoch,
-			partitions: items.map(({ partition, proposal }) => ({
-				topicId: partition.topicId,
-				partition: partition.partition,
-				leaderEpoch: proposal.leaderEpoch,
-				partitionEpoch: proposal.partitionEpoch,
-				newIsr: proposal.newIsr.map((member) => member.brokerId === brokerId ? {
-					brokerId,
-					brokerEpoch
-				} : member),
-				recovering: false
-			}))
-		};
-		controller.request("alterPartition", request, alterPartitionTimeoutMs).then((answer) => {
-			this.#isInFlight = false;
-			if (this.#isStopped) return;
-			if (answer.errorCode === errorCodes.NONE) this.#settle(items, answer.partitions);
-			else this.#failed(items, false, { errorCode: answer.errorCode });
-		}, (error) => {
-			this.#isInFlight = false;
-			if (!(error instanceof ClusterError)) throw error;
-			if (!this.#isStopped) this.#failed(items, error.code !== "NOT_CONTROLLER", { err: error });
-		});
-	}
-	#settle(items, answers) {
-		const answersByPartition = new Map(answers.map((answer) => [`${answer.topicId}/${answer.partition}`, answer]));
-		const nowMs = this.#options.clock.monotonicMs();
-		let isOpen = false;
-		for (const item of items) {
-			const { partition, proposal } = item;
-			if (this.#items.get(partition) !== item) continue;
-			const answer = answersByPartition.get(`${partition.topicId}/${partition.partition}`);
-			const certain = nowMs - item.lostAtMs > lostAttemptMaxMs;
-			if (answer && this.#options.answered(partition, proposal, answer, certain) === "done") {
-				if (this.#items.get(partition) === item) this.#items.delete(partition);
-			} else isOpen = true;
-		}
-		if (isOpen) this.#retryLater();
-		else {
-			this.#failures = 0;
-			if (this.#items.size > 0) this.#endOfTurn.request();
-		}
-	}
-	#failed(items, isLost, fields) {
-		const nowMs = this.#options.clock.monotonicMs();
-		if (isLost) for (const item of items) item.lostAtMs = nowMs;
-		this.#options.logEvent("debug", "isr changes wait for a controller", {
-			count: items.length,
-			...fields
-		});
-		this.#retryLater();
-	}
-	#retryLater() {
-		const { clock } = this.#options;
-		const backoffMs = Math.min(retryMs$1 * 2 ** Math.min(this.#failures, 5), retryMaxMs$1);
-		this.#failures++;
-		this.#cancelRetry?.();
-		this.#cancelRetry = clock.wakeAt(clock.monotonicMs() + backoffMs, () => {
-			this.#cancelRetry = null;
-			this.#send();
-		});
-	}
-};
-// packages/broker/src/replication/follower-position.ts
-var FollowerPosition = class {
-	session;
-	topicId;
-	partition;
-	currentLeaderEpoch;
-	partitionEpoch;
-	fetchOffset;
-	lastFetchedEpoch;
-	logStartOffset;
-	maxBytes;
-	sentHighWatermark = -1;
-	sentLogStartOffset = -1;
-	isAnswered = false;
-	isQueued = false;
-	isTaken = false;
-	cold = null;
-	hosted;
-	constructor(session, named, hosted) {
-		this.session = session;
-		this.topicId = hosted?.topicId ?? named.topicId;
-		this.partition = named.partition;
-		this.currentLeaderEpoch = named.currentLeaderEpoch;
-		this.partitionEpoch = named.partitionEpoch;
-		this.fetchOffset = named.fetchOffset;
-		this.lastFetchedEpoch = named.lastFetchedEpoch;
-		this.logStartOffset = named.logStartOffset;
-		this.maxBytes = named.maxBytes;
-		this.hosted = hosted ?? null;
-	}
-	named(named) {
-		if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1;
-		this.currentLeaderEpoch = named.currentLeaderEpoch;
-		this.partitionEpoch = named.partitionEpoch;
-		if (named.fetchOffset !== this.fetchOffset) this.releaseCold();
-		this.fetchOffset = named.fetchOffset;
-		this.lastFetchedEpoch = named.lastFetchedEpoch;
-		this.logStartOffset = named.logStartOffset;
-		this.maxBytes = named.maxBytes;
-		this.isAnswered = false;
-		this.isTaken = false;
-	}
-	releaseCold() {
-		this.cold?.read.release();
-		this.cold = null;
-	}
-	told(result) {
-		const isTaken = result.errorCode === 0 && !result.diverging;
-		this.sentHighWatermark = isTaken ? result.highWatermark : -1;
-		this.sentLogStartOffset = result.logStartOffset;
-		this.isAnswered = result.records.length > 0 || result.errorCode !== 0 || result.diverging !== null;
-	}
-};
-const answerBytesMax = 983040;
-const maxSessions = 2048;
-var FetchSessions = class {
-	#options;
-	#sessions = new Map();
-	#unhosted = new Map();
-	#ready = new Set();
-	#endOfTurn;
-	constructor(options) {
-		this.#options = options;
-		this.#endOfTurn = new EndOfTurn(options.clock, () => this.#answerReady());
-	}
-	get size() {
-		return this.#sessions.size;
-	}
-	fetch(request) {
-		const session = this.#sessionFor(request);
-		if (!session) return Promise.resolve({
-			sessionUnknown: true,
-			partitions: []
-		});
-		session.brokerEpoch = request.brokerEpoch;
-		session.epoch = request.sessionEpoch;
-		this.#finish(session, []);
-		for (const { topicId, partition } of request.forgotten) this.#forget(session, topicId, partition);
-		for (const named of request.partitions) this.#name(session, named);
-		return new Promise((answer) => {
-			const parked = {
-				request,
-				answer,
-				timer: null,
-				lingering: null
-			};
-			session.parked = parked;
-			const { clock, timers } = this.#options;
-			parked.timer = timers.at(clock.monotonicMs() + request.maxWaitMs, () => this.#answer(session, "now"));
-			if (session.queue.length > 0) this.#answerAtEndOfTurn(session);
-		});
-	}
-	changed(positions) {
-		for (const position of positions) {
-			this.#enqueue(position);
-			if (position.isQueued) this.#answerAtEndOfTurn(position.session);
-		}
-	}
-	highWatermarkMoved(positions) {
-		for (const position of positions) {
-			this.#enqueue(position);
-			if (position.isQueued) this.#linger(position.session);
-		}
-	}
-	hosted(partition) {
-		const key = partitionKey(partition.topicId, partition.partition);
-		const waiting = this.#unhosted.get(key);
-		if (!waiting) return;
-		this.#unhosted.delete(key);
-		for (const position of waiting) {
-			position.hosted = partition;
-			partition.addPosition(position);
-		}
-		this.changed(partition.positions);
-	}
-	unhosted(partition) {
-		const positions = partition.takePositions();
-		for (const position of positions) {
-			position.releaseCold();
-			position.hosted = null;
-		}
-		this.changed(positions);
-		for (const position of positions) this.#list(position);
-	}
-	removeFollower(replicaId) {
-		const session = this.#sessions.get(replicaId);
-		if (session) this.#close(session);
-	}
-	followers() {
-		return this.#sessions.keys();
-	}
-	stop() {
-		this.#endOfTurn.stop();
-		for (const session of this.#sessions.values()) this.#close(session);
-	}
-	#sessionFor(request) {
-		const known = this.#sessions.get(request.replicaId);
-		if (request.sessionEpoch !== 0) {
-			const follows = known?.sessionId === request.sessionId && request.sessionEpoch === known.epoch + 1;
-			return known && follows ? known : null;
-		}
-		if (known && request.brokerEpoch < known.brokerEpoch) return null;
-		if (known) this.#close(known);
-		if (this.#sessions.size >= maxSessions) return null;
-		const session = {
-			replicaId: request.replicaId,
-			sessionId: request.sessionId,
-			brokerEpoch: request.brokerEpoch,
-			epoch: 0,
-			positions: new Set(),
-			queue: [],
-			held: new Set(),
-			parked: null
-		};
-		this.#sessions.set(request.replicaId, session);
-		return session;
-	}
-	#name(session, named) {
-		const { topicId, partition } = named;
-		let position = this.#find(session, topicId, partition);
-		if (position) position.named(named);
-		else {
-			position = new FollowerPosition(session, named, this.#options.hosted(topicId, partition));
-			session.positions.add(position);
-			this.#list(position);
-		}
-		this.#options.named(position);
-		this.#enqueue(position);
-	}
-	#find(session, topicId, partition) {
-		const among = this.#options.hosted(topicId, partition)?.positions ?? this.#unhosted.get(partitionKey(topicId, partition)) ?? [];
-		for (const position of among) if (position.session === session) return position;
-	}
-	#list(position) {
-		const { topicId, partition } = position;
-		position.hosted ??= this.#options.hosted(topicId, partition) ?? null;
-		if (position.hosted) {
-			position.hosted.addPosition(position);
-			return;
-		}
-		const key = partitionKey(topicId, partition);
-		const waiting = this.#unhosted.get(key);
-		if (waiting) waiting.add(position);
-		else this.#unhosted.set(key, new Set([position]));
-	}
-	#unlist(position) {
-		position.releaseCold();
-		if (position.hosted) {
-			position.hosted.removePosition(position);
-			position.hosted = null;
-			return;
-		}
-		const key = partitionKey(position.topicId, position.partition);
-		const waiting = this.#unhosted.get(key);
-		waiting?.delete(position);
-		if (waiting?.size === 0) this.#unhosted.delete(key);
-	}
-	#forget(session, topicId, partition) {
-		const position = this.#find(session, topicId, partition);
-		if (!position) return;
-		session.positions.delete(position);
-		session.held.delete(position);
-		position.isAnswered = true;
-		this.#unlist(position);
-	}
-	#close(session) {
-		this.#finish(session, []);
-		this.#ready.delete(session);
-		for (const position of session.positions) this.#unlist(position);
-		session.positions.clear();
-		session.queue = [];
-		this.#sessions.delete(session.replicaId);
-	}
-	#enqueue(position) {
-		if (position.isQueued || position.isAnswered) return;
-		position.isQueued = true;
-		position.session.queue.push(position);
-	}
-	#answerAtEndOfTurn(session) {
-		if (!session.parked) return;
-		this.#ready.add(session);
-		this.#endOfTurn.request();
-	}
-	#answerReady() {
-		const ready = [...this.#ready];
-		this.#ready.clear();
-		for (const session of ready) this.#answer(session, "records");
-	}
-	#linger(session) {
-		const { parked } = session;
-		if (!parked || parked.lingering) return;
-		const { clock, timers } = this.#options;
-		parked.lingering = timers.at(clock.monotonicMs() + 50, () => {
-			parked.lingering = null;
-			this.#answer(session, "highWatermarks");
-		});
-	}
-	#answer(session, worth) {
-		const parked = session.parked;
-		if (!parked) return;
-		const isLast = worth === "now";
-		if (isLast) for (const position of session.held) this.#enqueue(position);
-		const { request } = parked;
-		const queue = session.queue;
-		session.queue = [];
-		const told = [];
-		const roomBytes = Math.min(request.maxBytes, answerBytesMax);
-		let sizeBytes = 0;
-		let isUrgent = isLast;
-		for (const position of queue) {
-			position.isQueued = false;
-			if (position.isAnswered) continue;
-			const maxBytes = roomBytes - sizeBytes;
-			if (maxBytes <= 0) {
-				this.#enqueue(position);
-				continue;
-			}
-			const answer = this.#options.look(position, {
-				maxBytes,
-				minOneBatch: sizeBytes === 0,
-				isLast
-			});
-			this.#hold(position, answer.kind === "hold");
-			if (answer.kind === "full") this.#enqueue(position);
-			if (answer.kind !== "told") continue;
-			told.push({
-				position,
-				result: answer.result
-			});
-			sizeBytes += answer.result.records.length;
-			if (answer.result.errorCode !== 0 || answer.result.diverging) isUrgent = true;
-			else if (worth === "highWatermarks" && answer.result.records.length === 0) isUrgent = true;
-		}
-		if (!isUrgent && sizeBytes < Math.max(request.minBytes, 1)) {
-			for (const { position } of told) this.#enqueue(position);
-			if (told.length > 0) this.#linger(session);
-			return;
-		}
-		for (const { position, result } of told) position.told(result);
-		this.#options.answered(sizeBytes);
-		this.#finish(session, told.map(({ result }) => result));
-	}
-	#hold(position, isHeld) {
-		if (isHeld) position.session.held.add(position);
-		else position.session.held.delete(position);
-	}
-	#finish(session, partitions) {
-		const parked = session.parked;
-		if (!parked) return;
-		session.parked = null;
-		const { timers } = this.#options;
-		if (parked.timer) timers.cancel(parked.timer);
-		if (parked.lingering) timers.cancel(parked.lingering);
-		parked.answer({
-			sessionUnknown: false,
-			partitions
-		});
-	}
-};
-// packages/broker/src/replication/flusher.ts
-var Flusher = class {
-	#durable;
-	#failed;
-	constructor(options) {
-		this.#durable = options.durable;
-		this.#failed = options.failed;
-	}
-	request(partition) {
-		if (partition.isFlushing || partition.failure) return;
-		const { log } = partition;
-		const { unwritten } = log;
-		partition.isFlushing = true;
-		(unwritten !== null && !partition.fsyncsBeforeAck ? unwritten : log.flush()).then(() => {
-			partition.isFlushing = false;
-			if (log.isClosed) return;
-			if (partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset || log.unwritten !== null) this.request(partition);
-			this.#durable(partition, unwritten !== null);
-		}, (error) => {
-			partition.isFlushing = false;
-			this.#fail(partition, error);
-		});
-	}
-	sync(partition) {
-		partition.log.flush().catch((error) => this.#fail(partition, error));
-	}
-	#fail(partition, error) {
-		if (!(error instanceof ClusterError)) throw error;
-		this.#failed(partition, error);
-	}
-};
-// packages/broker/src/replication/isr.ts
-const committed = new WeakMap();
-function committedIsr(isr) {
-	let state = committed.get(isr);
-	if (state === void 0) {
-		state = {
-			kind: "committed",
-			isr: new Set(isr)
-		};
-		committed.set(isr, state);
-	}
-	return state;
-}
-function maximalIsr(state) {
-	return state.kind === "pendingExpand" ? new Set(state.isr).add(state.adding) : state.isr;
-}
-function proposedIsr(state) {
-	switch (state.kind) {
-		case "committed": return [...state.isr];
-		case "pendingShrink": return [...state.isr].filter((id) => !state.removing.has(id));
-		case "pendingExpand": return [...state.isr, state.adding];
-	}
-}
-const isCounted = ({ isr, elr }, brokerId) => isr.includes(brokerId) || elr?.includes(brokerId) === true;
-// packages/broker/src/replication/leader.ts
-var PartitionLeader = class {
-	epochStartOffset;
-	#context;
-	#others = [];
-	#image;
-	#partitionEpoch;
-	#state;
-	#maximal;
-	#minInsyncReplicas;
-	#logEndOffset;
-	#durableEndOffset;
-	#highWatermark;
-	#proposal = null;
-	constructor(options) {
-		const { context, image } = options;
-		const { me } = context;
-		assert(image.leader === me, "a leader is elected by the metadata");
-		assert(image.isr.includes(me), "the leader is in the ISR");
-		this.#context = context;
-		this.#image = image;
-		this.epochStartOffset = options.logEndOffset;
-		this.#partitionEpoch = image.partitionEpoch;
-		this.#minInsyncReplicas = options.minInsyncReplicas;
-		this.#logEndOffset = options.logEndOffset;
-		this.#durableEndOffset = options.durableEndOffset;
-		this.#highWatermark = options.highWatermark;
-		this.#state = committedIsr(image.isr);
-		this.#maximal = maximalIsr(this.#state);
-		this.#takeReplicas(image, options.nowMs);
-		this.#noteLeft();
-		this.#advance(options.nowMs);
-	}
-	get leaderEpoch() {
-		return this.#image.leaderEpoch;
-	}
-	get partitionEpoch() {
-		return this.#partitionEpoch;
-	}
-	get isrState() {
-		return this.#state;
-	}
-	get highWatermark() {
-		return this.#highWatermark;
-	}
-	get logEndOffset() {
-		return this.#logEndOffset;
-	}
-	get effectiveMinIsr() {
-		return Math.min(this.#minInsyncReplicas, this.#image.replicas.length);
-	}
-	get hasEnoughReplicas() {
-		return this.#state.isr.size >= this.effectiveMinIsr;
-	}
-	get isUnderReplicated() {
-		return this.#state.isr.size < this.#image.replicas.length;
-	}
-	get progress() {
-		return this.#others;
-	}
-	#progressOf(brokerId) {
-		for (const other of this.#others) if (other.brokerId === brokerId) return other;
-	}
-	takeProposal() {
-		const proposal = this.#proposal;
-		this.#proposal = null;
-		return proposal;
-	}
-	appended(logEndOffset, durable, nowMs) {
-		assert(logEndOffset >= this.#logEndOffset, "a leader never truncates its log");
-		for (const replica of this.#others) if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs;
-		this.#logEndOffset = logEndOffset;
-		this.durable(durable, nowMs);
-	}
-	durable(endOffset, nowMs) {
-		assert(endOffset <= this.#logEndOffset, "no more is durable than there is");
-		if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset;
-		this.#advance(nowMs);
-	}
-	followerFetched(brokerId, fetch, nowMs) {
-		const replica = this.#progressOf(brokerId);
-		if (!replica || fetch.brokerEpoch < replica.brokerEpoch) return false;
-		assert(fetch.fetchOffset <= this.#logEndOffset, "a follower is not ahead of its leader");
-		const isLost = fetch.fetchOffset < replica.logEndOffset;
-		if (isLost) replica.lastCaughtUpMs = -1e400;
-		if (fetch.fetchOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs;
-		else if (replica.brokerEpoch === fetch.brokerEpoch && fetch.fetchOffset >= replica.leaderEndAtLastFetch) replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.lastFetchMs);
-		replica.brokerEpoch = fetch.brokerEpoch;
-		replica.partitionEpoch = fetch.partitionEpoch;
-		replica.logEndOffset = fetch.fetchOffset;
-		replica.logStartOffset = fetch.logStartOffset;
-		replica.lastFetchMs = nowMs;
-		replica.leaderEndAtLastFetch = this.#logEndOffset;
-		if (isLost && this.#state.kind === "committed") this.#strikeLost();
-		this.#expand(replica);
-		this.#advance(nowMs);
-		return true;
-	}
-	tick(nowMs) {
-		this.#shrink(nowMs);
-		for (const replica of this.#others) this.#expand(replica);
-		this.#advance(nowMs);
-	}
-	metadata(image, nowMs) {
-		assert(image.leaderEpoch === this.leaderEpoch, "another leader epoch is another leader");
-		if (image.partitionEpoch < this.#partitionEpoch) return;
-		const isNewer = image.partitionEpoch > this.#image.partitionEpoch;
-		this.#image = image;
-		this.#takeReplicas(image, nowMs);
-		if (isNewer) this.#noteLeft();
-		if (image.partitionEpoch > this.#partitionEpoch) this.#commit(image.isr, image.partitionEpoch);
-		this.#advance(nowMs);
-	}
-	#noteLeft() {
-		const image = this.#image;
-		for (const replica of this.#others) if (!isCounted(image, replica.brokerId)) replica.leftInPartitionEpoch = image.partitionEpoch;
-	}
-	configured(minInsyncReplicas, nowMs) {
-		this.#minInsyncReplicas = minInsyncReplicas;
-		this.#advance(nowMs);
-	}
-	answered(proposal, answer, certain, nowMs) {
-		if (this.#state.kind === "committed" || proposal.partitionEpoch !== this.#partitionEpoch) return "stale";
-		switch (answer.errorCode) {
-			case errorCodes.NONE:
-				if (answer.leaderEpoch !== this.leaderEpoch) return "retry";
-				if (answer.partitionEpoch < this.#partitionEpoch) return "retry";
-				this.#commit(answer.isr, answer.partitionEpoch);
-				this.#advance(nowMs);
-				return "committed";
-			case errorCodes.INELIGIBLE_REPLICA:
-			case errorCodes.OPERATION_NOT_ATTEMPTED:
-				if (!certain && this.#mayComeTrue(proposal)) return "retry";
-				this.#state = {
-					kind: "committed",
-					isr: this.#state.isr
-				};
-				this.#maximal = maximalIsr(this.#state);
-				this.#advance(nowMs);
-				return "rejected";
-			default: return "retry";
-		}
-	}
-	#commit(isr, partitionEpoch) {
-		assert(isr.includes(this.#context.me), "the leader is in the ISR");
-		for (const replica of this.#others) if (this.#maximal.has(replica.brokerId) && !isr.includes(replica.brokerId)) replica.leftInPartitionEpoch = partitionEpoch;
-		this.#partitionEpoch = partitionEpoch;
-		this.#state = committedIsr(isr);
-		this.#maximal = maximalIsr(this.#state);
-		this.#proposal = null;
-		this.#strikeLost();
-	}
-	#strikeLost() {
-		const { isr } = this.#state;
-		const removing = new Set();
-		for (const { brokerId, logEndOffset } of this.#others) if (logEndOffset >= 0 && logEndOffset < this.#highWatermark && isr.has(brokerId)) removing.add(brokerId);
-		if (removing.size > 0) this.#propose({
-			kind: "pendingShrink",
-			isr,
-			removing
-		});
-	}
-	#takeReplicas({ replicas, isr }, nowMs) {
-		const me = this.#context.me;
-		this.#others = replicas.filter((brokerId) => brokerId !== me).map((brokerId) => this.#progressOf(brokerId) ?? newProgress(brokerId, isr, nowMs));
-	}
-	#isCaughtUp(replica, nowMs) {
-		return replica.logEndOffset === this.#logEndOffset || nowMs - replica.lastCaughtUpMs <= this.#context.lagTimeMaxMs;
-	}
-	#shrink(nowMs) {
-		if (this.#state.kind !== "committed") return;
-		const removing = new Set();
-		for (const brokerId of this.#state.isr) {
-			const replica = this.#progressOf(brokerId);
-			if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId);
-		}
-		if (removing.size === 0) return;
-		this.#propose({
-			kind: "pendingShrink",
-			isr: this.#state.isr,
-			removing
-		});
-	}
-	#expand(replica) {
-		const { brokerId } = replica;
-		if (replica.partitionEpoch < replica.leftInPartitionEpoch) return;
-		if (this.#state.kind !== "committed" || this.#state.isr.has(brokerId)) return;
-		if (replica.logEndOffset < 0 || replica.logEndOffset < this.#highWatermark) return;
-		if (replica.logEndOffset < this.epochStartOffset && !this.#context.bugs?.has("B04")) return;
-		if (!this.#isEligible(brokerId, replica.brokerEpoch)) return;
-		this.#propose({
-			kind: "pendingExpand",
-			isr: this.#state.isr,
-			adding: brokerId
-		});
-	}
-	#propose(state) {
-		this.#state = state;
-		this.#maximal = maximalIsr(state);
-		this.#proposal = {
-			leaderEpoch: this.leaderEpoch,
-			partitionEpoch: this.#partitionEpoch,
-			newIsr: proposedIsr(state).map((brokerId) => ({
-				brokerId,
-				brokerEpoch: this.#progressOf(brokerId)?.brokerEpoch ?? -1
-			}))
-		};
-	}
-	#advance(nowMs) {
-		if (!this.hasEnoughReplicas && !this.#context.bugs?.has("B06")) return;
-		const bounding = this.#context.bugs?.has("committedIsr") ? this.#state.isr : this.#maximal;
-		let committed = this.#durableEndOffset;
-		for (const brokerId of bounding) {
-			if (brokerId === this.#context.me) continue;
-			const replica = must(this.#progressOf(brokerId), "the ISR is among the replicas");
-			committed = Math.min(committed, replica.logEndOffset);
-		}
-		if (committed <= this.#highWatermark) return;
-		for (const replica of this.#others) {
-			if (bounding.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue;
-			committed = Math.min(committed, replica.logEndOffset);
-		}
-		if (committed > this.#highWatermark) this.#highWatermark = committed;
-	}
-	#isEligible(brokerId, brokerEpoch) {
-		const broker = this.#context.broker(brokerId);
-		return broker?.epoch === brokerEpoch && !broker.fenced && !broker.inControlledShutdown;
-	}
-	#mayComeTrue(proposal) {
-		const state = this.#state;
-		if (state.kind !== "pendingExpand") return false;
-		const adding = proposal.newIsr.find(({ brokerId }) => brokerId === state.adding);
-		return adding !== void 0 && this.#context.broker(adding.brokerId)?.epoch === adding.brokerEpoch;
-	}
-	#isAboutToJoin(replica, nowMs) {
-		return !this.#context.bugs?.has("committedIsr") && replica.logEndOffset >= this.epochStartOffset && this.#isCaughtUp(replica, nowMs) && this.#isEligible(replica.brokerId, replica.brokerEpoch);
-	}
-};
-const newProgress = (brokerId, isr, nowMs) => ({
-	brokerId,
-	logEndOffset: -1,
-	logStartOffset: -1,
-	brokerEpoch: -1,
-	partitionEpoch: -1,
-	leftInPartitionEpoch: -1,
-	lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -1e400,
-	lastFetchMs: nowMs,
-	leaderEndAtLastFetch: 1e400
-});
 // packages/broker/src/replication/partition-table.ts
 var PartitionTable = class {
 	#partitions = new ByPartition();
 	damaged = new Set();
-	highWatermarkMoved = new Set();
-	flushedInTime = new Set();
-	image;
+	checkpointDue = new Set();
+	flushedPeriodically = new Set();
+	image = emptyImage;
 	#all = null;
-	constructor(image) {
-		this.image = image;
-	}
 	get size() {
 		return this.#partitions.size;
 	}
@@ -5184,25 +4095,49 @@ var PartitionTable = class {
 	add(partition) {
 		this.#partitions.set(partition.topicId, partition.partition, partition);
 		this.#all = null;
-		this.configured(partition);
+		this.updateFlushSchedule(partition);
 	}
-	configured(partition) {
+	updateFlushSchedule(partition) {
 		const { flushMs, flushMessages } = partition.config.log;
-		if (Math.min(flushMs, flushMessages) < Number.MAX_SAFE_INTEGER) this.flushedInTime.add(partition);
-		else this.flushedInTime.delete(partition);
+		if (Math.min(flushMs, flushMessages) < Number.MAX_SAFE_INTEGER) this.flushedPeriodically.add(partition);
+		else this.flushedPeriodically.delete(partition);
 	}
 	remove(partition) {
 		if (!this.#partitions.delete(partition.topicId, partition.partition)) return;
 		this.#all = null;
-		this.highWatermarkMoved.delete(partition);
-		this.flushedInTime.delete(partition);
+		this.checkpointDue.delete(partition);
+		this.flushedPeriodically.delete(partition);
 	}
 	[Symbol.iterator]() {
 		this.#all ??= [...this.#partitions.values()];
 		return this.#all.values();
 	}
-	ofTopic(topicId) {
-		return this.#partitions.ofTopic(topicId);
+	count() {
+		let leaderCount = 0;
+		let offlineReplicaCount = this.damaged.size;
+		let underReplicatedPartitions = 0;
+		let underMinIsrPartitionCount = 0;
+		let atMinIsrPartitionCount = 0;
+		let maxLag = 0;
+		for (const { leading, following, failure } of this) {
+			if (failure) offlineReplicaCount++;
+			if (following) maxLag = Math.max(maxLag, following.lag);
+			if (!leading) continue;
+			leaderCount++;
+			const inSync = leading.isrState.isr.size;
+			if (leading.isUnderReplicated) underReplicatedPartitions++;
+			if (inSync < leading.effectiveMinIsr) underMinIsrPartitionCount++;
+			if (inSync === leading.effectiveMinIsr) atMinIsrPartitionCount++;
+		}
+		return {
+			partitionCount: this.size,
+			leaderCount,
+			offlineReplicaCount,
+			underReplicatedPartitions,
+			underMinIsrPartitionCount,
+			atMinIsrPartitionCount,
+			maxLag
+		};
 	}
 	errorOfMissing(topicId, partition) {
 		if (this.damaged.has(partitionKey(topicId, partition))) return errorCodes.KAFKA_STORAGE_ERROR;
@@ -5222,46 +4157,46 @@ function leaderEpochError(partition, currentLeaderEpoch) {
 	if (currentLeaderEpoch < 0 || currentLeaderEpoch === partition.leaderEpoch) return errorCodes.NONE;
 	return currentLeaderEpoch < partition.leaderEpoch ? errorCodes.FENCED_LEADER_EPOCH : errorCodes.UNKNOWN_LEADER_EPOCH;
 }
-// packages/broker/src/replication/purgatory.ts
-var ParkedProduce = class {
-	#results;
-	#pending = new Set();
-	#answer;
-	#timer = null;
-	constructor(results, answer) {
-		this.#results = results;
-		this.#answer = answer;
+function readErrorCode(error) {
+	return error.code === "CORRUPT" ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR;
+}
+// packages/broker/src/replication/consumer/cold-pace.ts
+const busyBytesPerMs = 4e3;
+const coldBytesPerMs = 64e3;
+const sampleMinMs = 50;
+var ColdPace = class {
+	#clock;
+	#timers;
+	#appendedBytes;
+	#sampledMs;
+	#sampledBytes;
+	#isBusy = false;
+	#freeMs = 0;
+	constructor(clock, timers, appendedBytes) {
+		this.#clock = clock;
+		this.#timers = timers;
+		this.#appendedBytes = appendedBytes;
+		this.#sampledMs = clock.monotonicMs();
+		this.#sampledBytes = appendedBytes();
 	}
-	waitFor(index) {
-		this.#pending.add(index);
-		return {
-			produce: this,
-			index
-		};
+	async turn(sizeBytes) {
+		const nowMs = this.#clock.monotonicMs();
+		this.#sample(nowMs);
+		if (!this.#isBusy) return;
+		const startMs = Math.max(nowMs, this.#freeMs);
+		this.#freeMs = startMs + sizeBytes / coldBytesPerMs;
+		if (startMs > nowMs) await new Promise((go) => this.#timers.at(startMs, go));
 	}
-	startTimer(timers, deadlineMs) {
-		if (this.#pending.size === 0) return;
-		this.#timer = timers.at(deadlineMs, () => {
-			for (const index of this.#pending) this.settle(timers, index, errorCodes.REQUEST_TIMED_OUT);
-		});
-	}
-	get isPending() {
-		return this.#pending.size > 0;
-	}
-	fail(index, errorCode) {
-		this.#results[index] = {
-			...this.#results[index],
-			errorCode
-		};
-	}
-	settle(timers, index, errorCode) {
-		if (!this.#pending.delete(index)) return;
-		if (errorCode !== errorCodes.NONE) this.fail(index, errorCode);
-		if (this.#pending.size > 0) return;
-		if (this.#timer) timers.cancel(this.#timer);
-		this.#answer(this.#results);
+	#sample(nowMs) {
+		const elapsedMs = nowMs - this.#sampledMs;
+		if (elapsedMs < sampleMinMs) return;
+		const bytes = this.#appendedBytes();
+		this.#isBusy = bytes - this.#sampledBytes >= elapsedMs * busyBytesPerMs;
+		this.#sampledMs = nowMs;
+		this.#sampledBytes = bytes;
 	}
 };
+// packages/broker/src/replication/consumer/fetch-purgatory.ts
 var FetchPurgatory = class {
 	#clock;
 	#timers;
@@ -5278,25 +4213,26 @@ var FetchPurgatory = class {
 	get size() {
 		return this.#parked.size;
 	}
-	park(request, partitions, waiting) {
+	park(request, parkedAt, requester) {
 		return new Promise((answer) => {
 			const fetch = {
 				request,
-				partitions,
+				parkedAt,
 				answer,
 				timer: null,
 				unsubscribe: () => {}
 			};
 			this.#parked.add(fetch);
-			for (const partition of partitions) partition.addFetch(fetch);
+			for (const waiters of parkedAt) waiters.addFetch(fetch);
 			const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs;
 			fetch.timer = this.#timers.at(deadlineMs, () => this.#end(fetch));
-			fetch.unsubscribe = waiting.onClose(() => this.#end(fetch));
+			fetch.unsubscribe = requester.onClose(() => this.#end(fetch));
 		});
 	}
 	wake(partition) {
-		if (partition.fetches.size === 0) return;
-		for (const fetch of partition.fetches) this.#woken.add(fetch);
+		const fetches = partition.waiters?.fetches;
+		if (!fetches) return;
+		for (const fetch of fetches) this.#woken.add(fetch);
 		this.#endOfTurn.request();
 	}
 	stop() {
@@ -5317,457 +4253,12 @@ var FetchPurgatory = class {
 	#finish(fetch, results) {
 		this.#parked.delete(fetch);
 		this.#woken.delete(fetch);
-		for (const partition of fetch.partitions) partition.removeFetch(fetch);
+		for (const waiters of fetch.parkedAt) waiters.removeFetch(fetch);
 		if (fetch.timer) this.#timers.cancel(fetch.timer);
 		fetch.unsubscribe();
 		fetch.answer(results);
 	}
 };
-// packages/broker/src/replication/leader-side.ts
-var LeaderSide = class {
-	#context;
-	#options;
-	#leaderContext;
-	#queue;
-	#sessions;
-	#underReplicated = new Set();
-	counts = {
-		isrShrinks: 0,
-		isrExpands: 0,
-		failedIsrUpdates: 0,
-		parkedProduces: 0
-	};
-	constructor(options) {
-		const { context } = options;
-		this.#context = context;
-		this.#options = options;
-		this.#leaderContext = {
-			me: context.brokerId,
-			lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
-			broker: (brokerId) => context.table.image.brokers.get(brokerId),
-			bugs: context.bugs
-		};
-		this.#queue = new AlterPartitionQueue({
-			clock: context.clock,
-			brokerId: context.brokerId,
-			brokerEpoch: context.brokerEpoch,
-			controller: options.controller,
-			logEvent: context.logEvent,
-			answered: (partition, proposal, answer, certain) => this.#alterPartitionAnswered(partition, proposal, answer, certain)
-		});
-		this.#sessions = new FetchSessions({
-			clock: context.clock,
-			timers: context.timers,
-			named: (position) => this.#named(position),
-			look: (position, room) => this.#look(position, room),
-			answered: (sizeBytes) => {
-				context.metrics.followerFetchBytes.record(sizeBytes);
-				context.metrics.bytesOut.add(sizeBytes);
-			},
-			hosted: (topicId, partition) => context.table.get(topicId, partition)
-		});
-	}
-	get sessions() {
-		return this.#sessions;
-	}
-	get underReplicated() {
-		return this.#underReplicated;
-	}
-	lead(partition, image) {
-		const context = this.#context;
-		const { log } = partition;
-		partition.image = image;
-		partition.leading = new PartitionLeader({
-			context: this.#leaderContext,
-			image,
-			logStartOffset: log.logStartOffset,
-			logEndOffset: log.logEndOffset,
-			durableEndOffset: partition.claimableEndOffset,
-			highWatermark: partition.highWatermark,
-			minInsyncReplicas: partition.config.minInsyncReplicas,
-			nowMs: context.clock.monotonicMs()
-		});
-		if (partition.fsyncsBeforeAck) this.#options.flusher.request(partition);
-		this.#changed(partition);
-	}
-	metadata(partition, image) {
-		const leader = must(partition.leading, "only a leader goes on leading");
-		partition.image = image;
-		const before = leader.partitionEpoch;
-		const sizeBefore = leader.isrState.isr.size;
-		leader.metadata(image, this.#context.clock.monotonicMs());
-		if (leader.partitionEpoch !== before) this.#queue.withdraw(partition);
-		this.#count(leader, sizeBefore);
-		this.#failUnderMinIsr(partition);
-		this.settle(partition);
-		this.#sessions.changed(partition.positions);
-	}
-	resign(partition, errorCode) {
-		if (!partition.leading) return;
-		partition.leading = null;
-		this.#queue.withdraw(partition);
-		this.#underReplicated.delete(partition);
-		partition.failProduces(errorCode);
-		for (const deletion of partition.deletions) deletion.settle({
-			errorCode,
-			lowWatermark: -1
-		});
-		this.#changed(partition);
-	}
-	configured(partition) {
-		partition.leading?.configured(partition.config.minInsyncReplicas, this.#context.clock.monotonicMs());
-		if (partition.leading && partition.fsyncsBeforeAck) this.#options.flusher.request(partition);
-		this.settle(partition);
-	}
-	brokersChanged() {
-		for (const replicaId of this.#sessions.followers()) if (!this.#context.table.image.brokers.has(replicaId)) this.#sessions.removeFollower(replicaId);
-		this.tick(this.#underReplicated);
-		this.#queue.retryNow();
-	}
-	tick(partitions) {
-		const nowMs = this.#context.clock.monotonicMs();
-		for (const partition of partitions) {
-			partition.leading?.tick(nowMs);
-			this.settle(partition);
-		}
-	}
-	settle(partition) {
-		const { leading } = partition;
-		if (!leading) return;
-		if (leading.isUnderReplicated) this.#underReplicated.add(partition);
-		else this.#underReplicated.delete(partition);
-		const proposal = leading.takeProposal();
-		if (proposal) this.#propose(partition, proposal);
-		if (!partition.raiseHighWatermark(leading.highWatermark)) return;
-		partition.settleProduces();
-		this.#options.fetches.wake(partition);
-		this.#sessions.highWatermarkMoved(partition.positions);
-	}
-	durable(partition) {
-		partition.settleLocalProduces();
-		partition.leading?.durable(partition.claimableEndOffset, this.#context.clock.monotonicMs());
-		this.settle(partition);
-	}
-	stop() {
-		this.#queue.stop();
-		this.#sessions.stop();
-	}
-	#changed(partition) {
-		this.settle(partition);
-		this.#sessions.changed(partition.positions);
-		this.#options.fetches.wake(partition);
-	}
-	#propose(partition, proposal) {
-		this.#context.events.tell("isr change proposed", nameOf(partition), () => ({
-			leaderEpoch: proposal.leaderEpoch,
-			partitionEpoch: proposal.partitionEpoch,
-			isr: [...partition.isr],
-			newIsr: proposal.newIsr.map(({ brokerId }) => brokerId)
-		}));
-		this.#queue.submit(partition, proposal);
-	}
-	#alterPartitionAnswered(partition, proposal, answer, certain) {
-		const leader = partition.leading;
-		if (leader?.leaderEpoch !== proposal.leaderEpoch) return "done";
-		const before = leader.isrState.isr.size;
-		const outcome = leader.answered(proposal, answer, certain, this.#context.clock.monotonicMs());
-		if (outcome === "committed") {
-			this.#count(leader, before);
-			this.#context.events.tell("isr change committed", nameOf(partition), () => ({
-				partitionEpoch: answer.partitionEpoch,
-				isr: answer.isr
-			}));
-			this.#failUnderMinIsr(partition);
-		} else if (outcome === "rejected") {
-			this.counts.failedIsrUpdates++;
-			this.#context.events.tell("isr change rejected", nameOf(partition), () => ({ errorCode: answer.errorCode }));
-		}
-		this.settle(partition);
-		return outcome === "retry" ? "retry" : "done";
-	}
-	#count(leader, sizeBefore) {
-		const { size } = leader.isrState.isr;
-		if (size < sizeBefore) this.counts.isrShrinks++;
-		else if (size > sizeBefore) this.counts.isrExpands++;
-	}
-	#failUnderMinIsr(partition) {
-		if (partition.leading?.hasEnoughReplicas === false) partition.failProduces(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
-	}
-	append(request) {
-		const results = [];
-		for (const part of request.partitions) results.push(this.#append(part, request.acks));
-		const { promise, resolve } = Promise.withResolvers();
-		const produce = this.#parkedProduce(results, request.acks, resolve);
-		let hasFollowers = false;
-		for (const [index, part] of request.partitions.entries()) {
-			const partition = this.#context.table.get(part.topicId, part.partition);
-			const result = results[index];
-			if (partition && result.errorCode === errorCodes.NONE) {
-				park(partition, result.lastOffset + 1, request.acks, produce, index);
-				hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1;
-			}
-		}
-		if (!produce.isPending) return Promise.resolve(results);
-		this.counts.parkedProduces++;
-		if (request.acks === -1 && hasFollowers) {
-			const { timers, clock } = this.#context;
-			produce.startTimer(timers, clock.monotonicMs() + request.timeoutMs);
-		}
-		return promise;
-	}
-	#parkedProduce(results, acks, resolve) {
-		const { clock, metrics } = this.#context;
-		const parkedMs = clock.monotonicMs();
-		return new ParkedProduce(results, (answer) => {
-			this.counts.parkedProduces--;
-			if (acks === -1 && answer.every(hasPassed)) metrics.replicationTime.record(clock.monotonicMs() - parkedMs);
-			resolve(answer);
-		});
-	}
-	#append(part, acks) {
-		const { table } = this.#context;
-		const partition = table.get(part.topicId, part.partition);
-		if (!partition) return refused(table.errorOfMissing(part.topicId, part.partition), table.currentLeader(part.topicId, part.partition));
-		const { log, leading } = partition;
-		if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR);
-		if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
-		if (part.leaderEpoch !== void 0 && part.leaderEpoch !== leading.leaderEpoch) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
-		if (acks !== 0 && acks !== 1 && acks !== -1) return refused(errorCodes.INVALID_REQUIRED_ACKS);
-		if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS);
-		const endBefore = log.logEndOffset;
-		const startMs = this.#context.clock.monotonicMs();
-		try {
-			const appended = log.appendAsLeader(part.batch, leading.leaderEpoch);
-			if (appended.kind === "rejected") return {
-				...refused(appended.errorCode),
-				errorMessage: appended.errorMessage
-			};
-			if (log.logEndOffset !== endBefore) this.#appended(partition, leading, part, startMs);
-			return {
-				errorCode: errorCodes.NONE,
-				errorMessage: null,
-				baseOffset: appended.baseOffset,
-				lastOffset: appended.lastOffset,
-				logAppendTimeMs: appended.logAppendTimeMs,
-				logStartOffset: log.logStartOffset
-			};
-		} catch (error) {
-			if (!(error instanceof ClusterError)) throw error;
-			this.#options.storageFailed(partition, error);
-			return refused(errorCodes.KAFKA_STORAGE_ERROR);
-		}
-	}
-	#appended(partition, leader, { batch, header }, startMs) {
-		const { clock, metrics } = this.#context;
-		const nowMs = clock.monotonicMs();
-		metrics.appendTime.record(nowMs - startMs);
-		metrics.batchBytes.record(batch.length);
-		metrics.batchRecords.record(header.recordCount);
-		leader.appended(partition.log.logEndOffset, partition.claimableEndOffset, nowMs);
-		if (partition.claimsLater) this.#options.flusher.request(partition);
-		this.#sessions.changed(partition.positions);
-		this.settle(partition);
-	}
-	replicaFetch(request) {
-		return this.#sessions.fetch(request);
-	}
-	#named(position) {
-		const partition = position.hosted;
-		const leader = partition?.leading;
-		if (!partition || !leader || position.currentLeaderEpoch !== leader.leaderEpoch) return;
-		if (whereItLeft(partition, position)) return;
-		const { session, partitionEpoch, fetchOffset, logStartOffset } = position;
-		const { brokerEpoch } = session;
-		const fetch = {
-			brokerEpoch,
-			partitionEpoch,
-			fetchOffset,
-			logStartOffset
-		};
-		position.isTaken = leader.followerFetched(session.replicaId, fetch, this.#context.clock.monotonicMs());
-		this.settle(partition);
-		this.#settleDeletions(partition);
-	}
-	#look(position, room) {
-		const { table } = this.#context;
-		const { topicId, partition: number, hosted: partition } = position;
-		if (!partition) {
-			if (!room.isLast) return { kind: "hold" };
-			return told({
-				topicId,
-				partition: number,
-				errorCode: table.errorOfMissing(topicId, number)
-			});
-		}
-		const error = this.#errorFor(partition, position);
-		if (error !== errorCodes.NONE) {
-			if (error === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isLast) return { kind: "hold" };
-			return toldOf(partition, { errorCode: error });
-		}
-		if (!position.isTaken) this.#named(position);
-		const left = whereItLeft(partition, position);
-		if (left === "outOfRange") return toldOf(partition, { errorCode: errorCodes.OFFSET_OUT_OF_RANGE });
-		if (left) return toldOf(partition, { diverging: left });
-		return this.#read(partition, position, room);
-	}
-	#errorFor(partition, position) {
-		if (partition.failure) return errorCodes.KAFKA_STORAGE_ERROR;
-		const epochError = leaderEpochError(partition, position.currentLeaderEpoch);
-		if (epochError !== errorCodes.NONE) return epochError;
-		if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER;
-		return partition.replicas.includes(position.session.replicaId) ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH;
-	}
-	#read(partition, position, room) {
-		const { log } = partition;
-		let records = emptyBytes;
-		if (position.fetchOffset < log.logEndOffset) {
-			if (!this.#isAtHand(log, position)) return { kind: "nothing" };
-			const maxBytes = Math.min(position.maxBytes, room.maxBytes);
-			try {
-				records = log.read(position.fetchOffset, {
-					maxBytes,
-					endOffset: log.logEndOffset,
-					minOneBatch: room.minOneBatch
-				});
-			} catch (error) {
-				if (!(error instanceof ClusterError)) throw error;
-				return toldOf(partition, { errorCode: readErrorCode(error) });
-			} finally {
-				position.releaseCold();
-			}
-			if (records.length === 0) return { kind: "full" };
-		}
-		return records.length > 0 || position.sentHighWatermark !== partition.highWatermark || position.sentLogStartOffset !== log.logStartOffset ? toldOf(partition, { records }) : { kind: "nothing" };
-	}
-	#isAtHand(log, position) {
-		if (position.cold !== null) return position.cold.isLoaded;
-		const read = log.coldRead(position.fetchOffset, position.maxBytes);
-		if (read === null) return true;
-		const cold = {
-			read,
-			isLoaded: false
-		};
-		position.cold = cold;
-		const loaded = () => {
-			cold.isLoaded = true;
-			if (position.cold === cold) this.#sessions.changed([position]);
-			else read.release();
-		};
-		read.load().then(loaded, loaded);
-		return false;
-	}
-	deleteRecords(request) {
-		const { table, clock, timers } = this.#context;
-		const partition = table.get(request.topicId, request.partition);
-		const failed = (errorCode) => Promise.resolve({
-			errorCode,
-			lowWatermark: -1
-		});
-		if (!partition) return failed(table.errorOfMissing(request.topicId, request.partition));
-		if (partition.failure) return failed(errorCodes.KAFKA_STORAGE_ERROR);
-		if (!partition.leading) return failed(errorCodes.NOT_LEADER_OR_FOLLOWER);
-		const offset = request.offset === -1 ? partition.highWatermark : request.offset;
-		if (offset < 0 || offset > partition.highWatermark) return failed(errorCodes.OFFSET_OUT_OF_RANGE);
-		if (offset > partition.logStartOffset) {
-			partition.log.incrementLogStartOffset(offset);
-			partition.checkOrder();
-			this.#changed(partition);
-		}
-		return new Promise((resolve) => {
-			const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () => deletion.settle({
-				errorCode: errorCodes.REQUEST_TIMED_OUT,
-				lowWatermark: -1
-			}));
-			const deletion = {
-				offset,
-				settle: (result) => {
-					timers.cancel(timer);
-					partition.removeDeletion(deletion);
-					resolve(result);
-				}
-			};
-			partition.addDeletion(deletion);
-			this.#settleDeletions(partition);
-		});
-	}
-	#settleDeletions(partition) {
-		if (partition.deletions.size === 0 || !partition.leading) return;
-		let lowWatermark = partition.logStartOffset;
-		for (const { brokerId, logStartOffset } of partition.leading.progress) if (this.#isAlive(brokerId)) lowWatermark = Math.min(lowWatermark, logStartOffset);
-		for (const deletion of partition.deletions) if (lowWatermark >= deletion.offset) deletion.settle({
-			errorCode: errorCodes.NONE,
-			lowWatermark
-		});
-	}
-	#isAlive(brokerId) {
-		const broker = this.#context.table.image.brokers.get(brokerId);
-		return broker !== void 0 && !broker.fenced;
-	}
-};
-const nameOf = (partition) => ({
-	topic: partition.topicName,
-	partition: partition.partition
-});
-function refused(errorCode, currentLeader) {
-	const result = {
-		errorCode,
-		errorMessage: null,
-		baseOffset: -1,
-		lastOffset: -1,
-		logAppendTimeMs: -1,
-		logStartOffset: -1
-	};
-	return currentLeader ? {
-		...result,
-		currentLeader
-	} : result;
-}
-const hasPassed = (result) => result.errorCode === errorCodes.NONE;
-function park(partition, endOffset, acks, produce, index) {
-	if (!partition.leading) produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR);
-	else if (acks === -1) {
-		if (partition.highWatermark < endOffset) partition.park(endOffset, produce.waitFor(index));
-	} else if (partition.claimableEndOffset < endOffset) partition.parkLocally(endOffset, produce.waitFor(index));
-}
-function whereItLeft(partition, position) {
-	const { log } = partition;
-	if (position.fetchOffset < log.logStartOffset) return "outOfRange";
-	const left = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition);
-	if (left === "unknown") return "outOfRange";
-	if (left) return left;
-	return position.fetchOffset > log.logEndOffset ? "outOfRange" : null;
-}
-function readErrorCode(error) {
-	return error.code === "CORRUPT" ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR;
-}
-function told(result) {
-	return {
-		kind: "told",
-		result: {
-			...result,
-			leaderEpoch: -1,
-			highWatermark: -1,
-			logStartOffset: -1,
-			diverging: null,
-			records: emptyBytes
-		}
-	};
-}
-function toldOf(partition, what) {
-	return {
-		kind: "told",
-		result: {
-			topicId: partition.topicId,
-			partition: partition.partition,
-			errorCode: what.errorCode ?? errorCodes.NONE,
-			leaderEpoch: partition.leaderEpoch,
-			highWatermark: partition.highWatermark,
-			logStartOffset: partition.logStartOffset,
-			diverging: what.diverging ?? null,
-			records: what.records ?? emptyBytes
-		}
-	};
-}
 // packages/broker/src/replication/types.ts
 const listOffsetTimestamps = {
 	latest: -1,
@@ -5776,7 +4267,7 @@ const listOffsetTimestamps = {
 	earliestLocal: -4,
 	latestTiered: -5
 };
-// packages/broker/src/replication/list-offsets.ts
+// packages/broker/src/replication/consumer/list-offsets.ts
 const noOffset$1 = {
 	offset: -1,
 	timestampMs: -1,
@@ -5810,7 +4301,7 @@ function listOffset(partition, request) {
 		}
 	}
 }
-// packages/broker/src/replication/consumer-reads.ts
+// packages/broker/src/replication/consumer/consumer-reads.ts
 const coldFetchesMax = 2;
 var ConsumerReads = class {
 	#context;
@@ -5823,13 +4314,13 @@ var ConsumerReads = class {
 		this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum);
 		this.purgatory = new FetchPurgatory(context.clock, context.timers, (request, force) => this.#attempt(request, force));
 	}
-	fetch(request, waiting) {
+	fetch(request, requester) {
 		const cold = this.#coldReads(request);
-		if (cold.length === 0) return this.#fetchNow(request, waiting);
+		if (cold.length === 0) return this.#fetchNow(request, requester);
 		return this.#coldSlots.run(async () => {
 			await this.#coldPace.turn(cold.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
-			for (const { load } of cold) if (!waiting.closed) await load().catch(() => null);
-			const answer = this.#fetchNow(request, waiting);
+			for (const { load } of cold) if (!requester.closed) await load().catch(() => null);
+			const answer = this.#fetchNow(request, requester);
 			for (const { release } of cold) release();
 			return { answer };
 		}).then(({ answer }) => answer);
@@ -5848,16 +4339,16 @@ var ConsumerReads = class {
 		}
 		return cold;
 	}
-	#fetchNow(request, waiting) {
-		const force = request.maxWaitMs <= 0 || waiting.closed;
+	#fetchNow(request, requester) {
+		const force = request.maxWaitMs <= 0 || requester.closed;
 		const results = this.#attempt(request, force);
 		if (results) return Promise.resolve(results);
-		const partitions = [];
+		const parkedAt = [];
 		for (const { topicId, partition } of request.partitions) {
 			const hosted = this.#context.table.get(topicId, partition);
-			if (hosted) partitions.push(hosted);
+			if (hosted) parkedAt.push(hosted.ensureWaiters());
 		}
-		return this.purgatory.park(request, partitions, waiting);
+		return this.purgatory.park(request, parkedAt, requester);
 	}
 	listOffset(request) {
 		const { partition, errorCode } = this.#find(request);
@@ -5907,6 +4398,11 @@ var ConsumerReads = class {
 			producers: partition.log.producers()
 		};
 	}
+	followersWith(topicId, partition, offset) {
+		const leading = this.#context.table.get(topicId, partition)?.leading;
+		if (!leading) return [];
+		return leading.progress.filter(({ brokerId }) => leading.isrState.isr.has(brokerId)).filter((each) => each.logStartOffset <= offset && offset <= each.logEndOffset).toSorted((a, b) => b.logEndOffset - a.logEndOffset).map(({ brokerId }) => brokerId);
+	}
 	#attempt(request, force) {
 		const results = [];
 		let sizeBytes = 0;
@@ -5931,11 +4427,11 @@ var ConsumerReads = class {
 		const { fetchOffset } = part;
 		if (fetchOffset < log.logStartOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
 		if (!partition.leading && (part.lastFetchedEpoch > log.latestEpoch || fetchOffset > log.logEndOffset)) return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE);
-		const left = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition);
-		if (left === "unknown") return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
-		if (left) return {
-			...resultOf(partition),
-			diverging: left
+		const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition);
+		if (diverging === "unknown") return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
+		if (diverging) return {
+			...resultOf$1(partition),
+			diverging
 		};
 		if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
 		const isCommitted = request.isolation === "readCommitted";
@@ -5948,7 +4444,7 @@ var ConsumerReads = class {
 				minOneBatch: isFirst
 			})) : emptyBytes;
 			return {
-				...resultOf(partition),
+				...resultOf$1(partition),
 				abortedTransactions: isCommitted ? records.length > 0 ? log.abortedTransactions(fetchOffset, endOffset) : [] : null,
 				records
 			};
@@ -6023,7 +4519,7 @@ function withoutWaste(view) {
 	giveBack(view);
 	return own;
 }
-const resultOf = (partition) => ({
+const resultOf$1 = (partition) => ({
 	errorCode: errorCodes.NONE,
 	highWatermark: partition.highWatermark,
 	lastStableOffset: partition.lastStableOffset,
@@ -6032,28 +4528,52 @@ const resultOf = (partition) => ({
 	records: emptyBytes,
 	diverging: null
 });
-// packages/broker/src/replication/damaged-replicas.ts
-const onceInMs = 36e5;
+// packages/broker/src/replication/isr.ts
+const committed = new WeakMap();
+function committedIsr(isr) {
+	let state = committed.get(isr);
+	if (state === void 0) {
+		state = {
+			kind: "committed",
+			isr: new Set(isr)
+		};
+		committed.set(isr, state);
+	}
+	return state;
+}
+function maximalIsr(state) {
+	return state.kind === "pendingExpand" ? new Set(state.isr).add(state.adding) : state.isr;
+}
+function proposedIsr(state) {
+	switch (state.kind) {
+		case "committed": return [...state.isr];
+		case "pendingShrink": return [...state.isr].filter((id) => !state.removing.has(id));
+		case "pendingExpand": return [...state.isr, state.adding];
+	}
+}
+const isInIsrOrElr = ({ isr, elr }, brokerId) => isr.includes(brokerId) || elr?.includes(brokerId) === true;
+// packages/broker/src/replication/damage/damaged-replicas.ts
+const copyIntervalMinMs = 36e5;
 var DamagedReplicas = class {
 	#context;
 	#lost;
-	#unfollow;
+	#followerSide;
 	#damaged = new Map();
-	#begunMs = new Map();
-	constructor(options) {
-		this.#context = options.context;
-		this.#lost = options.lost;
-		this.#unfollow = options.unfollow;
+	#setAsideMs = new Map();
+	constructor(context, lost, followerSide) {
+		this.#context = context;
+		this.#lost = lost;
+		this.#followerSide = followerSide;
 	}
 	has(topicId, partition) {
 		return this.#damaged.size > 0 && this.#damaged.has(partitionKey(topicId, partition));
 	}
-	found(partition, error) {
+	onDamage(partition, error) {
 		const { topicId, topicName, partition: number } = partition;
 		const key = partitionKey(topicId, number);
 		if (partition.failure || this.#damaged.has(key)) return;
-		const begunMs = this.#begunMs.get(key) ?? -1e400;
-		if (this.#context.clock.monotonicMs() < begunMs + onceInMs) return;
+		const setAsideMs = this.#setAsideMs.get(key) ?? -1e400;
+		if (this.#context.clock.monotonicMs() < setAsideMs + copyIntervalMinMs) return;
 		this.#damaged.set(key, {
 			topicId,
 			partition: number
@@ -6068,15 +4588,15 @@ var DamagedReplicas = class {
 		this.handOver(partition);
 	}
 	mustLeave(topicId, image) {
-		return this.has(topicId, image.partition) && isCounted(image, this.#context.brokerId);
+		return this.has(topicId, image.partition) && isInIsrOrElr(image, this.#context.brokerId);
 	}
 	handOver(partition) {
 		const { topicId, image } = partition;
 		if (!this.mustLeave(topicId, image)) return;
-		this.#unfollow(partition);
+		this.#followerSide.unfollow(partition);
 		this.#lost.giveUp(topicId, image.partition, { isServing: true });
 	}
-	brokersChanged() {
+	onBrokersChange() {
 		for (const { topicId, partition: number } of this.#damaged.values()) {
 			const partition = this.#context.table.get(topicId, number);
 			if (partition?.leading) this.handOver(partition);
@@ -6087,118 +4607,282 @@ var DamagedReplicas = class {
 		if (!this.has(partition.topicId, image.partition) || partition.following) return false;
 		return image.leader !== brokerId && image.leader !== -1 && !this.mustLeave(partition.topicId, image);
 	}
-	begun(topicId, partition) {
+	onSetAside(topicId, partition) {
 		const key = partitionKey(topicId, partition);
 		this.#damaged.delete(key);
-		this.#begunMs.set(key, this.#context.clock.monotonicMs());
+		this.#setAsideMs.set(key, this.#context.clock.monotonicMs());
 	}
 	forget(topicId, partition) {
 		const key = partitionKey(topicId, partition);
 		this.#damaged.delete(key);
-		this.#begunMs.delete(key);
+		this.#setAsideMs.delete(key);
 	}
 };
-// packages/broker/src/replication/until-heard.ts
-const retryMs = 100;
-const retryMaxMs = 5e3;
-var UntilHeard = class {
+// packages/broker/src/replication/damage/leaderless-copies.ts
+const timeoutMs$2 = 5e3;
+const repeatMs = 1e3;
+const partitionsPerRequestMax$2 = 1e3;
+var LeaderlessCopies = class {
+	#context;
+	#isDamaged;
+	#leaderless = new Map();
+	#endOfTurn;
+	#isInFlight = false;
+	#cancelRepeat = null;
+	#isStopped = false;
+	constructor(context, isDamaged) {
+		this.#context = context;
+		this.#isDamaged = isDamaged;
+		this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report());
+	}
+	onMetadata(topicId, { partition, leader }) {
+		const key = partitionKey(topicId, partition);
+		if (leader !== -1) {
+			if (this.#leaderless.size > 0) this.#leaderless.delete(key);
+			return;
+		}
+		this.#leaderless.set(key, {
+			topicId,
+			partition
+		});
+		this.#endOfTurn.request();
+	}
+	forget(topicId, partition) {
+		this.#leaderless.delete(partitionKey(topicId, partition));
+	}
+	stop() {
+		this.#isStopped = true;
+		this.#endOfTurn.stop();
+		this.#cancelRepeat?.();
+	}
+	#report() {
+		if (this.#isInFlight || this.#isStopped) return;
+		this.#cancelRepeat?.();
+		this.#cancelRepeat = null;
+		const reports = [...this.#leaderless.values()].flatMap((one) => this.#reportOf(one) ?? []);
+		if (reports.length === 0) return;
+		this.#isInFlight = true;
+		this.#send(reports).then(() => {
+			this.#isInFlight = false;
+			if (this.#isStopped) return;
+			const { clock } = this.#context;
+			this.#cancelRepeat = clock.wakeAt(clock.monotonicMs() + repeatMs, () => this.#report());
+		});
+	}
+	async #send(reports) {
+		const { brokerId, brokerEpoch } = this.#context;
+		for (let at = 0; at < reports.length && !this.#isStopped; at += partitionsPerRequestMax$2) {
+			const partitions = reports.slice(at, at + partitionsPerRequestMax$2);
+			const request = {
+				brokerId,
+				brokerEpoch: brokerEpoch(),
+				partitions
+			};
+			try {
+				await this.#context.controller.request("reportReplicas", request, timeoutMs$2);
+			} catch (error) {
+				if (!(error instanceof ClusterError)) throw error;
+				return;
+			}
+		}
+	}
+	#reportOf({ topicId, partition: number }) {
+		const { table } = this.#context;
+		const image = table.image.topicsById.get(topicId)?.partitions[number];
+		if (image === void 0) return null;
+		const partition = table.get(topicId, number);
+		const isDamaged = partition === void 0 || partition.failure !== null || this.#isDamaged(topicId, number);
+		return {
+			topicId,
+			partition: number,
+			leaderEpoch: image.leaderEpoch,
+			latestEpoch: partition?.log.latestEpoch ?? -1,
+			logStartOffset: partition?.log.logStartOffset ?? 0,
+			logEndOffset: partition?.logEndOffset ?? -1,
+			isDamaged
+		};
+	}
+};
+// packages/broker/src/replication/request-loop.ts
+var RequestLoop = class {
 	#clock;
-	#tell;
+	#send;
+	#pause;
 	#endOfTurn;
 	#isInFlight = false;
 	#failures = 0;
 	#cancelRetry = null;
 	#isStopped = false;
-	constructor(clock, tell) {
+	constructor(clock, send, pause = {
+		firstMs: 100,
+		limitMs: 5e3
+	}) {
 		this.#clock = clock;
-		this.#tell = tell;
-		this.#endOfTurn = new EndOfTurn(clock, () => this.#send());
+		this.#send = send;
+		this.#pause = pause;
+		this.#endOfTurn = new EndOfTurn(clock, () => this.#run());
 	}
-	request() {
+	get isStopped() {
+		return this.#isStopped;
+	}
+	schedule() {
 		if (!this.#cancelRetry) this.#endOfTurn.request();
+	}
+	retryNow() {
+		if (!this.#cancelRetry) return;
+		this.#cancelRetry();
+		this.#cancelRetry = null;
+		this.#endOfTurn.request();
+	}
+	forgetFailures() {
+		this.#failures = 0;
 	}
 	stop() {
 		this.#isStopped = true;
 		this.#endOfTurn.stop();
 		this.#cancelRetry?.();
 	}
-	#send() {
+	#run() {
 		if (this.#isInFlight || this.#isStopped) return;
-		const told = this.#tell();
-		if (told === null) {
-			this.#failures = 0;
-			return;
-		}
+		const sent = this.#send();
+		if (sent === null) return;
 		this.#isInFlight = true;
-		told.then((isHeard) => {
-			this.#isInFlight = false;
-			if (!isHeard) {
-				this.#retryLater();
-				return;
-			}
-			this.#failures = 0;
-			this.#send();
-		}, (error) => {
-			this.#isInFlight = false;
+		sent.then((when) => this.#continue(when), (error) => {
 			if (!(error instanceof ClusterError)) throw error;
-			this.#retryLater();
+			this.#continue("afterPause");
 		});
 	}
-	#retryLater() {
+	#continue(next) {
+		this.#isInFlight = false;
 		if (this.#isStopped) return;
-		const delayMs = Math.min(retryMs * 2 ** Math.min(this.#failures++, 6), retryMaxMs);
-		this.#cancelRetry = this.#clock.wakeAt(this.#clock.monotonicMs() + delayMs, () => {
+		if (next === "afterPause") return this.#retryLater();
+		this.forgetFailures();
+		if (next === "now") this.#run();
+		else if (next === "endOfTurn") this.#endOfTurn.request();
+	}
+	#retryLater() {
+		const pauseMs = backoffMs(this.#pause.firstMs, this.#failures++, this.#pause.limitMs);
+		this.#cancelRetry?.();
+		this.#cancelRetry = this.#clock.wakeAt(this.#clock.monotonicMs() + pauseMs, () => {
 			this.#cancelRetry = null;
-			this.#send();
+			this.#run();
 		});
 	}
 };
-// packages/broker/src/replication/deletions.ts
-const timeoutMs$2 = 5e3;
-var Deletions = class {
+// packages/broker/src/replication/damage/lost-replicas.ts
+const timeoutMs$1 = 5e3;
+const partitionsPerRequestMax$1 = 1e3;
+var LostReplicas = class {
 	#context;
-	#controller;
-	#topicIds = new Set();
-	#untilHeard;
-	constructor(options) {
-		this.#context = options.context;
-		this.#controller = options.controller;
-		this.#untilHeard = new UntilHeard(options.context.clock, () => this.#tell());
+	#lost = new Map();
+	#loop;
+	constructor(context) {
+		this.#context = context;
+		this.#loop = new RequestLoop(context.clock, () => this.#send());
 	}
-	acknowledge(topicId) {
-		this.#topicIds.add(topicId);
-		this.#untilHeard.request();
+	giveUp(topicId, partition, { isServing = false } = {}) {
+		this.#lost.set(partitionKey(topicId, partition), {
+			topicId,
+			partition,
+			isServing
+		});
+		this.#loop.schedule();
 	}
 	stop() {
-		this.#untilHeard.stop();
+		this.#loop.stop();
 	}
-	#tell() {
-		if (this.#topicIds.size === 0) return null;
-		const topicIds = [...this.#topicIds];
+	#imageToLeave({ topicId, partition, isServing }) {
+		const { table, brokerId } = this.#context;
+		const image = table.image.topicsById.get(topicId)?.partitions[partition];
+		if (image === void 0 || image.leader === -1) return null;
+		if (image.leader === brokerId) return isServing && !this.#hasSuccessor(image) ? null : image;
+		return isInIsrOrElr(image, brokerId) ? image : null;
+	}
+	#hasSuccessor({ isr, elr = [] }) {
+		const { brokers } = this.#context.table.image;
+		return isr.length > 1 || elr.some((id) => isBrokerActive(brokers.get(id)));
+	}
+	#send() {
+		for (const [key, lost] of this.#lost) if (!this.#imageToLeave(lost)) this.#lost.delete(key);
+		const partitions = [...this.#lost.values()].slice(0, partitionsPerRequestMax$1).flatMap((lost) => {
+			const image = this.#imageToLeave(lost);
+			return image ? [this.#changeWithoutMe(lost.topicId, image)] : [];
+		});
+		if (partitions.length === 0) {
+			this.#loop.forgetFailures();
+			return null;
+		}
 		const { brokerId, brokerEpoch } = this.#context;
 		const request = {
 			brokerId,
 			brokerEpoch: brokerEpoch(),
-			topicIds
+			partitions
 		};
-		return this.#controller.request("replicasDeleted", request, timeoutMs$2).then(({ errorCode }) => {
-			if (errorCode !== errorCodes.NONE) return false;
-			for (const topicId of topicIds) this.#topicIds.delete(topicId);
-			return true;
+		return this.#context.controller.request("alterPartition", request, timeoutMs$1).then((answer) => {
+			let isAccepted = answer.errorCode === errorCodes.NONE;
+			for (const { topicId, partition, errorCode } of answer.partitions) if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition));
+			else isAccepted = false;
+			return isAccepted ? "now" : "afterPause";
 		});
 	}
+	#changeWithoutMe(topicId, image) {
+		const { table, brokerId } = this.#context;
+		return {
+			topicId,
+			partition: image.partition,
+			leaderEpoch: image.leaderEpoch,
+			partitionEpoch: image.partitionEpoch,
+			newIsr: image.isr.filter((id) => id !== brokerId).map((id) => ({
+				brokerId: id,
+				brokerEpoch: table.image.brokers.get(id)?.epoch ?? -1
+			})),
+			recovering: image.recovering
+		};
+	}
 };
-// packages/broker/src/replication/fetcher.ts
-const firstBackOffMs = 20;
-const landingMaxMs = 20;
-const maxSessionEpoch = 2 ** 31 - 1;
+// packages/broker/src/replication/flusher.ts
+var Flusher = class {
+	#onDurable;
+	#onFailure;
+	constructor(options) {
+		this.#onDurable = options.onDurable;
+		this.#onFailure = options.onFailure;
+	}
+	request(partition) {
+		if (partition.isFlushing || partition.failure) return;
+		const { log } = partition;
+		const { unwritten } = log;
+		partition.isFlushing = true;
+		(unwritten !== null && !partition.fsyncsBeforeAck ? unwritten : log.flush()).then(() => {
+			partition.isFlushing = false;
+			if (log.isClosed) return;
+			if (partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset || log.unwritten !== null) this.request(partition);
+			this.#onDurable(partition, unwritten !== null);
+		}, (error) => {
+			partition.isFlushing = false;
+			this.#fail(partition, error);
+		});
+	}
+	sync(partition) {
+		partition.log.flush().catch((error) => this.#fail(partition, error));
+	}
+	#fail(partition, error) {
+		if (!(error instanceof ClusterError)) throw error;
+		this.#onFailure(partition, error);
+	}
+};
+// packages/broker/src/replication/follower/fetcher.ts
+const backOffFirstMs = 20;
+const writeWaitMaxMs = 20;
+const sessionEpochMax = 2 ** 31 - 1;
 var ReplicaFetcher = class {
+	#context;
 	#options;
 	#followed = new ByPartition();
 	#changed = new Set();
 	#forgotten = new Map();
-	#landing = new Set();
-	#landingTimer = null;
+	#beingWritten = new Set();
+	#writeTimer = null;
 	#unwrittenBytes = 0;
 	#sessionId = 0;
 	#sessionEpoch = 0;
@@ -6206,7 +4890,8 @@ var ReplicaFetcher = class {
 	#failures = 0;
 	#backOff = null;
 	#isStopped = false;
-	constructor(options) {
+	constructor(context, options) {
+		this.#context = context;
 		this.#options = options;
 		this.#newSession();
 	}
@@ -6227,13 +4912,11 @@ var ReplicaFetcher = class {
 		this.#followed.set(partition.topicId, partition.partition, followed);
 		this.#changed.add(followed);
 		this.#forgotten.delete(partitionKey(partition.topicId, partition.partition));
-		if (this.#backOff) this.#options.timers.cancel(this.#backOff);
+		if (this.#backOff) this.#context.timers.cancel(this.#backOff);
 		this.#backOff = null;
 	}
 	remove(partition) {
-		const followed = this.#detach(partition);
-		if (!followed) return;
-		if (!followed.asked) return;
+		if (!this.#detach(partition)?.asked) return;
 		const { topicId, partition: number } = partition;
 		this.#forgotten.set(partitionKey(topicId, number), {
 			topicId,
@@ -6243,42 +4926,43 @@ var ReplicaFetcher = class {
 	resume(partition) {
 		const followed = this.#find(partition);
 		if (!followed) return;
-		this.#written(followed);
+		this.#markWritten(followed);
 		if (followed.backOff) return;
 		this.#changed.add(followed);
-		if (this.#landing.delete(followed)) this.#sendWhenLanded();
+		if (this.#beingWritten.delete(followed)) this.#sendWhenWritten();
 		else this.send();
 	}
-	#written(followed) {
+	#markWritten(followed) {
 		this.#unwrittenBytes -= followed.unwrittenBytes;
 		followed.unwrittenBytes = 0;
 	}
-	#sendWhenLanded() {
-		const { timers, clock } = this.#options;
-		if (this.#landing.size > 0) {
-			this.#landingTimer ??= timers.at(clock.monotonicMs() + landingMaxMs, () => {
-				this.#landingTimer = null;
-				this.#landing.clear();
+	#sendWhenWritten() {
+		const { timers, clock } = this.#context;
+		if (this.#beingWritten.size > 0) {
+			this.#writeTimer ??= timers.at(clock.monotonicMs() + writeWaitMaxMs, () => {
+				this.#writeTimer = null;
+				this.#beingWritten.clear();
 				this.send();
 			});
 			return;
 		}
-		if (this.#landingTimer) timers.cancel(this.#landingTimer);
-		this.#landingTimer = null;
+		if (this.#writeTimer) timers.cancel(this.#writeTimer);
+		this.#writeTimer = null;
 		this.send();
 	}
 	stop() {
 		this.#isStopped = true;
-		if (this.#landingTimer) this.#options.timers.cancel(this.#landingTimer);
-		if (this.#backOff) this.#options.timers.cancel(this.#backOff);
+		if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer);
+		if (this.#backOff) this.#context.timers.cancel(this.#backOff);
 		for (const { partition } of this.#followed.values()) this.#detach(partition);
 	}
 	send() {
 		if (this.#isStopped || this.#backOff || this.#unwrittenBytes > 16777216) return;
 		if (this.#inFlight > 1 || this.#inFlight === 1 && this.#changed.size === 0) return;
 		if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return;
-		const { brokerId, brokerEpoch, peers, leader, config } = this.#options;
-		if (this.#sessionEpoch > maxSessionEpoch) this.#beginAnew();
+		const { brokerId, brokerEpoch, config } = this.#context;
+		const { peers, leader } = this.#options;
+		if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew();
 		const sessionId = this.#sessionId;
 		const sessionEpoch = this.#sessionEpoch++;
 		const partitions = this.#nameChanged(sessionEpoch);
@@ -6296,10 +4980,10 @@ var ReplicaFetcher = class {
 		this.#forgotten.clear();
 		this.#inFlight++;
 		peers.fetch(leader, request).then((response) => {
-			if (sessionId === this.#sessionId) this.#answered(response, sessionEpoch);
+			if (sessionId === this.#sessionId) this.#onResponse(response, sessionEpoch);
 		}, (error) => {
 			if (!(error instanceof ClusterError)) throw error;
-			if (sessionId === this.#sessionId) this.#failed({ err: error });
+			if (sessionId === this.#sessionId) this.#onFailure({ err: error });
 		});
 	}
 	#nameChanged(sessionEpoch) {
@@ -6307,7 +4991,7 @@ var ReplicaFetcher = class {
 		for (const followed of this.#changed) {
 			const { partition, follower } = followed;
 			if (!partition.mayClaimAll) {
-				this.#options.flush(partition);
+				this.#options.flusher.request(partition);
 				continue;
 			}
 			const asked = follower.nextFetch(partition.log);
@@ -6319,32 +5003,33 @@ var ReplicaFetcher = class {
 				...asked,
 				partitionEpoch: partition.image.partitionEpoch,
 				logStartOffset: partition.log.logStartOffset,
-				maxBytes: this.#options.config.replicaFetchMaxBytes
+				maxBytes: this.#context.config.replicaFetchMaxBytes
 			});
 		}
 		this.#changed.clear();
 		return named;
 	}
-	#answered(response, sessionEpoch) {
+	#onResponse(response, sessionEpoch) {
 		this.#inFlight--;
 		if (this.#isStopped) return;
 		if (response.sessionUnknown) {
-			this.#failed({ reason: "session unknown" });
+			this.#onFailure({ reason: "session unknown" });
 			return;
 		}
 		this.#failures = 0;
 		for (const result of response.partitions) this.#apply(result, sessionEpoch);
 		for (const { records } of response.partitions) giveBack(records);
-		this.#sendWhenLanded();
+		this.#sendWhenWritten();
 	}
 	#apply(result, sessionEpoch) {
 		const followed = this.#followed.get(result.topicId, result.partition);
 		if (!followed?.asked || followed.backOff) return;
+		const { partition, follower, asked } = followed;
 		if (followed.askedIn > sessionEpoch) {
-			this.#options.late(followed.partition, followed.follower, result);
+			this.#options.applyLate(partition, follower, result);
 			return;
 		}
-		switch (this.#options.apply(followed.partition, followed.follower, followed.asked, result)) {
+		switch (this.#options.apply(partition, follower, asked, result)) {
 			case "again":
 				followed.failures = 0;
 				this.#changed.add(followed);
@@ -6354,8 +5039,8 @@ var ReplicaFetcher = class {
 				return;
 			case "flushing":
 				followed.failures = 0;
-				this.#landing.add(followed);
-				this.#written(followed);
+				this.#beingWritten.add(followed);
+				this.#markWritten(followed);
 				followed.unwrittenBytes = result.records.length;
 				this.#unwrittenBytes += result.records.length;
 				return;
@@ -6363,12 +5048,12 @@ var ReplicaFetcher = class {
 				this.#backOffFrom(followed, result.errorCode);
 				return;
 			case "stop":
-				this.#detach(followed.partition);
+				this.#detach(partition);
 				return;
 		}
 	}
 	#backOffFrom(followed, errorCode) {
-		const { timers, clock, logEvent } = this.#options;
+		const { timers, clock, logEvent } = this.#context;
 		const { partition } = followed;
 		logEvent("debug", "replica fetch of a partition failed", {
 			topic: partition.topicName,
@@ -6383,11 +5068,11 @@ var ReplicaFetcher = class {
 			this.send();
 		});
 	}
-	#failed(fields) {
-		const { timers, clock, leader, logEvent } = this.#options;
+	#onFailure(fields) {
+		const { timers, clock, logEvent } = this.#context;
 		if (this.#isStopped) return;
 		logEvent("debug", "replica fetch failed", {
-			leader,
+			leader: this.#options.leader,
 			...fields
 		});
 		this.#beginAnew();
@@ -6398,9 +5083,9 @@ var ReplicaFetcher = class {
 		});
 	}
 	#delayMs(failures) {
-		const maxMs = this.#options.config.replicaFetchBackoffMs;
-		const delayMs = Math.min(firstBackOffMs * 2 ** Math.min(failures, 10), maxMs);
-		return delayMs + this.#options.random.between(0, Math.ceil(delayMs / 4));
+		const maxMs = this.#context.config.replicaFetchBackoffMs;
+		const delayMs = backoffMs(backOffFirstMs, failures, maxMs);
+		return delayMs + this.#context.random.between(0, Math.ceil(delayMs / 4));
 	}
 	#beginAnew() {
 		this.#newSession();
@@ -6411,34 +5096,32 @@ var ReplicaFetcher = class {
 		this.#forgotten.clear();
 	}
 	#newSession() {
-		this.#sessionId = this.#options.random.between(1, maxSessionEpoch);
+		this.#sessionId = this.#context.random.between(1, sessionEpochMax);
 		this.#sessionEpoch = 0;
 		this.#inFlight = 0;
 	}
 	#detach(partition) {
 		const followed = this.#find(partition);
 		if (!followed) return void 0;
-		if (followed.backOff) this.#options.timers.cancel(followed.backOff);
+		if (followed.backOff) this.#context.timers.cancel(followed.backOff);
 		this.#followed.delete(partition.topicId, partition.partition);
 		this.#changed.delete(followed);
-		this.#landing.delete(followed);
-		this.#written(followed);
+		this.#beingWritten.delete(followed);
+		this.#markWritten(followed);
 		return followed;
 	}
 	#find({ topicId, partition }) {
 		return this.#followed.get(topicId, partition);
 	}
 };
-// packages/broker/src/replication/follower.ts
-var PartitionFollower = class {
+// packages/broker/src/replication/follower/follower-state.ts
+var FollowerState = class {
 	leader;
 	leaderEpoch;
 	lag = 0;
-	#bugs;
-	constructor(leader, leaderEpoch, bugs) {
+	constructor(leader, leaderEpoch) {
 		this.leader = leader;
 		this.leaderEpoch = leaderEpoch;
-		this.#bugs = bugs;
 	}
 	nextFetch(log) {
 		return {
@@ -6476,28 +5159,27 @@ var PartitionFollower = class {
 			leaderLogStartOffset: result.logStartOffset
 		};
 	}
-	highWatermark(own, leaders, logEndOffset) {
-		return Math.max(own, Math.min(leaders, logEndOffset));
-	}
-	raisesHighWatermark(result) {
-		return !result.diverging || (this.#bugs?.has("B05") ?? false);
+	highWatermark(own, ofLeader, logEndOffset) {
+		return Math.max(own, Math.min(ofLeader, logEndOffset));
 	}
 };
-// packages/broker/src/replication/follower-side.ts
+// packages/broker/src/replication/follower/follower-side.ts
 var FollowerSide = class {
 	#context;
-	#options;
+	#peers;
+	#consumers;
+	#flusher;
 	#fetchers = new Map();
-	constructor(options) {
-		this.#context = options.context;
-		this.#options = options;
+	constructor(context, consumers, flusher, peers) {
+		this.#context = context;
+		this.#consumers = consumers;
+		this.#flusher = flusher;
+		this.#peers = peers;
 	}
 	follow(partition) {
 		this.unfollow(partition);
 		const { leader, leaderEpoch } = partition.image;
-		const { bugs } = this.#context;
-		if (bugs.has("B01") && partition.log.logEndOffset > partition.highWatermark) partition.log.truncateTo(partition.highWatermark);
-		const follower = new PartitionFollower(leader, leaderEpoch, bugs);
+		const follower = new FollowerState(leader, leaderEpoch);
 		partition.following = follower;
 		this.#fetcher(leader).add(partition, follower);
 	}
@@ -6516,7 +5198,7 @@ var FollowerSide = class {
 			this.#fetchers.delete(leader);
 		}
 	}
-	durable(partition, wasUnwritten) {
+	onDurable(partition, wasUnwritten) {
 		if (wasUnwritten || partition.fsyncsBeforeAck) this.renew(partition);
 	}
 	renew(partition) {
@@ -6530,20 +5212,12 @@ var FollowerSide = class {
 	#fetcher(leader) {
 		const known = this.#fetchers.get(leader);
 		if (known) return known;
-		const { context, peers } = this.#options;
-		const fetcher = new ReplicaFetcher({
+		const fetcher = new ReplicaFetcher(this.#context, {
 			leader,
-			brokerId: context.brokerId,
-			brokerEpoch: context.brokerEpoch,
-			clock: context.clock,
-			random: context.random,
-			timers: context.timers,
-			peers,
-			config: context.config,
-			logEvent: context.logEvent,
+			peers: this.#peers,
+			flusher: this.#flusher,
 			apply: (partition, follower, asked, result) => this.#apply(partition, follower, asked, result),
-			flush: (partition) => this.#options.flusher.request(partition),
-			late: (partition, follower, result) => this.#takeHighWatermark(partition, follower, result)
+			applyLate: (partition, follower, result) => this.#applyLate(partition, follower, result)
 		});
 		this.#fetchers.set(leader, fetcher);
 		return fetcher;
@@ -6551,34 +5225,33 @@ var FollowerSide = class {
 	#apply(partition, follower, asked, result) {
 		const action = follower.decide(asked, result, partition.log);
 		try {
-			return this.#perform(partition, follower, action, result);
+			return this.#perform(partition, follower, action);
 		} catch (error) {
 			if (!(error instanceof ClusterError)) throw error;
 			if (error.code !== "CORRUPT") {
-				this.#options.storageFailed(partition, error);
+				this.#context.takeOffline(partition, error);
 				return "stop";
 			}
 			this.#log("warn", "corrupt records from the leader", partition, { err: error });
 			return "backOff";
 		}
 	}
-	#perform(partition, follower, action, result) {
+	#perform(partition, follower, action) {
 		switch (action.kind) {
 			case "discard": return "again";
 			case "error": return "backOff";
 			case "truncate": {
-				if (follower.raisesHighWatermark(result)) this.#raise(partition, follower, result.highWatermark);
-				this.#noteLoss(partition, action.toOffset);
+				this.#logIfCommitted(partition, action.toOffset);
 				const endBefore = partition.logEndOffset;
 				partition.log.truncateTo(action.toOffset);
-				this.#cut(partition, endBefore);
+				this.#afterTruncation(partition, endBefore);
 				return "again";
 			}
 			case "restart": {
-				this.#noteLoss(partition, action.atOffset);
+				this.#logIfCommitted(partition, action.atOffset);
 				const endBefore = partition.logEndOffset;
 				partition.log.truncateFullyAndStartAt(action.atOffset);
-				this.#cut(partition, endBefore);
+				this.#afterTruncation(partition, endBefore);
 				return "again";
 			}
 			case "append": return this.#append(partition, follower, action);
@@ -6591,7 +5264,7 @@ var FollowerSide = class {
 			if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return "again";
 			log.appendAsFollower(records);
 		}
-		this.#raise(partition, follower, action.highWatermark);
+		this.#raiseHighWatermark(partition, follower, action.highWatermark);
 		const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark);
 		const startMoves = startOffset > log.logStartOffset;
 		if (startMoves) {
@@ -6600,28 +5273,28 @@ var FollowerSide = class {
 		}
 		if (records.length === 0) return startMoves ? "again" : "idle";
 		if (!partition.claimsLater) return "again";
-		this.#options.flusher.request(partition);
+		this.#flusher.request(partition);
 		return "flushing";
 	}
-	#takeHighWatermark(partition, follower, result) {
+	#applyLate(partition, follower, result) {
 		if (result.errorCode !== errorCodes.NONE || result.diverging) return;
-		if (result.leaderEpoch === follower.leaderEpoch) this.#raise(partition, follower, result.highWatermark);
+		if (result.leaderEpoch === follower.leaderEpoch) this.#raiseHighWatermark(partition, follower, result.highWatermark);
 	}
-	#raise(partition, follower, leaders) {
+	#raiseHighWatermark(partition, follower, leaderHighWatermark) {
 		const { highWatermark, logEndOffset } = partition;
-		follower.lag = Math.max(0, leaders - logEndOffset);
-		const raised = follower.highWatermark(highWatermark, leaders, logEndOffset);
-		if (partition.raiseHighWatermark(raised)) this.#options.fetches.wake(partition);
+		follower.lag = Math.max(0, leaderHighWatermark - logEndOffset);
+		const raised = follower.highWatermark(highWatermark, leaderHighWatermark, logEndOffset);
+		if (partition.raiseHighWatermark(raised)) this.#consumers.wake(partition);
 	}
-	#cut(partition, endBefore) {
-		partition.truncated();
+	#afterTruncation(partition, endBefore) {
+		partition.clampHighWatermark();
 		this.#log("info", "follower truncated its log", partition, {
 			from: endBefore,
 			to: partition.logEndOffset
 		});
-		this.#options.fetches.wake(partition);
+		this.#consumers.wake(partition);
 	}
-	#noteLoss(partition, toOffset) {
+	#logIfCommitted(partition, toOffset) {
 		const { highWatermark, image } = partition;
 		if (toOffset >= highWatermark) return;
 		const level = image.recovering ? "warn" : "error";
@@ -6640,339 +5313,1090 @@ var FollowerSide = class {
 		});
 	}
 };
-// packages/broker/src/replication/cleaner.ts
-var Cleaner = class {
-	#options;
-	#timer = null;
-	#isStopped = false;
-	constructor(options) {
-		this.#options = options;
-	}
-	start() {
-		this.#after(this.#options.backoffMs, () => this.#clean([...this.#options.context.table], 0));
-	}
-	stop() {
-		this.#isStopped = true;
-		if (this.#timer !== null) this.#options.context.timers.cancel(this.#timer);
-	}
-	#clean(partitions, from) {
-		for (let at = from; at < partitions.length; at++) {
-			const partition = partitions[at];
-			const pass = this.#guarded(partition, () => this.#begin(partition));
-			if (pass === null) continue;
-			this.#after(0, () => this.#step(pass, partition, () => this.#clean(partitions, at + 1)));
-			return;
-		}
-		this.start();
-	}
-	#begin(partition) {
-		const { clock } = this.#options.context;
-		const { isr, replicas } = partition.image;
-		const areAllInSync = isr.length === replicas.length;
-		return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync);
-	}
-	#step(pass, partition, next) {
-		if (this.#guarded(partition, () => pass.step()) ?? false) this.#after(0, () => this.#step(pass, partition, next));
-		else next();
-	}
-	#guarded(partition, work) {
-		if (partition.failure) return null;
-		try {
-			return work();
-		} catch (error) {
-			if (!(error instanceof ClusterError)) throw error;
-			if (error.code !== "CORRUPT") this.#options.storageFailed(partition, error);
-			else this.#options.context.logEvent("error", "damaged log is not compacted", {
-				topic: partition.topicName,
-				partition: partition.partition,
-				err: error
-			});
-			return null;
-		}
-	}
-	#after(delayMs, run) {
-		if (this.#isStopped) return;
-		const { clock, timers } = this.#options.context;
-		this.#timer = timers.at(clock.monotonicMs() + delayMs, run);
-	}
-};
-// packages/broker/src/replication/housekeeping.ts
-const underReplicatedCheckMs = 1e3;
-const flushCheckMs = 1e3;
-const logsPerTurn = 64;
-var Housekeeping = class {
-	#options;
-	#timers = new Set();
-	#cleaner;
-	#isStopped = false;
-	constructor(options) {
-		this.#options = options;
-		const { context, storageFailed } = options;
-		const backoffMs = context.config.cleanerBackoffMs;
-		this.#cleaner = backoffMs === null ? null : new Cleaner({
-			context,
-			backoffMs,
-			storageFailed
-		});
-	}
-	start() {
-		const { context, leaderSide } = this.#options;
-		const { config, table } = context;
-		this.#every(config.replicaLagTimeMaxMs / 2, () => this.#spread(table, (partition) => leaderSide.tick([partition])));
-		this.#every(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated));
-		this.#every(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint());
-		this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints());
-		this.#every(config.retentionCheckIntervalMs, () => this.retain());
-		this.#every(flushCheckMs, () => this.#spread(table.flushedInTime, (partition) => this.#flushIfDue(partition)));
-		this.#cleaner?.start();
-	}
-	stop() {
-		this.#isStopped = true;
-		this.#cleaner?.stop();
-		for (const timer of this.#timers) this.#options.context.timers.cancel(timer);
-	}
-	retain() {
-		this.#spread(this.#options.context.table, (partition) => this.#retain(partition));
-	}
-	checkpoint() {
-		const { logs, context } = this.#options;
-		const entries = [];
-		const { highWatermarkMoved } = context.table;
-		for (const { topicName, partition, highWatermark } of highWatermarkMoved) entries.push({
-			topicName,
-			partition,
-			offset: highWatermark
-		});
-		this.#whole(() => logs.checkpointHighWatermarks(entries));
-		highWatermarkMoved.clear();
-	}
-	#checkpointRecoveryPoints() {
-		this.#whole(() => this.#options.logs.checkpointRecoveryPoints());
-	}
-	#whole(job) {
-		try {
-			job();
-		} catch (error) {
-			if (!(error instanceof ClusterError)) throw error;
-			this.#options.context.logEvent("error", "checkpoint failed", { err: error });
-		}
-	}
-	#retain(partition) {
-		if (!partition.log.isOnDisk) return;
-		const { context, leaderSide } = this.#options;
-		const nowWallMs = context.clock.wallMs();
-		partition.log.rollIfDue(nowWallMs);
-		if (partition.log.enforceRetention(partition.highWatermark, nowWallMs) > 0) leaderSide.sessions.changed(partition.positions);
-	}
-	#flushIfDue(partition) {
-		const { clock } = this.#options.context;
-		if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition);
-	}
-	#spread(among, job) {
-		const { storageFailed } = this.#options;
-		const partitions = [...among];
-		const some = (from) => {
-			if (this.#isStopped) return;
-			for (const partition of partitions.slice(from, from + logsPerTurn)) {
-				if (partition.failure) continue;
-				try {
-					job(partition);
-				} catch (error) {
-					if (!(error instanceof ClusterError)) throw error;
-					storageFailed(partition, error);
-				}
-			}
-			const next = from + logsPerTurn;
-			if (next < partitions.length) this.#after(0, () => some(next));
-		};
-		some(0);
-	}
-	#every(intervalMs, job) {
-		this.#after(intervalMs, () => {
-			job();
-			this.#every(intervalMs, job);
-		});
-	}
-	#after(delayMs, job) {
-		if (this.#isStopped) return;
-		const { clock, timers } = this.#options.context;
-		const timer = timers.at(clock.monotonicMs() + delayMs, () => {
-			this.#timers.delete(timer);
-			job();
-		});
-		this.#timers.add(timer);
-	}
-};
-// packages/broker/src/replication/leaderless-copies.ts
-const timeoutMs$1 = 5e3;
-const repeatMs = 1e3;
-const maxPartitionsPerRequest$1 = 1e3;
-var LeaderlessCopies = class {
+// packages/broker/src/replication/leader/delete-records.ts
+var RecordDeletions = class {
 	#context;
-	#controller;
-	#isDamaged;
-	#leaderless = new Map();
-	#endOfTurn;
-	#isInFlight = false;
-	#cancelRepeat = null;
-	#isStopped = false;
-	constructor(options) {
-		this.#context = options.context;
-		this.#controller = options.controller;
-		this.#isDamaged = options.isDamaged;
-		this.#endOfTurn = new EndOfTurn(options.context.clock, () => this.#tell());
+	#leaderSide;
+	constructor(context, leaderSide) {
+		this.#context = context;
+		this.#leaderSide = leaderSide;
 	}
-	changed(topicId, { partition, leader }) {
-		const key = partitionKey(topicId, partition);
-		if (leader !== -1) {
-			if (this.#leaderless.size > 0) this.#leaderless.delete(key);
-			return;
-		}
-		this.#leaderless.set(key, {
-			topicId,
-			partition
+	delete(request) {
+		const { table, clock, timers } = this.#context;
+		const partition = table.get(request.topicId, request.partition);
+		const failed = (errorCode) => Promise.resolve({
+			errorCode,
+			lowWatermark: -1
 		});
+		if (!partition) return failed(table.errorOfMissing(request.topicId, request.partition));
+		if (partition.failure) return failed(errorCodes.KAFKA_STORAGE_ERROR);
+		if (!partition.leading) return failed(errorCodes.NOT_LEADER_OR_FOLLOWER);
+		const offset = request.offset === -1 ? partition.highWatermark : request.offset;
+		if (offset < 0 || offset > partition.highWatermark) return failed(errorCodes.OFFSET_OUT_OF_RANGE);
+		if (offset > partition.logStartOffset) {
+			partition.log.incrementLogStartOffset(offset);
+			partition.checkOrder();
+			this.#leaderSide.wakeReaders(partition);
+		}
+		const waiters = partition.ensureWaiters();
+		return new Promise((resolve) => {
+			const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () => deletion.settle({
+				errorCode: errorCodes.REQUEST_TIMED_OUT,
+				lowWatermark: -1
+			}));
+			const deletion = {
+				offset,
+				settle: (result) => {
+					timers.cancel(timer);
+					waiters.removeDeletion(deletion);
+					resolve(result);
+				}
+			};
+			waiters.addDeletion(deletion);
+			settleDeletions(partition, table.image);
+		});
+	}
+};
+function settleDeletions(partition, image) {
+	const deletions = partition.waiters?.deletions;
+	if (!deletions || !partition.leading) return;
+	let lowWatermark = partition.logStartOffset;
+	for (const { brokerId, logStartOffset } of partition.leading.progress) if (image.brokers.get(brokerId)?.fenced === false) lowWatermark = Math.min(lowWatermark, logStartOffset);
+	for (const { offset, settle } of deletions) if (lowWatermark >= offset) settle({
+		errorCode: errorCodes.NONE,
+		lowWatermark
+	});
+}
+// packages/broker/src/replication/leader/follower-position.ts
+var FollowerPosition = class {
+	session;
+	topicId;
+	partition;
+	currentLeaderEpoch;
+	partitionEpoch;
+	fetchOffset;
+	lastFetchedEpoch;
+	logStartOffset;
+	maxBytes;
+	sentHighWatermark = -1;
+	sentLogStartOffset = -1;
+	isAnswered = false;
+	isQueued = false;
+	isCounted = false;
+	cold = null;
+	constructor(session, named, topicId) {
+		this.session = session;
+		this.topicId = topicId;
+		this.partition = named.partition;
+		this.currentLeaderEpoch = named.currentLeaderEpoch;
+		this.partitionEpoch = named.partitionEpoch;
+		this.fetchOffset = named.fetchOffset;
+		this.lastFetchedEpoch = named.lastFetchedEpoch;
+		this.logStartOffset = named.logStartOffset;
+		this.maxBytes = named.maxBytes;
+	}
+	update(named) {
+		if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1;
+		this.currentLeaderEpoch = named.currentLeaderEpoch;
+		this.partitionEpoch = named.partitionEpoch;
+		if (named.fetchOffset !== this.fetchOffset) this.releaseCold();
+		this.fetchOffset = named.fetchOffset;
+		this.lastFetchedEpoch = named.lastFetchedEpoch;
+		this.logStartOffset = named.logStartOffset;
+		this.maxBytes = named.maxBytes;
+		this.isAnswered = false;
+		this.isCounted = false;
+	}
+	releaseCold() {
+		this.cold?.read.release();
+		this.cold = null;
+	}
+	markSent(result) {
+		const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging;
+		this.sentHighWatermark = continuesLog ? result.highWatermark : -1;
+		this.sentLogStartOffset = result.logStartOffset;
+		this.isAnswered = result.records.length > 0 || !continuesLog;
+	}
+};
+const answerBytesMax = 983040;
+const sessionsMax = 2048;
+var FetchSessions = class {
+	#context;
+	#sessions = new Map();
+	#unhosted = new Map();
+	#ready = new Set();
+	#endOfTurn;
+	constructor(context) {
+		this.#context = context;
+		this.#endOfTurn = new EndOfTurn(context.clock, () => this.#answerReady());
+	}
+	get size() {
+		return this.#sessions.size;
+	}
+	open(request) {
+		const session = this.#sessionFor(request);
+		if (!session) return null;
+		session.brokerEpoch = request.brokerEpoch;
+		session.epoch = request.sessionEpoch;
+		this.#finish(session, []);
+		for (const name of request.forgotten) this.#forget(session, name);
+		return session;
+	}
+	updatePosition(session, named, hosted) {
+		let position = this.#find(session, named, hosted);
+		if (position) position.update(named);
+		else {
+			position = new FollowerPosition(session, named, hosted?.topicId ?? named.topicId);
+			session.positions.add(position);
+			this.#attach(position);
+		}
+		this.#enqueue(position);
+		return position;
+	}
+	park(session, request, read) {
+		return new Promise((answer) => {
+			const { clock, timers } = this.#context;
+			session.parked = {
+				request,
+				read,
+				answer,
+				deadlineTimer: timers.at(clock.monotonicMs() + request.maxWaitMs, () => this.#tryAnswer(session, "deadline")),
+				lingerTimer: null
+			};
+			if (session.queue.length > 0) this.#answerAtEndOfTurn(session);
+		});
+	}
+	wake(positions) {
+		for (const position of positions) {
+			this.#enqueue(position);
+			if (position.isQueued) this.#answerAtEndOfTurn(position.session);
+		}
+	}
+	wakeSoon(positions) {
+		for (const position of positions) {
+			this.#enqueue(position);
+			if (position.isQueued) this.#linger(position.session);
+		}
+	}
+	onHosted(partition) {
+		const key = partitionKey(partition.topicId, partition.partition);
+		const waiting = this.#unhosted.get(key);
+		if (!waiting) return;
+		this.#unhosted.delete(key);
+		for (const position of waiting) partition.addPosition(position);
+		this.wake(partition.positions);
+	}
+	onUnhosted(partition) {
+		const positions = partition.takePositions();
+		for (const position of positions) position.releaseCold();
+		this.wake(positions);
+		for (const position of positions) this.#attach(position);
+	}
+	closeDeparted() {
+		const { brokers } = this.#context.table.image;
+		for (const [replicaId, session] of this.#sessions) if (!brokers.has(replicaId)) this.#close(session);
+	}
+	stop() {
+		this.#endOfTurn.stop();
+		for (const session of this.#sessions.values()) this.#close(session);
+	}
+	#sessionFor(request) {
+		const known = this.#sessions.get(request.replicaId);
+		if (request.sessionEpoch !== 0) {
+			const follows = known?.sessionId === request.sessionId && request.sessionEpoch === known.epoch + 1;
+			return known && follows ? known : null;
+		}
+		if (known && request.brokerEpoch < known.brokerEpoch) return null;
+		if (known) this.#close(known);
+		if (this.#sessions.size >= sessionsMax) return null;
+		const session = {
+			replicaId: request.replicaId,
+			sessionId: request.sessionId,
+			brokerEpoch: request.brokerEpoch,
+			epoch: 0,
+			positions: new Set(),
+			queue: [],
+			awaitingMetadata: new Set(),
+			parked: null
+		};
+		this.#sessions.set(request.replicaId, session);
+		return session;
+	}
+	#find(session, name, hosted) {
+		const among = hosted?.positions ?? this.#unhosted.get(partitionKey(name.topicId, name.partition)) ?? [];
+		for (const position of among) if (position.session === session) return position;
+	}
+	#attach(position) {
+		const { topicId, partition } = position;
+		const hosted = this.#context.table.get(topicId, partition);
+		if (hosted) return hosted.addPosition(position);
+		const key = partitionKey(topicId, partition);
+		const waiting = this.#unhosted.get(key);
+		if (waiting) waiting.add(position);
+		else this.#unhosted.set(key, new Set([position]));
+	}
+	#detach(position) {
+		position.releaseCold();
+		const hosted = this.#context.table.get(position.topicId, position.partition);
+		if (hosted) return hosted.removePosition(position);
+		const key = partitionKey(position.topicId, position.partition);
+		const waiting = this.#unhosted.get(key);
+		waiting?.delete(position);
+		if (waiting?.size === 0) this.#unhosted.delete(key);
+	}
+	#forget(session, name) {
+		const position = this.#find(session, name, this.#context.table.get(name.topicId, name.partition));
+		if (!position) return;
+		session.positions.delete(position);
+		session.awaitingMetadata.delete(position);
+		position.isAnswered = true;
+		this.#detach(position);
+	}
+	#close(session) {
+		this.#finish(session, []);
+		this.#ready.delete(session);
+		for (const position of session.positions) this.#detach(position);
+		session.positions.clear();
+		session.queue = [];
+		this.#sessions.delete(session.replicaId);
+	}
+	#enqueue(position) {
+		if (position.isQueued || position.isAnswered) return;
+		position.isQueued = true;
+		position.session.queue.push(position);
+	}
+	#answerAtEndOfTurn(session) {
+		if (!session.parked) return;
+		this.#ready.add(session);
 		this.#endOfTurn.request();
 	}
-	forget(topicId, partition) {
-		this.#leaderless.delete(partitionKey(topicId, partition));
+	#answerReady() {
+		const ready = [...this.#ready];
+		this.#ready.clear();
+		for (const session of ready) this.#tryAnswer(session, "endOfTurn");
 	}
-	stop() {
-		this.#isStopped = true;
-		this.#endOfTurn.stop();
-		this.#cancelRepeat?.();
-	}
-	#tell() {
-		if (this.#isInFlight || this.#isStopped) return;
-		this.#cancelRepeat?.();
-		this.#cancelRepeat = null;
-		const reports = [...this.#leaderless.values()].flatMap((one) => this.#reportOf(one) ?? []);
-		if (reports.length === 0) return;
-		this.#isInFlight = true;
-		this.#send(reports).then(() => {
-			this.#isInFlight = false;
-			if (this.#isStopped) return;
-			const { clock } = this.#context;
-			this.#cancelRepeat = clock.wakeAt(clock.monotonicMs() + repeatMs, () => this.#tell());
+	#linger(session) {
+		const { parked } = session;
+		if (!parked || parked.lingerTimer) return;
+		const { clock, timers } = this.#context;
+		parked.lingerTimer = timers.at(clock.monotonicMs() + 50, () => {
+			parked.lingerTimer = null;
+			this.#tryAnswer(session, "lingered");
 		});
 	}
-	async #send(reports) {
-		const { brokerId, brokerEpoch } = this.#context;
-		for (let at = 0; at < reports.length && !this.#isStopped; at += maxPartitionsPerRequest$1) {
-			const partitions = reports.slice(at, at + maxPartitionsPerRequest$1);
-			const request = {
-				brokerId,
-				brokerEpoch: brokerEpoch(),
-				partitions
-			};
-			try {
-				await this.#controller.request("reportReplicas", request, timeoutMs$1);
-			} catch (error) {
-				if (!(error instanceof ClusterError)) throw error;
-				return;
+	#tryAnswer(session, occasion) {
+		const parked = session.parked;
+		if (!parked) return;
+		const isDeadline = occasion === "deadline";
+		if (isDeadline) for (const position of session.awaitingMetadata) this.#enqueue(position);
+		const { request } = parked;
+		const queue = session.queue;
+		session.queue = [];
+		const found = [];
+		const roomBytes = Math.min(request.maxBytes, answerBytesMax);
+		let sizeBytes = 0;
+		let isUrgent = isDeadline;
+		for (const position of queue) {
+			position.isQueued = false;
+			if (position.isAnswered) continue;
+			const maxBytes = roomBytes - sizeBytes;
+			if (maxBytes <= 0) {
+				this.#enqueue(position);
+				continue;
 			}
+			const result = parked.read(position, {
+				maxBytes,
+				minOneBatch: sizeBytes === 0,
+				isDeadline
+			});
+			if (result === "awaitsMetadata") session.awaitingMetadata.add(position);
+			else session.awaitingMetadata.delete(position);
+			if (result === "noRoom") this.#enqueue(position);
+			if (typeof result === "string") continue;
+			found.push({
+				position,
+				result
+			});
+			sizeBytes += result.records.length;
+			if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true;
+			else if (occasion === "lingered" && result.records.length === 0) isUrgent = true;
 		}
+		if (!isUrgent && sizeBytes < Math.max(request.minBytes, 1)) {
+			for (const { position } of found) this.#enqueue(position);
+			if (found.length > 0) this.#linger(session);
+			return;
+		}
+		for (const { position, result } of found) position.markSent(result);
+		this.#context.metrics.followerFetchBytes.record(sizeBytes);
+		this.#context.metrics.bytesOut.add(sizeBytes);
+		this.#finish(session, found.map(({ result }) => result));
 	}
-	#reportOf({ topicId, partition: number }) {
-		const { table } = this.#context;
-		const image = table.image.topicsById.get(topicId)?.partitions[number];
-		if (image === void 0) return null;
-		const partition = table.get(topicId, number);
-		const isDamaged = partition === void 0 || partition.failure !== null || this.#isDamaged(topicId, number);
-		return {
-			topicId,
-			partition: number,
-			leaderEpoch: image.leaderEpoch,
-			latestEpoch: partition?.log.latestEpoch ?? -1,
-			logStartOffset: partition?.log.logStartOffset ?? 0,
-			logEndOffset: partition?.logEndOffset ?? -1,
-			isDamaged
-		};
+	#finish(session, partitions) {
+		const parked = session.parked;
+		if (!parked) return;
+		session.parked = null;
+		const { timers } = this.#context;
+		timers.cancel(parked.deadlineTimer);
+		if (parked.lingerTimer) timers.cancel(parked.lingerTimer);
+		parked.answer({
+			sessionUnknown: false,
+			partitions
+		});
 	}
 };
-// packages/broker/src/replication/lost-replicas.ts
-const timeoutMs = 5e3;
-const maxPartitionsPerRequest = 1e3;
-var LostReplicas = class {
+// packages/broker/src/replication/leader/isr-changes.ts
+const alterPartitionTimeoutMs = 5e3;
+const lostAttemptMaxMs = 3e4;
+const retryPause = {
+	firstMs: 50,
+	limitMs: 1e3
+};
+const partitionsPerRequestMax = 500;
+var IsrChanges = class {
+	counts = {
+		isrShrinks: 0,
+		isrExpands: 0,
+		failedIsrUpdates: 0
+	};
 	#context;
-	#controller;
-	#lost = new Map();
-	#untilHeard;
-	constructor(options) {
-		this.#context = options.context;
-		this.#controller = options.controller;
-		this.#untilHeard = new UntilHeard(options.context.clock, () => this.#tell());
+	#applyDecisions;
+	#items = new Map();
+	#loop;
+	constructor(context, applyDecisions) {
+		this.#context = context;
+		this.#applyDecisions = applyDecisions;
+		this.#loop = new RequestLoop(context.clock, () => this.#send(), retryPause);
 	}
-	giveUp(topicId, partition, { isServing = false } = {}) {
-		this.#lost.set(partitionKey(topicId, partition), {
-			topicId,
+	submit(partition, proposal) {
+		this.#context.events.log("isr change proposed", partition, () => ({
+			leaderEpoch: proposal.leaderEpoch,
+			partitionEpoch: proposal.partitionEpoch,
+			isr: [...partition.isr],
+			newIsr: proposal.newIsr.map(({ brokerId }) => brokerId)
+		}));
+		this.#items.set(partition, {
 			partition,
-			isServing
+			proposal,
+			lostAtMs: -1e400
 		});
-		this.#untilHeard.request();
+		this.#loop.schedule();
+	}
+	onCommitted(partition, leader, sizeBefore) {
+		const { size } = leader.isrState.isr;
+		if (size < sizeBefore) this.counts.isrShrinks++;
+		else if (size > sizeBefore) this.counts.isrExpands++;
+		if (!leader.hasEnoughReplicas) partition.waiters?.failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND);
+	}
+	withdraw(partition) {
+		this.#items.delete(partition);
+	}
+	retryNow() {
+		this.#loop.retryNow();
 	}
 	stop() {
-		this.#untilHeard.stop();
+		this.#loop.stop();
+		this.#items.clear();
 	}
-	#counted({ topicId, partition, isServing }) {
-		const { table, brokerId } = this.#context;
-		const image = table.image.topicsById.get(topicId)?.partitions[partition];
-		if (image === void 0 || image.leader === -1) return null;
-		if (image.leader === brokerId) return isServing && !this.#hasHeir(image) ? null : image;
-		return isCounted(image, brokerId) ? image : null;
-	}
-	#hasHeir({ isr, elr = [] }) {
-		const { brokers } = this.#context.table.image;
-		return isr.length > 1 || elr.some((id) => isBrokerActive(brokers.get(id)));
-	}
-	#tell() {
-		for (const [key, lost] of this.#lost) if (!this.#counted(lost)) this.#lost.delete(key);
-		const partitions = [...this.#lost.values()].slice(0, maxPartitionsPerRequest).flatMap((lost) => {
-			const image = this.#counted(lost);
-			return image ? [this.#item(lost.topicId, image)] : [];
-		});
-		if (partitions.length === 0) return null;
-		const { brokerId, brokerEpoch } = this.#context;
+	#send() {
+		if (this.#items.size === 0) return null;
+		const items = [...this.#items.values()].slice(0, partitionsPerRequestMax);
+		const brokerEpoch = this.#context.brokerEpoch();
+		const { brokerId, controller } = this.#context;
 		const request = {
 			brokerId,
-			brokerEpoch: brokerEpoch(),
-			partitions
+			brokerEpoch,
+			partitions: items.map(({ partition, proposal }) => ({
+				topicId: partition.topicId,
+				partition: partition.partition,
+				leaderEpoch: proposal.leaderEpoch,
+				partitionEpoch: proposal.partitionEpoch,
+				newIsr: proposal.newIsr.map((member) => member.brokerId === brokerId ? {
+					brokerId,
+					brokerEpoch
+				} : member),
+				recovering: false
+			}))
 		};
-		return this.#controller.request("alterPartition", request, timeoutMs).then((answer) => {
-			let isHeard = answer.errorCode === errorCodes.NONE;
-			for (const { topicId, partition, errorCode } of answer.partitions) if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition));
-			else isHeard = false;
-			return isHeard;
+		return controller.request("alterPartition", request, alterPartitionTimeoutMs).then(({ errorCode, partitions }) => errorCode === errorCodes.NONE ? this.#onResponse(items, partitions) : this.#onFailure(items, { errorCode }), (error) => {
+			if (!(error instanceof ClusterError)) throw error;
+			if (error.code !== "NOT_CONTROLLER") {
+				const nowMs = this.#context.clock.monotonicMs();
+				for (const item of items) item.lostAtMs = nowMs;
+			}
+			return this.#onFailure(items, { err: error });
 		});
 	}
-	#item(topicId, image) {
-		const { table, brokerId } = this.#context;
-		return {
-			topicId,
-			partition: image.partition,
-			leaderEpoch: image.leaderEpoch,
-			partitionEpoch: image.partitionEpoch,
-			newIsr: image.isr.filter((id) => id !== brokerId).map((id) => ({
-				brokerId: id,
-				brokerEpoch: table.image.brokers.get(id)?.epoch ?? -1
-			})),
-			recovering: image.recovering
+	#onFailure(items, cause) {
+		const fields = {
+			count: items.length,
+			...cause
 		};
+		if (!this.#loop.isStopped) this.#context.logEvent("debug", "isr changes wait for a controller", fields);
+		return "afterPause";
+	}
+	#onResponse(items, answers) {
+		const byKey = new Map(answers.map((each) => [partitionKey(each.topicId, each.partition), each]));
+		let mustRetry = false;
+		for (const item of items) {
+			const { partition } = item;
+			if (this.#items.get(partition) !== item) continue;
+			const answer = byKey.get(partitionKey(partition.topicId, partition.partition));
+			if (!answer || !this.#settle(item, answer)) mustRetry = true;
+			else if (this.#items.get(partition) === item) this.#items.delete(partition);
+		}
+		if (mustRetry) return "afterPause";
+		return this.#items.size > 0 ? "endOfTurn" : "whenScheduled";
+	}
+	#settle({ partition, proposal, lostAtMs }, answer) {
+		const leader = partition.leading;
+		if (leader?.leaderEpoch !== proposal.leaderEpoch) return true;
+		const { clock, events } = this.#context;
+		const { errorCode, partitionEpoch, isr } = answer;
+		const nowMs = clock.monotonicMs();
+		const sizeBefore = leader.isrState.isr.size;
+		const isCertain = nowMs - lostAtMs > lostAttemptMaxMs;
+		const outcome = leader.onAnswer(proposal, answer, isCertain, nowMs);
+		if (outcome === "committed") {
+			events.log("isr change committed", partition, () => ({
+				partitionEpoch,
+				isr
+			}));
+			this.onCommitted(partition, leader, sizeBefore);
+		} else if (outcome === "rejected") {
+			this.counts.failedIsrUpdates++;
+			events.log("isr change rejected", partition, () => ({ errorCode }));
+		}
+		this.#applyDecisions(partition);
+		return outcome !== "retry";
 	}
 };
+// packages/broker/src/replication/leader/leader-state.ts
+var LeaderState = class {
+	epochStartOffset;
+	#context;
+	#others = [];
+	#image;
+	#partitionEpoch;
+	#state;
+	#maximal;
+	#minInsyncReplicas;
+	#logEndOffset;
+	#durableEndOffset;
+	#highWatermark;
+	#proposal = null;
+	constructor(options) {
+		const { context, image } = options;
+		const { me } = context;
+		assert(image.leader === me, "a leader is elected by the metadata");
+		assert(image.isr.includes(me), "the leader is in the ISR");
+		this.#context = context;
+		this.#image = image;
+		this.epochStartOffset = options.logEndOffset;
+		this.#partitionEpoch = image.partitionEpoch;
+		this.#minInsyncReplicas = options.minInsyncReplicas;
+		this.#logEndOffset = options.logEndOffset;
+		this.#durableEndOffset = options.durableEndOffset;
+		this.#highWatermark = options.highWatermark;
+		this.#state = committedIsr(image.isr);
+		this.#maximal = maximalIsr(this.#state);
+		this.#updateReplicas(image, options.nowMs);
+		this.#markOutsiders();
+		this.#advanceHighWatermark(options.nowMs);
+	}
+	get leaderEpoch() {
+		return this.#image.leaderEpoch;
+	}
+	get partitionEpoch() {
+		return this.#partitionEpoch;
+	}
+	get isrState() {
+		return this.#state;
+	}
+	get highWatermark() {
+		return this.#highWatermark;
+	}
+	get logEndOffset() {
+		return this.#logEndOffset;
+	}
+	get effectiveMinIsr() {
+		return Math.min(this.#minInsyncReplicas, this.#image.replicas.length);
+	}
+	get hasEnoughReplicas() {
+		return this.#state.isr.size >= this.effectiveMinIsr;
+	}
+	get isUnderReplicated() {
+		return this.#state.isr.size < this.#image.replicas.length;
+	}
+	get progress() {
+		return this.#others;
+	}
+	#progressOf(brokerId) {
+		for (const other of this.#others) if (other.brokerId === brokerId) return other;
+	}
+	takeProposal() {
+		const proposal = this.#proposal;
+		this.#proposal = null;
+		return proposal;
+	}
+	onAppend(logEndOffset, durable, nowMs) {
+		assert(logEndOffset >= this.#logEndOffset, "a leader never truncates its log");
+		for (const replica of this.#others) if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs;
+		this.#logEndOffset = logEndOffset;
+		this.onDurable(durable, nowMs);
+	}
+	onDurable(endOffset, nowMs) {
+		assert(endOffset <= this.#logEndOffset, "the durable end is within the log");
+		if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset;
+		this.#advanceHighWatermark(nowMs);
+	}
+	onFollowerFetch(brokerId, fetch, nowMs) {
+		const replica = this.#progressOf(brokerId);
+		if (!replica || fetch.brokerEpoch < replica.brokerEpoch) return false;
+		assert(fetch.fetchOffset <= this.#logEndOffset, "a follower is not ahead of its leader");
+		const isLost = fetch.fetchOffset < replica.logEndOffset;
+		if (isLost) replica.lastCaughtUpMs = -1e400;
+		if (fetch.fetchOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs;
+		else if (replica.brokerEpoch === fetch.brokerEpoch && fetch.fetchOffset >= replica.leaderEndAtLastFetch) replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.lastFetchMs);
+		replica.brokerEpoch = fetch.brokerEpoch;
+		replica.partitionEpoch = fetch.partitionEpoch;
+		replica.logEndOffset = fetch.fetchOffset;
+		replica.logStartOffset = fetch.logStartOffset;
+		replica.lastFetchMs = nowMs;
+		replica.leaderEndAtLastFetch = this.#logEndOffset;
+		if (isLost && this.#state.kind === "committed") this.#removeLost();
+		this.#expand(replica);
+		this.#advanceHighWatermark(nowMs);
+		return true;
+	}
+	tick(nowMs) {
+		this.#shrink(nowMs);
+		for (const replica of this.#others) this.#expand(replica);
+		this.#advanceHighWatermark(nowMs);
+	}
+	onMetadata(image, nowMs) {
+		assert(image.leaderEpoch === this.leaderEpoch, "a LeaderState lasts for one leader epoch");
+		if (image.partitionEpoch < this.#partitionEpoch) return;
+		const isNewer = image.partitionEpoch > this.#image.partitionEpoch;
+		this.#image = image;
+		this.#updateReplicas(image, nowMs);
+		if (isNewer) this.#markOutsiders();
+		if (image.partitionEpoch > this.#partitionEpoch) this.#commit(image.isr, image.partitionEpoch);
+		this.#advanceHighWatermark(nowMs);
+	}
+	#markOutsiders() {
+		const image = this.#image;
+		for (const replica of this.#others) if (!isInIsrOrElr(image, replica.brokerId)) replica.leftInPartitionEpoch = image.partitionEpoch;
+	}
+	setMinInsyncReplicas(minInsyncReplicas, nowMs) {
+		this.#minInsyncReplicas = minInsyncReplicas;
+		this.#advanceHighWatermark(nowMs);
+	}
+	onAnswer(proposal, answer, isCertain, nowMs) {
+		if (this.#state.kind === "committed" || proposal.partitionEpoch !== this.#partitionEpoch) return "stale";
+		switch (answer.errorCode) {
+			case errorCodes.NONE:
+				if (answer.leaderEpoch !== this.leaderEpoch) return "retry";
+				if (answer.partitionEpoch < this.#partitionEpoch) return "retry";
+				this.#commit(answer.isr, answer.partitionEpoch);
+				this.#advanceHighWatermark(nowMs);
+				return "committed";
+			case errorCodes.INELIGIBLE_REPLICA:
+			case errorCodes.OPERATION_NOT_ATTEMPTED:
+				if (!isCertain && this.#mayStillBeGranted(proposal)) return "retry";
+				this.#state = {
+					kind: "committed",
+					isr: this.#state.isr
+				};
+				this.#maximal = maximalIsr(this.#state);
+				this.#advanceHighWatermark(nowMs);
+				return "rejected";
+			default: return "retry";
+		}
+	}
+	#commit(isr, partitionEpoch) {
+		assert(isr.includes(this.#context.me), "the leader is in the ISR");
+		for (const replica of this.#others) if (this.#maximal.has(replica.brokerId) && !isr.includes(replica.brokerId)) replica.leftInPartitionEpoch = partitionEpoch;
+		this.#partitionEpoch = partitionEpoch;
+		this.#state = committedIsr(isr);
+		this.#maximal = maximalIsr(this.#state);
+		this.#proposal = null;
+		this.#removeLost();
+	}
+	#removeLost() {
+		const { isr } = this.#state;
+		const removing = new Set();
+		for (const { brokerId, logEndOffset } of this.#others) if (logEndOffset >= 0 && logEndOffset < this.#highWatermark && isr.has(brokerId)) removing.add(brokerId);
+		if (removing.size > 0) this.#propose({
+			kind: "pendingShrink",
+			isr,
+			removing
+		});
+	}
+	#updateReplicas({ replicas, isr }, nowMs) {
+		const me = this.#context.me;
+		this.#others = replicas.filter((brokerId) => brokerId !== me).map((brokerId) => this.#progressOf(brokerId) ?? newProgress(brokerId, isr, nowMs));
+	}
+	#isCaughtUp(replica, nowMs) {
+		return replica.logEndOffset === this.#logEndOffset || nowMs - replica.lastCaughtUpMs <= this.#context.lagTimeMaxMs;
+	}
+	#shrink(nowMs) {
+		if (this.#state.kind !== "committed") return;
+		const removing = new Set();
+		for (const brokerId of this.#state.isr) {
+			const replica = this.#progressOf(brokerId);
+			if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId);
+		}
+		if (removing.size === 0) return;
+		this.#propose({
+			kind: "pendingShrink",
+			isr: this.#state.isr,
+			removing
+		});
+	}
+	#expand(replica) {
+		const { brokerId } = replica;
+		if (replica.partitionEpoch < replica.leftInPartitionEpoch) return;
+		if (this.#state.kind !== "committed" || this.#state.isr.has(brokerId)) return;
+		if (replica.logEndOffset < 0 || replica.logEndOffset < this.#highWatermark) return;
+		if (replica.logEndOffset < this.epochStartOffset) return;
+		if (!this.#isEligible(brokerId, replica.brokerEpoch)) return;
+		this.#propose({
+			kind: "pendingExpand",
+			isr: this.#state.isr,
+			adding: brokerId
+		});
+	}
+	#propose(state) {
+		this.#state = state;
+		this.#maximal = maximalIsr(state);
+		this.#proposal = {
+			leaderEpoch: this.leaderEpoch,
+			partitionEpoch: this.#partitionEpoch,
+			newIsr: proposedIsr(state).map((brokerId) => ({
+				brokerId,
+				brokerEpoch: this.#progressOf(brokerId)?.brokerEpoch ?? -1
+			}))
+		};
+	}
+	#advanceHighWatermark(nowMs) {
+		if (!this.hasEnoughReplicas) return;
+		let committed = this.#durableEndOffset;
+		for (const brokerId of this.#maximal) {
+			if (brokerId === this.#context.me) continue;
+			const replica = must(this.#progressOf(brokerId), "the ISR is among the replicas");
+			committed = Math.min(committed, replica.logEndOffset);
+		}
+		if (committed <= this.#highWatermark) return;
+		for (const replica of this.#others) {
+			if (this.#maximal.has(replica.brokerId) || !this.#isAboutToJoin(replica, nowMs)) continue;
+			committed = Math.min(committed, replica.logEndOffset);
+		}
+		if (committed > this.#highWatermark) this.#highWatermark = committed;
+	}
+	#isEligible(brokerId, brokerEpoch) {
+		const broker = this.#context.broker(brokerId);
+		return broker?.epoch === brokerEpoch && !broker.fenced && !broker.inControlledShutdown;
+	}
+	#mayStillBeGranted(proposal) {
+		const state = this.#state;
+		if (state.kind !== "pendingExpand") return false;
+		const adding = proposal.newIsr.find(({ brokerId }) => brokerId === state.adding);
+		return adding !== void 0 && this.#context.broker(adding.brokerId)?.epoch === adding.brokerEpoch;
+	}
+	#isAboutToJoin(replica, nowMs) {
+		return replica.logEndOffset >= this.epochStartOffset && this.#isCaughtUp(replica, nowMs) && this.#isEligible(replica.brokerId, replica.brokerEpoch);
+	}
+};
+const newProgress = (brokerId, isr, nowMs) => ({
+	brokerId,
+	logEndOffset: -1,
+	logStartOffset: -1,
+	brokerEpoch: -1,
+	partitionEpoch: -1,
+	leftInPartitionEpoch: -1,
+	lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -1e400,
+	lastFetchMs: nowMs,
+	leaderEndAtLastFetch: 1e400
+});
+// packages/broker/src/replication/leader/leader-side.ts
+var LeaderSide = class {
+	sessions;
+	isrChanges;
+	underReplicated = new Set();
+	#context;
+	#leaderContext;
+	#consumers;
+	#flusher;
+	constructor(context, consumers, flusher) {
+		this.#context = context;
+		this.#consumers = consumers;
+		this.#flusher = flusher;
+		this.#leaderContext = {
+			me: context.brokerId,
+			lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
+			broker: (brokerId) => context.table.image.brokers.get(brokerId)
+		};
+		this.isrChanges = new IsrChanges(context, (partition) => this.applyDecisions(partition));
+		this.sessions = new FetchSessions(context);
+	}
+	applyDecisions(partition) {
+		const { leading } = partition;
+		if (!leading) return;
+		if (leading.isUnderReplicated) this.underReplicated.add(partition);
+		else this.underReplicated.delete(partition);
+		const proposal = leading.takeProposal();
+		if (proposal) this.isrChanges.submit(partition, proposal);
+		if (!partition.raiseHighWatermark(leading.highWatermark)) return;
+		partition.waiters?.acknowledgeCommitted(partition.highWatermark);
+		this.#consumers.wake(partition);
+		this.sessions.wakeSoon(partition.positions);
+	}
+	onAppend(partition, nowMs) {
+		partition.leading?.onAppend(partition.logEndOffset, partition.claimableEndOffset, nowMs);
+		if (partition.claimsLater) this.#flusher.request(partition);
+		this.sessions.wake(partition.positions);
+		this.applyDecisions(partition);
+	}
+	onDurable(partition) {
+		partition.waiters?.acknowledgeDurable(partition.claimableEndOffset);
+		partition.leading?.onDurable(partition.claimableEndOffset, this.#context.clock.monotonicMs());
+		this.applyDecisions(partition);
+	}
+	lead(partition, image) {
+		const context = this.#context;
+		const { log } = partition;
+		partition.image = image;
+		partition.leading = new LeaderState({
+			context: this.#leaderContext,
+			image,
+			logEndOffset: log.logEndOffset,
+			durableEndOffset: partition.claimableEndOffset,
+			highWatermark: partition.highWatermark,
+			minInsyncReplicas: partition.config.minInsyncReplicas,
+			nowMs: context.clock.monotonicMs()
+		});
+		if (partition.fsyncsBeforeAck) this.#flusher.request(partition);
+		this.wakeReaders(partition);
+	}
+	onMetadata(partition, image) {
+		const leader = must(partition.leading, "this broker leads the partition");
+		partition.image = image;
+		const before = leader.partitionEpoch;
+		const sizeBefore = leader.isrState.isr.size;
+		leader.onMetadata(image, this.#context.clock.monotonicMs());
+		if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition);
+		this.isrChanges.onCommitted(partition, leader, sizeBefore);
+		this.applyDecisions(partition);
+		this.sessions.wake(partition.positions);
+	}
+	resign(partition, errorCode) {
+		if (!partition.leading) return;
+		partition.leading = null;
+		this.isrChanges.withdraw(partition);
+		this.underReplicated.delete(partition);
+		partition.waiters?.failProduces(errorCode);
+		partition.waiters?.failDeletions(errorCode);
+		this.wakeReaders(partition);
+	}
+	onConfigChange(partition) {
+		partition.leading?.setMinInsyncReplicas(partition.config.minInsyncReplicas, this.#context.clock.monotonicMs());
+		if (partition.leading && partition.fsyncsBeforeAck) this.#flusher.request(partition);
+		this.applyDecisions(partition);
+	}
+	onBrokersChange() {
+		this.sessions.closeDeparted();
+		this.tick(this.underReplicated);
+		this.isrChanges.retryNow();
+	}
+	tick(partitions) {
+		const nowMs = this.#context.clock.monotonicMs();
+		for (const partition of partitions) {
+			partition.leading?.tick(nowMs);
+			this.applyDecisions(partition);
+		}
+	}
+	wakeReaders(partition) {
+		this.applyDecisions(partition);
+		this.sessions.wake(partition.positions);
+		this.#consumers.wake(partition);
+	}
+	stop() {
+		this.isrChanges.stop();
+		this.sessions.stop();
+	}
+};
+// packages/broker/src/replication/leader/produce.ts
+var Produces = class {
+	#context;
+	#leaderSide;
+	parkedCount = 0;
+	constructor(context, leaderSide) {
+		this.#context = context;
+		this.#leaderSide = leaderSide;
+	}
+	append(request) {
+		const results = [];
+		for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks));
+		const { promise, resolve } = Promise.withResolvers();
+		const produce = this.#newParkedProduce(results, request.acks, resolve);
+		let hasFollowers = false;
+		for (const [index, part] of request.partitions.entries()) {
+			const partition = this.#context.table.get(part.topicId, part.partition);
+			const result = results[index];
+			if (partition && result.errorCode === errorCodes.NONE) {
+				park(partition, result.lastOffset + 1, request.acks, produce, index);
+				hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1;
+			}
+		}
+		if (!produce.isPending) return Promise.resolve(results);
+		this.parkedCount++;
+		if (request.acks === -1 && hasFollowers) produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs);
+		return promise;
+	}
+	#appendBatch(part, acks) {
+		const { table, clock, metrics } = this.#context;
+		const partition = table.get(part.topicId, part.partition);
+		if (!partition) return refused(table.errorOfMissing(part.topicId, part.partition), table.currentLeader(part.topicId, part.partition));
+		const { log, leading } = partition;
+		if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR);
+		if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
+		if (part.leaderEpoch !== void 0 && part.leaderEpoch !== leading.leaderEpoch) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
+		if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS);
+		const endBefore = log.logEndOffset;
+		const startMs = clock.monotonicMs();
+		try {
+			const appended = log.appendAsLeader(part.batch, leading.leaderEpoch);
+			if (appended.kind === "rejected") return {
+				...refused(appended.errorCode),
+				errorMessage: appended.errorMessage
+			};
+			if (log.logEndOffset !== endBefore) {
+				const nowMs = clock.monotonicMs();
+				metrics.appendTime.record(nowMs - startMs);
+				metrics.batchBytes.record(part.batch.length);
+				metrics.batchRecords.record(part.header.recordCount);
+				this.#leaderSide.onAppend(partition, nowMs);
+			}
+			return {
+				errorCode: errorCodes.NONE,
+				errorMessage: null,
+				baseOffset: appended.baseOffset,
+				lastOffset: appended.lastOffset,
+				logAppendTimeMs: appended.logAppendTimeMs,
+				logStartOffset: log.logStartOffset
+			};
+		} catch (error) {
+			if (!(error instanceof ClusterError)) throw error;
+			this.#context.takeOffline(partition, error);
+			return refused(errorCodes.KAFKA_STORAGE_ERROR);
+		}
+	}
+	#newParkedProduce(results, acks, resolve) {
+		const { clock, timers, metrics } = this.#context;
+		const parkedMs = clock.monotonicMs();
+		return new ParkedProduce(timers, results, (answer) => {
+			this.parkedCount--;
+			if (acks === -1 && answer.every(isAcknowledged)) metrics.replicationTime.record(clock.monotonicMs() - parkedMs);
+			resolve(answer);
+		});
+	}
+};
+function park(partition, endOffset, acks, produce, index) {
+	if (!partition.leading) produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR);
+	else if (acks === -1) {
+		if (partition.highWatermark < endOffset) partition.ensureWaiters().parkUntilCommitted(endOffset, produce.waitFor(index));
+	} else if (partition.claimableEndOffset < endOffset) partition.ensureWaiters().parkUntilDurable(endOffset, produce.waitFor(index));
+}
+var ParkedProduce = class {
+	#timers;
+	#results;
+	#pending = new Set();
+	#answer;
+	#timer = null;
+	constructor(timers, results, answer) {
+		this.#timers = timers;
+		this.#results = results;
+		this.#answer = answer;
+	}
+	waitFor(index) {
+		this.#pending.add(index);
+		return {
+			produce: this,
+			index
+		};
+	}
+	startTimer(deadlineMs) {
+		this.#timer = this.#timers.at(deadlineMs, () => {
+			for (const index of this.#pending) this.settle(index, errorCodes.REQUEST_TIMED_OUT);
+		});
+	}
+	get isPending() {
+		return this.#pending.size > 0;
+	}
+	fail(index, errorCode) {
+		this.#results[index] = {
+			...this.#results[index],
+			errorCode
+		};
+	}
+	settle(index, errorCode) {
+		if (!this.#pending.delete(index)) return;
+		if (errorCode !== errorCodes.NONE) this.fail(index, errorCode);
+		if (this.#pending.size > 0) return;
+		if (this.#timer) this.#timers.cancel(this.#timer);
+		this.#answer(this.#results);
+	}
+};
+function refused(errorCode, currentLeader) {
+	const result = {
+		errorCode,
+		errorMessage: null,
+		baseOffset: -1,
+		lastOffset: -1,
+		logAppendTimeMs: -1,
+		logStartOffset: -1
+	};
+	return currentLeader ? {
+		...result,
+		currentLeader
+	} : result;
+}
+const isAcknowledged = (result) => result.errorCode === errorCodes.NONE;
+// packages/broker/src/replication/leader/replica-fetch.ts
+var ReplicaFetches = class {
+	#context;
+	#leaderSide;
+	#sessions;
+	constructor(context, leaderSide) {
+		this.#context = context;
+		this.#leaderSide = leaderSide;
+		this.#sessions = leaderSide.sessions;
+	}
+	fetch(request) {
+		const session = this.#sessions.open(request);
+		if (!session) return Promise.resolve({
+			sessionUnknown: true,
+			partitions: []
+		});
+		for (const named of request.partitions) {
+			const partition = this.#context.table.get(named.topicId, named.partition);
+			const position = this.#sessions.updatePosition(session, named, partition);
+			if (partition) this.#count(partition, position);
+		}
+		return this.#sessions.park(session, request, this.#read);
+	}
+	#count(partition, position) {
+		const leader = partition.leading;
+		if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return;
+		if (findDivergence(partition, position)) return;
+		const { clock, table } = this.#context;
+		const { session, partitionEpoch, fetchOffset, logStartOffset } = position;
+		const fetch = {
+			brokerEpoch: session.brokerEpoch,
+			partitionEpoch,
+			fetchOffset,
+			logStartOffset
+		};
+		position.isCounted = leader.onFollowerFetch(session.replicaId, fetch, clock.monotonicMs());
+		this.#leaderSide.applyDecisions(partition);
+		settleDeletions(partition, table.image);
+	}
+	#read = (position, room) => {
+		const { table } = this.#context;
+		const partition = table.get(position.topicId, position.partition);
+		if (!partition) {
+			if (!room.isDeadline) return "awaitsMetadata";
+			return resultOf(position, null, { errorCode: table.errorOfMissing(position.topicId, position.partition) });
+		}
+		const errorCode = errorOf(partition, position);
+		if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !room.isDeadline) return "awaitsMetadata";
+		if (errorCode !== errorCodes.NONE) return resultOf(position, partition, { errorCode });
+		if (!position.isCounted) this.#count(partition, position);
+		const diverging = findDivergence(partition, position);
+		if (diverging === "outOfRange") return resultOf(position, partition, { errorCode: errorCodes.OFFSET_OUT_OF_RANGE });
+		if (diverging) return resultOf(position, partition, { diverging });
+		return this.#readRecords(partition, position, room);
+	};
+	#readRecords(partition, position, room) {
+		const { log } = partition;
+		let records = emptyBytes;
+		if (position.fetchOffset < log.logEndOffset) {
+			if (!this.#ensureLoaded(log, position)) return "nothingNew";
+			const maxBytes = Math.min(position.maxBytes, room.maxBytes);
+			try {
+				records = log.read(position.fetchOffset, {
+					maxBytes,
+					endOffset: log.logEndOffset,
+					minOneBatch: room.minOneBatch
+				});
+			} catch (error) {
+				if (!(error instanceof ClusterError)) throw error;
+				return resultOf(position, partition, { errorCode: readErrorCode(error) });
+			} finally {
+				position.releaseCold();
+			}
+			if (records.length === 0) return "noRoom";
+		}
+		return records.length > 0 || position.sentHighWatermark !== partition.highWatermark || position.sentLogStartOffset !== log.logStartOffset ? resultOf(position, partition, { records }) : "nothingNew";
+	}
+	#ensureLoaded(log, position) {
+		if (position.cold !== null) return position.cold.isLoaded;
+		const read = log.coldRead(position.fetchOffset, position.maxBytes);
+		if (read === null) return true;
+		const cold = {
+			read,
+			isLoaded: false
+		};
+		position.cold = cold;
+		const onLoaded = () => {
+			cold.isLoaded = true;
+			if (position.cold === cold) this.#sessions.wake([position]);
+			else read.release();
+		};
+		read.load().then(onLoaded, onLoaded);
+		return false;
+	}
+};
+function errorOf(partition, position) {
+	if (partition.failure) return errorCodes.KAFKA_STORAGE_ERROR;
+	const epochError = leaderEpochError(partition, position.currentLeaderEpoch);
+	if (epochError !== errorCodes.NONE) return epochError;
+	if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER;
+	return partition.replicas.includes(position.session.replicaId) ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH;
+}
+function findDivergence(partition, position) {
+	const { log } = partition;
+	if (position.fetchOffset < log.logStartOffset) return "outOfRange";
+	const diverging = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition);
+	if (diverging === "unknown") return "outOfRange";
+	if (diverging) return diverging;
+	return position.fetchOffset > log.logEndOffset ? "outOfRange" : null;
+}
+function resultOf(position, partition, found) {
+	return {
+		topicId: position.topicId,
+		partition: position.partition,
+		errorCode: found.errorCode ?? errorCodes.NONE,
+		leaderEpoch: partition?.leaderEpoch ?? -1,
+		highWatermark: partition?.highWatermark ?? -1,
+		logStartOffset: partition?.logStartOffset ?? -1,
+		diverging: found.diverging ?? null,
+		records: found.records ?? emptyBytes
+	};
+}
 var PartitionEvents = class {
 	#logEvent;
 	#endOfTurn;
-	#untold = new Map();
-	#told = 0;
+	#summarized = new Map();
+	#loggedCount = 0;
 	constructor(clock, logEvent) {
 		this.#logEvent = logEvent;
-		this.#endOfTurn = new EndOfTurn(clock, () => this.#end());
+		this.#endOfTurn = new EndOfTurn(clock, () => this.#logSummary());
 	}
-	tell(phrase, { topic, partition }, fields) {
+	log(phrase, { topicName: topic, partition }, fields) {
 		this.#endOfTurn.request();
-		if (this.#told < 20) {
-			this.#told++;
+		if (this.#loggedCount < 20) {
+			this.#loggedCount++;
 			this.#logEvent("info", phrase, {
 				topic,
 				partition,
@@ -6980,18 +6404,18 @@ var PartitionEvents = class {
 			});
 			return;
 		}
-		const topics = this.#untold.get(phrase) ?? new Map();
-		this.#untold.set(phrase, topics);
+		const topics = this.#summarized.get(phrase) ?? new Map();
+		this.#summarized.set(phrase, topics);
 		const partitions = topics.get(topic);
 		if (partitions === void 0) topics.set(topic, [partition]);
 		else partitions.push(partition);
 	}
 	stop() {
 		this.#endOfTurn.stop();
-		this.#end();
+		this.#logSummary();
 	}
-	#end() {
-		for (const [event, topics] of this.#untold) {
+	#logSummary() {
+		for (const [event, topics] of this.#summarized) {
 			const count = [...topics.values()].reduce((sum, { length }) => sum + length, 0);
 			const partitions = [...topics].map(([topic, numbers]) => `${topic} ${rangesOf(numbers)}`);
 			this.#logEvent("info", "and others", {
@@ -7000,8 +6424,8 @@ var PartitionEvents = class {
 				partitions: partitions.join("; ")
 			});
 		}
-		this.#untold.clear();
-		this.#told = 0;
+		this.#summarized.clear();
+		this.#loggedCount = 0;
 	}
 };
 function rangesOf(numbers) {
@@ -7016,30 +6440,83 @@ function rangesOf(numbers) {
 	}
 	return ranges.map(({ first, last }) => first === last ? first : `${first}-${last}`).join(",");
 }
+// packages/broker/src/replication/partition-waiters.ts
+var PartitionWaiters = class {
+	fetches = null;
+	deletions = null;
+	#untilCommitted = null;
+	#untilDurable = null;
+	#failureCode = errorCodes.NONE;
+	parkUntilCommitted(endOffset, part) {
+		this.#untilCommitted ??= this.#newList();
+		this.#untilCommitted.park(endOffset, part);
+	}
+	parkUntilDurable(endOffset, part) {
+		this.#untilDurable ??= this.#newList();
+		this.#untilDurable.park(endOffset, part);
+	}
+	acknowledgeCommitted(highWatermark) {
+		this.#untilCommitted?.advance(highWatermark);
+	}
+	acknowledgeDurable(endOffset) {
+		this.#untilDurable?.advance(endOffset);
+	}
+	failUncommitted(errorCode) {
+		this.#failureCode = errorCode;
+		this.#untilCommitted?.failAll();
+	}
+	failProduces(errorCode) {
+		this.failUncommitted(errorCode);
+		this.#untilDurable?.failAll();
+	}
+	addFetch(fetch) {
+		this.fetches ??= new Set();
+		this.fetches.add(fetch);
+	}
+	removeFetch(fetch) {
+		this.fetches?.delete(fetch);
+		if (this.fetches?.size === 0) this.fetches = null;
+	}
+	addDeletion(deletion) {
+		this.deletions ??= new Set();
+		this.deletions.add(deletion);
+	}
+	removeDeletion(deletion) {
+		this.deletions?.delete(deletion);
+		if (this.deletions?.size === 0) this.deletions = null;
+	}
+	failDeletions(errorCode) {
+		for (const deletion of this.deletions ?? []) deletion.settle({
+			errorCode,
+			lowWatermark: -1
+		});
+	}
+	#newList() {
+		return new OffsetWaiters(({ produce, index }, outcome) => produce.settle(index, outcome === "passed" ? errorCodes.NONE : this.#failureCode));
+	}
+};
 // packages/broker/src/replication/partition.ts
 const noPositions = [];
-const noFetches = new Set();
-const noDeletions = new Set();
 var Partition = class {
 	log;
-	#owner;
+	#checkpointDue;
 	image;
 	config;
 	leading = null;
 	following = null;
 	failure = null;
 	positions = noPositions;
+	waiters = null;
 	isFlushing = false;
 	#highWatermark;
-	#waiting = null;
 	constructor(options) {
-		const { log, owner } = options;
+		const { log, checkpointDue } = options;
 		this.log = log;
-		this.#owner = owner;
+		this.#checkpointDue = checkpointDue;
 		this.image = options.image;
 		this.config = options.config;
 		this.#highWatermark = Math.max(log.logStartOffset, Math.min(options.highWatermark, log.logEndOffset));
-		if (this.#highWatermark !== options.highWatermark) owner.highWatermarkMoved?.add(this);
+		if (this.#highWatermark !== options.highWatermark) checkpointDue.add(this);
 	}
 	get topicId() {
 		return this.log.topicId;
@@ -7049,12 +6526,6 @@ var Partition = class {
 	}
 	get partition() {
 		return this.log.partition;
-	}
-	get fetches() {
-		return this.#waiting?.fetches ?? noFetches;
-	}
-	get deletions() {
-		return this.#waiting?.deletions ?? noDeletions;
 	}
 	get role() {
 		return this.leading ? "leader" : this.following ? "follower" : "offline";
@@ -7101,9 +6572,6 @@ var Partition = class {
 			leaderEpoch: this.image.leaderEpoch
 		};
 	}
-	get hasLeader() {
-		return this.image.leader !== -1;
-	}
 	get fsyncsBeforeAck() {
 		return this.config.log.flushMessages === 1;
 	}
@@ -7128,14 +6596,14 @@ var Partition = class {
 		if (offset === this.#highWatermark) return false;
 		assert(offset > this.#highWatermark, "the high watermark never falls within an epoch");
 		this.#highWatermark = offset;
-		this.#owner.highWatermarkMoved?.add(this);
+		this.#checkpointDue.add(this);
 		this.checkOrder();
 		return true;
 	}
-	truncated() {
+	clampHighWatermark() {
 		const { logStartOffset, logEndOffset } = this.log;
 		this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset));
-		this.#owner.highWatermarkMoved?.add(this);
+		this.#checkpointDue.add(this);
 		this.checkOrder();
 	}
 	checkOrder() {
@@ -7145,59 +6613,8 @@ var Partition = class {
 		assert(lastStableOffset <= this.#highWatermark, "last stable offset ≤ high watermark");
 		assert(this.#highWatermark <= logEndOffset, "high watermark ≤ log end");
 	}
-	#toWait() {
-		this.#waiting ??= {
-			produces: null,
-			localProduces: null,
-			fetches: null,
-			deletions: null,
-			failureCode: 0
-		};
-		return this.#waiting;
-	}
-	park(endOffset, part) {
-		const waiting = this.#toWait();
-		waiting.produces ??= this.#newWaiters(waiting);
-		waiting.produces.park(endOffset, part);
-	}
-	parkLocally(endOffset, part) {
-		const waiting = this.#toWait();
-		waiting.localProduces ??= this.#newWaiters(waiting);
-		waiting.localProduces.park(endOffset, part);
-	}
-	settleProduces() {
-		this.#waiting?.produces?.advance(this.#highWatermark);
-	}
-	settleLocalProduces() {
-		this.#waiting?.localProduces?.advance(this.claimableEndOffset);
-	}
-	failProduces(errorCode) {
-		const waiting = this.#waiting;
-		if (waiting === null) return;
-		waiting.failureCode = errorCode;
-		waiting.produces?.failAll();
-		waiting.localProduces?.failAll();
-	}
-	#newWaiters(waiting) {
-		return new OffsetWaiters((part, outcome) => this.#owner.settleProduce(part, outcome === "passed" ? 0 : waiting.failureCode));
-	}
-	addFetch(fetch) {
-		const waiting = this.#toWait();
-		waiting.fetches ??= new Set();
-		waiting.fetches.add(fetch);
-	}
-	removeFetch(fetch) {
-		const waiting = this.#waiting;
-		if (waiting?.fetches?.delete(fetch) === true && waiting.fetches.size === 0) waiting.fetches = null;
-	}
-	addDeletion(deletion) {
-		const waiting = this.#toWait();
-		waiting.deletions ??= new Set();
-		waiting.deletions.add(deletion);
-	}
-	removeDeletion(deletion) {
-		const waiting = this.#waiting;
-		if (waiting?.deletions?.delete(deletion) === true && waiting.deletions.size === 0) waiting.deletions = null;
+	ensureWaiters() {
+		return this.waiters ??= new PartitionWaiters();
 	}
 	addPosition(position) {
 		this.positions = this.positions.concat([position]);
@@ -7212,45 +6629,254 @@ var Partition = class {
 		return positions;
 	}
 };
-// packages/broker/src/replication/status.ts
-function statusOf(table, counted) {
-	let leaderCount = 0;
-	let offlineReplicaCount = table.damaged.size;
-	let underReplicatedPartitions = 0;
-	let underMinIsrPartitionCount = 0;
-	let atMinIsrPartitionCount = 0;
-	let maxLag = 0;
-	for (const { leading, following, failure } of table) {
-		if (failure) offlineReplicaCount++;
-		if (following) maxLag = Math.max(maxLag, following.lag);
-		if (!leading) continue;
-		leaderCount++;
-		const inSync = leading.isrState.isr.size;
-		if (leading.isUnderReplicated) underReplicatedPartitions++;
-		if (inSync < leading.effectiveMinIsr) underMinIsrPartitionCount++;
-		if (inSync === leading.effectiveMinIsr) atMinIsrPartitionCount++;
+// packages/broker/src/replication/turns.ts
+var Turns = class {
+	#clock;
+	#stepsPerTurn;
+	#onTurnEnd;
+	#waiting = [];
+	#stepsLeft;
+	#cancel = null;
+	#isTaking = false;
+	#isStopped = false;
+	constructor(options) {
+		this.#clock = options.clock;
+		this.#stepsPerTurn = options.stepsPerTurn;
+		this.#stepsLeft = options.stepsPerTurn;
+		this.#onTurnEnd = options.onTurnEnd;
 	}
-	return {
-		...counted,
-		partitionCount: table.size,
-		leaderCount,
-		offlineReplicaCount,
-		underReplicatedPartitions,
-		underMinIsrPartitionCount,
-		atMinIsrPartitionCount,
-		maxLag
-	};
-}
-// packages/broker/src/replication/upkeep-now.ts
-const lookAgainMs = 5;
+	get isIdle() {
+		return this.#waiting.length === 0;
+	}
+	run(work) {
+		if (this.#isStopped) return;
+		this.#waiting.push(work[Symbol.iterator]());
+		this.#take();
+	}
+	stop() {
+		this.#isStopped = true;
+		this.#cancel?.();
+		this.#waiting.length = 0;
+	}
+	#take() {
+		if (this.#isTaking) return;
+		this.#isTaking = true;
+		try {
+			while (this.#stepsLeft > 0 && this.#waiting.length > 0) if (this.#waiting[0].next().done === true) this.#waiting.shift();
+			else this.#stepsLeft--;
+		} finally {
+			this.#isTaking = false;
+		}
+		this.#onTurnEnd();
+		if (this.#stepsLeft === this.#stepsPerTurn) return;
+		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
+			this.#cancel = null;
+			this.#stepsLeft = this.#stepsPerTurn;
+			if (this.#waiting.length > 0) this.#take();
+		});
+	}
+};
+// packages/broker/src/replication/upkeep/deleted-topics.ts
+const timeoutMs = 5e3;
+var DeletedTopics = class {
+	#context;
+	#topicIds = new Set();
+	#loop;
+	constructor(context) {
+		this.#context = context;
+		this.#loop = new RequestLoop(context.clock, () => this.#send());
+	}
+	acknowledge(topicId) {
+		this.#topicIds.add(topicId);
+		this.#loop.schedule();
+	}
+	stop() {
+		this.#loop.stop();
+	}
+	#send() {
+		if (this.#topicIds.size === 0) return null;
+		const topicIds = [...this.#topicIds];
+		const { brokerId, brokerEpoch } = this.#context;
+		const request = {
+			brokerId,
+			brokerEpoch: brokerEpoch(),
+			topicIds
+		};
+		return this.#context.controller.request("replicasDeleted", request, timeoutMs).then(({ errorCode }) => {
+			if (errorCode !== errorCodes.NONE) return "afterPause";
+			for (const topicId of topicIds) this.#topicIds.delete(topicId);
+			return "now";
+		});
+	}
+};
+// packages/broker/src/replication/upkeep/cleaner.ts
+var Cleaner = class {
+	#context;
+	#timer = null;
+	#isStopped = false;
+	constructor(context) {
+		this.#context = context;
+	}
+	start() {
+		const { config, table } = this.#context;
+		if (config.cleanerBackoffMs === null) return;
+		this.#after(config.cleanerBackoffMs, () => this.#clean([...table], 0));
+	}
+	stop() {
+		this.#isStopped = true;
+		if (this.#timer !== null) this.#context.timers.cancel(this.#timer);
+	}
+	#clean(partitions, from) {
+		for (let at = from; at < partitions.length; at++) {
+			const partition = partitions[at];
+			const pass = this.#guarded(partition, () => this.#begin(partition));
+			if (pass === null) continue;
+			this.#after(0, () => this.#step(pass, partition, () => this.#clean(partitions, at + 1)));
+			return;
+		}
+		this.start();
+	}
+	#begin(partition) {
+		const { clock } = this.#context;
+		const { isr, replicas } = partition.image;
+		const areAllInSync = isr.length === replicas.length;
+		return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync);
+	}
+	#step(pass, partition, next) {
+		if (this.#guarded(partition, () => pass.step()) ?? false) this.#after(0, () => this.#step(pass, partition, next));
+		else next();
+	}
+	#guarded(partition, work) {
+		if (partition.failure) return null;
+		try {
+			return work();
+		} catch (error) {
+			if (!(error instanceof ClusterError)) throw error;
+			if (error.code !== "CORRUPT") this.#context.takeOffline(partition, error);
+			else this.#context.logEvent("error", "damaged log is not compacted", {
+				topic: partition.topicName,
+				partition: partition.partition,
+				err: error
+			});
+			return null;
+		}
+	}
+	#after(delayMs, run) {
+		if (this.#isStopped) return;
+		const { clock, timers } = this.#context;
+		this.#timer = timers.at(clock.monotonicMs() + delayMs, run);
+	}
+};
+// packages/broker/src/replication/upkeep/housekeeping.ts
+const underReplicatedCheckMs = 1e3;
+const flushCheckMs = 1e3;
+const logsPerTurn = 64;
+var Housekeeping = class {
+	#options;
+	#timers = new Set();
+	#cleaner;
+	#isStopped = false;
+	constructor(options) {
+		this.#options = options;
+		this.#cleaner = new Cleaner(options.context);
+	}
+	start() {
+		const { context, leaderSide } = this.#options;
+		const { config, table } = context;
+		this.#every(config.replicaLagTimeMaxMs / 2, () => this.#spread(table, (partition) => leaderSide.tick([partition])));
+		this.#every(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated));
+		this.#every(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint());
+		this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints());
+		this.#every(config.retentionCheckIntervalMs, () => this.retain());
+		this.#every(flushCheckMs, () => this.#spread(table.flushedPeriodically, (partition) => this.#flushIfDue(partition)));
+		this.#cleaner.start();
+	}
+	stop() {
+		this.#isStopped = true;
+		this.#cleaner.stop();
+		for (const timer of this.#timers) this.#options.context.timers.cancel(timer);
+	}
+	retain() {
+		this.#spread(this.#options.context.table, (partition) => this.#retain(partition));
+	}
+	checkpoint() {
+		const { logs, context } = this.#options;
+		const entries = [];
+		const { checkpointDue } = context.table;
+		for (const { topicName, partition, highWatermark } of checkpointDue) entries.push({
+			topicName,
+			partition,
+			offset: highWatermark
+		});
+		this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries));
+		checkpointDue.clear();
+	}
+	#checkpointRecoveryPoints() {
+		this.#tryCheckpoint(() => this.#options.logs.checkpointRecoveryPoints());
+	}
+	#tryCheckpoint(job) {
+		try {
+			job();
+		} catch (error) {
+			if (!(error instanceof ClusterError)) throw error;
+			this.#options.context.logEvent("error", "checkpoint failed", { err: error });
+		}
+	}
+	#retain(partition) {
+		if (!partition.log.isOnDisk) return;
+		const { context, leaderSide } = this.#options;
+		const nowWallMs = context.clock.wallMs();
+		partition.log.rollIfDue(nowWallMs);
+		if (partition.log.enforceRetention(partition.highWatermark, nowWallMs) > 0) leaderSide.sessions.wake(partition.positions);
+	}
+	#flushIfDue(partition) {
+		const { clock } = this.#options.context;
+		if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition);
+	}
+	#spread(among, job) {
+		const partitions = [...among];
+		const runFrom = (from) => {
+			if (this.#isStopped) return;
+			for (const partition of partitions.slice(from, from + logsPerTurn)) {
+				if (partition.failure) continue;
+				try {
+					job(partition);
+				} catch (error) {
+					if (!(error instanceof ClusterError)) throw error;
+					this.#options.context.takeOffline(partition, error);
+				}
+			}
+			const next = from + logsPerTurn;
+			if (next < partitions.length) this.#after(0, () => runFrom(next));
+		};
+		runFrom(0);
+	}
+	#every(intervalMs, job) {
+		this.#after(intervalMs, () => {
+			job();
+			this.#every(intervalMs, job);
+		});
+	}
+	#after(delayMs, job) {
+		if (this.#isStopped) return;
+		const { clock, timers } = this.#options.context;
+		const timer = timers.at(clock.monotonicMs() + delayMs, () => {
+			this.#timers.delete(timer);
+			job();
+		});
+		this.#timers.add(timer);
+	}
+};
+// packages/broker/src/replication/upkeep/upkeep-now.ts
+const pollMs = 5;
 const readBytesMax = 1048576;
 async function compactNow(context, partition, upTo) {
 	const { clock } = context;
 	const { log } = partition;
-	while (partition.highWatermark < upTo && !log.isClosed) await pause(clock, lookAgainMs);
+	while (partition.highWatermark < upTo && !log.isClosed) await pause(clock, pollMs);
 	const endOffset = log.logEndOffset;
 	log.roll();
-	while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, lookAgainMs);
+	while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs);
 	while (log.firstDirtyOffset < endOffset && !log.isClosed) {
 		const config = {
 			...log.config,
@@ -7296,74 +6922,26 @@ function expiredBelow({ log, highWatermark }, nowWallMs) {
 	}
 	return offset;
 }
-// packages/broker/src/replication/turns.ts
-var Turns = class {
-	#clock;
-	#stepsPerTurn;
-	#turnEnded;
-	#waiting = [];
-	#stepsLeft;
-	#cancel = null;
-	#isTaking = false;
-	#isStopped = false;
-	constructor(options) {
-		this.#clock = options.clock;
-		this.#stepsPerTurn = options.stepsPerTurn;
-		this.#stepsLeft = options.stepsPerTurn;
-		this.#turnEnded = options.turnEnded;
-	}
-	get isIdle() {
-		return this.#waiting.length === 0;
-	}
-	run(work) {
-		if (this.#isStopped) return;
-		this.#waiting.push(work[Symbol.iterator]());
-		this.#take();
-	}
-	stop() {
-		this.#isStopped = true;
-		this.#cancel?.();
-		this.#waiting.length = 0;
-	}
-	#take() {
-		if (this.#isTaking) return;
-		this.#isTaking = true;
-		try {
-			while (this.#stepsLeft > 0 && this.#waiting.length > 0) if (this.#waiting[0].next().done === true) this.#waiting.shift();
-			else this.#stepsLeft--;
-		} finally {
-			this.#isTaking = false;
-		}
-		this.#turnEnded();
-		if (this.#stepsLeft === this.#stepsPerTurn) return;
-		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => {
-			this.#cancel = null;
-			this.#stepsLeft = this.#stepsPerTurn;
-			if (this.#waiting.length > 0) this.#take();
-		});
-	}
-};
 // packages/broker/src/replication/replica-manager.ts
 const replicasPerTurn = 250;
 const registrationCheckMs = 20;
 var ReplicaManager = class {
+	produces;
+	reads;
+	replicaFetches;
+	recordDeletions;
 	#options;
 	#context;
-	#table = new PartitionTable(emptyImage);
-	#reads;
+	#table = new PartitionTable();
 	#leaderSide;
 	#followerSide;
 	#housekeeping;
-	#deletions;
+	#deletedTopics;
 	#lost;
 	#leaderless;
 	#damage;
 	#listeners = new Set();
 	#turns;
-	#owner = {
-		settleProduce: (part, errorCode) => part.produce.settle(this.#context.timers, part.index, errorCode),
-		highWatermarkMoved: this.#table.highWatermarkMoved
-	};
 	#isStarted = false;
 	#isStopped = false;
 	#cancelRegistrationCheck = null;
@@ -7380,70 +6958,42 @@ var ReplicaManager = class {
 			logEvent,
 			metrics: options.metrics ?? new BrokerMetrics().replication,
 			events: new PartitionEvents(clock, logEvent),
-			brokerEpoch: () => options.epochs.brokerEpoch(),
-			bugs: options.bugs ?? new Set()
+			controller: options.controller,
+			brokerEpoch: options.brokerEpoch,
+			takeOffline: (partition, error) => this.#takeOffline(partition, error)
 		};
 		this.#context = context;
-		const storageFailed = (partition, error) => this.#storageFailed(partition, error);
 		const flusher = new Flusher({
-			durable: (partition, wasUnwritten) => {
-				if (partition.leading) this.#leaderSide.durable(partition);
-				else this.#followerSide.durable(partition, wasUnwritten);
+			onDurable: (partition, wasUnwritten) => {
+				if (partition.leading) this.#leaderSide.onDurable(partition);
+				else this.#followerSide.onDurable(partition, wasUnwritten);
 			},
-			failed: storageFailed
+			onFailure: context.takeOffline
 		});
-		this.#reads = new ConsumerReads(context);
-		const fetches = this.#reads.purgatory;
-		const controller = options.controller;
-		this.#leaderSide = new LeaderSide({
-			context,
-			controller,
-			fetches,
-			flusher,
-			storageFailed
-		});
-		const { peers } = options;
-		this.#followerSide = new FollowerSide({
-			context,
-			peers,
-			fetches,
-			flusher,
-			storageFailed
-		});
-		const leaderSide = this.#leaderSide;
+		this.reads = new ConsumerReads(context);
+		this.#leaderSide = new LeaderSide(context, this.reads.purgatory, flusher);
+		this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, options.peers);
+		this.produces = new Produces(context, this.#leaderSide);
+		this.replicaFetches = new ReplicaFetches(context, this.#leaderSide);
+		this.recordDeletions = new RecordDeletions(context, this.#leaderSide);
 		this.#housekeeping = new Housekeeping({
 			context,
 			logs,
-			leaderSide,
-			flusher,
-			storageFailed
+			leaderSide: this.#leaderSide,
+			flusher
 		});
 		this.#turns = new Turns({
 			clock,
 			stepsPerTurn: options.replicasPerTurn ?? replicasPerTurn,
-			turnEnded: () => this.#followerSide.send()
+			onTurnEnd: () => this.#followerSide.send()
 		});
-		this.#deletions = new Deletions({
-			context,
-			controller
-		});
-		this.#lost = new LostReplicas({
-			context,
-			controller
-		});
-		this.#damage = new DamagedReplicas({
-			context,
-			lost: this.#lost,
-			unfollow: (partition) => this.#followerSide.unfollow(partition)
-		});
-		this.#leaderless = new LeaderlessCopies({
-			context,
-			controller,
-			isDamaged: (topicId, partition) => this.#damage.has(topicId, partition)
-		});
+		this.#deletedTopics = new DeletedTopics(context);
+		this.#lost = new LostReplicas(context);
+		this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide);
+		this.#leaderless = new LeaderlessCopies(context, (topicId, partition) => this.#damage.has(topicId, partition));
 		logs.onDamage((topicId, number, error) => {
 			const partition = this.#table.get(topicId, number);
-			if (partition) this.#damage.found(partition, error);
+			if (partition) this.#damage.onDamage(partition, error);
 		});
 	}
 	onMetadata(delta, image) {
@@ -7474,8 +7024,8 @@ var ReplicaManager = class {
 	*#start(changes) {
 		for (const { topicId, partitions } of changes.deletions) for (const partition of partitions) yield this.#delete(topicId, partition);
 		const hosted = new Set();
-		for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) hosted.add(`${topicId}/${partition.partition}`);
-		this.#options.logs.strays((topicId, partition) => hosted.has(`${topicId}/${partition}`));
+		for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) hosted.add(partitionKey(topicId, partition.partition));
+		this.#options.logs.strays((topicId, partition) => hosted.has(partitionKey(topicId, partition)));
 		this.#housekeeping.start();
 		yield* this.#apply(changes, new Set(), false);
 	}
@@ -7483,17 +7033,17 @@ var ReplicaManager = class {
 		for (const { topicId, partition } of changes.deletes) yield this.#delete(topicId, partition);
 		for (const { topicId, partitions } of changes.deletions) {
 			for (const partition of partitions) yield this.#delete(topicId, partition);
-			this.#deletions.acknowledge(topicId);
+			this.#deletedTopics.acknowledge(topicId);
 		}
 		for (const local of changes.leaders) yield this.#lead(local);
 		for (const local of changes.followers) yield this.#follow(local);
 		if (changedConfigs.size > 0) yield* this.#reconfigure(changedConfigs);
 		if (!areBrokersChanged) return;
-		this.#leaderSide.brokersChanged();
-		this.#damage.brokersChanged();
+		this.#leaderSide.onBrokersChange();
+		this.#damage.onBrokersChange();
 	}
 	#lead({ topicId, topicName, image }) {
-		this.#leaderless.changed(topicId, image);
+		this.#leaderless.onMetadata(topicId, image);
 		const partition = this.#host(topicId, topicName, image);
 		if (!partition) return;
 		if (partition.failure) {
@@ -7502,7 +7052,7 @@ var ReplicaManager = class {
 			return;
 		}
 		if (partition.leading?.leaderEpoch === image.leaderEpoch) {
-			this.#leaderSide.metadata(partition, image);
+			this.#leaderSide.onMetadata(partition, image);
 			this.#damage.handOver(partition);
 			return;
 		}
@@ -7510,18 +7060,14 @@ var ReplicaManager = class {
 		this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER);
 		this.#leaderSide.lead(partition, image);
 		this.#damage.handOver(partition);
-		const name = {
-			topic: topicName,
-			partition: image.partition
-		};
-		this.#context.events.tell("partition leader", name, () => ({
+		this.#context.events.log("partition leader", partition, () => ({
 			leaderEpoch: image.leaderEpoch,
 			partitionEpoch: image.partitionEpoch,
 			logEndOffset: partition.logEndOffset,
 			highWatermark: partition.highWatermark,
 			isr: image.isr
 		}));
-		for (const listener of this.#listeners) listener.elected(topicName, image.partition, image.leaderEpoch);
+		for (const listener of this.#listeners) listener.onElected(topicName, image.partition, image.leaderEpoch);
 	}
 	#follow({ topicId, topicName, image }) {
 		const hosted = this.#table.get(topicId, image.partition);
@@ -7530,7 +7076,7 @@ var ReplicaManager = class {
 			this.#beginAnew(topicId, topicName, image.partition);
 		}
 		const partition = this.#host(topicId, topicName, image);
-		this.#leaderless.changed(topicId, image);
+		this.#leaderless.onMetadata(topicId, image);
 		if (!partition) return;
 		const before = partition.following;
 		const { partitionEpoch } = partition.image;
@@ -7543,14 +7089,14 @@ var ReplicaManager = class {
 			return;
 		}
 		this.#followerSide.unfollow(partition);
-		if (partition.hasLeader) this.#followerSide.follow(partition);
-		this.#reads.purgatory.wake(partition);
-		this.#leaderSide.sessions.changed(partition.positions);
+		if (image.leader !== -1) this.#followerSide.follow(partition);
+		this.reads.purgatory.wake(partition);
+		this.#leaderSide.sessions.wake(partition.positions);
 	}
 	#host(topicId, topicName, image) {
 		const known = this.#table.get(topicId, image.partition);
 		if (known) return known;
-		if (this.#isDamaged(topicId, topicName, image)) return null;
+		if (this.#mustStayOffline(topicId, topicName, image)) return null;
 		const { logs } = this.#options;
 		const config = this.#context.config.topic(this.#table.image, topicName);
 		const number = image.partition;
@@ -7562,23 +7108,23 @@ var ReplicaManager = class {
 		});
 		log.config = config.log;
 		const partition = new Partition({
-			owner: this.#owner,
+			checkpointDue: this.#table.checkpointDue,
 			log,
 			image,
 			config,
 			highWatermark: logs.highWatermark(topicName, number) ?? 0
 		});
 		this.#table.add(partition);
-		this.#leaderSide.sessions.hosted(partition);
+		this.#leaderSide.sessions.onHosted(partition);
 		return partition;
 	}
-	#isDamaged(topicId, topicName, image) {
+	#mustStayOffline(topicId, topicName, image) {
 		const { logs, brokerId } = this.#options;
 		const key = partitionKey(topicId, image.partition);
 		const damaged = [...logs.damaged()].find((log) => log.topicId === topicId && log.partition === image.partition);
 		this.#table.damaged.delete(key);
 		if (!damaged) return false;
-		if (isCounted(image, brokerId) || image.leader === -1) {
+		if (isInIsrOrElr(image, brokerId) || image.leader === -1) {
 			this.#table.damaged.add(key);
 			const fields = {
 				topic: topicName,
@@ -7594,7 +7140,7 @@ var ReplicaManager = class {
 	}
 	#beginAnew(topicId, topic, partition, err) {
 		this.#options.logs.setAside(topicId, partition);
-		this.#damage.begun(topicId, partition);
+		this.#damage.onSetAside(topicId, partition);
 		const fields = {
 			topic,
 			partition,
@@ -7608,8 +7154,8 @@ var ReplicaManager = class {
 		this.#followerSide.unfollow(partition);
 		this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER);
 		this.#table.remove(partition);
-		this.#leaderSide.sessions.unhosted(partition);
-		this.#reads.purgatory.wake(partition);
+		this.#leaderSide.sessions.onUnhosted(partition);
+		this.reads.purgatory.wake(partition);
 	}
 	#delete(topicId, number) {
 		this.#table.damaged.delete(partitionKey(topicId, number));
@@ -7623,7 +7169,7 @@ var ReplicaManager = class {
 	#resign(partition, errorCode) {
 		if (!partition.leading) return;
 		this.#leaderSide.resign(partition, errorCode);
-		for (const listener of this.#listeners) listener.resigned(partition.topicName, partition.partition);
+		for (const listener of this.#listeners) listener.onResigned(partition.topicName, partition.partition);
 	}
 	*#reconfigure(changedConfigs) {
 		const { config } = this.#context;
@@ -7633,12 +7179,12 @@ var ReplicaManager = class {
 			if (!isBrokerWide && !changedConfigs.has(configKey("topic", partition.topicName))) continue;
 			partition.config = config.topic(image, partition.topicName);
 			partition.log.config = partition.config.log;
-			this.#table.configured(partition);
+			this.#table.updateFlushSchedule(partition);
 			this.#followerSide.renew(partition);
-			yield this.#leaderSide.configured(partition);
+			yield this.#leaderSide.onConfigChange(partition);
 		}
 	}
-	#storageFailed(partition, error) {
+	#takeOffline(partition, error) {
 		if (partition.failure) return;
 		partition.failure = error;
 		this.#context.logEvent("error", "partition offline", {
@@ -7648,8 +7194,8 @@ var ReplicaManager = class {
 		});
 		this.#followerSide.unfollow(partition);
 		this.#resign(partition, errorCodes.KAFKA_STORAGE_ERROR);
-		this.#reads.purgatory.wake(partition);
-		this.#leaderSide.sessions.changed(partition.positions);
+		this.reads.purgatory.wake(partition);
+		this.#leaderSide.sessions.wake(partition.positions);
 		this.#lost.giveUp(partition.topicId, partition.partition);
 	}
 	partition(topicId, partition) {
@@ -7658,39 +7204,13 @@ var ReplicaManager = class {
 	partitions() {
 		return this.#table;
 	}
-	followersWith(topicId, partition, offset) {
-		const leading = this.#table.get(topicId, partition)?.leading;
-		if (!leading) return [];
-		return leading.progress.filter(({ brokerId }) => leading.isrState.isr.has(brokerId)).filter((each) => each.logStartOffset <= offset && offset <= each.logEndOffset).toSorted((a, b) => b.logEndOffset - a.logEndOffset).map(({ brokerId }) => brokerId);
-	}
-	append(request) {
-		return this.#leaderSide.append(request);
-	}
-	fetch(request, waiting) {
-		return this.#reads.fetch(request, waiting);
-	}
-	replicaFetch(request) {
-		return this.#leaderSide.replicaFetch(request);
-	}
-	listOffset(request) {
-		return this.#reads.listOffset(request);
-	}
-	offsetForLeaderEpoch(request) {
-		return this.#reads.offsetForLeaderEpoch(request);
-	}
-	producers(topicId, partition) {
-		return this.#reads.producers(topicId, partition);
-	}
-	deleteRecords(request) {
-		return this.#leaderSide.deleteRecords(request);
-	}
 	retain() {
 		if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain();
 	}
 	expire(topicId, number, timeoutMs) {
 		const partition = this.#table.get(topicId, number);
 		const offset = partition ? expiredBelow(partition, this.#context.clock.wallMs()) : 0;
-		return this.deleteRecords({
+		return this.recordDeletions.delete({
 			topicId,
 			partition: number,
 			offset,
@@ -7722,12 +7242,14 @@ var ReplicaManager = class {
 		return () => this.#listeners.delete(listener);
 	}
 	status() {
-		const { counts, sessions } = this.#leaderSide;
-		return statusOf(this.#table, {
-			...counts,
-			parkedFetches: this.#reads.purgatory.size,
-			fetchSessions: sessions.size
-		});
+		const { isrChanges, sessions } = this.#leaderSide;
+		return {
+			...isrChanges.counts,
+			parkedProduces: this.produces.parkedCount,
+			parkedFetches: this.reads.purgatory.size,
+			fetchSessions: sessions.size,
+			...this.#table.count()
+		};
 	}
 	shutdown() {
 		if (this.#isStopped) return Promise.resolve();
@@ -7735,12 +7257,12 @@ var ReplicaManager = class {
 		this.#cancelRegistrationCheck?.();
 		this.#turns.stop();
 		this.#housekeeping.stop();
-		this.#deletions.stop();
+		this.#deletedTopics.stop();
 		this.#lost.stop();
 		this.#leaderless.stop();
 		this.#followerSide.stop();
 		for (const partition of this.#table) this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER);
-		this.#reads.purgatory.stop();
+		this.reads.purgatory.stop();
 		this.#leaderSide.stop();
 		if (this.#isStarted) this.#housekeeping.checkpoint();
 		this.#context.timers.stop();
@@ -7780,8 +7302,7 @@ var Broker = class {
 			},
 			logEvent,
 			metrics: this.metrics.replication,
-			epochs: { brokerEpoch },
-			...options.bugs && { bugs: options.bugs },
+			brokerEpoch,
 			...options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }
 		});
 		const topicCreator = new TopicAutoCreator({
@@ -7858,7 +7379,7 @@ var Broker = class {
 	onMetadata(delta, image) {
 		this.#image = image;
 		this.#replicas.onMetadata(delta, image);
-		this.#groups.onMetadata(delta, image);
+		this.#groups.onMetadata(delta);
 		for (const topic of delta.removedTopics.values()) if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name);
 		this.#lifecycle.onMetadata(image);
 		this.#imageWaiters.onImage(image);
@@ -7867,7 +7388,7 @@ var Broker = class {
 		return this.#dispatcher.handle(connection, frame);
 	}
 	replicaFetch(request) {
-		return this.#replicas.replicaFetch(request);
+		return this.#replicas.replicaFetches.fetch(request);
 	}
 	controlledShutdown() {
 		return this.#lifecycle.controlledShutdown();
@@ -7927,61 +7448,41 @@ function lifecycleOptions({ nodeId, clusterId, config, ports, logs, controller, 
 }
 // packages/broker/src/config.ts
 const minuteMs = 6e4;
-var Properties = class {
-	#given;
-	constructor(given) {
-		this.#given = given;
-	}
-	text(name) {
-		return this.#given.get(name)?.trim() ?? brokerConfigs.get(name)?.defaultValue ?? null;
-	}
-	number(name) {
-		const text = this.text(name);
-		const value = Number(text);
-		if (text === null || text === "" || Number.isNaN(value)) throw new ClusterError("BAD_CONFIG", `${name} must be a number, not '${text ?? ""}'`);
-		return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value));
-	}
-	boolean(name, fallback) {
-		const text = (this.text(name) ?? fallback?.toString())?.toLowerCase();
-		if (text === "true" || text === "false") return text === "true";
-		throw new ClusterError("BAD_CONFIG", `${name} must be true or false, not '${text ?? ""}'`);
-	}
-};
 function brokerConfig(given, { endpoints, nodeHost, nodePort, directoryId }) {
-	const properties = new Properties(given);
-	const logDirs = properties.text("log.dirs") ?? properties.text("log.dir") ?? "";
+	const settings = new Settings(given);
+	const logDirs = settings.text("log.dirs") ?? settings.text("log.dir") ?? "";
 	return {
 		endpoints,
 		nodeHost,
 		nodePort,
 		directoryId,
 		properties: given,
-		rack: properties.text("broker.rack"),
+		rack: settings.text("broker.rack"),
 		logDir: (logDirs.split(",")[0] ?? "").trim(),
-		autoCreateTopicsEnable: properties.boolean("auto.create.topics.enable"),
+		autoCreateTopicsEnable: settings.boolean("auto.create.topics.enable"),
 		autoCreated: {
-			partitionCount: given.has("num.partitions") ? properties.number("num.partitions") : -1,
-			replicationFactor: given.has("default.replication.factor") ? properties.number("default.replication.factor") : -1
+			partitionCount: given.has("num.partitions") ? settings.number("num.partitions") : -1,
+			replicationFactor: given.has("default.replication.factor") ? settings.number("default.replication.factor") : -1
 		},
-		inspectCompressed: properties.boolean("compressed.batches.inspect", true),
-		fetchSessionSlots: properties.number("max.incremental.fetch.session.cache.slots"),
-		readsByRack: properties.text("replica.selector.class") === rackAwareSelector,
-		fetchMaxBytes: properties.number("fetch.max.bytes"),
-		requestTimeoutMs: properties.number("request.timeout.ms"),
-		maxRequestPartitionSizeLimit: properties.number("max.request.partition.size.limit"),
-		heartbeatIntervalMs: properties.number("broker.heartbeat.interval.ms"),
-		sessionTimeoutMs: properties.number("broker.session.timeout.ms"),
-		producerIdExpirationMs: properties.number("producer.id.expiration.ms"),
-		consumerOffsetsTopic: offsetsTopic(properties),
-		replication: replicationConfig(properties),
-		groups: groupConfig(properties)
+		inspectCompressed: settings.boolean("compressed.batches.inspect"),
+		fetchSessionSlots: settings.number("max.incremental.fetch.session.cache.slots"),
+		readsByRack: settings.text("replica.selector.class") === rackAwareSelector,
+		fetchMaxBytes: settings.number("fetch.max.bytes"),
+		requestTimeoutMs: settings.number("request.timeout.ms"),
+		maxRequestPartitionSizeLimit: settings.number("max.request.partition.size.limit"),
+		heartbeatIntervalMs: settings.number("broker.heartbeat.interval.ms"),
+		sessionTimeoutMs: settings.number("broker.session.timeout.ms"),
+		producerIdExpirationMs: settings.number("producer.id.expiration.ms"),
+		consumerOffsetsTopic: offsetsTopic(settings),
+		replication: replicationConfig(settings),
+		groups: groupConfig(settings)
 	};
 }
-function offsetsTopic(properties) {
+function offsetsTopic(settings) {
 	return {
 		name: consumerOffsetsTopic,
-		partitionCount: properties.number("offsets.topic.num.partitions"),
-		replicationFactor: properties.number("offsets.topic.replication.factor"),
+		partitionCount: settings.number("offsets.topic.num.partitions"),
+		replicationFactor: settings.number("offsets.topic.replication.factor"),
 		configs: [
 			{
 				name: "cleanup.policy",
@@ -7993,33 +7494,33 @@ function offsetsTopic(properties) {
 			},
 			{
 				name: "segment.bytes",
-				value: String(properties.number("offsets.topic.segment.bytes"))
+				value: String(settings.number("offsets.topic.segment.bytes"))
 			}
 		]
 	};
 }
-const replicationConfig = (properties) => ({
-	replicaLagTimeMaxMs: properties.number("replica.lag.time.max.ms"),
-	replicaFetchWaitMaxMs: properties.number("replica.fetch.wait.max.ms"),
-	replicaFetchMinBytes: properties.number("replica.fetch.min.bytes"),
-	replicaFetchMaxBytes: properties.number("replica.fetch.max.bytes"),
-	replicaFetchResponseMaxBytes: properties.number("replica.fetch.response.max.bytes"),
-	replicaFetchBackoffMs: properties.number("replica.fetch.backoff.ms"),
-	highWatermarkCheckpointIntervalMs: properties.number("replica.high.watermark.checkpoint.interval.ms"),
-	recoveryPointCheckpointIntervalMs: properties.number("log.flush.offset.checkpoint.interval.ms"),
-	retentionCheckIntervalMs: properties.number("log.retention.check.interval.ms"),
-	cleanerBackoffMs: properties.boolean("log.cleaner.enable") ? properties.number("log.cleaner.backoff.ms") : null
+const replicationConfig = (settings) => ({
+	replicaLagTimeMaxMs: settings.number("replica.lag.time.max.ms"),
+	replicaFetchWaitMaxMs: settings.number("replica.fetch.wait.max.ms"),
+	replicaFetchMinBytes: settings.number("replica.fetch.min.bytes"),
+	replicaFetchMaxBytes: settings.number("replica.fetch.max.bytes"),
+	replicaFetchResponseMaxBytes: settings.number("replica.fetch.response.max.bytes"),
+	replicaFetchBackoffMs: settings.number("replica.fetch.backoff.ms"),
+	highWatermarkCheckpointIntervalMs: settings.number("replica.high.watermark.checkpoint.interval.ms"),
+	recoveryPointCheckpointIntervalMs: settings.number("log.flush.offset.checkpoint.interval.ms"),
+	retentionCheckIntervalMs: settings.number("log.retention.check.interval.ms"),
+	cleanerBackoffMs: settings.boolean("log.cleaner.enable") ? settings.number("log.cleaner.backoff.ms") : null
 });
-const groupConfig = (properties) => ({
-	minSessionTimeoutMs: properties.number("group.min.session.timeout.ms"),
-	maxSessionTimeoutMs: properties.number("group.max.session.timeout.ms"),
-	maxSize: properties.number("group.max.size"),
-	initialRebalanceDelayMs: properties.number("group.initial.rebalance.delay.ms"),
-	offsetMetadataMaxBytes: properties.number("offset.metadata.max.bytes"),
-	offsetsRetentionMs: properties.number("offsets.retention.minutes") * minuteMs,
-	offsetsRetentionCheckIntervalMs: properties.number("offsets.retention.check.interval.ms"),
-	offsetsCommitTimeoutMs: properties.number("offsets.commit.timeout.ms"),
-	offsetsLoadBufferBytes: properties.number("offsets.load.buffer.size")
+const groupConfig = (settings) => ({
+	minSessionTimeoutMs: settings.number("group.min.session.timeout.ms"),
+	maxSessionTimeoutMs: settings.number("group.max.session.timeout.ms"),
+	maxSize: settings.number("group.max.size"),
+	initialRebalanceDelayMs: settings.number("group.initial.rebalance.delay.ms"),
+	offsetMetadataMaxBytes: settings.number("offset.metadata.max.bytes"),
+	offsetsRetentionMs: settings.number("offsets.retention.minutes") * minuteMs,
+	offsetsRetentionCheckIntervalMs: settings.number("offsets.retention.check.interval.ms"),
+	offsetsCommitTimeoutMs: settings.number("offsets.commit.timeout.ms"),
+	offsetsLoadBufferBytes: settings.number("offsets.load.buffer.size")
 });
 // packages/broker/src/controller-endpoint.ts
 var ControllerEndpoint = class {
@@ -8114,6 +7615,6 @@ function itemMetricsText(broker) {
 	};
 	return partitionsText(broker.partitions()) + groupsText(broker.groups.committed(), endOf);
 }
-export { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, Histogram, Meter, MetricsRegistry, bean, brokerConfig, consumerOffsetsTopic, histogramText, internalTopics, itemMetricsText, itemsText, labelText, partitionBeans, registryBeans, sizeBounds, topicReplicaConfig };
+export { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, ImageWaiters, brokerConfig, consumerOffsetsTopic, errorResponses, internalTopics, itemMetricsText, itemsText, partitionBeans, registryBeans, topicReplicaConfig };
 
 //# sourceMappingURL=broker.js.map

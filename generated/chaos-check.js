@@ -1,7 +1,7 @@
-import { exitCodes, printJson, printLine } from "./client2.js";
-import { readHistory, verdictLines } from "./report.js";
+import { readHistory, verdictLines } from "./chaos-report.js";
 import { judge } from "./verdict.js";
-import "./output.js";
+import { exitCodes } from "./tool.js";
+import { printJson, printLine } from "./output2.js";
 // packages/cli/src/commands/chaos-check.ts
 async function check(file, options) {
 	const history = await readHistory(file);

@@ -1,19 +1,23 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { apis, errorCodes } from "./protocol.js";
-import { HistoryFile, clock, readHistory, verdictLines } from "./report.js";
+import { apis } from "./protocol.js";
+import { HistoryFile, clock, readHistory, verdictLines } from "./chaos-report.js";
 import { judge } from "./verdict.js";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
-import { Prng, shellWord } from "./common.js";
-import { CliError, ClusterClient, PartitionReader, Producer, bold, count, deleteTopics, dim, exitCodes, listOffsets, outcomeText, printJson, printLine, withClient } from "./client2.js";
-import { scenarios } from "./scenarios.js";
-import { fetchStatus, newCluster, nodeDirectory, parseOverrides, postToNode, processState, readPid, requireNode, requireState, signal, spawnNode, startNodes, stopNodes, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
+import { Prng, errorCodes, shellWord } from "./common.js";
+import { CliError, UsageError, count, exitCodes, parseOverrides } from "./tool.js";
+import { ClusterClient, PartitionReader, Producer, deleteTopics, listOffsets, outcomeText, withClient } from "./client2.js";
+import { ProcessCluster, newCluster, postToNode, signal, spawnNode, startNodes, stopNodes, until, untilHealed, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
+import { faults, isFault, meansOf, remedyOf, routes, scenarios } from "./scenarios.js";
 import { tmpdir } from "node:os";
+import { nodeDirectory, readPid, requireNode, requireState } from "./cluster-state.js";
 import { connect, createServer } from "node:net";
 import { Transform } from "node:stream";
 import { spawn } from "node:child_process";
-import "./output.js";
+import { bold, dim, printJson, printLine } from "./output2.js";
+import { withClient as withClient$1 } from "./client3.js";
+import { createTopics } from "./topics.js";
 // packages/chaos/src/load/topics.ts
 const partitionsMax = 2;
 const rolledTopics = 3;
@@ -159,7 +163,7 @@ const batchBytes = 1e6;
 const requestTimeoutMs = 1500;
 const deliveryTimeoutMs = 6e4;
 const errorPauseMs$1 = 100;
-const pauseMaxMs = 50;
+const pauseMsMax = 50;
 async function writePartition(options) {
 	const { recordsPerSecond, counters, isStopped } = options;
 	const intervalMs = 1e3 / recordsPerSecond;
@@ -168,7 +172,7 @@ async function writePartition(options) {
 	while (!isStopped()) {
 		const waitMs = nextDueMs - performance.now();
 		if (waitMs > 0) {
-			await setTimeout$1(Math.min(waitMs, pauseMaxMs));
+			await setTimeout$1(Math.min(waitMs, pauseMsMax));
 			continue;
 		}
 		try {
@@ -415,43 +419,27 @@ var Load = class {
 		return client;
 	}
 };
-// packages/chaos/src/torture/victim.ts
-const remedies = {
-	kill: "start",
-	stop: "start",
-	pause: "resume",
-	cut: "reconnect",
-	unplug: "reconnect",
-	mute: "reconnect",
-	deafen: "reconnect",
-	"slow-links": "reconnect",
-	"slow-disk": "repair-disk",
-	"fill-disk": "start",
-	"cut-power": "start"
-};
-const faults = Object.keys(remedies);
-const isFault = (word) => Object.hasOwn(remedies, word);
-// packages/chaos/src/torture/torture.ts
+// packages/chaos/src/nemesis.ts
 const remedyOrder = [
 	"reconnect",
 	"resume",
 	"start",
 	"repair-disk"
 ];
-var Torture = class {
+var Nemesis = class {
 	nodes;
 	can;
-	#victim;
-	#tell;
-	#troubles = new Map();
-	constructor(victim, tell) {
-		this.#victim = victim;
-		this.#tell = tell;
-		this.nodes = victim.nodes;
-		this.can = victim.can;
+	#target;
+	#report;
+	#faults = new Map();
+	constructor(target, report) {
+		this.#target = target;
+		this.#report = report;
+		this.nodes = target.nodes;
+		this.can = target.can;
 	}
 	get troubles() {
-		return this.#troubles;
+		return this.#faults;
 	}
 	kill(node) {
 		return this.strike("kill", node);
@@ -472,58 +460,65 @@ var Torture = class {
 		return this.help("reconnect", node);
 	}
 	leader(partition) {
-		return this.#victim.leader(partition);
+		return this.#elected(`partition ${partition} has a leader`, ({ leaders }) => leaders[partition]);
 	}
 	controller() {
-		return this.#victim.controller();
+		return this.#elected("there is an active controller", ({ controller }) => controller);
+	}
+	#elected(what, pick) {
+		const look = async () => {
+			const node = pick(await this.view()) ?? -1;
+			return node < 0 ? null : node;
+		};
+		return until(what, look, this.#target.electionTimeoutMs, 50);
 	}
 	healed() {
-		return this.#victim.healed();
+		return this.#target.healed();
 	}
 	view() {
-		return this.#victim.view();
+		return this.#target.view();
 	}
 	async strike(fault, node) {
-		this.#tell(fault, node);
-		const troubles = this.#troubles.get(node) ?? new Set();
-		if (remedies[fault] === "start") troubles.delete("pause");
-		this.#troubles.set(node, troubles.add(fault));
-		await this.#victim.act(fault, node);
+		this.#report(fault, node);
+		const faults = this.#faults.get(node) ?? new Set();
+		if (remedyOf(fault) === "start") faults.delete("pause");
+		this.#faults.set(node, faults.add(fault));
+		await this.#target.act(fault, node);
 	}
 	async help(remedy, node) {
-		this.#tell(remedy, node);
-		await this.#victim.act(remedy, node);
-		const troubles = this.#troubles.get(node);
-		for (const fault of troubles ?? []) if (remedies[fault] === remedy) troubles?.delete(fault);
-		if (troubles?.size === 0) this.#troubles.delete(node);
+		this.#report(remedy, node);
+		await this.#target.act(remedy, node);
+		const faults = this.#faults.get(node);
+		for (const fault of faults ?? []) if (remedyOf(fault) === remedy) faults?.delete(fault);
+		if (faults?.size === 0) this.#faults.delete(node);
 	}
 	async bringBack() {
 		for (const remedy of remedyOrder) {
-			const inNeed = [...this.#troubles].filter(([, troubles]) => [...troubles].some((fault) => remedies[fault] === remedy));
+			const inNeed = [...this.#faults].filter(([, faults]) => [...faults].some((fault) => remedyOf(fault) === remedy));
 			await Promise.all(inNeed.map(([node]) => this.help(remedy, node)));
 		}
 	}
 };
 // packages/chaos/src/run.ts
 const calmMs = 1e3;
-const restMinMs = 300;
-const restMaxMs = 1500;
+const restMsMin = 300;
+const restMsMax = 1500;
 const liveEveryMs = 1e3;
 const silentMs = 500;
 async function runChaos(options) {
 	const { file, say } = options;
 	let struck = false;
-	const torture = new Torture(options.victim, (what, node) => {
+	const nemesis = new Nemesis(options.target, (what, node) => {
 		struck = true;
 		file.fault(what, node, isFault(what));
 		say(`${clock(file.now)}  ${what} node ${node}`);
 	});
 	const load = new Load(options);
-	const stopLive = live(options, torture, load);
+	const stopLive = live(options, nemesis, load);
 	const doubts = [];
 	try {
 		load.start();
-		doubts.push(...await tortureUntilOver(options, torture));
+		doubts.push(...await playRounds(options, nemesis));
 		if (!struck) doubts.push("no node was struck");
 		say(`${clock(file.now)}  everything is read once more`);
 		const unread = await load.finish();
@@ -536,7 +531,7 @@ async function runChaos(options) {
 	}
 	return doubts;
 }
-async function tortureUntilOver({ scenario, seed, durationMs, partitions, signal }, torture) {
+async function playRounds({ scenario, seed, durationMs, partitions, signal }, nemesis) {
 	const doubts = [];
 	const doubt = (error) => {
 		const { name, message } = error;
@@ -548,33 +543,33 @@ async function tortureUntilOver({ scenario, seed, durationMs, partitions, signal
 		await pause(calmMs);
 		const deadlineMs = performance.now() + durationMs;
 		while (performance.now() < deadlineMs) {
-			await playRound(scenario, torture, random.fork(1), partitions, pause);
-			await torture.healed();
-			await pause(random.between(restMinMs, restMaxMs));
+			await playRound(scenario, nemesis, random.fork(1), partitions, pause);
+			await nemesis.healed();
+			await pause(random.between(restMsMin, restMsMax));
 		}
 	} catch (error) {
 		doubt(error);
 	}
 	try {
-		await torture.bringBack();
-		await torture.healed();
+		await nemesis.bringBack();
+		await nemesis.healed();
 		await pause(calmMs);
 	} catch (error) {
 		doubt(error);
 	}
 	return doubts;
 }
-async function playRound(scenario, torture, random, partitions, pause) {
+async function playRound(scenario, nemesis, random, partitions, pause) {
 	const scene = {
-		torture,
+		torture: nemesis,
 		random,
 		partitions,
 		wait: (minMs, maxMs) => pause(random.between(minMs, maxMs))
 	};
 	await scenario.round(scene);
-	await torture.bringBack();
+	await nemesis.bringBack();
 }
-function live({ file, say }, torture, load) {
+function live({ file, say }, nemesis, load) {
 	let before = 0;
 	let beforeMs = performance.now();
 	let busy = false;
@@ -582,7 +577,7 @@ function live({ file, say }, torture, load) {
 		if (busy) return;
 		busy = true;
 		try {
-			const { leaders, controller } = await torture.view();
+			const { leaders, controller } = await nemesis.view();
 			const { counters } = load;
 			const now = counters.acknowledgedCount;
 			const nowMs = performance.now();
@@ -590,7 +585,7 @@ function live({ file, say }, torture, load) {
 			before = now;
 			beforeMs = nowMs;
 			const silent = counters.silent(silentMs);
-			const struck = [...torture.troubles].map(([node, troubles]) => `${[...troubles].join("+")} ${node}`);
+			const struck = [...nemesis.troubles].map(([node, faults]) => `${[...faults].join("+")} ${node}`);
 			const parts = [
 				`${rate.toFixed(0)} records/s`,
 				`errors ${counters.errors}`,
@@ -830,99 +825,15 @@ var LinkNetwork = class LinkNetwork {
 		return !silent.has(sender) && !deaf.has(receiver);
 	}
 };
-// packages/chaos/src/own-cluster.ts
-var OwnCluster = class OwnCluster {
-	directory;
-	state;
-	#killAll = () => {
-		for (const { id } of this.state.nodes) {
-			const pid = readPid(this.directory, id);
-			if (pid !== null) signal(pid, "SIGKILL");
-		}
-	};
-	#network = null;
-	constructor(nodes, port) {
-		this.directory = mkdtempSync(join(tmpdir(), "trimaran-chaos-"));
-		this.state = newCluster(nodes, port);
-		process.on("exit", this.#killAll);
-	}
-	static async up({ nodes, port, hasProxies, settings }) {
-		const cluster = new OwnCluster(nodes, port);
-		const { directory, state } = cluster;
-		try {
-			if (hasProxies) cluster.#network = await LinkNetwork.open(state);
-			await startNodes(...[
-				directory,
-				state,
-				state.nodes
-			], (node) => new Map([...cluster.#network?.settingsOf(node) ?? [], ...settings]));
-			return cluster;
-		} catch (error) {
-			await cluster.down(false);
-			throw error;
-		}
-	}
-	get network() {
-		return this.#network;
-	}
-	async down(keepData) {
-		await stopNodes(this.directory, this.state.nodes.map(({ id }) => id));
-		this.#killAll();
-		process.removeListener("exit", this.#killAll);
-		this.#network?.close();
-		if (!keepData) rmSync(this.directory, {
-			recursive: true,
-			force: true
-		});
-	}
-};
-// packages/chaos/src/torture/wait-until.ts
-const pauseMs = 50;
-async function waitUntil(what, wound, timeoutMs, longestMs = timeoutMs) {
-	const startedMs = performance.now();
-	let changedMs = startedMs;
-	let before = null;
-	for (;;) {
-		const why = await wound();
-		if (why === null) return;
-		const nowMs = performance.now();
-		if (why !== before) changedMs = nowMs;
-		before = why;
-		if (nowMs - changedMs > timeoutMs || nowMs - startedMs > longestMs) {
-			const seconds = Math.round((nowMs - startedMs) / 1e3);
-			throw new CliError(`Within ${seconds} s, ${what} did not come about: ${why}.`);
-		}
-		await setTimeout$1(pauseMs);
-	}
-}
-// packages/chaos/src/torture/leaders.ts
-async function leaderIn(view, { topic, partition, timeoutMs }) {
-	let leader = -1;
-	const look = async () => {
-		leader = (await view()).leaders[partition] ?? -1;
-		return leader < 0 ? "nobody leads" : null;
-	};
-	await waitUntil(`a leader of ${topic}-${partition}`, look, timeoutMs);
-	return leader;
-}
-async function controllerIn(view, timeoutMs) {
-	let controller = -1;
-	const look = async () => {
-		controller = (await view()).controller;
-		return controller < 0 ? "nobody is" : null;
-	};
-	await waitUntil("an active controller", look, timeoutMs);
-	return controller;
-}
-// packages/chaos/src/torture/hook-victim.ts
-const leaderTimeoutMs$1 = 6e4;
+// packages/chaos/src/targets/hook-target.ts
 const healTimeoutMs$1 = 18e4;
 const commandTimeoutMs = 6e4;
-const lastWordsMs = 200;
+const outputGraceMs = 200;
 const askTimeoutMs = 1e3;
-var HookVictim = class HookVictim {
+var HookTarget = class HookTarget {
 	nodes;
 	can;
+	electionTimeoutMs = 6e4;
 	#commands;
 	#topic;
 	#topics;
@@ -934,12 +845,12 @@ var HookVictim = class HookVictim {
 		this.#client = client;
 		this.nodes = nodes;
 		const given = Object.keys(commands).filter(isFault);
-		this.can = new Set(given.filter((fault) => commands[remedies[fault]] !== void 0));
+		this.can = new Set(given.filter((fault) => commands[remedyOf(fault)] !== void 0));
 	}
 	static async open(hooks, topics) {
 		for (const command of Object.values(hooks.commands)) {
 			if (command.includes("{}")) continue;
-			throw new CliError(`"${command}" has no {} for the id of the node that it is about.`, exitCodes.usage);
+			throw new UsageError(`"${command}" has no {} for the id of the node that it is about.`);
 		}
 		const client = new ClusterClient({
 			bootstrapServers: hooks.bootstrapServers,
@@ -950,36 +861,19 @@ var HookVictim = class HookVictim {
 		try {
 			const { brokers } = await client.metadata([]);
 			const nodes = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b);
-			return new HookVictim(hooks, topics, client, nodes);
+			return new HookTarget(hooks, topics, client, nodes);
 		} catch (error) {
 			await client.close();
 			throw error;
 		}
 	}
-	async act(deed, node) {
-		const command = this.#commands[deed];
-		if (command === void 0) throw new CliError(`There is no command for ${deed}.`);
+	async act(action, node) {
+		const command = this.#commands[action];
+		if (command === void 0) throw new CliError(`There is no command for ${action}.`);
 		await runShell(command.replaceAll("{}", String(node)));
 	}
-	leader(partition) {
-		return leaderIn(() => this.view(), {
-			topic: this.#topic,
-			partition,
-			timeoutMs: leaderTimeoutMs$1
-		});
-	}
-	controller() {
-		return controllerIn(() => this.view(), leaderTimeoutMs$1);
-	}
 	healed() {
-		const look = async () => {
-			try {
-				return await this.#wound();
-			} catch (error) {
-				return error.message;
-			}
-		};
-		return waitUntil("a healed cluster", look, healTimeoutMs$1);
+		return untilHealed(() => this.#problem().catch((error) => error.message), healTimeoutMs$1);
 	}
 	async view() {
 		const leaders = [];
@@ -1005,7 +899,7 @@ var HookVictim = class HookVictim {
 			return -1;
 		}
 	}
-	async #wound() {
+	async #problem() {
 		const { brokers, topics } = await this.#client.metadata(this.#topics);
 		const here = new Set(brokers.map(({ nodeId }) => nodeId));
 		const away = this.nodes.filter((node) => !here.has(node));
@@ -1018,12 +912,12 @@ var HookVictim = class HookVictim {
 	}
 };
 async function commandsOfFile(file) {
-	if (!existsSync(file)) throw new CliError(`There is no file ${file}.`, exitCodes.usage);
+	if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`);
 	const command = shellWord(resolve(file));
 	const words = (await runShell(`${command} can`)).split(/\s+/).filter((word) => word !== "");
-	if (words.filter((word) => !isFault(word)).length > 0 || words.length === 0) throw new CliError(`"${file} can" said "${words.join(" ")}"; it prints some of: ${faults.join(" ")}.`, exitCodes.usage);
-	const deeds = words.filter(isFault).flatMap((fault) => [fault, remedies[fault]]);
-	return Object.fromEntries(deeds.map((deed) => [deed, `${command} ${deed} {}`]));
+	if (words.filter((word) => !isFault(word)).length > 0 || words.length === 0) throw new UsageError(`"${file} can" said "${words.join(" ")}"; it prints some of: ${faults.join(" ")}.`);
+	const actions = words.filter(isFault).flatMap((fault) => [fault, remedyOf(fault)]);
+	return Object.fromEntries(actions.map((action) => [action, `${command} ${action} {}`]));
 }
 function runShell(text, timeoutMs = commandTimeoutMs) {
 	return new Promise((settle, fail) => {
@@ -1054,7 +948,7 @@ function runShell(text, timeoutMs = commandTimeoutMs) {
 			setTimeout(() => {
 				child.stdout.destroy();
 				child.stderr.destroy();
-			}, lastWordsMs).unref();
+			}, outputGraceMs).unref();
 		});
 		child.once("close", (code) => {
 			const how = isLate ? `did not end within ${timeoutMs / 1e3} s` : `ended with ${String(code)}`;
@@ -1063,146 +957,94 @@ function runShell(text, timeoutMs = commandTimeoutMs) {
 		});
 	});
 }
-// packages/chaos/src/torture/local-victim.ts
+// packages/chaos/src/targets/local-target.ts
 const goneTimeoutMs = 5e3;
 const fullTimeoutMs = 2e4;
-const leaderTimeoutMs = 3e4;
 const healTimeoutMs = 6e4;
 const healLongestMs = 6e5;
-const always = [
-	"kill",
-	"pause",
-	"stop"
-];
-const ofNetwork = [
-	"cut",
-	"unplug",
-	"mute",
-	"deafen",
-	"slow-links"
-];
-const ofSwitches = [
-	"slow-disk",
-	"fill-disk",
-	"cut-power"
-];
-var LocalVictim = class {
+var LocalTarget = class {
 	nodes;
 	can;
-	#directory;
-	#state;
-	#topic;
+	electionTimeoutMs = 3e4;
+	#cluster;
 	#topics;
 	#network;
-	constructor({ directory, state, topics, network }) {
-		this.#directory = directory;
-		this.#state = state;
-		this.#topic = topics[0] ?? "";
-		this.#topics = new Set(topics);
+	constructor(cluster, topics, network) {
+		this.#cluster = cluster;
+		this.#topics = topics;
 		this.#network = network;
-		this.nodes = state.nodes.map(({ id }) => id);
-		const hasSwitches = this.nodes.every((node) => isUnderTest(directory, node));
-		this.can = new Set([
-			...always,
-			...network === null ? [] : ofNetwork,
-			...hasSwitches ? ofSwitches : []
-		]);
+		this.nodes = cluster.nodeIds;
+		const route = this.nodes.every((node) => hasFaultRoutes(cluster.directory, node));
+		const has = {
+			signal: true,
+			proxy: network !== null,
+			route
+		};
+		this.can = new Set(faults.filter((fault) => has[meansOf(fault)]));
 	}
-	async act(deed, node) {
-		switch (deed) {
+	async act(action, node) {
+		switch (action) {
 			case "kill":
-				signal(this.#pid(node), "SIGKILL");
-				return this.#mustEnd(node, deed, goneTimeoutMs);
-			case "pause": return signal(this.#pid(node), "SIGSTOP");
-			case "resume": return signal(this.#pid(node), "SIGCONT");
+				signal(this.#cluster.pid(node), "SIGKILL");
+				return this.#mustEnd(node, action, goneTimeoutMs);
+			case "pause": return signal(this.#cluster.pid(node), "SIGSTOP");
+			case "resume": return signal(this.#cluster.pid(node), "SIGCONT");
 			case "stop": return this.#stop(node);
 			case "start": return this.#start(node);
 			case "cut":
 			case "unplug":
 			case "mute":
 			case "deafen":
-			case "slow-links": return this.#network?.strike(node, deed);
+			case "slow-links": return this.#network?.strike(node, action);
 			case "reconnect": return this.#network?.reconnect(node);
-			case "slow-disk": return this.#post(node, "/faults/slow-disk?ms=300");
-			case "repair-disk": return this.#post(node, "/faults/repaired-disk");
+			case "slow-disk":
+			case "repair-disk": return this.#post(node, routes[action]);
 			case "fill-disk":
-				await this.#post(node, "/faults/full-disk");
-				return this.#mustEnd(node, deed, fullTimeoutMs);
+				await this.#post(node, routes[action]);
+				return this.#mustEnd(node, action, fullTimeoutMs);
 			case "cut-power":
-				await this.#post(node, "/faults/power-cut").catch(() => {});
-				return this.#mustEnd(node, deed, goneTimeoutMs);
+				await this.#post(node, routes[action]).catch(() => {});
+				return this.#mustEnd(node, action, goneTimeoutMs);
 		}
 	}
-	leader(partition) {
-		return leaderIn(() => this.view(), {
-			topic: this.#topic,
-			partition,
-			timeoutMs: leaderTimeoutMs
-		});
-	}
-	controller() {
-		return controllerIn(() => this.view(), leaderTimeoutMs);
-	}
-	async healed() {
-		await waitUntil("a healed cluster", async () => this.#wound(), healTimeoutMs, healLongestMs);
+	healed() {
+		const topics = this.#topics;
+		return untilHealed(() => this.#cluster.problem({ topics }), healTimeoutMs, healLongestMs);
 	}
 	async view() {
-		const newest = (await this.#statuses()).filter((status) => status !== null).toSorted((a, b) => a.metadataOffset - b.metadataOffset).at(-1);
+		const [newest] = await this.#cluster.statuses();
 		if (newest === void 0) return {
 			leaders: [],
 			controller: -1
 		};
 		const leaders = [];
-		for (const { topic, partition, leader } of newest.partitions) if (topic === this.#topic) leaders[partition] = leader;
+		for (const { topic, partition, leader } of newest.partitions) if (topic === this.#topics[0]) leaders[partition] = leader;
 		return {
 			leaders,
 			controller: newest.controllerId
 		};
 	}
-	#statuses() {
-		return Promise.all(this.#state.nodes.map((node) => fetchStatus(node)));
-	}
-	async #wound() {
-		const statuses = await this.#statuses();
-		for (const [at, status] of statuses.entries()) {
-			const node = this.nodes[at];
-			if (status === null) return `node ${node} does not answer`;
-			if (status.broker?.state !== "RUNNING") return `node ${node} is ${status.broker?.state}`;
-			if (status.controllerId < 0) return `node ${node} knows no controller`;
-			const bad = status.partitions.find(({ topic, leader, isr, replicas }) => this.#topics.has(topic) && (leader < 0 || isr.length < replicas.length));
-			if (bad === void 0) continue;
-			const { topic, partition, leader, isr, replicas } = bad;
-			const behind = replicas.filter((id) => !isr.includes(id)).map((id) => `; node ${id} ${endOn(statuses[this.nodes.indexOf(id)], bad)}`);
-			return `${topic}-${partition} has leader ${leader} and ISR ${isr.join()} of ${replicas.join()}${behind.join("")}`;
-		}
-		return null;
-	}
 	async #stop(node) {
-		if ((await stopNodes(this.#directory, [node])).length > 0) throw new CliError(`Node ${node} did not stop on SIGTERM.`);
+		if ((await stopNodes(this.#cluster.directory, [node])).length > 0) throw new CliError(`Node ${node} did not stop on SIGTERM.`);
 	}
 	async #start(node) {
-		if (readPid(this.#directory, node) !== null) return;
-		spawnNode(this.#directory, this.#state, node);
-		const nodes = [requireNode(this.#state, node)];
-		await waitUntilReady(this.#directory, {
-			...this.#state,
-			nodes
+		const { directory, state } = this.#cluster;
+		if (readPid(directory, node) !== null) return;
+		spawnNode(directory, state, node);
+		await waitUntilReady(directory, {
+			...state,
+			nodes: [requireNode(state, node)]
 		});
 	}
-	async #mustEnd(node, deed, timeoutMs) {
-		if (await waitUntilGone(this.#directory, node, timeoutMs)) return;
-		throw new CliError(`Node ${node} is still there ${timeoutMs / 1e3} s after ${deed}.`);
-	}
-	#pid(node) {
-		const pid = readPid(this.#directory, node);
-		if (pid === null) throw new CliError(`Node ${node} has died by itself; see its node.log.`);
-		return pid;
+	async #mustEnd(node, action, timeoutMs) {
+		if (await waitUntilGone(this.#cluster.directory, node, timeoutMs)) return;
+		throw new CliError(`Node ${node} is still there ${timeoutMs / 1e3} s after ${action}.`);
 	}
 	#post(node, path) {
-		return postToNode(requireNode(this.#state, node), path);
+		return postToNode(requireNode(this.#cluster.state, node), path);
 	}
 };
-function isUnderTest(directory, node) {
+function hasFaultRoutes(directory, node) {
 	try {
 		const settings = readFileSync(join(nodeDirectory(directory, node), "server.properties"), "utf8");
 		return /^test\.faults=true$/m.test(settings);
@@ -1210,34 +1052,29 @@ function isUnderTest(directory, node) {
 		return false;
 	}
 }
-function endOn(status, { topicId, partition }) {
-	const own = status?.partitions.find((each) => each.topicId === topicId && each.partition === partition);
-	return own?.local ? `is at offset ${own.local.logEndOffset}` : "has no copy yet";
-}
-// packages/chaos/src/stage.ts
-const usage = (text) => new CliError(text, exitCodes.usage);
+// packages/cli/src/commands/chaos-stage.ts
 function stageOf(options, scenario, say) {
 	const { dir, bootstrapServer, hooks, killCommand, healCommand, override } = options;
-	if (bootstrapServer === void 0 && (hooks ?? killCommand ?? healCommand) !== void 0) throw usage("--hooks, --kill-command and --heal-command are for the cluster of a --bootstrap-server.");
-	if (dir !== void 0 && bootstrapServer !== void 0) throw usage("--dir and --bootstrap-server are two clusters; give one.");
-	if (override.length > 0 && (dir ?? bootstrapServer) !== void 0) throw usage("--override is for the nodes of a temporary cluster; --dir and -b have theirs.");
-	if (dir !== void 0) return localStage(dir, null);
-	if (bootstrapServer === void 0) return ownStage(options, scenario, say);
+	if (bootstrapServer === void 0 && (hooks ?? killCommand ?? healCommand) !== void 0) throw new UsageError("--hooks, --kill-command and --heal-command are for the cluster of a --bootstrap-server.");
+	if (dir !== void 0 && bootstrapServer !== void 0) throw new UsageError("--dir and --bootstrap-server are two clusters; give one.");
+	if (override.length > 0 && (dir ?? bootstrapServer) !== void 0) throw new UsageError("--override is for the nodes of a temporary cluster; --dir and -b have theirs.");
+	if (dir !== void 0) return localStage(new ProcessCluster(dir, requireState(dir)), null);
+	if (bootstrapServer === void 0) return temporaryStage(options, scenario, say);
 	return hookStage(bootstrapServer, options);
 }
 function hookStage(bootstrapServers, { hooks, killCommand, healCommand }) {
-	if (killCommand === void 0 !== (healCommand === void 0)) throw usage("--kill-command and --heal-command are given together.");
-	if (hooks === void 0 && killCommand === void 0) throw usage("A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in \"docker kill broker-{}\".");
-	let victim = null;
+	if (killCommand === void 0 !== (healCommand === void 0)) throw new UsageError("--kill-command and --heal-command are given together.");
+	if (hooks === void 0 && killCommand === void 0) throw new UsageError("A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in \"docker kill broker-{}\".");
+	let target = null;
 	return {
 		bootstrapServers,
-		victim: async (topics) => {
+		target: async (topics) => {
 			const ofFile = hooks === void 0 ? {} : await commandsOfFile(hooks);
 			const ofOptions = killCommand === void 0 || healCommand === void 0 ? {} : {
 				kill: killCommand,
 				start: healCommand
 			};
-			return victim = await HookVictim.open({
+			return target = await HookTarget.open({
 				bootstrapServers,
 				commands: {
 					...ofFile,
@@ -1246,56 +1083,54 @@ function hookStage(bootstrapServers, { hooks, killCommand, healCommand }) {
 			}, topics);
 		},
 		leave: async (kept, topics) => {
-			await victim?.close();
+			await target?.close();
 			return leaveTopics(bootstrapServers, kept, topics);
 		}
 	};
 }
-const addresses = (state) => state.nodes.map((node) => `127.0.0.1:${node.port}`).join(",");
-async function ownStage(options, scenario, say) {
-	const faults = [...scenario.needs, ...scenario.wants ?? []];
-	const cluster = await OwnCluster.up({
-		nodes: options.nodes,
-		port: options.port,
-		hasProxies: faults.some((fault) => ofNetwork.includes(fault)),
-		settings: new Map([
-			...faults.some((fault) => ofSwitches.includes(fault)) ? [["test.faults", "true"]] : [],
-			...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
-			...Object.entries(scenario.settings ?? {}),
-			...parseOverrides(options.override)
-		])
-	});
-	const { directory, state } = cluster;
-	const { bootstrapServers, victim } = localStage(directory, cluster.network, state);
-	say(dim(`${count(options.nodes, "node")} up at ${bootstrapServers}, data in ${directory}`));
+async function temporaryStage(options, scenario, say) {
+	const means = [...scenario.needs, ...scenario.wants ?? []].filter(isFault).map(meansOf);
+	const settings = [
+		...Object.entries(means.includes("route") ? { "test.faults": "true" } : {}),
+		...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
+		...Object.entries(scenario.settings ?? {}),
+		...parseOverrides(options.override)
+	];
+	const state = newCluster(options.nodes, options.port);
+	const directory = mkdtempSync(join(tmpdir(), "trimaran-chaos-"));
+	const cluster = new ProcessCluster(directory, state);
+	cluster.killOnExit();
+	let network = null;
+	const stop = async (keepsFiles) => {
+		await stopNodes(directory, cluster.nodeIds);
+		network?.close();
+		cluster.destroy({ keepsFiles });
+	};
+	try {
+		if (means.includes("proxy")) network = await LinkNetwork.open(state);
+		await startNodes(directory, state, state.nodes, (node) => new Map([...network?.settingsOf(node) ?? [], ...settings]));
+	} catch (error) {
+		await stop(false);
+		throw error;
+	}
+	const stage = localStage(cluster, network);
+	say(dim(`${count(options.nodes, "node")} up at ${stage.bootstrapServers}, data in ${directory}`));
 	return {
-		bootstrapServers,
-		victim,
+		...stage,
 		leave: async (kept) => {
-			await cluster.down(!kept);
+			await stop(!kept);
 			return kept ? [] : [dim(`The nodes' data and logs are in ${directory}.`)];
 		}
 	};
 }
-function localStage(directory, network, state = requireState(directory)) {
-	process.once("exit", () => resumeAll(directory, state));
-	const bootstrapServers = network === null ? addresses(state) : state.nodes.map(({ id }) => network.clientAddress(id)).join(",");
+function localStage(cluster, network) {
+	process.once("exit", () => cluster.signalAll("SIGCONT"));
+	const bootstrapServers = network === null ? cluster.bootstrapServers : cluster.nodeIds.map((id) => network.clientAddress(id)).join(",");
 	return {
 		bootstrapServers,
-		victim: async (topics) => new LocalVictim({
-			directory,
-			state,
-			topics,
-			network
-		}),
+		target: async (topics) => new LocalTarget(cluster, topics, network),
 		leave: (kept, topics) => leaveTopics(bootstrapServers, kept, topics)
 	};
-}
-function resumeAll(directory, { nodes }) {
-	for (const { id } of nodes) {
-		const pid = processState(directory, id) === "paused" ? readPid(directory, id) : null;
-		if (pid !== null) signal(pid, "SIGCONT");
-	}
 }
 async function leaveTopics(bootstrapServer, kept, names) {
 	if (!kept) {
@@ -1308,7 +1143,7 @@ async function leaveTopics(bootstrapServer, kept, names) {
 // packages/cli/src/commands/chaos-run.ts
 const mentionsMax = 6e6;
 async function runVerb(options) {
-	if (options.rate * options.duration * (2 + options.consumers) > mentionsMax) throw new CliError(`${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, "consumer")}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`, exitCodes.usage);
+	if (options.rate * options.duration * (2 + options.consumers) > mentionsMax) throw new UsageError(`${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, "consumer")}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`);
 	const scenario = await scenarioOf(options.scenario);
 	const seed = options.seed ?? Math.floor(Math.random() * 1e6);
 	const say = (line) => options.json === true ? void process.stderr.write(`${line}\n`) : printLine(line);
@@ -1316,11 +1151,7 @@ async function runVerb(options) {
 	const interrupt = new AbortController();
 	const release = onSignals(interrupt, say);
 	const topic = `chaos-${scenario.name}-${seed}-${Date.now().toString(36)}`;
-	const topics = (scenario.compacts === true ? topicsWithCompaction : onlyTopic)(...[
-		topic,
-		options.partitions,
-		scenario.topicConfigs ?? {}
-	]);
+	const topics = (scenario.compacts === true ? topicsWithCompaction : onlyTopic)(topic, options.partitions, scenario.topicConfigs ?? {});
 	const names = topics.map(({ name }) => name);
 	let kept = false;
 	let stage = null;
@@ -1354,11 +1185,11 @@ async function runVerb(options) {
 async function perform({ acks, duration, rate, partitions, producers, consumers }, { scenario, seed, topics, stage, path, interrupt, say }) {
 	const { bootstrapServers } = stage;
 	const names = topics.map(({ name }) => name);
-	const victim = await stage.victim(names);
-	const missing = scenario.needs.filter((need) => !victim.can.has(need));
-	if (missing.length > 0) throw new CliError(`${scenario.name} needs a cluster that can be given ${missing.join(" and ")}, and this one can be given ${[...victim.can].join(", ") || "nothing"}. A temporary cluster (neither --dir nor -b) can be given everything.`, exitCodes.usage);
-	await createTopics(bootstrapServers, topics, victim.nodes.length);
-	await victim.healed();
+	const target = await stage.target(names);
+	const missing = scenario.needs.filter((need) => !target.can.has(need));
+	if (missing.length > 0) throw new UsageError(`${scenario.name} needs a cluster that can be given ${missing.join(" and ")}, and this one can be given ${[...target.can].join(", ") || "nothing"}. A temporary cluster (neither --dir nor -b) can be given everything.`);
+	await createLoadTopics(bootstrapServers, topics, target.nodes.length);
+	await target.healed();
 	const file = new HistoryFile(path);
 	file.note({
 		scenario: scenario.name,
@@ -1371,7 +1202,7 @@ async function perform({ acks, duration, rate, partitions, producers, consumers 
 	try {
 		doubts = await runChaos({
 			scenario,
-			victim,
+			target,
 			seed,
 			durationMs: duration * 1e3,
 			signal: interrupt.signal,
@@ -1401,9 +1232,9 @@ async function scenarioOf(name) {
 	if (existsSync(name)) {
 		const own = Object.values(await import(pathToFileURL(resolve(name)).href)).find(isScenario);
 		if (own !== void 0) return own;
-		throw new CliError(`${name} exports no scenario.`, exitCodes.usage);
+		throw new UsageError(`${name} exports no scenario.`);
 	}
-	throw new CliError(`There is no scenario "${name}"; there are ${scenarios.map((scenario) => scenario.name).join(", ")}, and files of your own.`, exitCodes.usage);
+	throw new UsageError(`There is no scenario "${name}"; there are ${scenarios.map((scenario) => scenario.name).join(", ")}, and files of your own.`);
 }
 const isScenario = (value) => typeof value === "object" && value !== null && typeof value.name === "string" && typeof value.round === "function" && Array.isArray(value.needs);
 function onSignals(interrupt, say) {
@@ -1422,32 +1253,22 @@ function onSignals(interrupt, say) {
 		for (const name of names) process.removeListener(name, stop);
 	};
 }
-async function createTopics(bootstrapServer, topics, nodes) {
+async function createLoadTopics(bootstrapServer, topics, nodes) {
 	const always = { "min.insync.replicas": nodes >= 3 ? "2" : "1" };
-	await withClient({ bootstrapServer }, async (client) => {
-		const answer = await client.request(apis.createTopics, {
-			topics: topics.map(({ name, partitions, configs }) => ({
-				name,
-				numPartitions: partitions,
-				replicationFactor: Math.min(3, nodes),
-				assignments: [],
-				configs: Object.entries({
-					...always,
-					...configs
-				}).map(([key, value]) => ({
-					name: key,
-					value
-				}))
-			})),
-			timeoutMs: 3e4,
-			validateOnly: false
-		});
-		for (const { name } of topics) {
-			const made = answer.topics.find((topic) => topic.name === name);
-			if (made?.errorCode === errorCodes.NONE) continue;
-			throw new CliError(`The topic ${name} could not be created: ${outcomeText(made?.errorCode ?? -1, made?.errorMessage)}`);
-		}
-	});
+	const wanted = topics.map(({ name, partitions, configs }) => ({
+		name,
+		partitions,
+		replicationFactor: Math.min(3, nodes),
+		configs: Object.entries({
+			...always,
+			...configs
+		})
+	}));
+	const created = await withClient$1({ bootstrapServer }, (client) => createTopics(client, wanted));
+	for (const { name, errorCode, errorMessage } of created) {
+		if (errorCode === errorCodes.NONE) continue;
+		throw new CliError(`The topic ${name} could not be created: ${outcomeText(errorCode, errorMessage)}`);
+	}
 }
 export { runVerb };
 

@@ -1,8 +1,59 @@
-import { CliError, exitCodes } from "./client2.js";
-import "./output.js";
-import { bootstrapServersOf, defaultDirectory, readPid, readState } from "./cluster-processes.js";
-import { Option } from "./commander.js";
+import { UsageError } from "./tool.js";
+import { bootstrapServersOf, defaultDirectory, readPid, readState } from "./cluster-state.js";
+import { Argument, Option } from "./commander.js";
 import { createRequire } from "node:module";
+// packages/cli/src/program/verb.ts
+function verb(name, spec) {
+	return (parent) => {
+		const command = parent.command(name).description(spec.description ?? "");
+		for (const each of spec.arguments ?? []) {
+			const [shown, help, parse] = typeof each === "string" ? [each] : each;
+			const argument = new Argument(shown, help);
+			command.addArgument(parse === void 0 ? argument : argument.argParser(parse));
+		}
+		for (const [flags, each] of Object.entries(spec.options ?? {})) {
+			const { help, configure } = specOf(each);
+			const option = new Option(flags, help);
+			command.addOption(configure?.(option) ?? option);
+		}
+		const examples = spec.examples?.map((line) => `  $ ${line}\n`).join("");
+		if (examples !== void 0) command.addHelpText("after", `\nExamples:\n${examples}`);
+		if (spec.notes !== void 0) command.addHelpText("after", spec.notes);
+		command.action(async (...values) => (await spec.load())(...values));
+	};
+}
+const family = (name, description, verbs) => (parent) => {
+	const command = parent.command(name).description(description);
+	for (const add of verbs) add(command);
+};
+const specOf = (spec) => typeof spec === "string" ? { help: spec } : spec;
+function present(spec, finish) {
+	const { help, configure } = specOf(spec);
+	return {
+		help,
+		isPresent: true,
+		configure: (option) => finish(configure?.(option) ?? option)
+	};
+}
+const required = (spec) => present(spec, (option) => option.makeOptionMandatory());
+const withDefault = (value, spec) => present(spec, (option) => option.default(value));
+const withVariable = (variable, fallback, help) => present(help, (option) => option.env(variable).default(fallback()));
+const oneOf = (choices, help = "") => present(help, (option) => option.choices(choices).default(choices[0]));
+const repeatable = (help) => present(`${help} (repeatable)`, (option) => option.argParser((value, previous) => [...previous, value]).default([]));
+const decimal = (help) => ({
+	help,
+	configure: (option) => option.argParser(Number)
+});
+const wholeNumber = (help, min) => ({
+	help,
+	configure: (option) => option.argParser((text) => parseWholeNumber(`--${option.name()}`, text, min))
+});
+function parseWholeNumber(name, text, min) {
+	const value = text.trim() === "" ? NaN : Number(text);
+	if (Number.isInteger(value) && (min === void 0 || value >= min)) return value;
+	const atLeast = min === void 0 ? "" : ` of at least ${min}`;
+	throw new UsageError(`${name} must be a whole number${atLeast}, not "${text}".`);
+}
 // packages/cli/src/program/options.ts
 const kafkaDefault = "localhost:9092";
 const clusterVariable = "TRIMARAN_CLUSTER_DIR";
@@ -14,197 +65,515 @@ function bootstrapOf(directory = defaultDirectory) {
 		return kafkaDefault;
 	}
 }
-const wholeNumber = (name, min) => (text) => {
-	const value = text.trim() === "" ? NaN : Number(text);
-	if (!Number.isInteger(value) || min !== void 0 && value < min) {
-		const atLeast = min === void 0 ? "" : ` of at least ${min}`;
-		throw new CliError(`${name} must be a whole number${atLeast}, not "${text}".`, exitCodes.usage);
-	}
-	return value;
+const jsonOption = { "--json": "print one JSON document" };
+const bootstrapOption = { "-b, --bootstrap-server <host:port,…>": withVariable("TRIMARAN_BOOTSTRAP_SERVER", () => bootstrapOf(process.env[clusterVariable]), "brokers to ask first; by default the local cluster") };
+const clientOptions = {
+	...bootstrapOption,
+	...jsonOption
 };
-const collect = (value, previous) => [...previous, value];
-const bootstrapOption = () => new Option("-b, --bootstrap-server <host:port,…>", "brokers to ask first; the local cluster unless said otherwise").env("TRIMARAN_BOOTSTRAP_SERVER").default(bootstrapOf(process.env[clusterVariable] ?? ".trimaran/cluster"));
-const jsonOption = () => new Option("--json", "print one JSON document");
-const directoryOption = () => new Option("--dir <directory>", "where the cluster lives").env(clusterVariable).default(defaultDirectory);
-const examples = (...lines) => `\nExamples:\n${lines.map((line) => `  $ ${line}`).join("\n")}\n`;
+const localOptions = {
+	"--dir <directory>": withVariable(clusterVariable, () => defaultDirectory, "the directory of the cluster"),
+	...jsonOption
+};
 // packages/cli/src/program/admin.ts
-function addAdmin(program) {
-	const configs = program.command("configs").description("settings of topics and brokers");
-	configs.command("describe").argument("<topic|broker>").argument("<name>", "topic name or broker id").option("--all", "defaults too, not only what was set").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran configs describe topic orders", "trimaran configs describe broker 1 --all")).action(async (kind, name, options) => (await import("./configs.js")).describe(kind, name, options));
-	configs.command("alter").argument("<topic|broker>").argument("<name>", "topic name, broker id, or \"default\" for all brokers").option("--set <key=value>", "set a value (repeatable)", collect, []).option("--delete <key>", "back to the default (repeatable)", collect, []).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes")).action(async (kind, name, options) => (await import("./configs.js")).alter(kind, name, options));
-	addQuorum(program);
-	program.command("elect").description("elect leaders: preferred ones again, or any replica where none of the ISR is alive (may lose records)").addOption(new Option("--type <type>").choices(["preferred", "unclean"]).default("preferred")).option("--topic <topic>", "all its partitions; every topic without it").option("--partition <number>", "one partition of --topic", wholeNumber("--partition", 0)).option("--yes", "do not ask at a terminal before records may be lost").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran elect", "trimaran elect --type unclean --topic orders --partition 3")).action(async (options) => (await import("./elect.js")).elect(options));
-}
-function addQuorum(program) {
-	const quorum = program.command("quorum").description("the metadata quorum: who leads, who votes, and who shall");
-	quorum.command("status").description("leader, epoch, high watermark, voters and observers with their lag").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran quorum status", "trimaran quorum status --json")).action(async (options) => (await import("./quorum.js")).status(options));
-	quorum.command("add").description("make a node that runs and has caught up a voter").requiredOption("--id <number>", "node id", wholeNumber("--id", 0)).option("--directory-id <uuid>", "of the node's metadata log; the one it runs with, without it").option("--controller <host:port>", "where the other voters reach it; by default what it told them").option("--timeout <ms>", "how long to wait for it to catch up, and for the change", wholeNumber("--timeout", 1), 3e4).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran start -c node-4.properties   # with controller.quorum.bootstrap.servers=host1:9093,host2:9093", "trimaran quorum add --id 4")).action(async (options) => (await import("./quorum-voters.js")).add(options));
-	quorum.command("remove").description("take a voter out for good, alive or not; it goes on as an observer until it is added again").requiredOption("--id <number>", "node id", wholeNumber("--id", 0)).option("--directory-id <uuid>", "as quorum status shows it; the one written down, without it").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran quorum remove --id 3", "trimaran quorum remove --id 3 --json")).action(async (options) => (await import("./quorum-voters.js")).remove(options));
-}
+const configs = family("configs", "show and change the settings of topics and brokers", [verb("describe", {
+	arguments: ["<topic|broker>", ["<name>", "topic name or broker id"]],
+	options: {
+		"--all": "defaults too, not only what was set",
+		...clientOptions
+	},
+	examples: ["trimaran configs describe topic orders", "trimaran configs describe broker 1 --all"],
+	load: async () => (await import("./configs2.js")).describe
+}), verb("alter", {
+	arguments: ["<topic|broker>", ["<name>", "topic name, broker id, or \"default\" for all brokers"]],
+	options: {
+		"--set <key=value>": repeatable("set a value"),
+		"--delete <key>": repeatable("restore the default"),
+		...clientOptions
+	},
+	examples: ["trimaran configs alter topic orders --set retention.ms=86400000 --delete max.message.bytes"],
+	load: async () => (await import("./configs2.js")).alter
+})]);
+const elect = verb("elect", {
+	description: "elect leaders: preferred ones again, or any replica where none of the ISR is alive (may lose records)",
+	options: {
+		"--type <type>": oneOf(["preferred", "unclean"]),
+		"--topic <topic>": "all its partitions; every topic without it",
+		"--partition <number>": wholeNumber("one partition of --topic", 0),
+		"--yes": "do not ask at a terminal before records may be lost",
+		...clientOptions
+	},
+	examples: ["trimaran elect", "trimaran elect --type unclean --topic orders --partition 3"],
+	load: async () => (await import("./elect.js")).elect
+});
+const quorum = family("quorum", "show the metadata quorum, add and remove voters", [
+	verb("status", {
+		description: "show leader, epoch, high watermark, and voters and observers with their lag",
+		options: clientOptions,
+		examples: ["trimaran quorum status", "trimaran quorum status --json"],
+		load: async () => (await import("./quorum2.js")).status
+	}),
+	verb("add", {
+		description: "make a running node a voter, once it has caught up",
+		options: {
+			"--id <number>": required(wholeNumber("node id", 0)),
+			"--directory-id <uuid>": "id of the node's metadata directory; by default its current one",
+			"--controller <host:port>": "where the other voters reach it; by default what it advertises",
+			"--timeout <ms>": withDefault(3e4, wholeNumber("how long to wait for it to catch up, and for the change", 1)),
+			...clientOptions
+		},
+		examples: ["trimaran start -c node-4.properties   # with controller.quorum.bootstrap.servers=host1:9093,host2:9093", "trimaran quorum add --id 4"],
+		load: async () => (await import("./quorum-voters.js")).add
+	}),
+	verb("remove", {
+		description: "remove a voter, alive or not; it is an observer until it is added again",
+		options: {
+			"--id <number>": required(wholeNumber("node id", 0)),
+			"--directory-id <uuid>": "by default the one that quorum status shows",
+			...clientOptions
+		},
+		examples: ["trimaran quorum remove --id 3", "trimaran quorum remove --id 3 --json"],
+		load: async () => (await import("./quorum-voters.js")).remove
+	})
+]);
 // packages/cli/src/program/chaos.ts
-function addChaos(program) {
-	const chaos = program.command("chaos").description("torture a cluster, and tell whether it kept its promises");
-	addRun(chaos);
-	addCheck(chaos);
-}
 function scenarioList() {
 	const isSource = import.meta.filename.endsWith(".ts");
-	const { scenarios } = createRequire(import.meta.url)(isSource ? "../chaos/scenarios/index.ts" : "./chaos.js");
+	const { scenarios } = createRequire(import.meta.url)(isSource ? "@trimaran/chaos/scenarios" : "./chaos.js");
 	return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join("\n");
 }
 const verdictCodes = "Exit code: 0 every promise was kept, 1 one was broken or nothing can be said";
-const runExamples = [
-	"trimaran chaos run --scenario leader-kill",
-	"trimaran chaos run --scenario mix --duration 600 --seed 7",
-	"trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster",
-	"trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh",
-	"trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
-	"trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose",
-	"trimaran chaos run --scenario unclean-election --duration 10           # this one too",
-	"trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this"
-];
-function addRun(chaos) {
-	const run = chaos.command("run").description("load a cluster, strike it again and again, then tell what was lost").requiredOption("-s, --scenario <name>", "one of the list below, or a file of your own").option("--duration <seconds>", "how long it is struck", wholeNumber("--duration", 1), 60).option("--rate <records/s>", "of all producers together, by a schedule", wholeNumber("--rate", 1), 1e3).option("--seed <number>", "whom it strikes, when and for how long (default: drawn)", wholeNumber("--seed", 0)).addOption(new Option("--acks <acks>", "with 1 records may be lost, and the verdict says which").choices(["all", "1"]).default("all")).option("--partitions <count>", "of the topic whose leaders are struck", wholeNumber("--partitions", 1), 6).option("--producers <count>", "each writes to every partition", wholeNumber("--producers", 1), 2).option("--consumers <count>", "each reads along", wholeNumber("--consumers", 0), 1);
-	addClusterOptions(run);
-	run.option("--history <file>", "where the history goes (default: chaos-<scenario>-<seed>.jsonl)").addOption(jsonOption()).addHelpText("after", () => `\nScenarios:\n${scenarioList()}\n${examples(...runExamples)}\n${verdictCodes}, 2 wrong usage.\n`).action(async (options) => (await import("./chaos-run.js")).runVerb(options));
-}
-function addClusterOptions(run) {
-	run.option("--nodes <count>", "of the temporary cluster", wholeNumber("--nodes", 1), 3).option("-p, --port <port>", "of the temporary cluster, counted as `cluster up` does", wholeNumber("--port", 1), 29092).option("--override <key=value>", "a setting of its nodes; may be given several times", collect, []).option("--dir <directory>", "strike this cluster of `cluster up` instead").option("-b, --bootstrap-server <host:port,…>", "strike this Kafka cluster instead, by commands of yours").option("--hooks <file>", "a program of yours: \"can\" prints the faults it knows, \"<fault> <node>\" and \"<remedy> <node>\" do it (see deploy/chaos-hooks.sh)").option("--kill-command <command>", "instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)").option("--heal-command <command>", "brings it back");
-}
-function addCheck(chaos) {
-	chaos.command("check").description("judge a history of what clients did and were told (JSON Lines)").argument("<file>", "as `chaos run` writes it, or any other client").option("--count-acks-1", "records that only a leader acknowledged (acks=1) count as lost, too; nobody promises those, so they are left out without it, and `chaos run --acks 1` counts them").addOption(jsonOption()).addHelpText("after", `${examples("trimaran chaos check history.jsonl", "trimaran chaos check chaos-stranded-leader-7.jsonl --count-acks-1", "trimaran chaos check history.jsonl --json | jq .lost")}\n${verdictCodes}, 2 it is no history.\n`).action(async (file, options) => (await import("./chaos-check.js")).check(file, options));
-}
+const chaos = family("chaos", "inject faults into a cluster, and check its guarantees", [verb("run", {
+	description: "load a cluster, inject faults again and again, then report what was lost",
+	options: {
+		"-s, --scenario <name>": required("one of the list below, or a file of your own"),
+		"--duration <seconds>": withDefault(60, wholeNumber("how long faults are injected", 1)),
+		"--rate <records/s>": withDefault(1e3, wholeNumber("rate of all producers together", 1)),
+		"--seed <number>": wholeNumber("decides which nodes fail, and when (default: random)", 0),
+		"--acks <acks>": oneOf(["all", "1"], "with 1 records may be lost, and the verdict says which"),
+		"--partitions <count>": withDefault(6, wholeNumber("partitions of the topic under test", 1)),
+		"--producers <count>": withDefault(2, wholeNumber("each writes to every partition", 1)),
+		"--consumers <count>": withDefault(1, wholeNumber("each reads during the run", 0)),
+		"--nodes <count>": withDefault(3, wholeNumber("nodes of the temporary cluster", 1)),
+		"-p, --port <port>": withDefault(29092, wholeNumber("its port, as in `cluster up`", 1)),
+		"--override <key=value>": repeatable("a setting of its nodes"),
+		"--dir <directory>": "test this cluster of `cluster up` instead",
+		"-b, --bootstrap-server <host:port,…>": "test this Kafka cluster instead, by your commands",
+		"--hooks <file>": "a program of yours: \"can\" prints the faults it knows, \"<fault> <node>\" and \"<remedy> <node>\" do it (see deploy/chaos-hooks.sh)",
+		"--kill-command <command>": "instead of --hooks: takes a node away; {} is its id (leader-kill, controller-kill, all-kill)",
+		"--heal-command <command>": "brings the node back",
+		"--history <file>": "where the history goes (default: chaos-<scenario>-<seed>.jsonl)",
+		...jsonOption
+	},
+	examples: [
+		"trimaran chaos run --scenario leader-kill",
+		"trimaran chaos run --scenario mix --duration 600 --seed 7",
+		"trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster",
+		"trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh",
+		"trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
+		"trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose",
+		"trimaran chaos run --scenario unclean-election --duration 10           # this one too",
+		"trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this"
+	],
+	notes: () => `Scenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 wrong usage.\n`,
+	load: async () => (await import("./chaos-run.js")).runVerb
+}), verb("check", {
+	description: "judge a history of what clients did and were told (JSON Lines)",
+	arguments: [["<file>", "as `chaos run` writes it, or any other client"]],
+	options: {
+		"--count-acks-1": "also count lost records that only a leader acknowledged, as `chaos run --acks 1` does; no cluster promises to keep them",
+		...jsonOption
+	},
+	examples: [
+		"trimaran chaos check history.jsonl",
+		"trimaran chaos check chaos-stranded-leader-7.jsonl --count-acks-1",
+		"trimaran chaos check history.jsonl --json | jq .lost"
+	],
+	notes: () => `${verdictCodes}, 2 the file is not a history.\n`,
+	load: async () => (await import("./chaos-check.js")).check
+})]);
 // packages/cli/src/program/cluster.ts
-function addCluster(program) {
-	const cluster = program.command("cluster").description("a local cluster: one process per node, on this machine");
-	addUp(cluster);
-	addAdd(cluster);
-	addRemove(cluster);
-	addStatus(cluster);
-	addSingleNode(cluster);
-	addRestart(cluster);
-	addDown(cluster);
-	addBundle(cluster);
-}
-function addUp(cluster) {
-	cluster.command("up").description("start the nodes and say how to connect; Ctrl-C stops them cleanly").option("-n, --nodes <count>", "how many nodes (a cluster that is there keeps its own)", wholeNumber("--nodes", 1), 3).option("-p, --port <port>", "node i listens on port + i − 1, for nodes on + 1000, for HTTP on + 2000", wholeNumber("--port", 1), 9092).addOption(directoryOption()).option("-d, --detach", "leave the nodes running and return").option("-o, --override <key=value>", "a setting for every node (repeatable); it is kept until it is given anew, and a key alone takes it back to its default", collect, []).addOption(jsonOption()).addHelpText("after", examples("trimaran cluster up", "trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach", "trimaran cluster up --override num.io.threads=4    # kept for the next starts", "trimaran cluster up --override num.io.threads      # back to its default")).action(async (options) => (await import("./cluster.js")).up(options));
-}
-function addAdd(cluster) {
-	cluster.command("add").description("start a node more; it holds replicas, and votes in the quorum once it is added there").addOption(directoryOption()).option("-o, --override <key=value>", "a setting for this node (repeatable)", collect, []).addOption(jsonOption()).addHelpText("after", examples("trimaran cluster add", "trimaran quorum add --id 4")).action(async (options) => (await import("./cluster.js")).add(options));
-}
-function addRemove(cluster) {
-	cluster.command("remove").description("take a node out for good: its partitions go to the others, then its vote, its process and its data").argument("<id>", "node id", wholeNumber("the node id", 0)).option("--fewer-copies", "where every other node has a copy already, keep one less").addOption(directoryOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran cluster remove 4")).action(async (id, options) => (await import("./cluster-remove.js")).removeNode(id, options));
-}
-function addStatus(cluster) {
-	cluster.command("status").description("nodes, controller, partitions with leader, ISR, HW and LEO, and what is offline").addOption(directoryOption()).option("-w, --watch [seconds]", "draw it again every second, or every so many").option("--exclude-internal", "leave out topics such as __consumer_offsets").option("--check", "exit code 4 unless every partition serves and has all its replicas in sync").addOption(jsonOption()).addHelpText("after", examples("trimaran cluster status", "trimaran cluster status --watch", "trimaran cluster status --json | jq .controller")).action(async (options) => (await import("./cluster-status.js")).status(options));
-}
-function addSingleNode(cluster) {
-	for (const [name, description] of [
-		["kill", "SIGKILL: the node dies without a word"],
-		["pause", "SIGSTOP: the node hangs with its connections open"],
-		["resume", "SIGCONT: the paused node goes on"],
-		["stop", "SIGTERM: controlled shutdown of one node"]
-	]) cluster.command(name).description(description).argument("<id>", "node id", wholeNumber("the node id", 0)).addOption(directoryOption()).addOption(jsonOption()).addHelpText("after", examples(`trimaran cluster ${name} 1`)).action(async (id, options) => (await import("./cluster-node.js")).one(name, id, options));
-}
-function addRestart(cluster) {
-	cluster.command("restart").description("start the node again on its data (stops it cleanly first if it runs), and wait until it has every record").argument("[id]", "node id", wholeNumber("the node id", 0)).option("--rolling", "every node in turn, each once the one before it has every record").option("--no-wait", "return as soon as the node serves").addOption(directoryOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran cluster restart 1", "trimaran cluster restart --rolling")).action(async (id, options) => {
-		const { one, rollingRestart } = await import("./cluster-node.js");
-		if (options.rolling === true && id === void 0) await rollingRestart(options);
-		else if (options.rolling !== true && id !== void 0) await one("restart", id, options);
-		else throw new CliError("Name one node, or all of them with --rolling.", exitCodes.usage);
-	});
-}
-function addDown(cluster) {
-	cluster.command("down").description("stop every node cleanly; the data stays").addOption(directoryOption()).option("--wipe", "remove the data as well").addOption(jsonOption()).addHelpText("after", examples("trimaran cluster down", "trimaran cluster down --dir /tmp/five --wipe")).action(async (options) => (await import("./cluster.js")).down(options));
-}
-function addBundle(cluster) {
-	cluster.command("bundle").description("pack logs, status, metrics and settings of all nodes for a bug report").argument("[file]", "where to", "trimaran-bundle.tar.gz").addOption(directoryOption()).addOption(jsonOption()).action(async (file, options) => (await import("./cluster-bundle.js")).bundle(file, options));
-}
+const nodeId = (text) => parseWholeNumber("the node id", text, 0);
+const nodeVerb = (name, description) => verb(name, {
+	description,
+	arguments: [[
+		"<id>",
+		"node id",
+		nodeId
+	]],
+	options: localOptions,
+	examples: [`trimaran cluster ${name} 1`],
+	load: async () => (await import("./cluster-node.js")).actOnNode.bind(null, name)
+});
+const start = verb("start", {
+	description: "run one node in this process, from a server.properties file and the environment",
+	options: {
+		"-c, --config <file>": "server.properties; without it a single combined node",
+		"-o, --override <key=value>": repeatable("a setting that wins over the file")
+	},
+	examples: [
+		"trimaran start",
+		"trimaran start --config config/server.properties",
+		"KAFKA_NODE_ID=2 trimaran start -o log.dirs=/var/lib/trimaran"
+	],
+	load: async () => (await import("./start.js")).start
+});
+const cluster = family("cluster", "a local cluster: one process per node, on this machine", [
+	verb("up", {
+		description: "start the nodes and say how to connect; Ctrl-C stops them cleanly",
+		options: {
+			"-n, --nodes <count>": withDefault(3, wholeNumber("how many nodes a new cluster gets", 1)),
+			"-p, --port <port>": withDefault(9092, wholeNumber("node i listens on port + i − 1, for nodes on + 1000, for HTTP on + 2000", 1)),
+			"-d, --detach": "leave the nodes running and return",
+			"-o, --override <key=value>": repeatable("a setting for every node, kept for later starts; a key alone restores its default"),
+			...localOptions
+		},
+		examples: [
+			"trimaran cluster up",
+			"trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach",
+			"trimaran cluster up --override num.io.threads=4    # kept for the next starts",
+			"trimaran cluster up --override num.io.threads      # back to its default"
+		],
+		load: async () => (await import("./cluster.js")).up
+	}),
+	verb("add", {
+		description: "start one more node; it holds replicas, and votes once it is added to the quorum",
+		options: {
+			"-o, --override <key=value>": repeatable("a setting for this node"),
+			...localOptions
+		},
+		examples: ["trimaran cluster add", "trimaran quorum add --id 4"],
+		load: async () => (await import("./cluster.js")).add
+	}),
+	verb("remove", {
+		description: "move a node's partitions to the others, then remove its vote, process and data",
+		arguments: [[
+			"<id>",
+			"node id",
+			nodeId
+		]],
+		options: {
+			"--fewer-copies": "where every other node has a copy already, keep one less",
+			...localOptions
+		},
+		examples: ["trimaran cluster remove 4"],
+		load: async () => (await import("./cluster-remove.js")).removeNode
+	}),
+	verb("status", {
+		description: "nodes, controller, partitions with leader, ISR, HW and LEO, and what is offline",
+		options: {
+			"-w, --watch [seconds]": "draw it again every second, or at this interval",
+			"--exclude-internal": "leave out topics such as __consumer_offsets",
+			"--check": "exit code 4 unless every partition serves and has all its replicas in sync",
+			...localOptions
+		},
+		examples: [
+			"trimaran cluster status",
+			"trimaran cluster status --watch",
+			"trimaran cluster status --json | jq .controller"
+		],
+		load: async () => (await import("./cluster-status.js")).status
+	}),
+	nodeVerb("kill", "SIGKILL: the node dies at once"),
+	nodeVerb("pause", "SIGSTOP: the node hangs with its connections open"),
+	nodeVerb("resume", "SIGCONT: the paused node goes on"),
+	nodeVerb("stop", "SIGTERM: controlled shutdown of one node"),
+	verb("restart", {
+		description: "start the node again on its data (stops it cleanly first if it runs), and wait until it has every record",
+		arguments: [[
+			"[id]",
+			"node id",
+			nodeId
+		]],
+		options: {
+			"--rolling": "every node in turn, each once the one before it has every record",
+			"--no-wait": "return as soon as the node serves",
+			...localOptions
+		},
+		examples: ["trimaran cluster restart 1", "trimaran cluster restart --rolling"],
+		load: async () => (await import("./cluster-node.js")).restartNodes
+	}),
+	verb("down", {
+		description: "stop every node cleanly; the data stays",
+		options: {
+			"--wipe": "remove the data as well",
+			...localOptions
+		},
+		examples: ["trimaran cluster down", "trimaran cluster down --dir /tmp/five --wipe"],
+		load: async () => (await import("./cluster.js")).down
+	}),
+	verb("bundle", {
+		description: "pack logs, status, metrics and settings of all nodes for a bug report",
+		arguments: [["[file]", "the archive to write (default: trimaran-bundle.tar.gz)"]],
+		options: localOptions,
+		load: async () => (await import("./cluster-bundle.js")).bundle
+	})
+]);
 // packages/cli/src/program/data.ts
-function addProduce(program) {
-	program.command("produce").description("one record per line of standard input").argument("<topic>").option("-k, --key-separator <text>", "what stands between key and value").option("-p, --partition <number>", "all to this partition", wholeNumber("--partition", 0)).addOption(new Option("--acks <acks>", "who must have it before it counts").choices([
-		"0",
-		"1",
-		"all"
-	]).default("all")).addOption(new Option("--compression <codec>").choices([
-		"none",
-		"gzip",
-		"snappy",
-		"lz4",
-		"zstd"
-	]).default("none")).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("echo hello | trimaran produce orders", "trimaran produce orders --key-separator : < pairs.txt")).action(async (topic, options) => (await import("./produce.js")).produce(topic, options));
-}
-function addConsume(program) {
-	program.command("consume").description("print records as they come, until Ctrl-C or --max-messages").argument("<topic...>").option("--from-beginning", "start at the oldest record (with a group: only where it has committed nothing)").option("-g, --group <id>", "as a member of a consumer group, committing what was printed").option("-p, --partition <number>", "one partition alone", wholeNumber("--partition", 0)).option("--offset <number>", "start there (with --partition)", wholeNumber("--offset", 0)).option("-n, --max-messages <count>", "stop after so many", wholeNumber("--max-messages", 1)).option("-e, --exit-at-end", "stop at the end of every partition").option("--timeout-ms <ms>", "stop when nothing came for so long", wholeNumber("--timeout-ms", 1)).option("-f, --format <format>", "value, key-value, json, or text with %t %p %o %T %k %v \\n \\t", "value").addOption(new Option("--isolation <level>").choices(["read_uncommitted", "read_committed"]).default("read_uncommitted")).addOption(bootstrapOption()).addHelpText("after", examples("trimaran consume orders --from-beginning", "trimaran consume orders --group billing", "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'")).action(async (names, options) => (await import("./consume.js")).consume(names, options));
-}
+const produce = verb("produce", {
+	description: "write one record per line of standard input",
+	arguments: ["<topic>"],
+	options: {
+		"-k, --key-separator <text>": "the text between key and value",
+		"-p, --partition <number>": wholeNumber("write all records to this partition", 0),
+		"--acks <acks>": oneOf([
+			"all",
+			"0",
+			"1"
+		], "how many replicas must acknowledge a record"),
+		"--compression <codec>": oneOf([
+			"none",
+			"gzip",
+			"snappy",
+			"lz4",
+			"zstd"
+		]),
+		...clientOptions
+	},
+	examples: ["echo hello | trimaran produce orders", "trimaran produce orders --key-separator : < pairs.txt"],
+	load: async () => (await import("./produce.js")).produce
+});
+const consume = verb("consume", {
+	description: "print records as they come, until Ctrl-C or --max-messages",
+	arguments: ["<topic...>"],
+	options: {
+		"--from-beginning": "start at the oldest record (with a group: only where it has committed nothing)",
+		"-g, --group <id>": "read as a member of a consumer group, and commit what was printed",
+		"-p, --partition <number>": wholeNumber("read only this partition", 0),
+		"--offset <number>": wholeNumber("start there (with --partition)", 0),
+		"-n, --max-messages <count>": wholeNumber("stop after so many", 1),
+		"-e, --exit-at-end": "stop at the end of every partition",
+		"--timeout-ms <ms>": wholeNumber("stop when nothing came for so long", 1),
+		"-f, --format <format>": withDefault("value", "value, key-value, json, or text with %t %p %o %T %k %v \\n \\t"),
+		"--isolation <level>": oneOf(["read_uncommitted", "read_committed"]),
+		...bootstrapOption
+	},
+	examples: [
+		"trimaran consume orders --from-beginning",
+		"trimaran consume orders --group billing",
+		"trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'"
+	],
+	load: async () => (await import("./consume.js")).consume
+});
 // packages/cli/src/program/dump-log.ts
-function addDumpLog(program) {
-	program.command("dump-log").description("what is in a node's files, and what in them is damaged; the node may run").argument("<path...>", "a segment or a file beside it, a partition, or a data directory").option("--print-data", "records with keys, values and headers").option("--deep", "records with their sizes").option("--skip-record-metadata", "records without offsets and timestamps").option("--from-offset <offset>", "begin there", wholeNumber("--from-offset", 0)).option("--max-batches <count>", "stop after so many", wholeNumber("--max-batches", 1)).option("--verify-index-only", "compare the indexes with their logs, and print what differs").option("--index-sanity-check", "the short check of indexes that brokers make at their start").option("--metadata", "the log of the metadata quorum in a node's data directory").option("--json", "print one JSON object a line").addHelpText("after", examples("trimaran dump-log data/orders-0", "trimaran dump-log data/orders-0/00000000000000000000.log --print-data --from-offset 1000", "trimaran dump-log data", "trimaran dump-log data --metadata --json")).action(async (paths, options) => (await import("./dump2.js")).dumpLog(paths, options));
-}
+const dumpLog = verb("dump-log", {
+	description: "print a node's files, and report damage in them; the node may be running",
+	arguments: [["<path...>", "a segment or a file beside it, a partition, or a data directory"]],
+	options: {
+		"--print-data": "records with keys, values and headers",
+		"--deep": "records with their sizes",
+		"--skip-record-metadata": "records without offsets and timestamps",
+		"--from-offset <offset>": wholeNumber("begin there", 0),
+		"--max-batches <count>": wholeNumber("stop after so many", 1),
+		"--verify-index-only": "compare the indexes with their logs, and print what differs",
+		"--index-sanity-check": "the short check of indexes that brokers make at their start",
+		"--metadata": "the log of the metadata quorum in a node's data directory",
+		"--json": "print one JSON object a line"
+	},
+	examples: [
+		"trimaran dump-log data/orders-0",
+		"trimaran dump-log data/orders-0/00000000000000000000.log --print-data --from-offset 1000",
+		"trimaran dump-log data",
+		"trimaran dump-log data --metadata --json"
+	],
+	load: async () => {
+		const dump = await import("./dump-log2.js");
+		return (paths, options) => dump.dumpLog(paths, options);
+	}
+});
 // packages/cli/src/program/groups.ts
-function addGroups(program) {
-	const groups = program.command("groups").description("consumer groups: members, offsets, lag");
-	groups.command("list").option("--lag", "also how many records each group is behind").addOption(bootstrapOption()).addOption(jsonOption()).action(async (options) => (await import("./groups.js")).list(options));
-	groups.command("describe").argument("<group>").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran groups describe billing")).action(async (group, options) => (await import("./groups.js")).describe(group, options));
-	groups.command("reset").description("set the committed offsets of a group that has no members").argument("<group>").option("--topic <topic>", "the topic whose offsets are set").option("--all-topics", "every topic of which the group has committed offsets").addOption(new Option("--to <position>", "earliest, latest, an offset, or a time as in 2026-12-01T10:00").default("earliest")).addOption(new Option("--by <records>", "so many records on, or back if it is negative").argParser(wholeNumber("--by"))).option("--execute", "do it; without it only what would happen is shown").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran groups reset billing --topic orders --to earliest --execute", "trimaran groups reset billing --all-topics --to 2026-12-01T10:00", "trimaran groups reset billing --topic orders --by -100")).action(async (group, options) => (await import("./groups-reset.js")).reset(group, options));
-	groups.command("delete").argument("<group...>").addOption(bootstrapOption()).addOption(jsonOption()).action(async (names, options) => (await import("./groups.js")).remove(names, options));
-}
+const groups = family("groups", "consumer groups: members, offsets, lag", [
+	verb("list", {
+		options: {
+			"--lag": "also show how many records each group is behind",
+			...clientOptions
+		},
+		load: async () => (await import("./groups.js")).list
+	}),
+	verb("describe", {
+		arguments: ["<group>"],
+		options: clientOptions,
+		examples: ["trimaran groups describe billing"],
+		load: async () => (await import("./groups.js")).describe
+	}),
+	verb("reset", {
+		description: "set the committed offsets of a group that has no members",
+		arguments: ["<group>"],
+		options: {
+			"--topic <topic>": "the topic whose offsets are set",
+			"--all-topics": "every topic of which the group has committed offsets",
+			"--to <position>": withDefault("earliest", "earliest, latest, an offset, or a time as in 2026-12-01T10:00"),
+			"--by <records>": wholeNumber("move so many records forward, or back if it is negative"),
+			"--execute": "set the offsets; without it they are only shown",
+			...clientOptions
+		},
+		examples: [
+			"trimaran groups reset billing --topic orders --to earliest --execute",
+			"trimaran groups reset billing --all-topics --to 2026-12-01T10:00",
+			"trimaran groups reset billing --topic orders --by -100"
+		],
+		load: async () => (await import("./groups-reset.js")).reset
+	}),
+	verb("delete", {
+		arguments: ["<group...>"],
+		options: clientOptions,
+		load: async () => (await import("./groups.js")).remove
+	})
+]);
 // packages/cli/src/program/perf.ts
-function addPerf(program) {
-	const perf = program.command("perf").description("load a cluster (this one or any Kafka cluster) and measure it");
-	addPerfProduce(perf);
-	addPerfConsume(perf);
-	addPerfEndToEnd(perf);
-}
-const profileOption = () => new Option("--profile <directory>", "leave CPU profiles of the nodes there (clusters of `trimaran cluster up`)");
-const workersOption = () => new Option("--workers <count>", "threads that carry the load").argParser(wholeNumber("--workers", 1)).default(1);
-const propertyOption = () => new Option("--producer-property <key=value>", "acks, batch.size, linger.ms, compression.type, enable.idempotence, … (repeatable)").argParser(collect).default([]);
-function addPerfProduce(perf) {
-	perf.command("produce").description("produce records and tell rate and latency, as kafka-producer-perf-test does").argument("<topic>").option("-n, --num-records <count>", "stop after so many", wholeNumber("--num-records", 1)).option("-t, --throughput <records/s>", "by a schedule, latency counting from when a record was due; -1: as fast as it goes", Number, -1).option("-s, --record-size <bytes>", "random letters (default: 1024)", wholeNumber("--record-size", 1)).option("--payload-file <file>", "a value per line, taken in turn").addOption(propertyOption()).option("--producers <count>", "each with its own connections and producer id", wholeNumber("--producers", 1), 1).addOption(workersOption()).option("--duration <seconds>", "stop after so long", wholeNumber("--duration", 1)).option("--warm-up <seconds>", "not counted in the closing line", wholeNumber("--warm-up", 0), 0).addOption(profileOption()).addOption(directoryOption()).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran perf produce orders --num-records 1000000 --record-size 1024", "trimaran perf produce orders --duration 30 --throughput 1000 --producer-property linger.ms=5", "trimaran perf produce orders --duration 10 --producer-property compression.type=lz4 --profile /tmp/profiles")).action(async (topic, options) => (await import("./perf3.js")).perfProduce(topic, options));
-}
-function addPerfConsume(perf) {
-	perf.command("consume").description("read records and tell the rate, as kafka-consumer-perf-test does").argument("<topic...>").option("-n, --messages <count>", "stop after so many", wholeNumber("--messages", 1)).option("-g, --group <id>", "as a group; alone and by assignment without it").option("--members <count>", "of the group", wholeNumber("--members", 1), 1).addOption(workersOption()).option("--duration <seconds>", "stop after so long", wholeNumber("--duration", 1)).option("--from-beginning", "start at the oldest record; without --messages and --duration, to the end of every partition").addOption(profileOption()).addOption(directoryOption()).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran perf consume orders --from-beginning", "trimaran perf consume orders --group billing --members 3 --messages 1000000 --from-beginning")).action(async (topics, options) => (await import("./perf3.js")).perfConsume(topics, options));
-}
-function addPerfEndToEnd(perf) {
-	perf.command("e2e").description("produce by a schedule, read it back, and tell both latencies").argument("<topic>").option("-t, --throughput <records/s>", "how many are due each second", wholeNumber("--throughput", 1), 100).option("-n, --num-records <count>", "stop after so many (default: 10 seconds of them)", wholeNumber("--num-records", 1)).option("-s, --record-size <bytes>", "size of the values", wholeNumber("--record-size", 16), 100).addOption(propertyOption()).option("--duration <seconds>", "stop after so long", wholeNumber("--duration", 1)).option("--warm-up <seconds>", "not counted", wholeNumber("--warm-up", 0), 0).addOption(profileOption()).addOption(directoryOption()).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran perf e2e orders", "trimaran perf e2e orders --throughput 10000 --num-records 100000 --record-size 1024 --warm-up 5")).action(async (topic, options) => (await import("./perf3.js")).perfEndToEnd(topic, options));
-}
+const loadOptions = {
+	"--duration <seconds>": wholeNumber("stop after so long", 1),
+	"--profile <directory>": "write CPU profiles of the nodes of a local cluster there",
+	...bootstrapOption,
+	...localOptions
+};
+const producerOptions = {
+	"--producer-property <key=value>": repeatable("acks, batch.size, linger.ms, compression.type, enable.idempotence, …"),
+	"--warm-up <seconds>": withDefault(0, wholeNumber("leave this time out of the result", 0))
+};
+const workers = withDefault(1, wholeNumber("threads that carry the load", 1));
+const perf = family("perf", "load this or any Kafka cluster, and measure it", [
+	verb("produce", {
+		description: "produce records and report rate and latency, as kafka-producer-perf-test does",
+		arguments: ["<topic>"],
+		options: {
+			"-n, --num-records <count>": wholeNumber("stop after so many", 1),
+			"-t, --throughput <records/s>": withDefault(-1, decimal("send by a schedule, and count latency from when a record was due; -1: no limit")),
+			"-s, --record-size <bytes>": wholeNumber("random letters (default: 1024)", 1),
+			"--payload-file <file>": "a value per line, taken in turn",
+			"--producers <count>": withDefault(1, wholeNumber("each has its own connections and id", 1)),
+			"--workers <count>": workers,
+			...producerOptions,
+			...loadOptions
+		},
+		examples: [
+			"trimaran perf produce orders --num-records 1000000 --record-size 1024",
+			"trimaran perf produce orders --duration 30 --throughput 1000 --producer-property linger.ms=5",
+			"trimaran perf produce orders --duration 10 --producer-property compression.type=lz4 --profile /tmp/profiles"
+		],
+		load: async () => (await import("./perf3.js")).perfProduce
+	}),
+	verb("consume", {
+		description: "read records and report the rate, as kafka-consumer-perf-test does",
+		arguments: ["<topic...>"],
+		options: {
+			"-n, --messages <count>": wholeNumber("stop after so many", 1),
+			"-g, --group <id>": "read as a group; without it one consumer reads all partitions",
+			"--members <count>": withDefault(1, wholeNumber("members of the group", 1)),
+			"--workers <count>": workers,
+			"--from-beginning": "start at the oldest record; without --messages and --duration, to the end of every partition",
+			...loadOptions
+		},
+		examples: ["trimaran perf consume orders --from-beginning", "trimaran perf consume orders --group billing --members 3 --messages 1000000 --from-beginning"],
+		load: async () => (await import("./perf3.js")).perfConsume
+	}),
+	verb("e2e", {
+		description: "produce by a schedule, read the records back, and report both latencies",
+		arguments: ["<topic>"],
+		options: {
+			"-t, --throughput <records/s>": withDefault(100, wholeNumber("records due each second", 1)),
+			"-n, --num-records <count>": wholeNumber("stop after so many (default: after 10 seconds)", 1),
+			"-s, --record-size <bytes>": withDefault(100, wholeNumber("size of the values", 16)),
+			...producerOptions,
+			...loadOptions
+		},
+		examples: ["trimaran perf e2e orders", "trimaran perf e2e orders --throughput 10000 --num-records 100000 --record-size 1024 --warm-up 5"],
+		load: async () => (await import("./perf3.js")).perfEndToEnd
+	})
+]);
 // packages/cli/src/program/reassign.ts
-function addReassign(program) {
-	program.command("reassign").description("move partitions to other brokers; files are those of kafka-reassign-partitions. Waits until they are there").argument("[topic...]").option("--partition <number>", "one partition of the topic", wholeNumber("--partition", 0)).option("--replicas <ids>", "where it is to be, as in 2,3,1: the first one is to lead").option("-f, --file <file>", "many at once: {\"version\":1,\"partitions\":[{topic,partition,replicas}]}").option("--execute", "move them (this is what it does unless told otherwise)").option("--no-wait", "begin and return").option("--disallow-replication-factor-change", "refuse what has more or fewer replicas than now").option("--verify", "tell how far --file, or the partition, is; exit code 4 until all are there").option("--list", "tell everything that is on the move").option("--cancel", "back to where it was: --file, topics, a partition, or all that moves").option("--generate", "print a file that spreads the topics evenly over --brokers; move nothing").option("--brokers <ids>", "for --generate: brokers to use, as in 1,2,3").option("--replication-factor <number>", "for --generate: other than now", wholeNumber("--replication-factor", 1)).addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran reassign orders --partition 0 --replicas 2,3,1", "trimaran reassign orders --partition 0 --verify --replicas 2,3,1", "trimaran reassign --generate orders payments --brokers 2,3,4 > plan.json", "trimaran reassign --file plan.json --no-wait", "trimaran reassign --verify --file plan.json", "trimaran reassign --list", "trimaran reassign --cancel orders")).action(async (topics, options) => (await import("./reassign2.js")).reassign(topics, options));
-}
+const reassign = verb("reassign", {
+	description: "move partitions to other brokers; files are those of kafka-reassign-partitions. Waits until they are there",
+	arguments: ["[topic...]"],
+	options: {
+		"--partition <number>": wholeNumber("one partition of the topic", 0),
+		"--replicas <ids>": "its new brokers, as in 2,3,1; the first is the preferred leader",
+		"-f, --file <file>": "many at once: {\"version\":1,\"partitions\":[{topic,partition,replicas}]}",
+		"--execute": "move the partitions (the default)",
+		"--no-wait": "start the moves and return",
+		"--disallow-replication-factor-change": "refuse a move that changes the number of replicas",
+		"--verify": "show the progress of --file or the partition; exit code 4 until all have moved",
+		"--list": "show all moves in progress",
+		"--cancel": "cancel the moves of --file, topics or a partition, or all moves",
+		"--generate": "print a file that spreads the topics evenly over --brokers; move nothing",
+		"--brokers <ids>": "for --generate: brokers to use, as in 1,2,3",
+		"--replication-factor <number>": wholeNumber("for --generate: a new number of replicas", 1),
+		...clientOptions
+	},
+	examples: [
+		"trimaran reassign orders --partition 0 --replicas 2,3,1",
+		"trimaran reassign orders --partition 0 --verify --replicas 2,3,1",
+		"trimaran reassign --generate orders payments --brokers 2,3,4 > plan.json",
+		"trimaran reassign --file plan.json --no-wait",
+		"trimaran reassign --verify --file plan.json",
+		"trimaran reassign --list",
+		"trimaran reassign --cancel orders"
+	],
+	load: async () => (await import("./reassign.js")).reassign
+});
 // packages/cli/src/program/scripts.ts
-function addScripts(program) {
-	program.command("scripts").description("write Kafka's scripts (kafka-topics.sh and the others) into a directory").argument("<directory>").addHelpText("after", examples("trimaran scripts kafka/bin", "PATH=$PATH:$PWD/kafka/bin")).action(async (directory) => (await import("./write.js")).writeScripts(directory));
-	program.command("script").description("run one of Kafka's scripts with Kafka's options").argument("<name>").argument("[arguments...]").addHelpText("after", examples("trimaran script kafka-topics.sh --list"));
-}
-// packages/cli/src/program/start.ts
-function addStart(program) {
-	program.command("start").description("run one node in this process, from a server.properties file and the environment").option("-c, --config <file>", "server.properties; without it a single combined node").option("-o, --override <key=value>", "a setting that wins over the file (repeatable)", collect, []).addHelpText("after", examples("trimaran start", "trimaran start --config config/server.properties", "KAFKA_NODE_ID=2 trimaran start -o log.dirs=/var/lib/trimaran")).action(async (options) => (await import("./start.js")).start(options));
-}
+const scripts = verb("scripts", {
+	description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",
+	arguments: ["<directory>"],
+	examples: ["trimaran scripts kafka/bin", "PATH=$PATH:$PWD/kafka/bin"],
+	load: async () => (await import("./write.js")).writeScripts
+});
+const script = verb("script", {
+	description: "run one of Kafka's scripts with Kafka's options",
+	arguments: ["<name>", "[arguments...]"],
+	examples: ["trimaran script kafka-topics.sh --list"],
+	load: async () => (await import("./run.js")).runScript
+});
 // packages/cli/src/program/topics.ts
-function addTopics(program) {
-	const topics = program.command("topics").description("create, list, describe, change and delete topics");
-	addCreate(topics);
-	addQueries(topics);
-	addChanges(topics);
-}
-function addCreate(topics) {
-	topics.command("create").argument("<name...>").option("--partitions <count>", "how many partitions (the cluster's default without it)", wholeNumber("--partitions", 1)).option("--replication-factor <count>", "copies of each partition (the cluster's default without it)", wholeNumber("--replication-factor", 1)).option("--replica-assignment <1:2,2:3>", "brokers of each partition, in order, the preferred leader first").option("--config <key=value>", "a setting of the topic (repeatable)", collect, []).option("--if-not-exists", "no error when it is there").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran topics create orders --partitions 6 --replication-factor 3", "trimaran topics create log --config retention.ms=3600000")).action(async (names, options) => (await import("./topics2.js")).create(names, options));
-}
-function addQueries(topics) {
-	topics.command("list").option("--exclude-internal", "leave out topics such as __consumer_offsets").option("--size", "with the room that they take, and how full the disks are").addOption(bootstrapOption()).addOption(jsonOption()).action(async (options) => (await import("./topics2.js")).list(options));
-	topics.command("describe").argument("[name...]").option("--unavailable-partitions", "only partitions without a leader").option("--under-replicated-partitions", "only partitions with a replica out of the ISR").addOption(bootstrapOption()).addOption(jsonOption()).addHelpText("after", examples("trimaran topics describe orders", "trimaran topics describe --under-replicated-partitions")).action(async (names, options, command) => {
-		const typedBootstrapServer = command.getOptionValueSource("bootstrapServer") === "cli" ? options.bootstrapServer : null;
-		await (await import("./topics2.js")).describe(names, {
-			...options,
-			typedBootstrapServer
-		});
-	});
-}
-function addChanges(topics) {
-	topics.command("alter").argument("<name>").requiredOption("--partitions <count>", "the new total; it can only grow", wholeNumber("--partitions", 1)).addOption(bootstrapOption()).addOption(jsonOption()).action(async (name, options) => (await import("./topics2.js")).alter(name, options));
-	topics.command("delete").argument("<name...>").option("--if-exists", "no error when it is not there").addOption(bootstrapOption()).addOption(jsonOption()).action(async (names, options) => (await import("./topics2.js")).remove(names, options));
-}
-export { addAdmin, addChaos, addCluster, addConsume, addDumpLog, addGroups, addPerf, addProduce, addReassign, addScripts, addStart, addTopics, bootstrapOf };
+const topics = family("topics", "create, list, describe, change and delete topics", [
+	verb("create", {
+		arguments: ["<name...>"],
+		options: {
+			"--partitions <count>": wholeNumber("how many partitions (default: the cluster's)", 1),
+			"--replication-factor <count>": wholeNumber("copies of each (default: the cluster's)", 1),
+			"--replica-assignment <1:2,2:3>": "brokers of each partition, the preferred leader first",
+			"--config <key=value>": repeatable("a setting of the topic"),
+			"--if-not-exists": "no error if the topic exists",
+			...clientOptions
+		},
+		examples: ["trimaran topics create orders --partitions 6 --replication-factor 3", "trimaran topics create log --config retention.ms=3600000"],
+		load: async () => (await import("./topics2.js")).create
+	}),
+	verb("list", {
+		options: {
+			"--exclude-internal": "leave out topics such as __consumer_offsets",
+			"--size": "show their sizes, and how full the disks are",
+			...clientOptions
+		},
+		load: async () => (await import("./topics2.js")).list
+	}),
+	verb("describe", {
+		arguments: ["[name...]"],
+		options: {
+			"--unavailable-partitions": "only partitions without a leader",
+			"--under-replicated-partitions": "only partitions with a replica out of the ISR",
+			...clientOptions
+		},
+		examples: ["trimaran topics describe orders", "trimaran topics describe --under-replicated-partitions"],
+		load: async () => (await import("./topics2.js")).describe
+	}),
+	verb("alter", {
+		arguments: ["<name>"],
+		options: {
+			"--partitions <count>": required(wholeNumber("the new total; it can only grow", 1)),
+			...clientOptions
+		},
+		load: async () => (await import("./topics2.js")).alter
+	}),
+	verb("delete", {
+		arguments: ["<name...>"],
+		options: {
+			"--if-exists": "no error if the topic does not exist",
+			...clientOptions
+		},
+		load: async () => (await import("./topics2.js")).remove
+	})
+]);
+export { bootstrapOf, chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics };
 
 //# sourceMappingURL=cli-program.js.map

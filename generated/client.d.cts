@@ -1,4 +1,6 @@
 export type * from "./client.js" with { "resolution-mode": "import" }
+export declare const ClientError: typeof import("./client.js", { with: { "resolution-mode": "import" } }).ClientError
+export type ClientError = import("./client.js", { with: { "resolution-mode": "import" } }).ClientError
 export declare const ClusterClient: typeof import("./client.js", { with: { "resolution-mode": "import" } }).ClusterClient
 export type ClusterClient = import("./client.js", { with: { "resolution-mode": "import" } }).ClusterClient
 export declare const ConnectionError: typeof import("./client.js", { with: { "resolution-mode": "import" } }).ConnectionError

@@ -1,60 +1,17 @@
-import { zeroUuid } from "./common.js";
-import { apis, consumerProtocolAssignment, consumerProtocolSubscription, decodeBatch, decodeConsumerSubscription, decodeResponse, decodeVersioned, encodeBatch, encodeRequest, encodeVersioned, errorCodes, errorInfo, forEachBatch, responseReader, sequenceAfter, versionRange } from "./protocol.js";
+import { errorCodes, errorInfo, zeroUuid } from "./common.js";
+import { FrameReader, FramingError, apis, consumerProtocolAssignment, consumerProtocolSubscription, decodeBatch, decodeConsumerSubscription, decodeResponse, decodeVersioned, encodeBatch, encodeRequest, encodeVersioned, forEachBatch, responseReader, sequenceAfter, versionRange } from "./protocol.js";
+import { CliError, exitCodes, productVersion } from "./tool.js";
 import { connect } from "node:net";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
-// packages/client/src/output.ts
-const exitCodes = {
-	done: 0,
-	failed: 1,
-	usage: 2,
-	unreachable: 3,
-	partly: 4
-};
-var CliError = class extends Error {
-	name = "CliError";
-	exitCode;
-	constructor(message, exitCode = exitCodes.failed) {
-		super(message);
-		this.exitCode = exitCode;
-	}
-};
-const printLine = (text = "") => {
-	process.stdout.write(`${text}\n`);
-};
-const writeOut = (text) => new Promise((settle) => {
-	process.stdout.write(text, (error) => settle(error === null || error === void 0));
-});
-const printJson = (value) => printLine(JSON.stringify(value, null, 2));
-const useColour = process.stdout.isTTY === true && process.env["NO_COLOR"] === void 0;
-const paint = (code) => (text) => useColour ? `\u001b[${code}m${text}\u001b[0m` : text;
-const bold = paint(1);
-const dim = paint(2);
-const red = paint(31);
-const green = paint(32);
-const yellow = paint(33);
-const visibleLength = (text) => text.replaceAll(/\u001b\[\d+m/g, "").length;
-function table(head, rows) {
-	const cells = rows.map((row) => row.map(String));
-	const isNumber = head.map((_, at) => cells.length > 0 && cells.every((row) => /^-?[\d.,]*$/.test(row[at] ?? "")));
-	const widths = head.map((title, at) => Math.max(title.length, ...cells.map((row) => visibleLength(row[at] ?? ""))));
-	const line = (row, isHead) => row.map((text, at) => {
-		const gap = " ".repeat((widths[at] ?? 0) - visibleLength(text));
-		const padded = isNumber[at] === true ? gap + text : text + gap;
-		return isHead ? bold(padded) : padded;
-	}).join("  ").trimEnd();
-	return [line(head, true), ...cells.map((row) => line(row, false))].join("\n");
-}
-const count = (amount, singular, plural = `${singular}s`) => `${amount.toLocaleString("en-US")} ${amount === 1 ? singular : plural}`;
 // packages/client/src/connection.ts
 var ConnectionError = class extends Error {
 	name = "ConnectionError";
 };
 const connectTimeoutMs = 3e3;
 const requestTimeoutMs$2 = 3e4;
-const frameBytesMax = 268435456;
 const softwareOf = (name) => ({
 	clientSoftwareName: name,
-	clientSoftwareVersion: "0.1.0"
+	clientSoftwareVersion: productVersion
 });
 var KafkaConnection = class KafkaConnection {
 	host;
@@ -64,9 +21,8 @@ var KafkaConnection = class KafkaConnection {
 	#requestTimeoutMs;
 	#waiting = new Map();
 	#versions = new Map();
+	#frames = new FrameReader();
 	#nextCorrelationId = 1;
-	#chunks = [];
-	#buffered = 0;
 	#closed = null;
 	constructor(socket, options) {
 		this.host = options.host;
@@ -178,8 +134,7 @@ var KafkaConnection = class KafkaConnection {
 		this.#socket.uncork();
 	}
 	#receive(chunk) {
-		this.#chunks.push(chunk);
-		this.#buffered += chunk.length;
+		this.#frames.add(chunk);
 		for (;;) {
 			const frame = this.#takeFrame();
 			if (frame === null) return;
@@ -192,19 +147,15 @@ var KafkaConnection = class KafkaConnection {
 		}
 	}
 	#takeFrame() {
-		if (this.#buffered < 4) return null;
-		if (this.#chunks[0].length < 4) this.#chunks = [Buffer.concat(this.#chunks)];
-		const size = this.#chunks[0].readInt32BE(0);
-		if (size < 4 || size > frameBytesMax) {
-			this.#fail(`${this.host}:${this.port} sent a frame of ${size} bytes: this is not a Kafka listener`);
+		try {
+			const frame = this.#frames.next();
+			if (frame === null || frame.length >= 4) return frame;
+			throw new FramingError("a response without a correlation id", frame.length);
+		} catch (error) {
+			if (!(error instanceof FramingError)) throw error;
+			this.#fail(`${this.host}:${this.port} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`);
 			return null;
 		}
-		if (this.#buffered < size + 4) return null;
-		const all = this.#chunks.length === 1 ? this.#chunks[0] : Buffer.concat(this.#chunks);
-		const rest = all.subarray(size + 4);
-		this.#chunks = rest.length > 0 ? [rest] : [];
-		this.#buffered = rest.length;
-		return all.subarray(4, size + 4);
 	}
 	#fail(why) {
 		if (this.#closed !== null) return;
@@ -229,7 +180,7 @@ const noBrokerServes = "No broker serves clients yet: more than half of the cont
 function parseBootstrap(text) {
 	return text.split(",").map((part) => {
 		const match = /^\s*(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part);
-		if (match === null) throw new CliError(`"${part}" is no broker address; it is written host:port, as in localhost:9092.`, exitCodes.usage);
+		if (match === null) throw new ClientError(`"${part}" is not a broker address; it is written host:port, as in localhost:9092.`, { kind: "badOption" });
 		return {
 			host: match[1] ?? match[2] ?? "",
 			port: Number(match[3])
@@ -292,7 +243,7 @@ var ClusterClient = class {
 			this.#suspect(`${host}:${port}`);
 			failures.push(error.message);
 		}
-		throw new CliError(`No broker can be reached (${[...new Set(failures)].join("; ")}). Is the cluster up, and is --bootstrap-server right?`, exitCodes.unreachable);
+		throw new ClientError(`No broker can be reached (${[...new Set(failures)].join("; ")}).`, { kind: "unreachable" });
 	}
 	doubt(nodeId) {
 		const address = this.#addresses.get(nodeId);
@@ -366,7 +317,7 @@ var ClusterClient = class {
 		return answer;
 	}
 	async #controllers(topics) {
-		if (topics?.length !== 0) throw new CliError("Controllers do not tell of topics; ask a broker, with --bootstrap-server.");
+		if (topics?.length !== 0) throw new ClientError("Controllers do not describe topics.", { kind: "notABroker" });
 		const answer = await this.request(apis.describeCluster, {
 			includeClusterAuthorizedOperations: false,
 			endpointType: 2,
@@ -386,7 +337,10 @@ var ClusterClient = class {
 			const topic = (await this.metadata([name], allowAutoTopicCreation)).topics[0];
 			const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
 			if (topic === void 0 || errorCode !== errorCodes.NONE) {
-				if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && !allowAutoTopicCreation) throw new CliError(`There is no topic "${name}". Create it with: trimaran topics create ${name}`);
+				if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION && !allowAutoTopicCreation) throw new ClientError(`There is no topic "${name}".`, {
+					kind: "noTopic",
+					topic: name
+				});
 				throw new RetriableError(outcomeText(errorCode), errorInfo(errorCode).retriable);
 			}
 			return topic;
@@ -419,12 +373,23 @@ var ClusterClient = class {
 		}
 	}
 	#isOutage(error) {
-		return error instanceof CliError && error.exitCode === exitCodes.unreachable && this.#addresses.size > 0 && !this.#isLeaving;
+		return error instanceof ClientError && error.problem.kind === "unreachable" && this.#addresses.size > 0 && !this.#isLeaving;
 	}
 	async close() {
 		this.#isClosed = true;
 		for (const opening of this.#connections.values()) await opening.then((connection) => connection.close()).catch(() => {});
 		this.#connections.clear();
+	}
+};
+const exitCodeByKind = {
+	badOption: exitCodes.usage,
+	unreachable: exitCodes.unreachable
+};
+var ClientError = class extends CliError {
+	problem;
+	constructor(message, problem = { kind: "refused" }) {
+		super(message, exitCodeByKind[problem.kind]);
+		this.problem = problem;
 	}
 };
 var RetriableError = class extends Error {
@@ -435,15 +400,11 @@ var RetriableError = class extends Error {
 		this.retriable = retriable;
 	}
 };
-const tellSilence = (request) => {
-	process.stderr.write(`No answer to ${request} yet. A cluster without a majority of its voters changes nothing; trimaran cluster status, or GET /healthz of a node, says what is wrong.
-`);
-};
 async function withClient(options, work) {
-	const { bootstrapServer, retryTimeoutMs: timeoutMs } = options;
+	const { bootstrapServer, retryTimeoutMs: timeoutMs, onSilence } = options;
 	const client = new ClusterClient({
 		bootstrapServers: bootstrapServer,
-		onSilence: tellSilence,
+		...onSilence === void 0 ? {} : { onSilence },
 		...timeoutMs === void 0 ? {} : { retryTimeoutMs: timeoutMs }
 	});
 	try {
@@ -599,7 +560,7 @@ var GroupMember = class {
 				}]
 			});
 		} catch (error) {
-			if (!(error instanceof ConnectionError) && !(error instanceof CliError)) throw error;
+			if (!(error instanceof ConnectionError) && !(error instanceof ClientError)) throw error;
 		}
 	}
 };
@@ -990,7 +951,7 @@ async function listOffsets(client, topic, partitions, timestamp, readCommitted =
 				timeoutMs: 1e4
 			});
 			for (const partition of answer.topics[0]?.partitions ?? []) if (partition.errorCode === errorCodes.NONE) found.set(partition.partitionIndex, partition.offset);
-			else if (!errorInfo(partition.errorCode).retriable) throw new CliError(`${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode)}`);
+			else if (!errorInfo(partition.errorCode).retriable) throw new ClientError(`${topic}-${partition.partitionIndex}: ${outcomeText(partition.errorCode)}`);
 		}
 		if (found.size < partitions.length) throw new ConnectionError(`not every partition of ${topic} has a leader`);
 	});
@@ -1124,8 +1085,8 @@ var PartitionReader = class {
 			this.#gone.add(position);
 			return;
 		}
-		if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) throw new CliError(`Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log; use --from-beginning or another --offset.`);
-		if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) throw new CliError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`);
+		if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) throw new ClientError(`Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log.`, { kind: "offsetOutOfRange" });
+		if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) throw new ClientError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`);
 		this.#stale.add(position.topic);
 	}
 };
@@ -1276,6 +1237,6 @@ const partitionsOf = (topics) => topics.flatMap(({ name, partitions }) => partit
 	topic: name ?? "",
 	partition: partitionIndex
 })));
-export { CliError, ClusterClient, ConnectionError, GroupMember, KafkaConnection, PartitionReader, Producer, RetriableError, Subscription, bold, byLeader, commitOffsets, count, deleteTopics, dim, earliest, exitCodes, fetchCommitted, fetchCommittedOffsets, green, latest, listOffsets, murmur2, nameOf, outcomeText, parseBootstrap, partitionForKey, partitionName, printJson, printLine, red, softwareOf, table, withClient, writeOut, yellow };
+export { ClientError, ClusterClient, ConnectionError, GroupMember, KafkaConnection, PartitionReader, Producer, RetriableError, Subscription, byLeader, commitOffsets, deleteTopics, earliest, fetchCommitted, fetchCommittedOffsets, latest, listOffsets, murmur2, nameOf, outcomeText, parseBootstrap, partitionForKey, partitionName, softwareOf, withClient };
 
 //# sourceMappingURL=client2.js.map

@@ -1,14 +1,15 @@
-import { CliError, printJson, printLine } from "./client2.js";
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { arch, cpus, platform, release, tmpdir, totalmem } from "node:os";
 import { join, resolve } from "node:path";
-import { endOfLog, fetchText, requireState, settingsInFile, shownSettings } from "./cluster-processes.js";
-import "./output.js";
+import { endOfLog, fetchText, settingsInFile, shownSettings } from "./cluster-processes.js";
+import { requireState } from "./cluster-state.js";
+import { CliError } from "./tool.js";
+import { printJson, printLine } from "./output2.js";
 // packages/cli/src/commands/cluster-bundle.ts
 const answerTimeoutMs = 3e3;
 const logBytesMax = 8388608;
-async function bundle(file, options) {
+async function bundle(file = "trimaran-bundle.tar.gz", options) {
 	const state = requireState(options.dir);
 	const directory = mkdtempSync(join(tmpdir(), "trimaran-bundle-"));
 	try {

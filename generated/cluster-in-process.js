@@ -1,14 +1,14 @@
-import { ClusterError, emptyBytes, pause, randomUuid, zeroUuid } from "./common.js";
+import { ClusterError, errorCodes, errorInfo, pause, randomUuid, textTable, zeroUuid } from "./common.js";
 import { MemoryStorage, NodeHost, explainStatus, kindOfKey, leaderlessLines, loadConfig, nearestKey, nearestOf, openDiskStorage, openLogger, sizeOf, storedClusterId, systemClock, systemRandom } from "./server.js";
-import { Reader, apiByKey, apis, codecsOf, decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse, errorCodes, errorInfo, responseReader, supports } from "./protocol.js";
+import { Reader, apiByKey, apis, codecsOf, decodeRequestHeader, decodeResponse, encodeRequest, encodeResponse, responseReader, supports } from "./protocol.js";
 import { inspect, types } from "node:util";
+import { CloseConnection, consumerOffsetsTopic, errorResponses, internalTopics } from "./broker.js";
 import { isMainThread } from "node:worker_threads";
-import { CloseConnection, consumerOffsetsTopic, internalTopics } from "./broker.js";
 import { partitionFor } from "./coordinator.js";
 import { join } from "node:path";
 import { effectiveTopicConfig, emptyImage, parseConfigValue, topicConfigs } from "./metadata.js";
 // packages/cluster/src/in-process/admin.ts
-const TIMEOUT_MS$2 = 3e4;
+const requestTimeoutMs$1 = 3e4;
 var Admin = class {
 	members;
 	waits;
@@ -19,7 +19,7 @@ var Admin = class {
 	ask(kind, request) {
 		const [first] = this.heard.length > 0 ? this.heard : this.members.running;
 		if (first === void 0) return Promise.reject(this.waits.error("RPC_UNAVAILABLE", "no node is running"));
-		const answer = first.controllerChannel.request(kind, request, TIMEOUT_MS$2);
+		const answer = first.controllerChannel.request(kind, request, requestTimeoutMs$1);
 		return this.waits.for(answer, `the controller did not answer ${kind}`);
 	}
 	async known(fulfils, what) {
@@ -36,7 +36,7 @@ function mustSucceed(what, outcome) {
 	throw new ClusterError("BAD_CONFIG", `${what}: ${errorMessage ?? text}`, { kafkaError: name });
 }
 // packages/cluster/src/in-process/cluster-clock.ts
-const STEP_MS = 50;
+const stepMsMax = 50;
 var ClusterClock = class {
 	#aheadMs = 0;
 	#jumpedMs = 0;
@@ -72,8 +72,8 @@ var ClusterClock = class {
 		return done;
 	}
 	async #advance(byMs, settled) {
-		for (let leftMs = byMs; leftMs > 0; leftMs -= STEP_MS) {
-			this.#aheadMs += Math.min(STEP_MS, leftMs);
+		for (let leftMs = byMs; leftMs > 0; leftMs -= stepMsMax) {
+			this.#aheadMs += Math.min(stepMsMax, leftMs);
 			const nowMs = this.monotonicMs();
 			this.#rearm((entry) => entry.deadlineMs <= nowMs);
 			await settled();
@@ -120,390 +120,48 @@ const shown = (value) => typeof value === "number" ? String(value) : inspect(val
 });
 const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
 // packages/cluster/src/in-process/failing-api.ts
-const failing = (api, answer, topics = null) => ({
-	api,
-	answer,
-	topics
-});
-const NOT_ASKED = -0x80000000;
-// packages/cluster/src/in-process/failing-cluster-answers.ts
-const failedResources = ({ resources }, errorCode) => ({
-	throttleTimeMs: 0,
-	responses: resources.map(({ resourceType, resourceName }) => ({
-		errorCode,
-		errorMessage: null,
-		resourceType,
-		resourceName
-	}))
-});
-const failCluster = [
-	failing(apis.describeCluster, ({ endpointType }, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage: null,
-		endpointType,
-		clusterId: "",
-		controllerId: -1,
-		brokers: [],
-		clusterAuthorizedOperations: NOT_ASKED
-	})),
-	failing(apis.describeQuorum, (_request, errorCode) => ({
-		errorCode,
-		topics: []
-	})),
-	...[
-		apis.unregisterBroker,
-		apis.addRaftVoter,
-		apis.removeRaftVoter
-	].map((definition) => failing(definition, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage: null
-	}))),
-	failing(apis.describeConfigs, ({ resources }, errorCode) => ({
-		throttleTimeMs: 0,
-		results: resources.map(({ resourceType, resourceName }) => ({
-			errorCode,
-			errorMessage: null,
-			resourceType,
-			resourceName,
-			configs: []
-		}))
-	})),
-	failing(apis.listConfigResources, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		configResources: []
-	})),
-	failing(apis.alterConfigs, failedResources),
-	failing(apis.incrementalAlterConfigs, failedResources),
-	failing(apis.describeLogDirs, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		results: [{
-			errorCode,
-			logDir: "",
-			topics: []
-		}]
-	})),
-	failing(apis.describeAcls, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage: null,
-		resources: []
-	})),
-	failing(apis.apiVersions, (_request, errorCode) => ({
-		errorCode,
-		apiKeys: []
-	})),
-	failing(apis.saslHandshake, (_request, errorCode) => ({
-		errorCode,
-		mechanisms: []
-	}))
-];
-// packages/cluster/src/in-process/failing-group-answers.ts
-const failGroups = [
-	failing(apis.findCoordinator, ({ coordinatorKeys }, errorCode) => ({
-		errorCode,
-		nodeId: -1,
-		host: "",
-		port: -1,
-		coordinators: coordinatorKeys.map((key) => ({
-			key,
-			nodeId: -1,
-			host: "",
-			port: -1,
-			errorCode,
-			errorMessage: null
-		}))
-	})),
-	failing(apis.joinGroup, ({ memberId }, errorCode) => ({
-		errorCode,
-		generationId: -1,
-		protocolName: "",
-		leader: "",
-		memberId,
-		members: []
-	})),
-	failing(apis.syncGroup, (_request, errorCode) => ({
-		errorCode,
-		assignment: emptyBytes
-	})),
-	failing(apis.heartbeat, (_request, errorCode) => ({ errorCode })),
-	failing(apis.leaveGroup, ({ members }, errorCode) => ({
-		errorCode,
-		members: members.map(({ memberId, groupInstanceId }) => ({
-			memberId,
-			groupInstanceId,
-			errorCode
-		}))
-	})),
-	failing(apis.offsetCommit, ({ topics }, errorCode) => ({ topics: topics.map(({ name, topicId, partitions }) => ({
-		name,
-		topicId,
-		partitions: partitions.map(({ partitionIndex }) => ({
-			partitionIndex,
-			errorCode
-		}))
-	})) }), {
-		asked: "topics",
-		answered: "topics"
-	}),
-	failing(apis.offsetFetch, ({ topics, groups }, errorCode) => ({
-		topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
-			name,
-			partitions: partitionIndexes.map((partitionIndex) => ({
-				partitionIndex,
-				committedOffset: -1,
-				metadata: "",
-				errorCode
-			}))
-		})),
-		errorCode,
-		groups: groups.map(({ groupId }) => ({
-			groupId,
-			topics: [],
-			errorCode
-		}))
-	})),
-	failing(apis.describeGroups, ({ groups }, errorCode) => ({ groups: groups.map((groupId) => ({
-		errorCode,
-		groupId,
-		groupState: "",
-		protocolType: "",
-		protocolData: "",
-		members: []
-	})) })),
-	failing(apis.listGroups, (_request, errorCode) => ({
-		errorCode,
-		groups: []
-	})),
-	failing(apis.deleteGroups, ({ groupsNames }, errorCode) => ({
-		throttleTimeMs: 0,
-		results: groupsNames.map((groupId) => ({
-			groupId,
-			errorCode
-		}))
-	})),
-	failing(apis.offsetDelete, (_request, errorCode) => ({
-		errorCode,
-		throttleTimeMs: 0,
-		topics: []
-	}))
-];
-// packages/cluster/src/in-process/failing-topic-answers.ts
-const sessionErrors = new Set([
-	errorCodes.FETCH_SESSION_ID_NOT_FOUND,
-	errorCodes.INVALID_FETCH_SESSION_EPOCH,
-	errorCodes.FETCH_SESSION_TOPIC_ID_ERROR
-]);
 const sameNames = {
 	asked: "topics",
 	answered: "topics"
 };
-const failData = [
-	failing(apis.produce, ({ topicData }, errorCode) => ({
-		throttleTimeMs: 0,
-		responses: topicData.map(({ name, topicId, partitionData }) => ({
-			name,
-			topicId,
-			partitionResponses: partitionData.map(({ index }) => ({
-				index,
-				errorCode,
-				baseOffset: -1,
-				logAppendTimeMs: -1
-			}))
-		}))
-	}), {
+const topicListsByKey = new Map([
+	[apis.produce.key, {
 		asked: "topicData",
 		answered: "responses"
-	}),
-	failing(apis.fetch, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		...sessionErrors.has(errorCode) && { errorCode },
-		responses: (sessionErrors.has(errorCode) ? [] : topics).map(({ topic, topicId, partitions }) => ({
-			topic,
-			topicId,
-			partitions: partitions.map(({ partition }) => ({
-				partitionIndex: partition,
-				errorCode,
-				highWatermark: -1,
-				lastStableOffset: -1,
-				abortedTransactions: null,
-				preferredReadReplica: -1,
-				records: null
-			}))
-		}))
-	}), {
+	}],
+	[apis.fetch.key, {
 		asked: "topics",
 		answered: "responses",
-		rest: (request) => ({
-			...request,
+		restFields: {
 			sessionId: 0,
 			sessionEpoch: -1,
 			maxWaitMs: 0
-		})
-	}),
-	failing(apis.listOffsets, ({ topics }, errorCode) => ({ topics: topics.map(({ name, partitions }) => ({
-		name,
-		partitions: partitions.map(({ partitionIndex }) => ({
-			partitionIndex,
-			errorCode,
-			timestamp: -1,
-			offset: -1
-		}))
-	})) }), sameNames),
-	failing(apis.describeProducers, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		topics: topics.map(({ name, partitionIndexes }) => ({
-			name,
-			partitions: partitionIndexes.map((partitionIndex) => ({
-				partitionIndex,
-				errorCode,
-				errorMessage: null,
-				activeProducers: []
-			}))
-		}))
-	}), sameNames),
-	failing(apis.offsetForLeaderEpoch, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		topics: topics.map(({ topic, partitions }) => ({
-			topic,
-			partitions: partitions.map(({ partition }) => ({
-				partition,
-				errorCode,
-				leaderEpoch: -1,
-				endOffset: -1
-			}))
-		}))
-	}), sameNames),
-	failing(apis.deleteRecords, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		topics: topics.map(({ name, partitions }) => ({
-			name,
-			partitions: partitions.map(({ partitionIndex }) => ({
-				partitionIndex,
-				lowWatermark: -1,
-				errorCode
-			}))
-		}))
-	}), sameNames),
-	failing(apis.initProducerId, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		producerId: -1,
-		producerEpoch: -1
-	}))
-];
-const failTopics = [
-	failing(apis.metadata, ({ topics }, errorCode, image) => ({
-		brokers: [],
-		topics: (topics ?? []).map(({ name, topicId }) => ({
-			errorCode,
-			name: name ?? image.topicsById.get(topicId)?.name ?? null,
-			topicId: image.topicsByName.get(name ?? "")?.id ?? topicId,
-			partitions: []
-		}))
-	}), {
+		}
+	}],
+	[apis.listOffsets.key, sameNames],
+	[apis.metadata.key, {
 		...sameNames,
 		needsRest: true
-	}),
-	failing(apis.describeTopicPartitions, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		topics: topics.map(({ name }) => ({
-			errorCode,
-			name,
-			topicId: zeroUuid,
-			isInternal: false,
-			partitions: [],
-			topicAuthorizedOperations: NOT_ASKED
-		})),
-		nextCursor: null
-	}), sameNames),
-	failing(apis.createTopics, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		topics: topics.map(({ name }) => ({
-			name,
-			errorCode,
-			errorMessage: null,
-			configs: null
-		}))
-	}), sameNames),
-	failing(apis.deleteTopics, ({ topics, topicNames }, errorCode) => ({
-		throttleTimeMs: 0,
-		responses: [...topics, ...topicNames.map((name) => ({
-			name,
-			topicId: zeroUuid
-		}))].map(({ name, topicId }) => ({
-			name,
-			topicId,
-			errorCode
-		}))
-	})),
-	failing(apis.createPartitions, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		results: topics.map(({ name }) => ({
-			name,
-			errorCode,
-			errorMessage: null
-		}))
-	}), {
+	}],
+	[apis.offsetCommit.key, sameNames],
+	[apis.createTopics.key, sameNames],
+	[apis.deleteRecords.key, sameNames],
+	[apis.offsetForLeaderEpoch.key, sameNames],
+	[apis.createPartitions.key, {
 		asked: "topics",
 		answered: "results"
-	}),
-	failing(apis.electLeaders, ({ topicPartitions }, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		replicaElectionResults: (topicPartitions ?? []).map(({ topic, partitions }) => ({
-			topic,
-			partitionResult: partitions.map((partitionId) => ({
-				partitionId,
-				errorCode,
-				errorMessage: null
-			}))
-		}))
-	})),
-	failing(apis.alterPartitionReassignments, ({ topics }, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage: null,
-		responses: topics.map(({ name, partitions }) => ({
-			name,
-			partitions: partitions.map(({ partitionIndex }) => ({
-				partitionIndex,
-				errorCode,
-				errorMessage: null
-			}))
-		}))
-	})),
-	failing(apis.alterPartitionReassignments, ({ topics, allowReplicationFactorChange }, errorCode) => ({
-		throttleTimeMs: 0,
-		allowReplicationFactorChange,
-		errorCode,
-		errorMessage: null,
-		responses: topics.map(({ name, partitions }) => ({
-			name,
-			partitions: partitions.map(({ partitionIndex }) => ({
-				partitionIndex,
-				errorCode,
-				errorMessage: null
-			}))
-		}))
-	})),
-	failing(apis.listPartitionReassignments, (_request, errorCode) => ({
-		throttleTimeMs: 0,
-		errorCode,
-		errorMessage: null,
-		topics: []
-	}))
-];
-// packages/cluster/src/in-process/failing-answers.ts
-const failingApis = new Map([
-	...failData,
-	...failTopics,
-	...failGroups,
-	...failCluster
-].map((one) => [one.api.key, one]));
+	}],
+	[apis.describeProducers.key, sameNames],
+	[apis.describeTopicPartitions.key, sameNames]
+]);
+function failingApi(api) {
+	const errorResponse = errorResponses.get(api.key);
+	return errorResponse && {
+		api,
+		errorResponse,
+		topics: topicListsByKey.get(api.key) ?? null
+	};
+}
 // packages/cluster/src/in-process/failing-rule.ts
 const isDuration = (value) => Number.isFinite(value) && Number(value) >= 0;
 const errorCodeOf = (error) => {
@@ -532,7 +190,7 @@ function failingRule(options) {
 		const names = Object.keys(apis).join(", ");
 		throw bad("failNext", [`there is no api ${api}; the apis are ${names}`]);
 	}
-	const failing = failingApis.get(definition.key);
+	const failing = failingApi(definition);
 	if (failing === void 0) throw bad("failNext", [`requests of ${definition.name} cannot be failed`]);
 	if (topic !== void 0 && failing.topics === null) {
 		const why = `${definition.name} fails as a whole, not by topic: leave out the topic`;
@@ -727,32 +385,23 @@ function failingText({ api, error, left, nodeId, topic }) {
 	const where = `${nodeId === null ? "" : ` to node ${nodeId}`}${topic === null ? "" : ` of topic ${topic}`}`;
 	return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`;
 }
-function table(head, rows) {
-	if (rows.length === 0) return [];
-	const all = [head, ...rows];
-	const widths = head.map((_, column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));
-	const isNumber = head.map((_, column) => rows.every((row) => /^(-|none|\d+)$/.test(row[column] ?? "")));
-	return all.map((row) => row.map((cell, column) => {
-		const width = widths[column] ?? 0;
-		return isNumber[column] === true ? cell.padStart(width) : cell.padEnd(width);
-	}).join("  ").trimEnd());
-}
+const table = (head, rows) => rows.length === 0 ? [] : textTable(head, rows, { rightAligned: /^(-|none|\d+)$/ });
 // packages/cluster/src/in-process/fake-timers.ts
 const realSetTimeout = setTimeout;
-const PATIENCE_MS = 200;
+const patienceMs = 200;
 async function timersMove() {
 	if (!("clock" in setTimeout)) return;
 	let isMoving = false;
 	setTimeout(() => {
 		isMoving = true;
 	}, 1);
-	if (!("clock" in realSetTimeout)) await new Promise((resolve) => realSetTimeout(resolve, PATIENCE_MS));
+	if (!("clock" in realSetTimeout)) await new Promise((resolve) => realSetTimeout(resolve, patienceMs));
 	if (isMoving) return;
 	throw new ClusterError("BAD_CONFIG", "the test has frozen the timers of this process, and its cluster with them: fake the date alone, with vi.useFakeTimers({ toFake: ['Date'] })");
 }
 // packages/cluster/src/in-process/forgotten.ts
-const LOOK_MS = 2500;
-const LOOKS = 4;
+const checkEveryMs = 2500;
+const idleChecksMax = 4;
 const clusterResources = new Set([
 	"TCPServerWrap",
 	"TCPSocketWrap",
@@ -761,12 +410,12 @@ const clusterResources = new Set([
 	"Timeout",
 	"Immediate"
 ]);
-function watchForgotten(brokers, lookMs = LOOK_MS) {
+function watchForgotten(brokers, lookMs = checkEveryMs) {
 	if (!isMainThread || process.connected) return () => {};
 	let looks = 0;
 	const timer = setInterval(() => {
 		looks = process.getActiveResourcesInfo().every((name) => clusterResources.has(name)) ? looks + 1 : 0;
-		if (looks < LOOKS) return;
+		if (looks < idleChecksMax) return;
 		clearInterval(timer);
 		process.emitWarning(`The Kafka cluster at ${brokers.join(",")} keeps this process alive. If its work is done, end it with \`await cluster.stop()\`, or begin it with \`await using cluster = …\`.`, "TrimaranWarning");
 	}, lookMs);
@@ -774,8 +423,8 @@ function watchForgotten(brokers, lookMs = LOOK_MS) {
 	return () => clearInterval(timer);
 }
 // packages/cluster/src/in-process/groups.ts
-const LATEST = -1;
-const EARLIEST = -2;
+const latestTimestamp = -1;
+const earliestTimestamp = -2;
 var Groups = class {
 	#members;
 	#waits;
@@ -875,7 +524,7 @@ var Groups = class {
 				topicId: topic.id,
 				partition
 			};
-			const [start, end] = [endOf(broker, at, EARLIEST), endOf(broker, at, LATEST)];
+			const [start, end] = [endOf(broker, at, earliestTimestamp), endOf(broker, at, latestTimestamp)];
 			if (start === null || end === null) return 1e400;
 			return sum + Math.max(0, end - Math.max(start, committed.get(partition) ?? -1));
 		}, 0);
@@ -883,7 +532,7 @@ var Groups = class {
 };
 function endOf(broker, at, timestamp) {
 	const isolation = "readUncommitted";
-	const found = broker?.replicas.listOffset({
+	const found = broker?.replicas.reads.listOffset({
 		...at,
 		timestamp,
 		isolation,
@@ -893,7 +542,7 @@ function endOf(broker, at, timestamp) {
 }
 const isPassing = (errorCode) => errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable;
 // packages/cluster/src/in-process/link-faults.ts
-const HELD_BYTES_MAX = 67108864;
+const heldBytesMax = 67108864;
 const keyOf = (from, to) => `${from}→${to}`;
 var LinkFaults = class {
 	#cuts = new Map();
@@ -1033,7 +682,7 @@ var FaultyLinks = class {
 		else this.#gate.run(() => this.#receiver?.frame(from, frame));
 	}
 	#hold(sizeBytes, action) {
-		if (this.#heldBytes + sizeBytes > HELD_BYTES_MAX) return false;
+		if (this.#heldBytes + sizeBytes > heldBytesMax) return false;
 		this.#heldBytes += sizeBytes;
 		this.#gate.run(() => {
 			this.#heldBytes -= sizeBytes;
@@ -1045,7 +694,7 @@ var FaultyLinks = class {
 // packages/cluster/src/in-process/options.ts
 const asText = (configs = {}) => Object.fromEntries(Object.entries(configs).map(([key, value]) => [key, String(value)]));
 // packages/cluster/src/in-process/member-config.ts
-const HOST = "127.0.0.1";
+const loopbackHost = "127.0.0.1";
 const dataDirectoryOf = (directory, nodeId) => join(directory, `node-${nodeId}`);
 function memberConfig(nodeId, options, logEvent, joins = null) {
 	const { directory, config, ports, inMemory = true } = options;
@@ -1058,7 +707,7 @@ function memberConfig(nodeId, options, logEvent, joins = null) {
 		...asText(config),
 		"node.id": String(nodeId),
 		"process.roles": "broker,controller",
-		listeners: `PLAINTEXT://${HOST}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${HOST}:0`,
+		listeners: `PLAINTEXT://${loopbackHost}:${ports?.[nodeId - 1] ?? 0},CONTROLLER://${loopbackHost}:0`,
 		"controller.listener.names": "CONTROLLER",
 		...joins !== null && { "controller.quorum.bootstrap.servers": joins },
 		...inMemory ? {} : { "log.dirs": dataDirectoryOf(directory ?? "", nodeId) }
@@ -1185,7 +834,7 @@ var Member = class {
 		return this.#ports;
 	}
 	get address() {
-		return `${HOST}:${this.#ports.client}`;
+		return `${loopbackHost}:${this.#ports.client}`;
 	}
 	get connectionCount() {
 		return this.#host?.listener.connectionCount ?? 0;
@@ -1417,11 +1066,11 @@ function checkName(verb, what, name) {
 	const problems = must(text(`name of a ${what}`))(name, what);
 	if (problems.length > 0) throw bad(verb, problems);
 }
-const EARLIEST_MS = Date.UTC(2e3, 0);
+const earliestMs = Date.UTC(2e3, 0);
 function checkDate(verb, to) {
 	const ms = types.isDate(to) ? to.getTime() : to;
 	if (!Number.isFinite(ms)) throw bad(verb, [`${shown(to)} is no date`]);
-	if (typeof to === "number" && ms < EARLIEST_MS) {
+	if (typeof to === "number" && ms < earliestMs) {
 		const when = new Date(ms).toISOString();
 		throw bad(verb, [`${to} is ${when}; for a distance add it to clock.nowMs()`]);
 	}
@@ -1465,6 +1114,7 @@ function splitOf({ failing, topic }, request, metadata) {
 	if (hit.length === 0) return null;
 	const rest = {
 		...request,
+		...topics.restFields,
 		[topics.asked]: others
 	};
 	return {
@@ -1472,7 +1122,7 @@ function splitOf({ failing, topic }, request, metadata) {
 			...request,
 			[topics.asked]: hit
 		},
-		rest: others.length > 0 || topics.needsRest === true ? topics.rest?.(rest) ?? rest : null,
+		rest: others.length > 0 || topics.needsRest === true ? rest : null,
 		isHit
 	};
 }
@@ -1496,10 +1146,10 @@ async function answerOnCommand(options) {
 		return real;
 	}
 	if (wantsNoAnswer(rule, request.body)) throw new CloseConnection("failed on command, acks=0");
-	const failed = rule.failing.answer(split.failing, errorCode, metadata);
+	const failed = rule.failing.errorResponse(split.failing, errorCode, metadata);
 	const { topics } = rule.failing;
 	if (real === null || topics === null) return answered(rule, request, failed);
-	const reader = responseReader(Buffer.concat(real).subarray(SIZE_BYTES));
+	const reader = responseReader(Buffer.concat(real).subarray(sizeBytes));
 	const { api } = rule.failing;
 	const body = decodeResponse(api, request.header.apiVersion, reader).body;
 	const { answered: list } = topics;
@@ -1512,9 +1162,9 @@ async function answerOnCommand(options) {
 function askForRest({ failing }, { header }, { rest }, ask) {
 	if (rest === null) return Promise.resolve(null);
 	const frame = encodeRequest(failing.api, header.apiVersion, header, rest);
-	return ask(Buffer.concat(frame).subarray(SIZE_BYTES));
+	return ask(Buffer.concat(frame).subarray(sizeBytes));
 }
-const SIZE_BYTES = 4;
+const sizeBytes = 4;
 const wantsNoAnswer = ({ failing }, request) => failing.api.key === apis.produce.key && request["acks"] === 0;
 // packages/cluster/src/in-process/request-faults.ts
 const testkitClientId = "trimaran-testkit";
@@ -1596,7 +1246,7 @@ var RequestFaults = class {
 	}
 };
 // packages/cluster/src/in-process/settings.ts
-const PREFIX = "broker:";
+const brokerPrefix = "broker:";
 var Settings = class {
 	#admin;
 	#atStart;
@@ -1609,7 +1259,7 @@ var Settings = class {
 	async restore() {
 		const now = this.#admin.members.image?.configs;
 		if (now === void 0 || now === this.#atStart) return;
-		const resources = [...now.keys()].filter((key) => key.startsWith(PREFIX)).map((key) => ({
+		const resources = [...now.keys()].filter((key) => key.startsWith(brokerPrefix)).map((key) => ({
 			resourceType: "broker",
 			resourceName: key.slice(7),
 			changes: changes(now.get(key), this.#atStart?.get(key))
@@ -1689,7 +1339,7 @@ var Topics = class {
 	}
 };
 // packages/cluster/src/in-process/upkeep.ts
-const TIMEOUT_MS$1 = 1e4;
+const requestTimeoutMs = 1e4;
 var Upkeep = class {
 	#admin;
 	#topics;
@@ -1710,7 +1360,7 @@ var Upkeep = class {
 		const topic = this.#topic("expire", name, "delete");
 		const expired = topic.partitions.map(({ partition }) => this.#admin.waits.until(async () => {
 			const leader = this.#admin.members.image?.topicsById.get(topic.id)?.partitions[partition];
-			const result = await (this.#admin.members.liveNode(leader?.leader ?? -1)?.broker)?.replicas.expire(topic.id, partition, TIMEOUT_MS$1);
+			const result = await (this.#admin.members.liveNode(leader?.leader ?? -1)?.broker)?.replicas.expire(topic.id, partition, requestTimeoutMs);
 			if (result === void 0 || errorInfo(result.errorCode).retriable) return null;
 			return result;
 		}, `topic ${name} did not expire`));
@@ -1738,7 +1388,7 @@ async function addVoter(admin, nodeId) {
 		clusterId: null,
 		nodeId,
 		directoryId,
-		host: HOST,
+		host: loopbackHost,
 		port: ports.node,
 		waitsForCommit: true
 	});
@@ -1759,8 +1409,8 @@ async function change(admin, kind, request) {
 	}, "the voters did not change"));
 }
 // packages/cluster/src/in-process/waits.ts
-const TIMEOUT_MS = 3e4;
-const RETRY_MS = 5;
+const defaultTimeoutMs = 3e4;
+const retryMs = 5;
 var Waits = class {
 	#explain;
 	#waiting = new Set();
@@ -1768,7 +1418,7 @@ var Waits = class {
 	constructor(explain) {
 		this.#explain = explain;
 	}
-	for(done, what, timeoutMs = TIMEOUT_MS) {
+	for(done, what, timeoutMs = defaultTimeoutMs) {
 		const { promise, resolve, reject } = Promise.withResolvers();
 		const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
 			reject(this.error("RPC_TIMEOUT", `${what} within ${timeoutMs} ms`));
@@ -1789,7 +1439,7 @@ var Waits = class {
 			for (;;) {
 				const result = await attempt();
 				if (result !== null || isOver) return result;
-				await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+				await new Promise((resolve) => setTimeout(resolve, retryMs));
 			}
 		};
 		try {
@@ -1809,8 +1459,8 @@ var Waits = class {
 	}
 };
 // packages/cluster/src/in-process/cluster.ts
-const QUIET_TURNS = 3;
-const SETTLE_MAX_MS = 100;
+const quietTurnsMin = 3;
+const settleMsMax = 100;
 var Cluster = class {
 	#options;
 	#logEvent;
@@ -1903,7 +1553,7 @@ var Cluster = class {
 	async addNode(contacts = this.nodeIds) {
 		checkContacts(contacts);
 		const nodeId = Math.max(...this.nodeIds) + 1;
-		const others = contacts.map((id) => `${HOST}:${this.#members.get(id).ports.node}`).join(",");
+		const others = contacts.map((id) => `${loopbackHost}:${this.#members.get(id).ports.node}`).join(",");
 		const config = memberConfig(nodeId, {
 			...this.#options,
 			nodes: this.#founderIds.length
@@ -2056,7 +1706,7 @@ var Cluster = class {
 		if (!this.#founderIds.includes(id)) return [];
 		return this.#founderIds.map((nodeId) => ({
 			nodeId,
-			host: HOST,
+			host: loopbackHost,
 			port: this.#members.get(nodeId).ports.node
 		}));
 	}
@@ -2069,8 +1719,8 @@ var Cluster = class {
 		this.#waits.crashed(nodeId, error);
 	}
 	async #settled() {
-		const untilMs = systemClock.monotonicMs() + SETTLE_MAX_MS;
-		for (let quiet = 0; quiet < QUIET_TURNS && systemClock.monotonicMs() < untilMs;) {
+		const untilMs = systemClock.monotonicMs() + settleMsMax;
+		for (let quiet = 0; quiet < quietTurnsMin && systemClock.monotonicMs() < untilMs;) {
 			await new Promise((resolve) => setImmediate(resolve));
 			const members = this.#members.all;
 			quiet = this.#links.framesUnderWay === 0 && members.every((one) => one.writesUnderWay === 0) ? quiet + 1 : 0;

@@ -1,41 +1,43 @@
-import { CliError, count, exitCodes, printJson, printLine } from "./client2.js";
 import { setTimeout } from "node:timers/promises";
-import "./output.js";
-import { isLed, look, processState, readPid, requireNode, requireState, requireUsableConfig, signal, spawnNode, stopNodes, tellIgnored, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
+import { CliError, UsageError, count } from "./tool.js";
+import { isLed, look, requireUsableConfig, signal, spawnNode, stopNodes, tellIgnored, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
+import { processState, readPid, requireNode, requireState } from "./cluster-state.js";
+import { printJson, printLine } from "./output2.js";
 // packages/cli/src/commands/cluster-node.ts
-async function one(action, id, options) {
+const signals = {
+	kill: "SIGKILL",
+	pause: "SIGSTOP",
+	resume: "SIGCONT"
+};
+async function actOnNode(action, id, options) {
 	const state = requireState(options.dir);
 	requireNode(state, id);
 	const pid = readPid(options.dir, id);
-	if (action !== "restart" && pid === null) throw new CliError(`Node ${id} is not running.`);
-	switch (action) {
-		case "kill":
-			signal(pid, "SIGKILL");
-			await waitUntilGone(options.dir, id, 5e3);
-			break;
-		case "stop":
-			await tellLoss(options.dir, state, id);
-			await stopNodes(options.dir, [id]);
-			break;
-		case "pause":
-			signal(pid, "SIGSTOP");
-			break;
-		case "resume":
-			signal(pid, "SIGCONT");
-			break;
-		case "restart":
-			await restart(options.dir, state, id);
-			if (options.wait !== false) await caughtUp(options.dir, state, id);
-			break;
-		default: throw new CliError(`unknown action ${action}`, exitCodes.usage);
-	}
-	const now = processState(options.dir, id);
-	if (options.json === true) printJson({
+	if (pid === null) throw new CliError(`Node ${id} is not running.`);
+	if (action === "stop") {
+		await tellLoss(options.dir, state, id);
+		await stopNodes(options.dir, [id]);
+	} else signal(pid, signals[action]);
+	if (action === "kill") await waitUntilGone(options.dir, id, 5e3);
+	printState(id, options);
+}
+async function restartNodes(id, options) {
+	if (options.rolling === true !== (id === void 0)) throw new UsageError("Name one node, or all of them with --rolling.");
+	if (id === void 0) return rollingRestart(options);
+	const state = requireState(options.dir);
+	requireNode(state, id);
+	await restart(options.dir, state, id);
+	if (options.wait !== false) await caughtUp(options.dir, state, id);
+	printState(id, options);
+}
+function printState(id, { dir, json }) {
+	const state = processState(dir, id);
+	if (json === true) printJson({
 		id,
-		state: now,
-		pid: readPid(options.dir, id)
+		state,
+		pid: readPid(dir, id)
 	});
-	else printLine(`Node ${id} is ${now}.`);
+	else printLine(`Node ${id} is ${state}.`);
 }
 async function restart(directory, state, id) {
 	await requireUsableConfig(directory, state, id);
@@ -89,6 +91,6 @@ async function tellLoss(directory, state, id) {
 	if (losses.length === 0) return;
 	process.stderr.write(`Stopping node ${id} ${losses.join(", and ")}.\nBack again: trimaran cluster restart ${id}\n`);
 }
-export { one, rollingRestart };
+export { actOnNode, restartNodes };
 
 //# sourceMappingURL=cluster-node.js.map

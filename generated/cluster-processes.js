@@ -1,13 +1,41 @@
 import { beside, randomUuid } from "./common.js";
 import { explainStatus, textOfFile } from "./server.js";
-import { CliError, count, exitCodes } from "./client2.js";
-import { closeSync, existsSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { CliError, UsageError, count, parseOverrides } from "./tool.js";
+import { bootstrapServersOf, httpPortOffset, logFile, nodeDirectory, nodePortOffset, processState, readPid, writePid, writeState } from "./cluster-state.js";
+import { closeSync, fstatSync, mkdirSync, openSync, readFileSync, readSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { tmpdir } from "node:os";
 import { createServer } from "node:net";
-import { setTimeout as setTimeout$1 } from "node:timers/promises";
+import { setTimeout } from "node:timers/promises";
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
+// packages/cluster/src/processes/wait-until.ts
+async function until(what, attempt, timeoutMs = 3e4, pauseMs = 20) {
+	const deadlineMs = performance.now() + timeoutMs;
+	for (;;) {
+		const result = await attempt();
+		if (result !== false && result !== null && result !== void 0) return result;
+		if (performance.now() > deadlineMs) throw new CliError(`Waited ${timeoutMs / 1e3} s in vain until ${what}.`);
+		await setTimeout(pauseMs);
+	}
+}
+async function untilHealed(problem, timeoutMs, longestMs = timeoutMs) {
+	const startedMs = performance.now();
+	let changedMs = startedMs;
+	let before = null;
+	for (;;) {
+		const why = await problem();
+		if (why === null) return;
+		const nowMs = performance.now();
+		if (why !== before) changedMs = nowMs;
+		before = why;
+		if (nowMs - changedMs > timeoutMs || nowMs - startedMs > longestMs) {
+			const seconds = Math.round((nowMs - startedMs) / 1e3);
+			throw new CliError(`The cluster did not heal within ${seconds} s: ${why}.`);
+		}
+		await setTimeout(50);
+	}
+}
 // packages/cluster/src/processes/shell-environment.ts
 const isOfKafka = (name) => name.startsWith("KAFKA_");
 const shellEnvironment = () => Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)));
@@ -22,75 +50,6 @@ async function tellIgnored() {
 	const names = await ignoredNames();
 	if (names.length === 0) return;
 	process.stderr.write(`notice: the nodes do not get ${names.join(", ")} of this shell; give them settings with --override key=value.\n`);
-}
-// packages/cluster/src/processes/state.ts
-const nodePortOffset = 1e3;
-const httpPortOffset = 2e3;
-const defaultDirectory = ".trimaran/cluster";
-const stateFile = (directory) => join(directory, "cluster.json");
-const nodeDirectory = (directory, id) => join(directory, `node-${id}`);
-const logFile = (directory, id) => join(nodeDirectory(directory, id), "node.log");
-const pidFile = (directory, id) => join(nodeDirectory(directory, id), "node.pid");
-function readState(directory) {
-	const file = stateFile(directory);
-	return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : null;
-}
-function requireState(directory) {
-	const state = readState(directory);
-	if (state === null) throw new CliError(`There is no cluster in ${resolve(directory)}. Start one with: trimaran cluster up --dir ${directory}`, exitCodes.usage);
-	return state;
-}
-function writeState(directory, state) {
-	mkdirSync(directory, { recursive: true });
-	const temporary = `${stateFile(directory)}.tmp`;
-	writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`);
-	renameSync(temporary, stateFile(directory));
-}
-function requireNode(state, id) {
-	const node = state.nodes.find((candidate) => candidate.id === id);
-	if (node === void 0) {
-		const ids = state.nodes.map((candidate) => candidate.id).join(", ");
-		throw new CliError(`There is no node ${id}; the cluster has nodes ${ids}.`, exitCodes.usage);
-	}
-	return node;
-}
-const bootstrapServersOf = (nodes) => nodes.map(({ port }) => `127.0.0.1:${port}`).join(",");
-function writePid(directory, id, pid) {
-	writeFileSync(pidFile(directory, id), `${pid}\n`);
-}
-function readPid(directory, id) {
-	const file = pidFile(directory, id);
-	if (!existsSync(file)) return null;
-	const pid = Number(readFileSync(file, "utf8"));
-	return Number.isInteger(pid) && pid > 0 && isNode(pid, nodeDirectory(directory, id)) ? pid : null;
-}
-function isNode(pid, ownDirectory) {
-	try {
-		process.kill(pid, 0);
-	} catch {
-		return false;
-	}
-	try {
-		return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(resolve(ownDirectory));
-	} catch {
-		return !existsSync("/proc");
-	}
-}
-function processState(directory, id) {
-	const pid = readPid(directory, id);
-	if (pid === null) return "down";
-	const [state] = processFields(pid);
-	if (state === void 0) return existsSync("/proc") ? "down" : "running";
-	if (state === "Z" || state === "X") return "down";
-	return state === "T" || state === "t" ? "paused" : "running";
-}
-function processFields(pid) {
-	try {
-		const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-		return stat.slice(stat.lastIndexOf(")") + 2).split(" ");
-	} catch {
-		return [];
-	}
 }
 // packages/cluster/src/processes/node-log.ts
 const logBytesMax = 67108864;
@@ -169,7 +128,7 @@ async function waitUntilGone(directory, id, timeoutMs) {
 	const deadlineMs = performance.now() + timeoutMs;
 	while (readPid(directory, id) !== null) {
 		if (performance.now() > deadlineMs) return false;
-		await setTimeout$1(20);
+		await setTimeout(20);
 	}
 	return true;
 }
@@ -208,14 +167,6 @@ function portTaken(port) {
 		}, () => probe.close(() => settle(null)));
 	});
 }
-// packages/cluster/src/processes/overrides.ts
-function parseOverrides(settings) {
-	return new Map(settings.map((setting) => {
-		const at = setting.indexOf("=");
-		if (at <= 0) throw new CliError(`--override wants key=value, not "${setting}".`, exitCodes.usage);
-		return [setting.slice(0, at), setting.slice(at + 1)];
-	}));
-}
 // packages/cluster/src/processes/node-status.ts
 const { get } = process.getBuiltinModule("node:http");
 const statusTimeoutMs = 500;
@@ -248,6 +199,76 @@ function fetchText(node, path, timeoutMs) {
 		request.on("close", () => settle(null));
 	});
 }
+// packages/cluster/src/processes/process-cluster.ts
+var ProcessCluster = class {
+	directory;
+	state;
+	#statusTimeoutMs;
+	#killAll = () => this.signalAll("SIGKILL");
+	constructor(directory, state, statusTimeoutMs) {
+		this.directory = directory;
+		this.state = state;
+		this.#statusTimeoutMs = statusTimeoutMs;
+	}
+	get nodeIds() {
+		return this.state.nodes.map(({ id }) => id);
+	}
+	get bootstrapServers() {
+		return bootstrapServersOf(this.state.nodes);
+	}
+	pid(nodeId) {
+		const pid = readPid(this.directory, nodeId);
+		if (pid === null) throw new CliError(`Node ${nodeId} has died by itself; see its node.log.`);
+		return pid;
+	}
+	signalAll(name) {
+		for (const nodeId of this.nodeIds) {
+			const pid = readPid(this.directory, nodeId);
+			if (pid !== null) signal(pid, name);
+		}
+	}
+	killOnExit() {
+		process.on("exit", this.#killAll);
+	}
+	destroy({ keepsFiles = false } = {}) {
+		this.#killAll();
+		process.off("exit", this.#killAll);
+		if (!keepsFiles) rmSync(this.directory, {
+			recursive: true,
+			force: true,
+			maxRetries: 5
+		});
+	}
+	async statuses() {
+		const asked = this.state.nodes.map((node) => fetchStatus(node, this.#statusTimeoutMs));
+		return (await Promise.all(asked)).filter((status) => status !== null).toSorted((a, b) => b.metadataOffset - a.metadataOffset);
+	}
+	async problem({ topics, except = [] } = {}) {
+		const statuses = new Map((await this.statuses()).map((status) => [status.nodeId, status]));
+		const nodeIds = this.nodeIds.filter((id) => !except.includes(id));
+		for (const nodeId of nodeIds) {
+			const status = statuses.get(nodeId);
+			if (status === void 0) return `node ${nodeId} does not answer`;
+			if (status.broker?.state !== "RUNNING") return `node ${nodeId} is ${status.broker?.state}`;
+			if (status.controllerId < 0) return `node ${nodeId} knows no controller`;
+			for (const each of status.partitions) {
+				const { topic, partition, leader, isr, replicas } = each;
+				if (topics !== void 0 && !topics.includes(topic)) continue;
+				const behind = replicas.filter((id) => !isr.includes(id) && !except.includes(id)).map((id) => `; node ${id} ${progressText(statuses.get(id), each)}`);
+				if (leader >= 0 && behind.length === 0) continue;
+				return `${topic}-${partition} has leader ${leader} and ISR ${isr.join()} of ${replicas.join()}${behind.join("")}`;
+			}
+			const live = status.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id);
+			const missing = nodeIds.find((id) => !live.includes(id));
+			if (missing !== void 0) return `node ${nodeId} does not see node ${missing} as alive`;
+		}
+		return null;
+	}
+};
+function progressText(status, { topicId, partition }) {
+	const own = status?.partitions.find((each) => each.topicId === topicId && each.partition === partition);
+	return own?.local ? `is at offset ${own.local.logEndOffset}` : "has no copy yet";
+}
 // packages/cluster/src/processes/settings.ts
 const settingsOf = (state, node) => new Map(Object.entries({
 	...state.settings,
@@ -275,7 +296,7 @@ function requireSetting({ settings, nodes }, key) {
 	const known = [settings, ...nodes.map((node) => node.settings)].flatMap((each) => Object.keys(each ?? {}));
 	if (known.includes(key)) return;
 	const there = known.length === 0 ? "none" : [...new Set(known)].join(", ");
-	throw new CliError(`--override wants key=value, not "${key}". A key alone takes a setting of the cluster back to its default, and the cluster has ${there}.`, exitCodes.usage);
+	throw new UsageError(`--override wants key=value, not "${key}". A key alone takes a setting of the cluster back to its default, and the cluster has ${there}.`);
 }
 async function shownSettings(settings = {}) {
 	const entries = Object.entries(settings);
@@ -286,11 +307,11 @@ async function shownSettings(settings = {}) {
 // packages/cluster/src/processes/node-config.ts
 const configFile = (directory, id) => join(nodeDirectory(directory, id), "server.properties");
 const writtenFile = (directory, id) => join(nodeDirectory(directory, id), ".server.properties.written");
-function serverProperties(state, node, overrides) {
+function nodeSettings(state, node) {
 	const voters = state.nodes.filter((each) => each.joined !== true).map((voter) => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(",");
 	const servers = state.nodes.filter((each) => each.id !== node.id).map((each) => `127.0.0.1:${each.nodePort}`).join(",");
 	const replicas = String(Math.min(3, state.nodes.length));
-	return `${[...new Map([
+	return new Map([
 		["process.roles", "broker,controller"],
 		["node.id", String(node.id)],
 		node.joined === true ? ["controller.quorum.bootstrap.servers", servers] : ["controller.quorum.voters", voters],
@@ -301,10 +322,11 @@ function serverProperties(state, node, overrides) {
 		["default.replication.factor", replicas],
 		["offsets.topic.replication.factor", replicas],
 		["min.insync.replicas", state.nodes.length >= 3 ? "2" : "1"],
-		["group.initial.rebalance.delay.ms", "0"],
-		...overrides
-	])].map(([key, value]) => `${key}=${value}`).join("\n")}\n`;
+		["group.initial.rebalance.delay.ms", "0"]
+	]);
 }
+const propertiesText = (settings) => [...settings].map(([key, value]) => `${key}=${value}\n`).join("");
+const serverProperties = (state, node, overrides) => propertiesText(new Map([...nodeSettings(state, node), ...overrides]));
 function writeNodeConfig(directory, state, node, overrides) {
 	mkdirSync(nodeDirectory(directory, node.id), { recursive: true });
 	const data = `log.dirs=${resolve(nodeDirectory(directory, node.id), "data")}\n`;
@@ -357,7 +379,7 @@ async function settingsInFile(directory, id) {
 	return parseProperties(textOf(configFile(directory, id)) ?? "");
 }
 async function requireUsableConfig(directory, state, id) {
-	const { loadConfig } = await import("./config.js");
+	const { loadConfig } = await import("./server-config.js");
 	const file = configFile(directory, id);
 	try {
 		loadConfig({
@@ -449,7 +471,7 @@ async function waitUntilReady(directory, state) {
 	for (const node of state.nodes) while (!isReady(await fetchStatus(node))) {
 		await failIfDead(directory, state);
 		if (performance.now() > deadlineMs) throw new CliError(`The cluster did not become ready in ${readyTimeoutMs / 1e3} s; see ${logFile(directory, node.id)}.`);
-		await new Promise((resolve) => setTimeout(resolve, readyPauseMs));
+		await setTimeout(readyPauseMs);
 	}
 }
 const isReady = (status) => status !== null && status.controllerId >= 0 && status.broker?.state === "RUNNING";
@@ -612,6 +634,6 @@ function isInCharge(directory) {
 		return false;
 	}
 }
-export { bootstrapServersOf, defaultDirectory, endOfLog, fetchStatus, fetchText, isInCharge, isInternal, isLed, joinNode, leaveAlone, look, mallocSettings, newCluster, nodeDirectory, parseOverrides, postToNode, processFields, processState, quorumFault, readPid, readState, requireNode, requireState, requireUsableConfig, settingsInFile, settingsOf, shellEnvironment, shownSettings, signal, spawnNode, startNodes, stopNodes, takeOver, tellIgnored, waitUntilGone, waitUntilReady, withEdits, withOverrides, writeState };
+export { ProcessCluster, endOfLog, fetchStatus, fetchText, isInCharge, isInternal, isLed, joinNode, leaveAlone, look, mallocSettings, newCluster, postToNode, quorumFault, requireUsableConfig, settingsInFile, settingsOf, shellEnvironment, shownSettings, signal, spawnNode, startNodes, stopNodes, takeOver, tellIgnored, until, untilHealed, waitUntilGone, waitUntilReady, withEdits, withOverrides };
 
 //# sourceMappingURL=cluster-processes.js.map

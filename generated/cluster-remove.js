@@ -1,11 +1,15 @@
+import { errorCodes } from "./common.js";
 import { rm } from "node:fs/promises";
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, bold, count, outcomeText, printJson, printLine, withClient } from "./client2.js";
-import { bootstrapServersOf, nodeDirectory, readPid, requireNode, requireState, stopNodes, writeState } from "./cluster-processes.js";
-import "./output.js";
-import { describedQuorum } from "./quorum2.js";
-import { removeVoter } from "./quorum-voters2.js";
-import { currentMoves, evacuate, moveAll } from "./reassign.js";
+import { apis } from "./protocol.js";
+import { outcomeText } from "./client2.js";
+import { stopNodes } from "./cluster-processes.js";
+import { bootstrapServersOf, nodeDirectory, readPid, requireNode, requireState, writeState } from "./cluster-state.js";
+import { CliError, count } from "./tool.js";
+import { bold, printJson, printLine } from "./output2.js";
+import { currentMoves, evacuate } from "./reassign-plan.js";
+import { moveAll } from "./reassign2.js";
+import { withClient } from "./client3.js";
+import { describedQuorum, removeVoter } from "./quorum.js";
 // packages/cli/src/commands/cluster-remove.ts
 async function removeNode(id, options) {
 	const state = requireState(options.dir);
@@ -19,7 +23,7 @@ async function removeNode(id, options) {
 	await withClient({ bootstrapServer: bootstrapServersOf(others) }, async (client) => {
 		moved = await moveAway(client, id, options);
 		say(`${count(moved, "partition")} moved to the other nodes.`);
-		if (await takeVote(client, id)) say("It votes no more.");
+		if (await takeVote(client, id)) say("It is removed from the voters.");
 		await stopNodes(options.dir, [id]);
 		say("It is stopped.");
 		await unregister(client, id);

@@ -1,11 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import { leaderlessLines } from "./server.js";
-import { bold, count, dim, exitCodes, green, printJson, red, table, yellow } from "./client2.js";
-import { bootstrapServersOf, isInternal, isLed, look, quorumFault, requireState } from "./cluster-processes.js";
-import "./output.js";
+import { isInternal, isLed, look, quorumFault } from "./cluster-processes.js";
+import { bootstrapServersOf, requireState } from "./cluster-state.js";
+import { count, exitCodes } from "./tool.js";
+import { bold, dim, green, printJson, red, table, yellow } from "./output2.js";
 // packages/cli/src/commands/cluster-status.ts
 const partitionRowsMax = 40;
-const diskWaitMaxMs = 3e3;
+const diskWaitMsMax = 3e3;
 const namesMax = 5;
 async function status(options) {
 	const state = requireState(options.dir);
@@ -42,7 +43,7 @@ function faultsOf(view) {
 		...quorum === null ? [] : [red(quorum)],
 		...offline.length === 0 ? [] : [red(`OFFLINE: ${offline.length} of ${total}${named(offline)}`)],
 		...refusing.length === 0 ? [] : [red(`WRITES REFUSED: ${refusing.length} of ${total}${named(refusing)}`), dim("  fewer replicas are in sync than min.insync.replicas asks for")],
-		...view.nodes.filter(({ diskWaitMs }) => diskWaitMs > diskWaitMaxMs).map(({ id, diskWaitMs }) => yellow(`node ${id} has been waiting for its disk for ${Math.round(diskWaitMs / 1e3)} s`)),
+		...view.nodes.filter(({ diskWaitMs }) => diskWaitMs > diskWaitMsMax).map(({ id, diskWaitMs }) => yellow(`node ${id} has been waiting for its disk for ${Math.round(diskWaitMs / 1e3)} s`)),
 		...short.length === 0 ? [] : [yellow(`${count(short.length, "partition")} under-replicated`)]
 	];
 }

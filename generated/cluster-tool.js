@@ -1,11 +1,11 @@
-import "./output.js";
-import { printLine } from "./client2.js";
-import { apis, errorCodes } from "./protocol.js";
+import { apis } from "./protocol.js";
+import { UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";
-import { refusalOf } from "./errors.js";
-import { ScriptUsageError, flag, hosts, one } from "./options.js";
+import { flag, hosts, one } from "./options.js";
 import { columns, widthsFor } from "./columns.js";
 import { subcommandOf } from "./subcommand.js";
+import { throwIfRefused } from "./errors.js";
 // packages/cli/src/scripts/admin/cluster-tool.ts
 const clusterTool = {
 	purpose: "cluster-id · list-endpoints · unregister --id 3",
@@ -42,9 +42,9 @@ const clusterTool = {
 };
 async function unregister(client, options) {
 	const brokerId = options.wholeNumber("id") ?? -1;
-	if (brokerId < 0) throw new ScriptUsageError("--id is the id of a broker.");
+	if (brokerId < 0) throw new UsageError("--id is the id of a broker.");
 	const outcome = await client.request(apis.unregisterBroker, { brokerId });
-	if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome);
+	throwIfRefused(outcome);
 	printLine(`Broker ${brokerId} is no longer registered.`);
 }
 async function list(client, options) {
@@ -54,12 +54,13 @@ async function list(client, options) {
 		endpointType: isOfControllers ? 2 : 1,
 		includeFencedBrokers: options.has("include-fenced-brokers")
 	});
-	const rows = brokers.toSorted((a, b) => a.brokerId - b.brokerId).map(({ brokerId, host, port, rack, isFenced }) => [...[
+	const rows = brokers.toSorted((a, b) => a.brokerId - b.brokerId).map(({ brokerId, host, port, rack, isFenced }) => [
 		brokerId,
 		host,
 		port,
-		rack ?? "null"
-	], ...isOfControllers ? ["controller"] : [isFenced ? "fenced" : "unfenced", "broker"]]);
+		rack ?? "null",
+		...isOfControllers ? ["controller"] : [isFenced ? "fenced" : "unfenced", "broker"]
+	]);
 	const state = isOfControllers ? [] : ["STATE"];
 	const all = [[
 		"ID",

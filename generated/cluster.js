@@ -1,7 +1,8 @@
-import { CliError, bold, count, dim, printJson, printLine } from "./client2.js";
 import { rm } from "node:fs/promises";
-import "./output.js";
-import { bootstrapServersOf, fetchStatus, isInCharge, isInternal, joinNode, leaveAlone, newCluster, nodeDirectory, parseOverrides, readPid, readState, requireNode, requireState, settingsOf, shownSettings, startNodes, stopNodes, takeOver, tellIgnored, withEdits, withOverrides, writeState } from "./cluster-processes.js";
+import { CliError, count, parseOverrides } from "./tool.js";
+import { fetchStatus, isInCharge, isInternal, joinNode, leaveAlone, newCluster, settingsOf, shownSettings, startNodes, stopNodes, takeOver, tellIgnored, withEdits, withOverrides } from "./cluster-processes.js";
+import { bootstrapServersOf, nodeDirectory, readPid, readState, requireNode, requireState, writeState } from "./cluster-state.js";
+import { bold, dim, printJson, printLine } from "./output2.js";
 // packages/cli/src/commands/cluster.ts
 async function up(options) {
 	const known = readState(options.dir);

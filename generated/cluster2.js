@@ -1,11 +1,12 @@
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { parseProperties, textOfFile } from "./server.js";
-import { CliError, withClient } from "./client2.js";
-import "./output.js";
+import { CliError } from "./tool.js";
+import { messageOf } from "./output2.js";
 import { bootstrapOf } from "./cli-program.js";
 import { hosts, one } from "./options.js";
 import { runningNodes } from "./running-nodes.js";
+import { withClient } from "./client3.js";
 // packages/cli/src/scripts/cluster.ts
 const clusterOptions = {
 	"bootstrap-server": hosts("The brokers to connect to, as host:port,host:port."),
@@ -63,7 +64,7 @@ async function untilReached(client, waitMs = patienceMs) {
 		await client.anyBroker();
 		return;
 	} catch (error) {
-		const { message } = error;
+		const message = messageOf(error);
 		if (!(notYet.test(message) && !client.isClosed) || performance.now() >= deadlineMs) throw error;
 		if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`);
 		isTold = true;

@@ -1707,6 +1707,6 @@ function useColor() {
 	if (process.env.FORCE_COLOR || process.env.CLICOLOR_FORCE !== void 0) return true;
 }
 new Command();
-export { Command, CommanderError, Option };
+export { Argument, Command, CommanderError, Option };
 
 //# sourceMappingURL=commander.js.map

@@ -1,218 +1,100 @@
-import { apis, errorCodes } from "./protocol.js";
-import { parseProperties } from "./server.js";
-import { CliError, printLine } from "./client2.js";
-import "./output.js";
-import { clusterOptions, controllerOption, readText, withCluster } from "./cluster2.js";
-import { Refusal, exceptionText, refusalOf } from "./errors.js";
-import { ScriptUsageError, flag, many, one } from "./options.js";
-// packages/cli/src/scripts/admin/config-entity.ts
-const shortForms = {
-	topics: "topic",
-	brokers: "broker",
-	"broker-loggers": "broker-logger",
-	users: "user",
-	clients: "client",
-	ips: "ip",
-	groups: "group",
-	"client-metrics": "client-metrics"
-};
-const types = Object.keys(shortForms);
-const withDefaults = [
-	"brokers",
-	"users",
-	"clients",
-	"ips"
-];
-function entityOf(options) {
-	const [asked] = options.all("entity-type");
-	if (asked !== void 0) {
-		const type = types.find((each) => each === asked);
-		if (type === void 0) throw new ScriptUsageError(`Invalid entity type ${asked}, the entity type must be one of ${types.join(", ")}`);
-		const [name] = options.all("entity-name");
-		return {
-			type,
-			name: name ?? (options.has("entity-default") ? "" : void 0)
-		};
-	}
-	for (const type of types) {
-		const name = options.one(shortForms[type]);
-		if (name !== void 0) return {
-			type,
-			name
-		};
-	}
-	const byDefault = withDefaults.find((type) => options.has(`${shortForms[type]}-defaults`));
-	if (byDefault !== void 0) return {
-		type: byDefault,
-		name: ""
-	};
-	throw new ScriptUsageError("At least one entity type must be specified");
-}
-const singular = (type) => type.replace(/s$/, "");
-// packages/cli/src/scripts/admin/configs.ts
-const configs = {
-	purpose: "Shows and changes the settings of topics and brokers.",
-	options: {
-		...clusterOptions,
-		...controllerOption,
-		describe: flag("Show settings."),
-		alter: flag("Change settings."),
-		all: flag("With --describe: those at their defaults, too."),
-		"entity-type": many("topics, brokers, …"),
-		"entity-name": many("The topic, or the id of the broker."),
-		"entity-default": flag("What applies to all brokers."),
-		topic: one("Short for --entity-type topics --entity-name."),
-		broker: one("Short for --entity-type brokers --entity-name."),
-		"broker-defaults": flag("Short for --entity-type brokers --entity-default."),
-		"broker-logger": one("The loggers of a broker."),
-		user: one("A user."),
-		"user-defaults": flag("All users."),
-		client: one("A client id."),
-		"client-defaults": flag("All client ids."),
-		ip: one("An address."),
-		"ip-defaults": flag("All addresses."),
-		group: one("A group."),
-		"client-metrics": one("A subscription to metrics of clients."),
-		"add-config": one("Settings to set: a=1,b=[x,y]."),
-		"add-config-file": one("A properties file with settings to set."),
-		"delete-config": many("Settings that go back to their defaults: a,b."),
-		force: flag("Accepted; nothing is asked."),
-		"zk-tls-config-file": one("Accepted for the tools of 2.x and 3.x.")
-	},
-	run: async (options, context) => {
-		if (options.has("describe") === options.has("alter")) throw new ScriptUsageError("Command must include exactly one action: --describe, --alter");
-		const entity = entityOf(options);
-		const changes = options.has("alter") ? changesOf(options) : null;
-		try {
-			await withCluster(options, context, (client) => changes === null ? describe(client, entity, options) : alter(client, entity, changes));
-			return 0;
-		} catch (error) {
-			if (!(error instanceof Refusal)) throw error;
-			process.stderr.write(`Error while executing config command with args '${context.args.join(" ")}'\n${exceptionText(error)}\n`);
-			return 1;
-		}
-	}
-};
-const resourceTypes = {
-	topics: 2,
-	brokers: 4
-};
-const unsupported = {
-	"broker-loggers": "log levels are set when a node starts: log.level in its properties",
-	users: "there are no users and no quotas",
-	clients: "there are no quotas",
-	ips: "there are no quotas; max.connections.per.ip of the brokers limits connections",
-	groups: "groups have the settings of the brokers, group.*",
-	"client-metrics": "clients are not asked for metrics"
-};
-function checkSupported({ type }) {
-	const why = unsupported[type];
-	if (why !== void 0) throw new CliError(`Settings of ${type} are not supported: ${why}.`);
-}
-function changesOf(options) {
-	const file = options.one("add-config-file");
-	const settings = [...file === void 0 ? [] : parseProperties(readText(file)), ...settingsOf(options.one("add-config"))];
-	const removed = options.all("delete-config").flatMap((text) => text.split(","));
-	const changes = [...settings.map(([name, value]) => ({
-		name,
-		value,
-		configOperation: 0
-	})), ...removed.map((name) => ({
-		name: name.trim(),
-		value: null,
-		configOperation: 1
-	}))];
-	if (changes.length === 0) throw new ScriptUsageError("At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter");
-	return changes;
-}
-function settingsOf(text) {
-	if (text === void 0) return [];
-	return text.split(/,(?=[^\]]*(?:\[|$))/).map((part) => {
-		const at = part.indexOf("=");
-		if (at <= 0) throw new ScriptUsageError("requirement failed: Invalid entity config: all configs to be added must be in the format \"key=val\" or  \"key=[val1,val2]\" to group values which contain commas.");
-		return [part.slice(0, at).trim(), part.slice(at + 1).replaceAll(/[[\]]/g, "").trim()];
-	});
-}
-async function askedFor(client, { type, name }) {
-	if (type !== "brokers" || name === void 0 || name === "") return client.anyBroker();
-	if (!/^\d+$/.test(name)) throw new ScriptUsageError(`The entity name for brokers must be a valid integer broker id, found: ${name}`);
-	return client.broker(Number(name));
-}
-async function alter(client, entity, changes) {
-	checkSupported(entity);
-	const { type, name } = entity;
-	if (name === void 0) throw new ScriptUsageError("An entity name must be specified for every entity type");
-	const resource = {
-		resourceType: resourceTypes[type] ?? 0,
-		resourceName: name
-	};
-	const { responses } = await (await askedFor(client, entity)).request(apis.incrementalAlterConfigs, {
-		resources: [{
-			...resource,
-			configs: changes
-		}],
-		validateOnly: false
-	});
-	for (const each of responses) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each);
-	printLine(name === "" ? `Completed updating default config for ${type} in the cluster.` : `Completed updating config for ${singular(type)} ${name}.`);
-}
-async function describe(client, entity, options) {
-	if (resourceTypes[entity.type] === void 0) {
-		if (entity.type !== "broker-loggers") return;
-		checkSupported(entity);
-	}
-	const names = entity.name === void 0 ? await allOf(client, entity) : [entity.name];
-	for (const name of names) await describeOne(client, {
-		...entity,
-		name
-	}, options);
-}
-async function allOf(client, { type }) {
-	const { topics, brokers } = await client.metadata(type === "topics" ? null : []);
-	if (type === "topics") return topics.map(({ name }) => name ?? "").toSorted();
-	return [...brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b).map(String), ""];
-}
-async function isLive(client, name) {
-	const { brokers } = await client.metadata([]);
-	return brokers.some(({ nodeId }) => String(nodeId) === name);
-}
+import "./protocol.js";
+import { errorCodes, shellWord } from "./common.js";
+import { outcomeText } from "./client2.js";
+import { CliError, UsageError, parseSetting } from "./tool.js";
+import { printJson, printLine, table } from "./output2.js";
+import { requireSuccess, withClient } from "./client3.js";
+import { alterConfigs, brokerResource, describeConfigs, ownSourceOf, resourceTypes, toDefault, topicResource } from "./configs.js";
+import { reportOutcomes } from "./outcomes.js";
+// packages/cli/src/commands/configs.ts
 const sources = {
-	1: "DYNAMIC_TOPIC_CONFIG",
-	2: "DYNAMIC_BROKER_CONFIG",
-	3: "DYNAMIC_DEFAULT_BROKER_CONFIG",
-	4: "STATIC_BROKER_CONFIG",
-	5: "DEFAULT_CONFIG"
+	1: "topic",
+	2: "broker",
+	3: "all brokers",
+	4: "file",
+	5: "default"
 };
-async function describeOne(client, entity, options) {
-	const { type, name } = entity;
-	if (!(type !== "brokers" || name === "" || await isLive(client, name))) {
-		printLine(`The broker '${name}' doesn't exist and doesn't have dynamic config.`);
-		return;
-	}
-	const { results } = await (await askedFor(client, entity)).request(apis.describeConfigs, {
-		resources: [{
-			resourceType: resourceTypes[type] ?? 0,
-			resourceName: name,
-			configurationKeys: null
-		}],
-		includeSynonyms: true,
-		includeDocumentation: false
-	});
-	const [result] = results;
-	if (result?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
-		printLine(`The topic '${name}' doesn't exist and doesn't have dynamic config.`);
-		return;
-	}
-	if (result === void 0 || result.errorCode !== errorCodes.NONE) throw refusalOf(result ?? { errorCode: errorCodes.UNKNOWN_SERVER_ERROR });
-	const isAll = options.has("all");
-	printLine(name === "" ? `Default configs for ${type} in the cluster are:` : `${isAll ? "All" : "Dynamic"} configs for ${singular(type)} ${name} are:`);
-	const ownSource = type === "topics" ? 1 : name === "" ? 3 : 2;
-	const shown = result.configs.filter(({ configSource }) => isAll || configSource === ownSource).toSorted((a, b) => a.name < b.name ? -1 : 1);
-	for (const config of shown) {
-		const synonyms = config.synonyms.map((each) => `${sources[each.source] ?? "UNKNOWN"}:${each.name}=${each.value}`);
-		printLine(`  ${config.name}=${config.value} sensitive=${config.isSensitive} synonyms={${synonyms.join(", ")}}`);
-	}
+const dynamicSources = new Set([
+	1,
+	2,
+	3
+]);
+function resourceOf(kind, name) {
+	if (kind === "topic" || kind === "topics") return topicResource(name);
+	if (kind === "broker" || kind === "brokers") return brokerResource(name === "default" ? "" : name);
+	throw new UsageError(`"${kind}" has no settings; topics and brokers have.`);
 }
-export { configs };
+async function ask(client, resource) {
+	if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== "") {
+		if (!/^\d+$/.test(resource.resourceName)) throw new UsageError(`A broker is named by its id, not "${resource.resourceName}".`);
+		return client.broker(Number(resource.resourceName));
+	}
+	return client.anyBroker();
+}
+async function configsOf(connection, resource, keys) {
+	const [result] = await describeConfigs(connection, [resource], { keys });
+	if (result === void 0) throw new CliError(outcomeText(errorCodes.UNKNOWN_SERVER_ERROR));
+	requireSuccess(result);
+	return result.configs;
+}
+async function describe(kind, name, options) {
+	const resource = resourceOf(kind, name);
+	await withClient(options, async (client) => {
+		const shown = (await configsOf(await ask(client, resource), resource, null)).filter((config) => options.all === true || dynamicSources.has(config.configSource)).map((config) => ({
+			name: config.name,
+			value: config.isSensitive ? null : config.value,
+			source: sources[config.configSource] ?? "unknown"
+		})).toSorted((a, b) => a.name < b.name ? -1 : 1);
+		if (options.json === true) printJson(shown);
+		else if (shown.length === 0) printLine("Everything is at its default; --all shows it.");
+		else printLine(table([
+			"SETTING",
+			"VALUE",
+			"FROM"
+		], shown.map((config) => [
+			config.name,
+			config.value ?? "(hidden)",
+			config.source
+		])));
+	});
+}
+async function alter(kind, name, options) {
+	const resource = resourceOf(kind, name);
+	const configs = [...options.set.map((text) => parseSetting("--set", text)), ...options.delete.map(toDefault)];
+	if (configs.length === 0) throw new UsageError("Nothing to change: give --set key=value or --delete key.");
+	await withClient(options, async (client) => {
+		const connection = await ask(client, resource);
+		const keys = configs.map(([key]) => key);
+		const before = options.json === true ? [] : await configsOf(connection, resource, keys).catch(() => []);
+		const outcomes = await alterConfigs(connection, [resource], configs);
+		reportOutcomes(options.json, `Altered ${kind}`, outcomes.map((each) => ({
+			...each,
+			name
+		})));
+		if (!outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE) || options.json === true) return;
+		const after = await configsOf(connection, resource, keys);
+		tellChanges({
+			kind,
+			name,
+			ownSource: ownSourceOf(resource)
+		}, before, after);
+	});
+}
+function tellChanges({ kind, name, ownSource }, before, after) {
+	const keys = new Set([...before, ...after].map((config) => config.name));
+	const back = [];
+	const tell = (line) => process.stderr.write(`${line}\n`);
+	for (const key of keys) {
+		const old = before.find((config) => config.name === key);
+		const now = after.find((config) => config.name === key);
+		if (old?.value === now?.value && old?.configSource === now?.configSource) continue;
+		const textOf = (config) => config?.isSensitive === true ? "(hidden)" : config?.value ?? "not set";
+		tell(`  ${key}: ${textOf(old)} → ${textOf(now)}`);
+		if (old?.configSource !== ownSource) back.push(`--delete ${shellWord(key)}`);
+		else if (!old.isSensitive) back.push(`--set ${shellWord(`${key}=${old.value ?? ""}`)}`);
+	}
+	if (back.length > 0) tell(`Back: trimaran configs alter ${kind} ${shellWord(name)} ${back.join(" ")}`);
+}
+export { alter, describe };
 
 //# sourceMappingURL=configs2.js.map

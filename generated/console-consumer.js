@@ -1,13 +1,13 @@
-import { ClusterClient, writeOut } from "./client2.js";
+import { ClusterClient } from "./client2.js";
 import { bootstrapServersFor, clusterOptions, untilReached } from "./cluster2.js";
 import { flag, many, one } from "./options.js";
 import { recordSource } from "./consumer-source.js";
 import { formatterFor } from "./formatters.js";
-import { logLine, messageOf } from "./log2.js";
+import { logLine } from "./log2.js";
 import { pollPatiently } from "./patience.js";
 import { fstatSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
-import "./output.js";
+import { messageOf, writeOut } from "./output2.js";
 import { settingsOf } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
 // packages/cli/src/scripts/data/record-printer.ts

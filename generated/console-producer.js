@@ -1,7 +1,8 @@
 import { ClusterClient } from "./client2.js";
+import { UsageError } from "./tool.js";
 import { linesOf } from "./lines.js";
 import { bootstrapServersFor, clusterOptions } from "./cluster2.js";
-import { ScriptUsageError, flag, many, one, optional } from "./options.js";
+import { flag, many, one, optional } from "./options.js";
 import { isTrue, settingsOf } from "./settings.js";
 import { logLine } from "./log2.js";
 import { RecordSink, maxBlockMsOf } from "./record-sink.js";
@@ -167,7 +168,7 @@ function producerSettings(options) {
 }
 function readerSettings(options) {
 	const className = options.one("line-reader");
-	if (className !== void 0 && !/(^|[.$])LineMessageReader$/.test(className)) throw new ScriptUsageError(`The line reader ${className} is a class of Java, which cannot be loaded here; there is only LineMessageReader.`);
+	if (className !== void 0 && !/(^|[.$])LineMessageReader$/.test(className)) throw new UsageError(`The line reader ${className} is a class of Java, which cannot be loaded here; there is only LineMessageReader.`);
 	return settingsOf(options, {
 		files: ["reader-config"],
 		lines: ["property", "reader-property"]

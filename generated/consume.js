@@ -1,6 +1,8 @@
-import { CliError, PartitionReader, Subscription, exitCodes, listOffsets, withClient, writeOut } from "./client2.js";
-import "./output.js";
+import { PartitionReader, Subscription, listOffsets } from "./client2.js";
+import { UsageError } from "./tool.js";
+import { writeOut } from "./output2.js";
 import { stopSignal } from "./stop-signal.js";
+import { withClient } from "./client3.js";
 // packages/cli/src/commands/consume.ts
 const commitIntervalMs = 1e3;
 async function consume(topics, options) {
@@ -31,15 +33,15 @@ async function consume(topics, options) {
 	});
 }
 function checkOptions(topics, options) {
-	if (options.offset !== void 0 && options.partition === void 0) throw new CliError("--offset needs --partition.", exitCodes.usage);
-	if (options.partition !== void 0 && topics.length > 1) throw new CliError("--partition goes with one topic.", exitCodes.usage);
-	if (options.group !== void 0 && options.partition !== void 0) throw new CliError("--group shares the partitions out itself; leave --partition away.", exitCodes.usage);
+	if (options.offset !== void 0 && options.partition === void 0) throw new UsageError("--offset needs --partition.");
+	if (options.partition !== void 0 && topics.length > 1) throw new UsageError("--partition goes with one topic.");
+	if (options.group !== void 0 && options.partition !== void 0) throw new UsageError("--group shares the partitions out itself; omit --partition.");
 }
 async function assignedSource(client, topics, options) {
 	const positions = [];
 	for (const topic of topics) {
 		const all = (await client.topic(topic)).partitions.map((partition) => partition.partitionIndex);
-		if (options.partition !== void 0 && !all.includes(options.partition)) throw new CliError(`${topic} has partitions 0 to ${all.length - 1}, not ${options.partition}.`, exitCodes.usage);
+		if (options.partition !== void 0 && !all.includes(options.partition)) throw new UsageError(`${topic} has partitions 0 to ${all.length - 1}, not ${options.partition}.`);
 		const wanted = options.partition === void 0 ? all : [options.partition];
 		const starts = await startOffsets(client, topic, wanted, options);
 		for (const partition of wanted) positions.push({
@@ -130,7 +132,7 @@ function patternFormatter(format) {
 		"%": () => "%"
 	};
 	const unescaped = format.replaceAll("\\n", "\n").replaceAll("\\t", "	");
-	for (const [, letter = ""] of unescaped.matchAll(/%(.)/g)) if (fields[letter] === void 0) throw new CliError(`--format does not know %${letter}; it knows %t %p %o %T %k %v %%.`, exitCodes.usage);
+	for (const [, letter = ""] of unescaped.matchAll(/%(.)/g)) if (fields[letter] === void 0) throw new UsageError(`--format does not know %${letter}; it knows %t %p %o %T %k %v %%.`);
 	return (record) => unescaped.replaceAll(/%(.)/g, (_, letter) => fields[letter]?.(record) ?? "");
 }
 export { consume };

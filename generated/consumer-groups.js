@@ -1,14 +1,18 @@
-import { apis, errorCodes } from "./protocol.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { CliError, UsageError, exitCodes } from "./tool.js";
+import { messageOf, printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, exceptionText } from "./errors.js";
-import { ScriptUsageError, flag, many, one, optional } from "./options.js";
+import { flag, many, one, optional } from "./options.js";
 import { columns, widthsFor } from "./columns.js";
-import { CliError, commitOffsets, exitCodes, fetchCommittedOffsets, partitionName, printLine } from "./client2.js";
-import { byPartition, consumerGroupsOf, describedGroup, listedGroups, partitionsNamed } from "./groups2.js";
+import { commitOffsets, fetchCommittedOffsets, partitionName } from "./client2.js";
+import { consumerGroupsOf, describedGroup, listedGroups, partitionsNamed } from "./groups3.js";
 import { logOffsets } from "./log-offsets.js";
+import { byPartition, byTopic, partitionOf } from "./partitions.js";
 import { atMostOneOf, oneActionOf } from "./exclusive.js";
 import { newOffsets, scenarios } from "./new-offsets.js";
+import { deleteGroup } from "./groups2.js";
 // packages/cli/src/scripts/admin/consumer-groups-describe.ts
 async function describeGroups(client, groupIds, options) {
 	const groups = await Promise.all([...groupIds].toSorted().map((id) => describedGroup(client, id)));
@@ -155,9 +159,9 @@ function resetScenario(options) {
 	const scenario = atMostOneOf(options, scenarios);
 	if (scenario === void 0) {
 		const all = scenarios.map((name) => `[${name}]`).join(", ");
-		throw new ScriptUsageError(`Option '[reset-offsets]' requires one of the following scenarios: [${all}]`);
+		throw new UsageError(`Option '[reset-offsets]' requires one of the following scenarios: [${all}]`);
 	}
-	if (scenario !== "from-file" && !options.has("topic") && !options.has("all-topics")) throw new ScriptUsageError("One of the reset scopes should be defined: --all-topics, --topic.");
+	if (scenario !== "from-file" && !options.has("topic") && !options.has("all-topics")) throw new UsageError("One of the reset scopes should be defined: --all-topics, --topic.");
 	return scenario;
 }
 async function resetOffsets(client, groupIds, options) {
@@ -222,13 +226,6 @@ async function stateOf(client, groupId) {
 		throw error;
 	}
 }
-function partitionOf(name) {
-	const at = name.lastIndexOf("-");
-	return {
-		topic: name.slice(0, at),
-		partition: Number(name.slice(at + 1))
-	};
-}
 // packages/cli/src/scripts/admin/consumer-groups.ts
 const actions = [
 	"list",
@@ -279,9 +276,9 @@ const consumerGroups = {
 			const timeoutMs = options.wholeNumber("timeout");
 			await withCluster(options, context, (client) => carryOut(action, client, options), timeoutMs === void 0 ? {} : { waitMs: timeoutMs });
 		} catch (error) {
-			if (error instanceof ScriptUsageError) throw error;
+			if (error instanceof UsageError) throw error;
 			if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error;
-			const why = action === "reset-offsets" ? error.message : exceptionText(error);
+			const why = action === "reset-offsets" ? messageOf(error) : exceptionText(error);
 			printLine(`\nError: Executing consumer group command failed due to ${why}`);
 			if (error instanceof Refusal && error.errorCode === errorCodes.GROUP_ID_NOT_FOUND) process.stderr.write(`Consumer group '${options.one("group")}' does not exist.\n`);
 		}
@@ -299,7 +296,7 @@ function checked(options) {
 	if (action === "delete-offsets") {
 		options.need("group");
 		options.need("topic");
-	} else if (!actionsOfAll.includes(action) && !options.has("group") && !options.has("all-groups")) throw new ScriptUsageError(`Option [${action}] takes one of these options: [all-groups], [group]`);
+	} else if (!actionsOfAll.includes(action) && !options.has("group") && !options.has("all-groups")) throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`);
 	if (action === "reset-offsets") resetScenario(options);
 	return action;
 }
@@ -321,7 +318,7 @@ function regexVerdict(text) {
 		new RegExp(text);
 		return `${title} valid.`;
 	} catch (error) {
-		return `${title} invalid: ${error.message}.`;
+		return `${title} invalid: ${messageOf(error)}.`;
 	}
 }
 const states = "PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigning,Reconciling";
@@ -332,7 +329,7 @@ function filterOf(options, name, known) {
 	return text.split(",").map((word) => {
 		const found = known.split(",").find((each) => each.toLowerCase() === word.trim().toLowerCase());
 		if (found !== void 0) return found;
-		throw new ScriptUsageError(`Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(",", ", ")}`);
+		throw new UsageError(`Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(",", ", ")}`);
 	});
 }
 async function list(client, options) {
@@ -360,13 +357,10 @@ async function list(client, options) {
 	], row));
 }
 async function remove(client, groupIds) {
-	const outcomes = await Promise.all(groupIds.map(async (groupId) => {
-		const { results } = await (await client.coordinator(groupId)).request(apis.deleteGroups, { groupsNames: [groupId] });
-		return {
-			groupId,
-			errorCode: results[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
-		};
-	}));
+	const outcomes = await Promise.all(groupIds.map(async (groupId) => ({
+		groupId,
+		errorCode: await deleteGroup(client, groupId)
+	})));
 	const isDone = ({ errorCode }) => errorCode === errorCodes.NONE;
 	const deleted = outcomes.filter(isDone).map(({ groupId }) => groupId);
 	const failed = outcomes.filter((outcome) => !isDone(outcome));
@@ -393,10 +387,7 @@ async function removeOffsets(client, groupId, names) {
 	}
 	const answer = await (await client.coordinator(groupId)).request(apis.offsetDelete, {
 		groupId,
-		topics: [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, group]) => ({
-			name,
-			partitions: group.map(({ partition }) => ({ partitionIndex: partition }))
-		}))
+		topics: byTopic(partitions, ({ partition }) => ({ partitionIndex: partition }))
 	});
 	const outcomes = new Map(answer.topics.flatMap((topic) => topic.partitions.map((each) => [`${topic.name}-${each.partitionIndex}`, each.errorCode])));
 	for (const each of partitions) {

@@ -1,7 +1,8 @@
 import { ClusterClient } from "./client2.js";
 import { runConsume } from "./perf2.js";
+import { UsageError } from "./tool.js";
 import { bootstrapServersFor, clusterOptions, untilReached } from "./cluster2.js";
-import { ScriptUsageError, flag, many, one, optional } from "./options.js";
+import { flag, many, one, optional } from "./options.js";
 import { everyInterval, printMetrics, untilSignal } from "./load.js";
 import { settingsOf, wholeSetting } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
@@ -35,7 +36,7 @@ const consumerPerfTest = {
 	run: async (options, context) => {
 		const bootstrapServers = bootstrapServersFor(options, context);
 		const numRecords = options.wholeNumber("num-records") ?? options.wholeNumber("messages");
-		if (numRecords === void 0) throw new ScriptUsageError("Missing required argument \"[num-records]\"");
+		if (numRecords === void 0) throw new UsageError("Missing required argument \"[num-records]\"");
 		const topics = await topicsOf(bootstrapServers, options);
 		if (!options.has("hide-header")) printHeader(options);
 		const stop = stopSignal();

@@ -1,5 +1,5 @@
 import { ClusterClient, GroupMember, PartitionReader, Subscription, listOffsets } from "./client2.js";
-import { ScriptUsageError } from "./options.js";
+import { UsageError } from "./tool.js";
 import { logLine } from "./log2.js";
 import { isTrue, wholeSetting } from "./settings.js";
 import { setTimeout } from "node:timers/promises";
@@ -39,11 +39,11 @@ const autoCommitMs = 5e3;
 function recordSource(client, clientOptions, options, settings) {
 	const groupId = groupOf(options, settings);
 	const partition = options.wholeNumber("partition");
-	if (partition === void 0 && options.has("offset")) throw new ScriptUsageError("The partition is required when offset is specified.");
+	if (partition === void 0 && options.has("offset")) throw new UsageError("The partition is required when offset is specified.");
 	const findTopics = topicsOf(client, options, settings);
 	const readCommitted = (options.one("isolation-level") ?? settings.get("isolation.level")) === "read_committed";
 	if (partition !== void 0) {
-		if (groupId !== null) throw new ScriptUsageError("Options group and partition cannot be specified together.");
+		if (groupId !== null) throw new UsageError("Options group and partition cannot be specified together.");
 		const start = startOf(options);
 		return new OnePartition(client, {
 			topic: options.need("topic"),
@@ -70,7 +70,7 @@ function topicsOf(client, options, settings) {
 	const topic = options.one("topic");
 	const except = options.one("blacklist");
 	const expression = options.one("include") ?? options.one("whitelist") ?? (except === void 0 ? void 0 : `(?!(?:${except})$).*`);
-	if (topic === void 0 === (expression === void 0)) throw new ScriptUsageError("Exactly one of --include/--topic is required.");
+	if (topic === void 0 === (expression === void 0)) throw new UsageError("Exactly one of --include/--topic is required.");
 	if (topic !== void 0) return namedTopics(client, [topic]);
 	const withInternal = settings.get("exclude.internal.topics")?.trim() === "false";
 	return matchingTopics(client, expression ?? "", withInternal);
@@ -78,23 +78,23 @@ function topicsOf(client, options, settings) {
 function groupOf(options, settings) {
 	const typed = options.one("group");
 	const configured = settings.get("group.id");
-	if (typed !== void 0 && configured !== void 0 && typed !== configured) throw new ScriptUsageError(`The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${typed}', '${configured}'`);
+	if (typed !== void 0 && configured !== void 0 && typed !== configured) throw new UsageError(`The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${typed}', '${configured}'`);
 	return typed ?? configured ?? null;
 }
 function resetOf(options, settings) {
 	const reset = settings.get("auto.offset.reset")?.trim();
 	const fromBeginning = options.has("from-beginning");
-	if (fromBeginning && reset !== void 0 && reset !== "earliest") throw new ScriptUsageError(`Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`);
+	if (fromBeginning && reset !== void 0 && reset !== "earliest") throw new UsageError(`Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`);
 	return fromBeginning || reset === "earliest" ? -2 : -1;
 }
 function startOf(options) {
 	const text = options.one("offset");
-	if (text !== void 0 && options.has("from-beginning")) throw new ScriptUsageError("Options from-beginning and offset cannot be specified together.");
+	if (text !== void 0 && options.has("from-beginning")) throw new UsageError("Options from-beginning and offset cannot be specified together.");
 	const word = text?.toLowerCase() ?? (options.has("from-beginning") ? "earliest" : "latest");
 	if (word === "earliest") return -2;
 	if (word === "latest") return -1;
 	if (/^\d{1,15}$/.test(word)) return Number(word);
-	throw new ScriptUsageError(`The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`);
+	throw new UsageError(`The provided offset value '${text}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`);
 }
 var OnePartition = class {
 	#client;
@@ -120,7 +120,7 @@ var OnePartition = class {
 	async #place() {
 		const { topic, partition, start } = this.#wanted;
 		const { partitions } = await this.#client.topic(topic, true);
-		if (!partitions.some(({ partitionIndex }) => partitionIndex === partition)) throw new ScriptUsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`);
+		if (!partitions.some(({ partitionIndex }) => partitionIndex === partition)) throw new UsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`);
 		const nextOffset = start >= 0 ? start : (await listOffsets(this.#client, topic, [partition], start)).get(partition) ?? 0;
 		this.#reader.assign([{
 			topic,

@@ -33,7 +33,7 @@ async function runContainer(args, environment) {
 	const given = readVariables(first < 0 ? args : args.slice(0, first), variable);
 	const [name] = rest;
 	if (name === void 0 || name === "start" || kafkaStart.test(name)) {
-		const { startContainer } = await import("./start5.js");
+		const { startContainer } = await import("./start4.js");
 		return startContainer(rest.slice(1), {
 			...environment,
 			...given

@@ -1,5 +1,4 @@
-import { ClusterError, OffsetWaiters, assert, partitionKey, randomUuid, zeroUuid } from "./common.js";
-import { errorCodes } from "./protocol.js";
+import { ClusterError, OffsetWaiters, assert, errorCodes, partitionKey, randomUuid, zeroUuid } from "./common.js";
 import { Delta, brokerConfigDef, configKey, deletionKey, effectiveBrokerConfig, effectiveTopicConfig, isBrokerActive, noConfigs, parseConfigValue, partitionOf, topicConfigs } from "./metadata.js";
 // packages/controller/src/cluster.ts
 const recordsPerOperationMax = 1e4;
@@ -12,9 +11,10 @@ const failure = (error, errorMessage) => ({
 	errorCode: errorCodes[error],
 	errorMessage
 });
+const isFailure = ({ errorCode }) => errorCode !== errorCodes.NONE;
 const tooManyRecords = failure("POLICY_VIOLATION", `Excessively large operation: it would write more than ${recordsPerOperationMax} records.`);
 const isActiveIn = (image) => (brokerId) => isBrokerActive(image.brokers.get(brokerId));
-const isAliveIn = ({ image, isGone, isHeardOf }) => (brokerId) => isBrokerActive(image.brokers.get(brokerId)) && isHeardOf(brokerId) && !isGone(brokerId);
+const isAliveIn = ({ image, isGone, wasHeard }) => (brokerId) => isBrokerActive(image.brokers.get(brokerId)) && wasHeard(brokerId) && !isGone(brokerId);
 const topicConfigIn = (cluster, topicName) => effectiveTopicConfig(cluster.image, cluster.config.staticBrokerConfig, topicName);
 function checkBrokerEpoch(image, brokerId, brokerEpoch) {
 	const broker = image.brokers.get(brokerId);
@@ -49,8 +49,8 @@ function electLeader(partition, rules) {
 		leader: eligible,
 		from: "elr"
 	};
-	const isSomeWhole = isr.some((id) => !lastKnownElr.includes(id)) || elr.length > 0;
-	const compared = isSomeWhole ? null : bestInDoubt(partition, rules);
+	const isSomeComplete = isr.some((id) => !lastKnownElr.includes(id)) || elr.length > 0;
+	const compared = isSomeComplete ? null : bestInDoubt(partition, rules);
 	if (compared !== null) return {
 		kind: "elected",
 		leader: compared,
@@ -68,7 +68,7 @@ function electLeader(partition, rules) {
 	};
 	return {
 		kind: "offline",
-		why: isSomeWhole ? "eligibleReplicasDown" : "copiesInDoubt"
+		why: isSomeComplete ? "eligibleReplicasDown" : "copiesInDoubt"
 	};
 }
 function compareCopies(a, b) {
@@ -140,12 +140,12 @@ function withoutLost(isr, { elr = [], lastKnownElr = [] }, { uncleanShutdown, ga
 	if (lost === void 0 || !isr.includes(lost)) return isr;
 	const others = isr.filter((id) => id !== lost);
 	if (others.length > 0) return others;
-	const heir = (gaveUp === void 0 ? elr : [...elr, ...lastKnownElr]).find((id) => id !== lost);
-	return heir === void 0 ? isr : [heir];
+	const successor = (gaveUp === void 0 ? elr : [...elr, ...lastKnownElr]).find((id) => id !== lost);
+	return successor === void 0 ? isr : [successor];
 }
-function nextInDoubt(before, after, { uncleanShutdown, gaveUp }) {
-	const { isr, leader, replicas, isLeaderWhole } = after;
-	if (leader !== -1 && (isLeaderWhole || isr.length > 1)) return [];
+function nextLastKnownElr(before, after, { uncleanShutdown, gaveUp }) {
+	const { isr, leader, replicas, isLeaderComplete } = after;
+	if (leader !== -1 && (isLeaderComplete || isr.length > 1)) return [];
 	const known = before.lastKnownElr ?? [];
 	const lost = gaveUp ?? uncleanShutdown;
 	return (lost !== void 0 && [...before.isr, ...before.elr ?? []].includes(lost) && leader === -1 && !known.includes(lost) ? [...known, lost] : known).filter((id) => replicas.includes(id) && id !== leader && (id !== gaveUp || isr.includes(id)));
@@ -201,20 +201,20 @@ function changePartition(topicId, before, target) {
 	elr ??= nextElr(before, assignment.replicas, isr, target);
 	const { replicas } = assignment;
 	if (target.hasNewDisk === true && leader === -1 && isr[0] === target.gaveUp) recovering = true;
-	const isLeaderWhole = election.kind === "elected" && election.from !== "compared";
-	lastKnownElr ??= nextInDoubt(before, {
+	const isLeaderComplete = election.kind === "elected" && election.from !== "compared";
+	lastKnownElr ??= nextLastKnownElr(before, {
 		leader,
 		isr,
 		replicas,
-		isLeaderWhole
+		isLeaderComplete
 	}, target);
 	const isMoved = assignment !== before;
-	const isNamedAnew = leader !== before.leader || isMoved && before.replicas.some((id) => !assignment.replicas.includes(id));
+	const beginsEpoch = leader !== before.leader || isMoved && before.replicas.some((id) => !assignment.replicas.includes(id));
 	const record = {
 		kind: "partitionChange",
 		topicId,
 		partition: before.partition,
-		...isNamedAnew ? { leader } : {},
+		...beginsEpoch ? { leader } : {},
 		...isSame(isr, before.isr) ? {} : { isr },
 		...recovering === before.recovering ? {} : { recovering },
 		...isSame(elr, elrBefore) ? {} : { elr },
@@ -253,7 +253,7 @@ function withoutBroker(cluster, brokerId, options = {}) {
 	const records = [];
 	for (const isLed of [true, false]) for (const { topicId, topicName, partition } of partitionsOf(cluster, cluster.index.hosted(brokerId))) {
 		if (records.length >= max) return records;
-		if (!(partition.isr.includes(brokerId) || how !== void 0 && isRemembered(partition, brokerId)) || isLed !== (partition.leader === brokerId)) continue;
+		if (!(partition.isr.includes(brokerId) || how !== void 0 && isInAnyElr(partition, brokerId)) || isLed !== (partition.leader === brokerId)) continue;
 		const record = changePartition(topicId, partition, {
 			...targetIn(cluster, topicName, isActive),
 			...how === void 0 ? {} : {
@@ -265,14 +265,11 @@ function withoutBroker(cluster, brokerId, options = {}) {
 	}
 	return records;
 }
-const isRemembered = ({ elr = [], lastKnownElr = [] }, id) => elr.includes(id) || lastKnownElr.includes(id);
-function withBroker(cluster, brokerId, max) {
+const isInAnyElr = ({ elr = [], lastKnownElr = [] }, id) => elr.includes(id) || lastKnownElr.includes(id);
+function withBroker(cluster, brokerId) {
 	const isAlive = isAliveIn(cluster);
 	const isActive = (id) => id === brokerId || isAlive(id);
-	return electionsFor(cluster, leaderlessOn(cluster, brokerId), {
-		isActive,
-		max
-	});
+	return electForOneTurn(cluster, leaderlessOn(cluster, brokerId), isActive);
 }
 function* leaderlessOn(cluster, brokerId) {
 	const hosted = cluster.index.hosted(brokerId);
@@ -294,10 +291,16 @@ function electionsFor(cluster, partitions, options = {}) {
 	return records;
 }
 function electLeaderless(cluster) {
-	const records = electionsFor(cluster, partitionsOf(cluster, cluster.index.leaderless), { max: partitionsPerTurnMax });
+	return electForOneTurn(cluster, partitionsOf(cluster, cluster.index.leaderless));
+}
+function electForOneTurn(cluster, partitions, isActive = isAliveIn(cluster)) {
+	const records = electionsFor(cluster, partitions, {
+		isActive,
+		max: partitionsPerTurnMax
+	});
 	return records.length < 1e3 ? { records } : {
 		records,
-		rest: { kind: "elect" }
+		unfinished: { kind: "elect" }
 	};
 }
 // packages/controller/src/alter-partition.ts
@@ -315,9 +318,9 @@ function check(cluster, brokerId, item, partition) {
 	return item.newIsr.every((member) => isEligible(cluster, member)) ? "NONE" : "INELIGIBLE_REPLICA";
 }
 const givesUp = (brokerId, { newIsr }) => newIsr.every((member) => member.brokerId !== brokerId);
-function isEligible({ image, bugs }, member) {
+function isEligible({ image }, member) {
 	const broker = image.brokers.get(member.brokerId);
-	if (!bugs.has("B08") && !isBrokerActive(broker)) return false;
+	if (!isBrokerActive(broker)) return false;
 	if (member.brokerEpoch === unknownEpoch) return true;
 	return member.brokerEpoch === broker?.epoch;
 }
@@ -350,7 +353,6 @@ function decideItem(cluster, brokerId, item) {
 	};
 	const asAsked = {
 		...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
-		...cluster.bugs.has("B08") ? { isActive: () => true } : {},
 		isr: item.newIsr.map((member) => member.brokerId),
 		recovering: item.recovering
 	};
@@ -372,7 +374,7 @@ function decideItem(cluster, brokerId, item) {
 }
 function alterPartition(cluster, request) {
 	const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch);
-	if (epoch.errorCode !== 0) return {
+	if (isFailure(epoch)) return {
 		records: [],
 		response: {
 			...epoch,
@@ -418,7 +420,6 @@ function removeTopic(cluster, topic) {
 		if (partitions === void 0) partitionsByBroker.set(brokerId, [partition]);
 		else partitions.push(partition);
 	}
-	const states = new Map();
 	const records = [{
 		kind: "removeTopic",
 		topicId: topic.id
@@ -434,9 +435,8 @@ function removeTopic(cluster, topic) {
 		const isAway = broker !== void 0 && !isBrokerActive(broker);
 		records.push(inState(deletion, isAway ? "ineligible" : "started"));
 		if (broker === void 0) records.push(inState(deletion, "successful"));
-		states.set(brokerId, broker === void 0 ? "successful" : isAway ? "ineligible" : "started");
 	}
-	if ([...states.values()].some((state) => state !== "successful")) return records;
+	if ([...partitionsByBroker.keys()].some((id) => cluster.image.brokers.has(id))) return records;
 	for (const [brokerId, partitions] of partitionsByBroker) {
 		const deletion = {
 			topicId: topic.id,
@@ -467,7 +467,7 @@ function succeed(cluster, deletion) {
 }
 function replicasDeleted(cluster, request) {
 	const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch);
-	if (epoch.errorCode !== 0) return {
+	if (isFailure(epoch)) return {
 		records: [],
 		response: epoch
 	};
@@ -492,13 +492,10 @@ const resumeDeletions = (cluster, brokerId) => deletionsOn(cluster, brokerId).fi
 const abandonDeletions = (cluster, brokerId) => deletionsOn(cluster, brokerId).flatMap((deletion) => deletion.state === "successful" ? [] : succeed(cluster, deletion));
 // packages/controller/src/brokers.ts
 const refused$2 = (outcome) => ({
-	records: [],
-	response: {
-		...outcome,
-		brokerEpoch: -1
-	}
+	...outcome,
+	brokerEpoch: -1
 });
-function registerBroker(cluster, soft, request, nowMs) {
+function checkRegistration(cluster, sessions, request, nowMs) {
 	const { brokerId, clusterId, incarnationId } = request;
 	if (clusterId !== cluster.config.clusterId) {
 		const message = `Expected cluster ID ${cluster.config.clusterId}, but got cluster ID ${clusterId}.`;
@@ -506,16 +503,17 @@ function registerBroker(cluster, soft, request, nowMs) {
 	}
 	const existing = cluster.image.brokers.get(brokerId);
 	if (existing?.incarnationId === incarnationId) return {
-		records: [],
-		response: {
-			...success,
-			brokerEpoch: existing.epoch
-		}
+		...success,
+		brokerEpoch: existing.epoch
 	};
-	if (existing !== void 0 && !isSuccessor(existing, request.logDirs) && soft.isAlive(brokerId, existing.epoch, nowMs)) {
+	if (existing !== void 0 && !isSuccessor(existing, request.logDirs) && sessions.isAlive(brokerId, existing.epoch, nowMs)) {
 		const message = `Another broker is registered with that broker id ${brokerId} and alive, on another data directory.`;
 		return refused$2(failure("DUPLICATE_BROKER_REGISTRATION", message));
 	}
+	return null;
+}
+function registerBroker(cluster, request) {
+	const { brokerId, incarnationId } = request;
 	const brokerEpoch = cluster.nextOffset;
 	return {
 		records: [{
@@ -565,7 +563,7 @@ function fenceBroker(cluster, brokerId) {
 	const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax });
 	if (changes.length === 1e3) return {
 		records: changes,
-		rest: {
+		unfinished: {
 			kind: "fence",
 			brokerId,
 			brokerEpoch: broker.epoch
@@ -578,18 +576,18 @@ function fenceBroker(cluster, brokerId) {
 	] };
 }
 function unfence(cluster, broker) {
-	const elections = withBroker(cluster, broker.id, partitionsPerTurnMax);
+	const elections = withBroker(cluster, broker.id);
 	const records = [
 		change(broker, {
 			fenced: false,
 			inControlledShutdown: false
 		}),
-		...elections,
+		...elections.records,
 		...resumeDeletions(cluster, broker.id)
 	];
-	return elections.length < 1e3 ? { records } : {
-		records,
-		rest: { kind: "elect" }
+	return {
+		...elections,
+		records
 	};
 }
 function beginShutdown(cluster, brokerId) {
@@ -598,7 +596,7 @@ function beginShutdown(cluster, brokerId) {
 	const changes = withoutBroker(cluster, brokerId, { max: partitionsPerTurnMax });
 	return changes.length === 1e3 ? {
 		records: changes,
-		rest: {
+		unfinished: {
 			kind: "shutdown",
 			brokerId,
 			brokerEpoch: broker.epoch
@@ -608,20 +606,20 @@ function beginShutdown(cluster, brokerId) {
 		inControlledShutdown: true
 	})] };
 }
-function continued(cluster, rest) {
-	if (rest.kind === "elect") return electLeaderless(cluster);
-	const { brokerId, brokerEpoch } = rest;
+function nextPart(cluster, unfinished) {
+	if (unfinished.kind === "elect") return electLeaderless(cluster);
+	const { brokerId, brokerEpoch } = unfinished;
 	if (cluster.image.brokers.get(brokerId)?.epoch !== brokerEpoch) return { records: [] };
-	return rest.kind === "fence" ? fenceBroker(cluster, brokerId) : beginShutdown(cluster, brokerId);
+	return unfinished.kind === "fence" ? fenceBroker(cluster, brokerId) : beginShutdown(cluster, brokerId);
 }
-function isSeenByAll(cluster, soft, offset) {
-	for (const broker of cluster.image.brokers.values()) if (isBrokerActive(broker) && soft.metadataOffset(broker.id) < offset) return false;
+function isSeenByAll(cluster, sessions, offset) {
+	for (const broker of cluster.image.brokers.values()) if (isBrokerActive(broker) && sessions.metadataOffset(broker.id) < offset) return false;
 	return true;
 }
-function heartbeat(cluster, soft, request) {
+function heartbeat(cluster, sessions, request) {
 	const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch);
 	const broker = cluster.image.brokers.get(request.brokerId);
-	if (epoch.errorCode !== 0 || broker === void 0) {
+	if (isFailure(epoch) || broker === void 0) {
 		const unknown = {
 			isCaughtUp: false,
 			isFenced: true,
@@ -647,7 +645,7 @@ function heartbeat(cluster, soft, request) {
 	});
 	const decidedFence = (shouldShutDown) => {
 		const part = fenceBroker(cluster, broker.id);
-		const isFenced = part.rest === void 0;
+		const isFenced = part.unfinished === void 0;
 		return decided(part, isFenced, isFenced && shouldShutDown);
 	};
 	const nothing = { records: [] };
@@ -656,8 +654,8 @@ function heartbeat(cluster, soft, request) {
 		return request.wantFence || !isCaughtUp ? decided(nothing, true) : decided(unfence(cluster, broker), false);
 	}
 	if (broker.inControlledShutdown) {
-		const offset = soft.shutdownOffset(broker.id, cluster.image.endOffset);
-		return cluster.index.leadershipCount(broker.id) === 0 && isSeenByAll(cluster, soft, offset) ? decidedFence(true) : decided(nothing, false);
+		const offset = sessions.shutdownOffset(broker.id, cluster.image.endOffset);
+		return cluster.index.leadershipCount(broker.id) === 0 && isSeenByAll(cluster, sessions, offset) ? decidedFence(true) : decided(nothing, false);
 	}
 	if (request.wantFence) return decidedFence(false);
 	return decided(request.wantShutDown ? beginShutdown(cluster, broker.id) : nothing, false);
@@ -718,10 +716,10 @@ var ClusterIndex = class {
 	#partitionCount = 0;
 	constructor(image) {
 		for (const topic of image.topicsById.values()) {
-			this.#name(topic.name, true);
-			for (const partition of topic.partitions) this.#move(topic, void 0, partition);
+			this.#indexName(topic.name, true);
+			for (const partition of topic.partitions) this.#indexPartition(topic.id, void 0, partition);
 		}
-		for (const { topicId, brokerId } of image.deletions.values()) this.#deletion(topicId, brokerId, true);
+		for (const { topicId, brokerId } of image.deletions.values()) this.#indexDeletion(topicId, brokerId, true);
 	}
 	hosted(brokerId) {
 		return this.#hosted.get(brokerId)?.partitions ?? noPartitions;
@@ -762,30 +760,26 @@ var ClusterIndex = class {
 	update(delta) {
 		const { base, view } = delta;
 		for (const [topicId, topic] of delta.removedTopics) {
-			this.#name(topic.name, false);
-			for (const partition of topic.partitions) this.#move({
-				...topic,
-				id: topicId
-			}, partition);
+			this.#indexName(topic.name, false);
+			for (const partition of topic.partitions) this.#indexPartition(topicId, partition);
 		}
 		for (const [topicId, partitions] of delta.changedPartitions) {
 			const before = base.topicsById.get(topicId);
 			const after = view.topicsById.get(topicId);
 			if (after === void 0) continue;
-			for (const at of partitions) this.#move(after, before?.partitions[at], after.partitions[at]);
+			for (const at of partitions) this.#indexPartition(topicId, before?.partitions[at], after.partitions[at]);
 		}
 		for (const topicId of delta.changedTopics) {
 			const topic = view.topicsById.get(topicId);
-			if (topic !== void 0 && !base.topicsById.has(topicId)) this.#name(topic.name, true);
+			if (topic !== void 0 && !base.topicsById.has(topicId)) this.#indexName(topic.name, true);
 		}
 		for (const key of delta.changedDeletions) {
 			const deletion = view.deletions.get(key) ?? base.deletions.get(key);
 			if (deletion === void 0) continue;
-			this.#deletion(deletion.topicId, deletion.brokerId, view.deletions.has(key));
+			this.#indexDeletion(deletion.topicId, deletion.brokerId, view.deletions.has(key));
 		}
 	}
-	#move(topic, before, after) {
-		const { id } = topic;
+	#indexPartition(id, before, after) {
 		const at = (after ?? before)?.partition ?? 0;
 		if (before === void 0 && after !== void 0) this.#partitionCount++;
 		if (before !== void 0 && after === void 0) this.#partitionCount--;
@@ -811,15 +805,10 @@ var ClusterIndex = class {
 		if (leader === -1) return;
 		this.#leaderships.set(leader, this.leadershipCount(leader) + change);
 	}
-	#name(topicName, exists) {
-		const key = collisionKey(topicName);
-		const names = this.#collisions.get(key) ?? new Set();
-		if (exists) names.add(topicName);
-		else names.delete(topicName);
-		if (names.size === 0) this.#collisions.delete(key);
-		else this.#collisions.set(key, names);
+	#indexName(topicName, exists) {
+		toggleIn(this.#collisions, collisionKey(topicName), topicName, exists);
 	}
-	#deletion(topicId, brokerId, exists) {
+	#indexDeletion(topicId, brokerId, exists) {
 		toggleIn(this.#deletionsByTopic, topicId, brokerId, exists);
 		toggleIn(this.#deletionsByBroker, brokerId, topicId, exists);
 	}
@@ -937,7 +926,7 @@ function alterResource(cluster, resource) {
 		outcome
 	});
 	const exists = checkResource(cluster, resource);
-	if (exists.errorCode !== 0) return refused(exists);
+	if (isFailure(exists)) return refused(exists);
 	const { resourceType, resourceName } = resource;
 	if (new Set(resource.changes.map((change) => change.name)).size !== resource.changes.length) return refused(failure("INVALID_REQUEST", "Error due to duplicate config keys"));
 	const before = cluster.image.configs.get(configKey(resourceType, resourceName)) ?? noConfigs;
@@ -950,7 +939,7 @@ function alterResource(cluster, resource) {
 		if (!changed.ok) return refused(changed.outcome);
 		const { value } = changed;
 		const allowed = isTopic ? success : checkBrokerKey(resource, name, value);
-		if (allowed.errorCode !== 0) return refused(allowed);
+		if (isFailure(allowed)) return refused(allowed);
 		if (value === null) after.delete(name);
 		else after.set(name, value);
 		if (value !== (before.get(name) ?? null)) records.push({
@@ -969,10 +958,10 @@ function alterResource(cluster, resource) {
 		name,
 		value
 	})));
-	return outcome.errorCode === 0 ? {
+	return isFailure(outcome) ? refused(outcome) : {
 		records,
 		outcome
-	} : refused(outcome);
+	};
 }
 function* concernedBy(cluster, key, records) {
 	const ofKey = records.filter((record) => record.kind === "config" && record.key === key);
@@ -1040,7 +1029,7 @@ function alterConfigs(cluster, { resources, validateOnly }) {
 // packages/controller/src/elections.ts
 function elect(cluster, kind, { topicId, topicName, partition }) {
 	const [preferred] = partition.replicas;
-	if (!(kind === "preferred" ? partition.leader !== preferred : partition.leader < 0)) return {
+	if (!(kind === "preferred" ? partition.leader !== preferred : partition.leader === -1)) return {
 		record: null,
 		outcome: failure("ELECTION_NOT_NEEDED", "Leader election not needed for topic partition.")
 	};
@@ -1054,7 +1043,7 @@ function elect(cluster, kind, { topicId, topicName, partition }) {
 		record: null,
 		outcome: failure("PREFERRED_LEADER_NOT_AVAILABLE", "The preferred leader was not available.")
 	};
-	if (leader < 0) return {
+	if (leader === -1) return {
 		record: null,
 		outcome: failure("ELIGIBLE_LEADERS_NOT_AVAILABLE", "Eligible topic partition leaders are not available.")
 	};
@@ -1123,6 +1112,7 @@ function electLeaders(cluster, { kind, partitions }) {
 		}
 	};
 }
+const rebalancedPerRoundMax = 1e3;
 function rebalanceLeaders(cluster) {
 	const records = [];
 	for (const named of partitionsOf(cluster, cluster.index.imbalanced)) {
@@ -1130,12 +1120,36 @@ function rebalanceLeaders(cluster) {
 		if (!isBrokerActive(cluster.image.brokers.get(first))) continue;
 		const { record } = elect(cluster, "preferred", named);
 		if (record !== null) records.push(record);
-		if (records.length === 1e3) break;
+		if (records.length === rebalancedPerRoundMax) break;
 	}
 	return records;
 }
-// packages/controller/src/heartbeats-soft.ts
-var HeartbeatsSoft = class {
+function reportReplicas(cluster, request) {
+	const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch);
+	if (isFailure(outcome)) return {
+		records: [],
+		response: outcome
+	};
+	cluster.copies.report(cluster.image, request);
+	return {
+		records: electionsFor(cluster, reported(cluster, request)),
+		response: outcome
+	};
+}
+function* reported({ image }, { partitions }) {
+	for (const { topicId, partition: number } of partitions) {
+		const topic = image.topicsById.get(topicId);
+		const partition = topic?.partitions[number];
+		if (topic === void 0 || partition?.leader !== -1) continue;
+		yield {
+			topicId,
+			topicName: topic.name,
+			partition
+		};
+	}
+}
+// packages/controller/src/broker-sessions.ts
+var BrokerSessions = class {
 	#sessions = new Map();
 	#sessionTimeoutMs;
 	constructor(sessionTimeoutMs) {
@@ -1233,30 +1247,6 @@ var ReportedCopies = class {
 		this.#copies.delete(partitionKey(topicId, partition));
 	}
 };
-function reportReplicas(cluster, request) {
-	const outcome = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch);
-	if (outcome.errorCode !== 0) return {
-		records: [],
-		response: outcome
-	};
-	cluster.copies.report(cluster.image, request);
-	return {
-		records: electionsFor(cluster, reported(cluster, request)),
-		response: outcome
-	};
-}
-function* reported({ image }, { partitions }) {
-	for (const { topicId, partition: number } of partitions) {
-		const topic = image.topicsById.get(topicId);
-		const partition = topic?.partitions[number];
-		if (topic === void 0 || partition?.leader !== -1) continue;
-		yield {
-			topicId,
-			topicName: topic.name,
-			partition
-		};
-	}
-}
 // packages/controller/src/metrics.ts
 const metricsWhenInactive = Object.freeze({
 	activeControllerCount: 0,
@@ -1298,7 +1288,7 @@ function metricsOf(image, index, pendingAnswerCount) {
 const producerIdBlockSize = 1e3;
 function allocateProducerIds(cluster, { brokerId, brokerEpoch }) {
 	const epoch = checkBrokerEpoch(cluster.image, brokerId, brokerEpoch);
-	if (epoch.errorCode !== 0) return {
+	if (isFailure(epoch)) return {
 		records: [],
 		response: {
 			...epoch,
@@ -1351,10 +1341,7 @@ function begin$1(cluster, change, waits) {
 	if (typeof begun === "string") return refused$1(outcomeOf(begun, change));
 	return {
 		records: [],
-		response: {
-			errorCode: errorCodes.NONE,
-			errorMessage: null
-		},
+		response: success,
 		waitsFor: waits ? begun.endOffset : 0
 	};
 }
@@ -1363,42 +1350,27 @@ const refused$1 = (response) => ({
 	response,
 	waitsFor: 0
 });
-const invalid = (errorMessage) => ({
-	errorCode: errorCodes.INVALID_REQUEST,
-	errorMessage
-});
+const invalid = (message) => failure("INVALID_REQUEST", message);
 function mistakeOf({ config }, { clusterId, nodeId }) {
 	if (clusterId !== null && clusterId !== config.clusterId) {
 		const errorMessage = `The cluster id is ${config.clusterId}, not ${clusterId.slice(0, 64)}.`;
-		return {
-			errorCode: errorCodes.INCONSISTENT_CLUSTER_ID,
-			errorMessage
-		};
+		return failure("INCONSISTENT_CLUSTER_ID", errorMessage);
 	}
-	return nodeId < 0 ? invalid(`${nodeId} is no node id.`) : null;
+	return nodeId < 0 ? invalid(`${nodeId} is not a valid node id.`) : null;
 }
 function outcomeOf(refusal, change) {
 	const { nodeId, directoryId } = change.kind === "add" ? change.voter : change;
 	const key = `node ${nodeId} with directory ${directoryId ?? "unknown"}`;
-	const later = (errorMessage) => ({
-		errorCode: errorCodes.REQUEST_TIMED_OUT,
-		errorMessage
-	});
+	const retriable = (message) => failure("REQUEST_TIMED_OUT", message);
 	switch (refusal) {
-		case "notLeading": return later("The leader of the quorum has not committed anything in its epoch yet.");
-		case "changePending": return later("Another change of the voters is not committed yet.");
-		case "duplicate": return {
-			errorCode: errorCodes.DUPLICATE_VOTER,
-			errorMessage: `Node ${nodeId} is a voter already; to replace its directory, remove it first.`
-		};
-		case "notFound": return {
-			errorCode: errorCodes.VOTER_NOT_FOUND,
-			errorMessage: `No voter is ${key}.`
-		};
-		case "notFetching": return later(`No replica that fetches the metadata log is ${key}: start it first.`);
-		case "lagging": return later(`The replica ${key} has not caught up with the metadata log yet.`);
+		case "notLeading": return retriable("The leader of the quorum has not committed anything in its epoch yet.");
+		case "changePending": return retriable("Another change of the voters is not committed yet.");
+		case "duplicate": return failure("DUPLICATE_VOTER", `Node ${nodeId} is a voter already; to replace its directory, remove it first.`);
+		case "notFound": return failure("VOTER_NOT_FOUND", `No voter is ${key}.`);
+		case "notFetching": return retriable(`No replica that fetches the metadata log is ${key}: start it first.`);
+		case "lagging": return retriable(`The replica ${key} has not caught up with the metadata log yet.`);
 		case "lastVoter": return invalid(`Node ${nodeId} is the only voter; a quorum has at least one.`);
-		case "noMajority": return later(`Without node ${nodeId} too few of the voters would be alive for a majority; remove or restart those that are not first.`);
+		case "noMajority": return retriable(`Without node ${nodeId} too few of the voters would be alive for a majority; remove or restart those that are not first.`);
 	}
 }
 // packages/controller/src/topic-assignments.ts
@@ -1413,7 +1385,7 @@ function checkReplicas(image, partition, brokerIds, replicationFactor) {
 }
 function checkAssignment(image, partition, brokerIds, replicationFactor) {
 	const outcome = checkReplicas(image, partition, brokerIds, replicationFactor);
-	if (outcome.errorCode !== 0 || brokerIds.some(isActiveIn(image))) return outcome;
+	if (isFailure(outcome) || brokerIds.some(isActiveIn(image))) return outcome;
 	return failure("INVALID_REPLICA_ASSIGNMENT", `All brokers specified in the manual partition assignment for partition ${partition} are fenced or in controlled shutdown.`);
 }
 function newPartitionRecord(image, topicId, partition, replicas) {
@@ -1440,24 +1412,15 @@ const refused = (outcome) => ({
 const replicationFactorOf = ({ replicas, removingReplicas }) => replicas.filter((id) => !removingReplicas.includes(id)).length;
 function begin(cluster, { topicId, topicName, partition }, replicas, mayChangeFactor) {
 	const valid = checkReplicas(cluster.image, partition.partition, replicas, null);
-	if (valid.errorCode !== 0) return refused(valid);
+	if (isFailure(valid)) return refused(valid);
 	const factor = replicationFactorOf(partition);
 	if (!mayChangeFactor && replicas.length !== factor) {
 		const message = `The replication factor is changed from ${factor} to ${replicas.length}`;
 		return refused(failure("INVALID_REPLICATION_FACTOR", message));
 	}
-	const rules = targetIn(cluster, topicName);
 	return {
-		record: changePartition(topicId, partition, cluster.bugs.has("reassignsUnsynced") ? {
-			...rules,
-			assignment: {
-				replicas,
-				addingReplicas: [],
-				removingReplicas: []
-			},
-			isr: replicas
-		} : {
-			...rules,
+		record: changePartition(topicId, partition, {
+			...targetIn(cluster, topicName),
 			assignment: towards(partition, replicas)
 		}),
 		outcome: success
@@ -1482,11 +1445,11 @@ function cancel(cluster, { topicId, topicName, partition }) {
 	};
 	const isActive = isAliveIn(cluster);
 	const eligible = replicas.filter((id) => partition.elr?.includes(id) === true);
-	const heir = eligible.find(isActive) ?? eligible[0];
-	if (heir !== void 0) return {
+	const successor = eligible.find(isActive) ?? eligible[0];
+	if (successor !== void 0) return {
 		record: changePartition(topicId, partition, {
 			...target,
-			isr: [heir]
+			isr: [successor]
 		}),
 		outcome: success
 	};
@@ -1638,7 +1601,7 @@ function planManual(cluster, topic) {
 			return { outcome: failure("INVALID_REPLICA_ASSIGNMENT", message) };
 		}
 		const outcome = checkAssignment(cluster.image, partition, brokerIds, replicationFactor);
-		if (outcome.errorCode !== 0) return { outcome };
+		if (isFailure(outcome)) return { outcome };
 	}
 	return {
 		outcome: success,
@@ -1646,22 +1609,25 @@ function planManual(cluster, topic) {
 	};
 }
 function planPlacement(cluster, topic, recordsLeft) {
-	const { config, image, random } = cluster;
+	const { config } = cluster;
 	const partitionCount = topic.partitionCount === -1 ? config.defaultPartitionCount : topic.partitionCount;
 	const replicationFactor = topic.replicationFactor === -1 ? config.defaultReplicationFactor : topic.replicationFactor;
 	if (partitionCount <= 0) return { outcome: failure("INVALID_PARTITIONS", "Number of partitions was set to an invalid non-positive value.") };
 	if (replicationFactor <= 0) return { outcome: failure("INVALID_REPLICATION_FACTOR", "Replication factor was set to an invalid non-positive value.") };
 	if (partitionCount > recordsLeft) return { outcome: tooManyRecords };
-	const placed = place(image, random, {
+	return planOnBrokers(cluster, {
 		partitionCount,
 		replicationFactor,
 		existing: []
 	});
+}
+function planOnBrokers({ image, random }, request) {
+	const placed = place(image, random, request);
 	if (placed.ok) return {
 		outcome: success,
 		assignments: placed.assignments
 	};
-	const message = `Unable to replicate the partition ${replicationFactor} time(s): ` + placed.error;
+	const message = `Unable to replicate the partition ${request.replicationFactor} time(s): ${placed.error}`;
 	return { outcome: failure("INVALID_REPLICATION_FACTOR", message) };
 }
 function newTopicId(cluster) {
@@ -1672,12 +1638,12 @@ function newTopicId(cluster) {
 }
 function createTopic(cluster, topic, recordsLeft, created) {
 	const name = checkName(cluster, topic.name, created);
-	if (name.errorCode !== 0) return {
+	if (isFailure(name)) return {
 		records: [],
 		outcome: name
 	};
 	const configs = checkTopicConfigs(cluster, topic.configs);
-	if (configs.errorCode !== 0) return {
+	if (isFailure(configs)) return {
 		records: [],
 		outcome: configs
 	};
@@ -1772,7 +1738,7 @@ function planMore(cluster, topic, request) {
 		}
 		for (const [at, brokerIds] of assignments.entries()) {
 			const outcome = checkAssignment(cluster.image, current + at, brokerIds, replicationFactor);
-			if (outcome.errorCode !== 0) return { outcome };
+			if (isFailure(outcome)) return { outcome };
 		}
 		return {
 			outcome: success,
@@ -1780,18 +1746,11 @@ function planMore(cluster, topic, request) {
 		};
 	}
 	if (additional > 1e4) return { outcome: tooManyRecords };
-	const placement = {
+	return planOnBrokers(cluster, {
 		partitionCount: additional,
 		replicationFactor,
 		existing: topic.partitions.map((partition) => partition.replicas)
-	};
-	const placed = place(cluster.image, cluster.random, placement);
-	if (placed.ok) return {
-		outcome: success,
-		assignments: placed.assignments
-	};
-	const message = `Unable to replicate the partition ${replicationFactor} time(s): ` + placed.error;
-	return { outcome: failure("INVALID_REPLICATION_FACTOR", message) };
+	});
 }
 function createPartitions(cluster, { topics, validateOnly }) {
 	const records = [];
@@ -1870,16 +1829,16 @@ const userOperations = new Set([
 ]);
 const parkedAnswersMax = 1e4;
 const stallPartOfSession = .25;
-const greetingMaxMs = 100;
+const firstHeartbeatsMaxMs = 100;
+const isSameChange = (a, b) => a.kind === b.kind && a.brokerEpoch === b.brokerEpoch;
 const notController = () => new ClusterError("NOT_CONTROLLER", "this node is not the active controller");
-const noLonger = () => new ClusterError("RPC_UNAVAILABLE", "this node stopped being the controller before it could answer");
+const leadershipLost = () => new ClusterError("RPC_UNAVAILABLE", "this node stopped being the controller before it could answer");
 var Controller = class {
 	#clock;
 	#random;
 	#log;
 	#config;
 	#logEvent;
-	#bugs;
 	#gone = new Set();
 	#term = null;
 	#wake = null;
@@ -1890,7 +1849,6 @@ var Controller = class {
 		this.#log = options.log;
 		this.#config = options.config;
 		this.#logEvent = options.logEvent;
-		this.#bugs = options.bugs ?? new Set();
 	}
 	get isActive() {
 		return this.#term !== null;
@@ -1902,31 +1860,31 @@ var Controller = class {
 	activate(epoch, image) {
 		this.resign();
 		const nowMs = this.#clock.monotonicMs();
-		const soft = new HeartbeatsSoft(this.#config.sessionTimeoutMs);
-		for (const broker of image.brokers.values()) if (!broker.fenced) soft.grant(broker.id, broker.epoch, nowMs);
+		const sessions = new BrokerSessions(this.#config.sessionTimeoutMs);
+		for (const broker of image.brokers.values()) if (!broker.fenced) sessions.grant(broker.id, broker.epoch, nowMs);
 		const term = {
 			epoch,
 			view: image,
 			index: new ClusterIndex(image),
-			soft,
+			sessions,
 			copies: new ReportedCopies(),
 			expired: new Set(),
-			hasTakenUp: false,
-			greetedUntilMs: nowMs + greetingMaxMs,
-			cancelGreeting: null,
+			hasTakenOver: false,
+			takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
+			cancelTakeOverTimer: null,
 			waiters: new OffsetWaiters((answer, outcome) => {
 				if (outcome === "passed") answer.resolve(answer.response);
-				else answer.reject(noLonger());
+				else answer.reject(leadershipLost());
 			}),
 			committedEnd: image.endOffset,
 			pendingEnd: image.endOffset,
 			nextRebalanceMs: this.#config.autoLeaderRebalanceEnable ? nowMs + this.#config.leaderImbalanceCheckIntervalMs : 1e400,
-			rests: new Map()
+			unfinishedChanges: []
 		};
 		this.#term = term;
 		this.#logEvent("info", "controller active", { quorumEpoch: epoch });
 		this.#write(term, this.#firstRecords(term));
-		this.#takeUp(term);
+		this.#takeOver(term);
 		this.#schedule();
 	}
 	resign() {
@@ -1938,7 +1896,7 @@ var Controller = class {
 		this.#cancelTurn = null;
 		if (term === null) return;
 		this.#logEvent("info", "controller resigned", { quorumEpoch: term.epoch });
-		term.cancelGreeting?.();
+		term.cancelTakeOverTimer?.();
 		term.waiters.failAll();
 	}
 	stop() {
@@ -1991,8 +1949,7 @@ var Controller = class {
 			nextOffset: this.#log.nextOffset,
 			copies: term.copies,
 			isGone: (id) => this.#gone.has(id) || term.expired.has(id),
-			isHeardOf: (id) => term.soft.wasHeard(id, term.view.brokers.get(id)?.epoch),
-			bugs: this.#bugs
+			wasHeard: (id) => term.sessions.wasHeard(id, term.view.brokers.get(id)?.epoch)
 		};
 	}
 	#decide(term, command) {
@@ -2011,7 +1968,7 @@ var Controller = class {
 			case "electLeaders": return electLeaders(cluster, command.request);
 			case "alterPartitionReassignments": return alterPartitionReassignments(cluster, command.request);
 			case "unregisterBroker":
-				term.soft.end(command.request.brokerId);
+				term.sessions.end(command.request.brokerId);
 				return unregisterBroker(cluster, command.request);
 			case "addRaftVoter": return addRaftVoter(cluster, command.request);
 			case "removeRaftVoter": return removeRaftVoter(cluster, command.request);
@@ -2024,18 +1981,19 @@ var Controller = class {
 	#register(term, request) {
 		const nowMs = this.#clock.monotonicMs();
 		const { brokerId } = request;
+		const response = checkRegistration(this.#cluster(term), term.sessions, request, nowMs);
+		if (response !== null) return {
+			records: [],
+			response
+		};
 		const former = term.view.brokers.get(brokerId);
-		const decision = registerBroker(this.#cluster(term), term.soft, request, nowMs);
-		if (decision.records.length === 0) return decision;
 		if (former !== void 0) {
 			const ending = endIncarnation(this.#cluster(term), former, request);
 			this.#write(term, ending);
 		}
-		const registered = registerBroker(this.#cluster(term), term.soft, request, nowMs);
+		const registered = registerBroker(this.#cluster(term), request);
 		const { brokerEpoch } = registered.response;
-		this.#gone.delete(brokerId);
-		term.soft.touch(brokerId, brokerEpoch, nowMs);
-		this.#wakeNoLaterThan(nowMs + this.#config.sessionTimeoutMs);
+		this.#renewSession(term, brokerId, brokerEpoch);
 		this.#logEvent("info", "broker registered", {
 			brokerId,
 			brokerEpoch
@@ -2046,15 +2004,12 @@ var Controller = class {
 		const { brokerId, brokerEpoch, metadataOffset } = request;
 		const before = term.view.brokers.get(brokerId);
 		if (before?.epoch === brokerEpoch) {
-			const nowMs = this.#clock.monotonicMs();
-			const isNews = !term.soft.wasHeard(brokerId, brokerEpoch);
-			this.#gone.delete(brokerId);
-			term.soft.touch(brokerId, brokerEpoch, nowMs, metadataOffset);
-			this.#wakeNoLaterThan(nowMs + this.#config.sessionTimeoutMs);
-			if (isNews && !term.hasTakenUp) this.#takeUp(term);
-			else if (isNews && isBrokerActive(before)) this.#writePart(term, this.#electedWith(term, brokerId));
+			const isFirst = !term.sessions.wasHeard(brokerId, brokerEpoch);
+			this.#renewSession(term, brokerId, brokerEpoch, metadataOffset);
+			if (isFirst && !term.hasTakenOver) this.#takeOver(term);
+			else if (isFirst && isBrokerActive(before)) this.#writePart(term, withBroker(this.#cluster(term), brokerId));
 		}
-		const decision = heartbeat(this.#cluster(term), term.soft, request);
+		const decision = heartbeat(this.#cluster(term), term.sessions, request);
 		const { isFenced, shouldShutDown } = decision.response;
 		if (before !== void 0 && before.fenced !== isFenced) {
 			const why = shouldShutDown ? "controlledShutdown" : "asked";
@@ -2065,17 +2020,17 @@ var Controller = class {
 		}
 		return decision;
 	}
-	#electedWith(term, brokerId) {
-		const records = withBroker(this.#cluster(term), brokerId, partitionsPerTurnMax);
-		return records.length < 1e3 ? { records } : {
-			records,
-			rest: { kind: "elect" }
-		};
+	#renewSession(term, brokerId, epoch, metadataOffset) {
+		const nowMs = this.#clock.monotonicMs();
+		this.#gone.delete(brokerId);
+		term.sessions.touch(brokerId, epoch, nowMs, metadataOffset);
+		const endsMs = nowMs + this.#config.sessionTimeoutMs;
+		if (this.#wake === null || this.#wake.atMs > endsMs) this.#wakeAt(endsMs);
 	}
 	#fence(brokerId, why) {
 		const term = this.#term;
 		if (term === null) return;
-		term.soft.end(brokerId);
+		term.sessions.end(brokerId);
 		const part = fenceBroker(this.#cluster(term), brokerId);
 		if (part.records.length === 0) return;
 		this.#logEvent("info", "broker fenced", {
@@ -2084,16 +2039,16 @@ var Controller = class {
 		});
 		this.#writePart(term, part);
 	}
-	#takeUp(term) {
-		if (this.#term !== term || term.hasTakenUp) return;
+	#takeOver(term) {
+		if (this.#term !== term || term.hasTakenOver) return;
 		const { brokers } = term.view;
-		const isAwaited = ({ id, epoch, fenced }) => !fenced && !this.#gone.has(id) && !term.soft.wasHeard(id, epoch);
-		if (this.#clock.monotonicMs() < term.greetedUntilMs && [...brokers.values()].some(isAwaited)) {
-			term.cancelGreeting ??= this.#clock.wakeAt(term.greetedUntilMs, () => this.#takeUp(term));
+		const isAwaited = ({ id, epoch, fenced }) => !fenced && !this.#gone.has(id) && !term.sessions.wasHeard(id, epoch);
+		if (this.#clock.monotonicMs() < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
+			term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () => this.#takeOver(term));
 			return;
 		}
-		term.hasTakenUp = true;
-		term.cancelGreeting?.();
+		term.hasTakenOver = true;
+		term.cancelTakeOverTimer?.();
 		for (const nodeId of this.#gone) this.#fence(nodeId, "peerGone");
 		this.#writePart(term, electLeaderless(this.#cluster(term)));
 	}
@@ -2108,20 +2063,19 @@ var Controller = class {
 			value: effectiveBrokerConfig(term.view, this.#config.staticBrokerConfig, null, key) ?? "1"
 		}];
 	}
-	#writePart(term, { records, rest }, entryMax) {
+	#writePart(term, { records, unfinished }, entryMax) {
 		if (!this.#write(term, records, entryMax)) return false;
-		if (rest !== void 0) term.rests.set(JSON.stringify(rest), rest);
-		if (term.rests.size > 0) this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#goOn());
+		const queue = term.unfinishedChanges;
+		if (unfinished && !queue.some((other) => isSameChange(other, unfinished))) queue.push(unfinished);
+		if (queue.length > 0) this.#cancelTurn ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#writeNextPart());
 		return true;
 	}
-	#goOn() {
+	#writeNextPart() {
 		this.#cancelTurn = null;
 		const term = this.#term;
-		const [next] = term?.rests ?? [];
+		const next = term?.unfinishedChanges.shift();
 		if (term === null || next === void 0) return;
-		const [name, rest] = next;
-		term.rests.delete(name);
-		this.#writePart(term, continued(this.#cluster(term), rest));
+		this.#writePart(term, nextPart(this.#cluster(term), next));
 	}
 	#write(term, records, entryMax = 500) {
 		if (this.#term !== term) return false;
@@ -2160,9 +2114,6 @@ var Controller = class {
 			leader
 		});
 	}
-	#wakeNoLaterThan(atMs) {
-		if (this.#wake === null || this.#wake.atMs > atMs) this.#wakeAt(atMs);
-	}
 	#wakeAt(atMs) {
 		this.#wake?.cancel();
 		this.#wake = {
@@ -2173,7 +2124,7 @@ var Controller = class {
 	#schedule() {
 		const term = this.#term;
 		if (term === null) return;
-		const atMs = Math.min(term.soft.nextEndMs, term.nextRebalanceMs);
+		const atMs = Math.min(term.sessions.nextEndMs, term.nextRebalanceMs);
 		this.#wake?.cancel();
 		this.#wake = null;
 		if (atMs < 1e400) this.#wakeAt(atMs);
@@ -2186,9 +2137,9 @@ var Controller = class {
 		const lateMs = nowMs - dueMs;
 		if (lateMs > this.#config.sessionTimeoutMs * stallPartOfSession) {
 			this.#logEvent("warn", "controller stood still", { lateMs });
-			term.soft.restartAll(nowMs);
+			term.sessions.restartAll(nowMs);
 		}
-		for (const brokerId of term.soft.takeExpired(nowMs)) term.expired.add(brokerId);
+		for (const brokerId of term.sessions.takeExpired(nowMs)) term.expired.add(brokerId);
 		for (const brokerId of term.expired) this.#fence(brokerId, "sessionTimeout");
 		term.expired.clear();
 		if (nowMs >= term.nextRebalanceMs && this.#term === term) {

@@ -1,5 +1,5 @@
-import { ProtocolError, Writer, codecOf, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, errorCodes, forEachBatch, offsetCommitValue, verifyBatchCrc } from "./protocol.js";
-import { Timer, TimerQueue, assert, emptyBytes, equalBytes, must } from "./common.js";
+import { ProtocolError, Writer, codecOf, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, forEachBatch, offsetCommitValue, verifyBatchCrc } from "./protocol.js";
+import { Timer, TimerQueue, assert, emptyBytes, equalBytes, errorCodes, must } from "./common.js";
 // packages/coordinator/src/partition-for.ts
 function javaHashCode(text) {
 	let hash = 0;
@@ -12,7 +12,7 @@ function partitionFor(groupId, partitionCount) {
 }
 // packages/coordinator/src/config.ts
 const newMemberJoinTimeoutMs = 3e5;
-const maxStoredStringLength = 10900;
+const storedStringLengthMax = 10900;
 // packages/coordinator/src/group/member.ts
 const metadataFor = (member, protocolName) => member.protocols.find((protocol) => protocol.name === protocolName)?.metadata ?? emptyBytes;
 function offersSame(member, protocols) {
@@ -114,7 +114,7 @@ function listed(group) {
 function listFilter(request) {
 	const states = new Set(request.statesFilter.map((state) => state.toLowerCase()));
 	const types = new Set(request.typesFilter.map((type) => type.toLowerCase()));
-	return (group) => (states.size === 0 || states.has(group.state.toLowerCase())) && (types.size === 0 || types.has("classic"));
+	return (group) => (states.size === 0 || states.has(group.state.toLowerCase())) && (types.size === 0 || types.has(classicType));
 }
 // packages/coordinator/src/group/host.ts
 function coordinatorError(appendError) {
@@ -375,17 +375,17 @@ function isStorable(request) {
 }
 function join(host, group, request, reply) {
 	const { memberId } = request;
+	const joining = {
+		request,
+		reply
+	};
 	if (!hasRoomFor(host, group, memberId)) {
 		reply(joinError(errorCodes.GROUP_MAX_SIZE_REACHED, ""));
 		turnAway(host, group, memberId);
 	} else if (!group.supports(request.protocolType, request.protocols)) reply(joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, memberId));
-	else if (memberId === "") joinNew(host, group, request, reply);
-	else if (request.groupInstanceId === null && takePending(host, group, memberId)) addMember(host, group, request, {
-		memberId,
-		reply,
-		learnsMemberId: false
-	});
-	else joinExisting(host, group, request, reply);
+	else if (memberId === "") joinNew(host, group, joining);
+	else if (request.groupInstanceId === null && takePending(host, group, memberId)) addMember(host, group, joining, memberId);
+	else joinExisting(host, group, joining);
 }
 function turnAway(host, group, memberId) {
 	const member = group.member(memberId);
@@ -412,19 +412,15 @@ function hasRoomFor(host, group, memberId) {
 		default: return group.state;
 	}
 }
-function joinNew(host, group, request, reply) {
+function joinNew(host, group, joining) {
+	const { request, reply } = joining;
 	const memberId = newMemberId(host, request);
 	if (request.groupInstanceId !== null) {
 		const oldMemberId = group.staticMemberId(request.groupInstanceId);
-		if (oldMemberId === void 0) addMember(host, group, request, {
-			memberId,
-			reply,
-			learnsMemberId: true
-		});
-		else rejoinStatic(host, group, request, {
+		if (oldMemberId === void 0) addMember(host, group, joining, memberId);
+		else rejoinStatic(host, group, joining, {
 			oldMemberId,
-			memberId,
-			reply
+			memberId
 		});
 	} else if (request.requireKnownMemberId) {
 		if (group.pendingMembers.size >= 1e4) {
@@ -435,11 +431,7 @@ function joinNew(host, group, request, reply) {
 		group.pendingMembers.set(memberId, timer);
 		host.timers.arm(timer, request.sessionTimeoutMs);
 		reply(joinError(errorCodes.MEMBER_ID_REQUIRED, memberId));
-	} else addMember(host, group, request, {
-		memberId,
-		reply,
-		learnsMemberId: true
-	});
+	} else addMember(host, group, joining, memberId);
 }
 function newMemberId(host, request) {
 	const bytes = host.random.bytes(16);
@@ -458,13 +450,13 @@ function newMemberId(host, request) {
 function newSession(host, group, memberId) {
 	return host.timer(group, () => onSessionDeadline(host, group, memberId));
 }
-function addMember(host, group, request, joining) {
-	const { memberId, reply, learnsMemberId } = joining;
+function addMember(host, group, joining, memberId) {
+	const { request, reply } = joining;
 	const member = memberOf(request, memberId, newSession(host, group, memberId));
 	member.isNew = true;
 	member.parkedJoin = {
 		reply,
-		learnsMemberId
+		learnsMemberId: request.memberId === ""
 	};
 	if (group.size === 0) group.protocolType = request.protocolType;
 	group.add(member);
@@ -472,7 +464,8 @@ function addMember(host, group, request, joining) {
 	host.timers.arm(member.session, newMemberJoinTimeoutMs);
 	maybePrepareRebalance(host, group, `member ${memberId} joins (client's reason: ${request.reason ?? "not provided"})`);
 }
-function joinExisting(host, group, request, reply) {
+function joinExisting(host, group, joining) {
+	const { request, reply } = joining;
 	const { memberId } = request;
 	const errorCode = group.checkMember(memberId, request.groupInstanceId);
 	if (errorCode !== errorCodes.NONE) {
@@ -482,28 +475,19 @@ function joinExisting(host, group, request, reply) {
 	const member = group.mustMember(memberId);
 	switch (group.state) {
 		case "PreparingRebalance":
-			update(group, member, {
-				request,
-				reply
-			});
+			parkAgain(group, member, joining);
 			maybeCompleteJoin(host, group);
 			break;
 		case "CompletingRebalance":
 			if (offersSame(member, request.protocols)) reply(joinResponse(group, member));
 			else {
-				update(group, member, {
-					request,
-					reply
-				});
+				parkAgain(group, member, joining);
 				prepareRebalance(host, group, `member ${memberId} changes its metadata`);
 			}
 			break;
 		case "Stable":
 			if (group.leaderId === memberId || !offersSame(member, request.protocols)) {
-				update(group, member, {
-					request,
-					reply
-				});
+				parkAgain(group, member, joining);
 				prepareRebalance(host, group, `member ${memberId} joins again`);
 			} else reply(joinResponse(group, member));
 			break;
@@ -514,8 +498,7 @@ function joinExisting(host, group, request, reply) {
 		default: group.state;
 	}
 }
-function update(group, member, joining) {
-	const { request, reply } = joining;
+function parkAgain(group, member, { request, reply }) {
 	group.takeParkedJoin(member)?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId));
 	group.setProtocols(member, ownProtocols(request));
 	member.sessionTimeoutMs = request.sessionTimeoutMs;
@@ -525,19 +508,17 @@ function update(group, member, joining) {
 		learnsMemberId: false
 	});
 }
-function rejoinStatic(host, group, request, joining) {
-	const { oldMemberId, memberId, reply } = joining;
+function rejoinStatic(host, group, joining, { oldMemberId, memberId }) {
+	const { request, reply } = joining;
 	const successor = memberOf(request, memberId, newSession(host, group, memberId));
 	successor.assignment = group.mustMember(oldMemberId).assignment;
 	if (group.state === "Stable" && group.selectProtocol({
 		memberId: oldMemberId,
 		by: successor
 	}) === group.protocolName) {
-		takeOverAssignment(host, group, {
-			request,
+		takeOverAssignment(host, group, joining, {
 			oldMemberId,
-			successor,
-			reply
+			successor
 		});
 		return;
 	}
@@ -550,8 +531,7 @@ function rejoinStatic(host, group, request, joining) {
 	armSession(host, successor);
 	maybePrepareRebalance(host, group, `static member ${request.groupInstanceId ?? ""} is replaced`);
 }
-function takeOverAssignment(host, group, joining) {
-	const { request, oldMemberId, successor, reply } = joining;
+function takeOverAssignment(host, group, { request, reply }, { oldMemberId, successor }) {
 	const oldLeaderId = group.leaderId ?? "";
 	const isLeader = oldLeaderId === oldMemberId;
 	const members = [...group.members()].map((each) => each.memberId === oldMemberId ? successor : each);
@@ -746,13 +726,13 @@ function admitCommit(host, group, request) {
 }
 function commitRecords(request, config, nowMs) {
 	const records = [];
-	const maxMetadataLength = Math.min(config.offsetMetadataMaxBytes, maxStoredStringLength);
+	const metadataLengthMax = Math.min(config.offsetMetadataMaxBytes, storedStringLengthMax);
 	return {
 		records,
 		topics: request.topics.map(({ name, partitions }) => ({
 			name,
 			partitions: partitions.map(({ partition, offset, leaderEpoch, metadata }) => {
-				if (metadata !== null && metadata.length > maxMetadataLength) return {
+				if (metadata !== null && metadata.length > metadataLengthMax) return {
 					partition,
 					errorCode: errorCodes.OFFSET_METADATA_TOO_LARGE
 				};
@@ -800,7 +780,7 @@ const noOffset = {
 	leaderEpoch: -1,
 	metadata: ""
 };
-const isOfAnother = (offset, topicId) => offset.topicId !== void 0 && topicId !== void 0 && offset.topicId !== topicId;
+const isForOtherTopic = (offset, topicId) => offset.topicId !== void 0 && topicId !== void 0 && offset.topicId !== topicId;
 function fetchOffsets(stored, request, topics) {
 	const answer = (topic, partition) => {
 		if (request.requireStable && topics.isUnstable(topic, partition)) return {
@@ -809,7 +789,7 @@ function fetchOffsets(stored, request, topics) {
 			errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT
 		};
 		const committed = stored.offsets.get(topic)?.get(partition);
-		const { offset, leaderEpoch, metadata } = committed === void 0 || isOfAnother(committed, topics.idOf(topic)) ? noOffset : committed;
+		const { offset, leaderEpoch, metadata } = committed === void 0 || isForOtherTopic(committed, topics.idOf(topic)) ? noOffset : committed;
 		return {
 			partition,
 			offset,
@@ -819,8 +799,8 @@ function fetchOffsets(stored, request, topics) {
 		};
 	};
 	if (request.topics === null) return [...stored.offsets].flatMap(([name, partitions]) => {
-		const idOfNow = topics.idOf(name);
-		const current = [...partitions].filter(([, offset]) => !isOfAnother(offset, idOfNow));
+		const currentId = topics.idOf(name);
+		const current = [...partitions].filter(([, offset]) => !isForOtherTopic(offset, currentId));
 		if (current.length === 0) return [];
 		return [{
 			name,
@@ -851,7 +831,7 @@ function groupTombstones(groupId, stored) {
 }
 function topicTombstones(groupId, stored, topic) {
 	const records = [];
-	for (const [partition, { topicId }] of stored.offsets.get(topic.name) ?? []) if (topicId === void 0 || topicId !== topic.idOfNow) records.push(offsetTombstone(groupId, topic.name, partition));
+	for (const [partition, { topicId }] of stored.offsets.get(topic.name) ?? []) if (topicId === void 0 || topicId !== topic.currentId) records.push(offsetTombstone(groupId, topic.name, partition));
 	return records;
 }
 function deleteOffsetsDecision(group, request) {
@@ -996,9 +976,9 @@ var ClassicGroup = class {
 		return this.#memberIdByInstance.get(groupInstanceId);
 	}
 	add(member) {
-		assert(!this.#members.has(member.memberId), `member ${member.memberId} is there`);
+		assert(!this.#members.has(member.memberId), `member ${member.memberId} joins twice`);
 		if (member.groupInstanceId !== null) {
-			assert(!this.#memberIdByInstance.has(member.groupInstanceId), `instance ${member.groupInstanceId} is there`);
+			assert(!this.#memberIdByInstance.has(member.groupInstanceId), `instance ${member.groupInstanceId} joins twice`);
 			this.#memberIdByInstance.set(member.groupInstanceId, member.memberId);
 		}
 		this.leaderId ??= member.memberId;
@@ -1277,43 +1257,36 @@ function replayOffset(group, topic, partition, value) {
 }
 // packages/coordinator/src/shard-loader.ts
 const firstPauseMs = 2;
-const longestPauseMs = 100;
-const maxDecompressedBytes = 100 << 20;
+const pauseMsMax = 100;
+const unpackedBytesMax = 100 << 20;
 var ShardLoader = class {
-	#clock;
-	#log;
-	#partition;
-	#leaderEpoch;
-	#bufferBytes;
+	#options;
 	#stored;
 	openTransactions = new Map();
 	#records = 0;
 	#skipped = 0;
 	#cancelled = false;
 	#endPause = null;
-	constructor(options) {
-		this.#clock = options.clock;
-		this.#log = options.log;
-		this.#partition = options.partition;
-		this.#leaderEpoch = options.leaderEpoch;
-		this.#bufferBytes = options.bufferBytes;
-		this.#stored = options.stored;
+	constructor(options, stored) {
+		this.#options = options;
+		this.#stored = stored;
 	}
 	cancel() {
 		this.#cancelled = true;
 		this.#endPause?.();
 	}
 	async load() {
+		const { log, partition, leaderEpoch, config } = this.#options;
 		let next = -1;
 		let end = -1;
 		let pauseMs = firstPauseMs;
 		while (!this.#cancelled) {
-			const bounds = this.#log.bounds(this.#partition, this.#leaderEpoch);
+			const bounds = log.bounds(partition, leaderEpoch);
 			if (bounds !== null) {
 				if (end < 0) end = bounds.logEndOffset;
 				next = Math.max(next, bounds.logStartOffset);
 				if (next >= end) return this.#loaded();
-				const batches = next < bounds.highWatermark ? await this.#log.read(this.#partition, next, this.#bufferBytes) : null;
+				const batches = next < bounds.highWatermark ? await log.read(partition, next, config.offsetsLoadBufferBytes) : null;
 				if (batches !== null && batches.length > 0) {
 					try {
 						next = this.#replay(batches, next);
@@ -1332,7 +1305,7 @@ var ShardLoader = class {
 				if (batches !== null && bounds.highWatermark >= end) return this.#loaded();
 			}
 			await this.#pause(pauseMs);
-			pauseMs = Math.min(2 * pauseMs, longestPauseMs);
+			pauseMs = Math.min(2 * pauseMs, pauseMsMax);
 		}
 		return { kind: "cancelled" };
 	}
@@ -1344,8 +1317,9 @@ var ShardLoader = class {
 		};
 	}
 	#pause(ms) {
+		const { clock } = this.#options;
 		return new Promise((resolve) => {
-			const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + ms, () => {
+			const cancel = clock.wakeAt(clock.monotonicMs() + ms, () => {
 				this.#endPause = null;
 				resolve();
 			});
@@ -1362,7 +1336,7 @@ var ShardLoader = class {
 			if (header.lastOffset < from) return;
 			if (!verifyBatchCrc(batches, at, header.sizeBytes)) throw new ProtocolError(`batch at offset ${header.baseOffset} has a wrong checksum`);
 			next = header.lastOffset + 1;
-			const { records } = decodeBatch(batches, at, { maxDecompressedBytes });
+			const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax });
 			if (header.isControl) {
 				this.#endTransaction(header.producerId, records[0]?.key ?? null);
 				return;
@@ -1390,7 +1364,7 @@ var ShardLoader = class {
 	}
 };
 // packages/coordinator/src/shard.ts
-const maxRecordsPerBatch = 1e3;
+const recordsPerBatchMax = 1e3;
 const tombstoneRetryMs = 1e3;
 var Shard = class {
 	partition;
@@ -1404,11 +1378,11 @@ var Shard = class {
 	#log;
 	#onLost;
 	#loader;
-	#slots = new Map();
+	#mailboxes = new Map();
 	#pending = [];
 	#stallTimer;
 	#retentionTimer;
-	#topicsDeletedMeanwhile = new Set();
+	#topicsDeletedDuringLoad = new Set();
 	#phase = "loading";
 	constructor(options) {
 		this.partition = options.partition;
@@ -1422,14 +1396,7 @@ var Shard = class {
 		this.#onLost = options.onLost;
 		this.#stallTimer = new Timer(() => this.#onStallDeadline());
 		this.#retentionTimer = new Timer(() => this.#onRetentionCheck());
-		this.#loader = new ShardLoader({
-			clock: options.clock,
-			log: options.log,
-			partition: options.partition,
-			leaderEpoch: options.leaderEpoch,
-			bufferBytes: options.config.offsetsLoadBufferBytes,
-			stored: this.stored
-		});
+		this.#loader = new ShardLoader(options, this.stored);
 	}
 	get availability() {
 		switch (this.#phase) {
@@ -1478,47 +1445,46 @@ var Shard = class {
 		this.#loader.cancel();
 		this.timers.stop();
 		for (const pending of this.#pending.splice(0)) pending.settle(errorCodes.NOT_COORDINATOR);
-		for (const slot of this.#slots.values()) {
-			answerParked(slot.group, errorCodes.NOT_COORDINATOR);
-			for (const operation of slot.queue.splice(0)) operation.refuse?.(errorCodes.NOT_COORDINATOR);
-			slot.group.transitionTo("Dead");
+		for (const mailbox of this.#mailboxes.values()) {
+			answerParked(mailbox.group, errorCodes.NOT_COORDINATOR);
+			for (const operation of mailbox.queue.splice(0)) operation.refuse?.(errorCodes.NOT_COORDINATOR);
+			mailbox.group.transitionTo("Dead");
 		}
-		this.#slots.clear();
+		this.#mailboxes.clear();
 	}
 	enqueue(groupId, operation) {
 		if (this.availability !== errorCodes.NONE) {
-			(typeof operation === "function" ? operation(this.#newSlot(groupId).group) : operation).refuse?.(this.availability);
+			operation.refuse?.(this.availability);
 			return;
 		}
-		const slot = this.#slotOf(groupId);
-		const due = typeof operation === "function" ? operation(slot.group) : operation;
-		if (slot.isStalled && due.refuse !== null) {
-			due.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE);
+		const mailbox = this.#mailboxOf(groupId);
+		if (mailbox.isStalled && operation.refuse !== null) {
+			operation.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE);
 			return;
 		}
-		slot.queue.push(due);
-		this.#pump(slot);
+		mailbox.queue.push(operation);
+		this.#pump(mailbox);
 	}
 	peek(groupId) {
-		return (this.#slots.get(groupId) ?? this.#newSlot(groupId)).group;
+		return (this.#mailboxes.get(groupId) ?? this.#newMailbox(groupId)).group;
 	}
 	*groups() {
-		for (const { group } of this.#slots.values()) yield group;
-		for (const groupId of this.stored.groupIds()) if (!this.#slots.has(groupId)) yield this.#newSlot(groupId).group;
+		for (const { group } of this.#mailboxes.values()) yield group;
+		for (const groupId of this.stored.groupIds()) if (!this.#mailboxes.has(groupId)) yield this.#newMailbox(groupId).group;
 	}
 	isUnstable(groupId, topic, partition) {
 		for (const records of this.#loader.openTransactions.values()) for (const record of records) if (record.kind === "offset" && record.groupId === groupId && record.topic === topic && record.partition === partition) return true;
 		return false;
 	}
-	#slotOf(groupId) {
-		let slot = this.#slots.get(groupId);
-		if (slot === void 0) {
-			slot = this.#newSlot(groupId);
-			this.#slots.set(groupId, slot);
+	#mailboxOf(groupId) {
+		let mailbox = this.#mailboxes.get(groupId);
+		if (mailbox === void 0) {
+			mailbox = this.#newMailbox(groupId);
+			this.#mailboxes.set(groupId, mailbox);
 		}
-		return slot;
+		return mailbox;
 	}
-	#newSlot(groupId) {
+	#newMailbox(groupId) {
 		const group = new ClassicGroup(groupId, {
 			stored: this.stored,
 			joinTimer: this.#timer(groupId, () => onJoinDeadline(this, group)),
@@ -1534,20 +1500,20 @@ var Shard = class {
 			commitsInFlight: 0
 		};
 	}
-	#pump(slot) {
-		if (slot.isPumping || this.#phase !== "active") return;
-		slot.isPumping = true;
-		for (let head = slot.queue[0]; head !== void 0 && !slot.isWriting; head = slot.queue[0]) {
-			if (head.needsQuiet === true && slot.commitsInFlight > 0) break;
-			slot.queue.shift();
-			head.run();
+	#pump(mailbox) {
+		if (mailbox.isPumping || this.#phase !== "active") return;
+		mailbox.isPumping = true;
+		for (let head = mailbox.queue[0]; head !== void 0 && !mailbox.isWriting; head = mailbox.queue[0]) {
+			if (head.waitsForCommits === true && mailbox.commitsInFlight > 0) break;
+			mailbox.queue.shift();
+			head.run(mailbox.group);
 		}
-		slot.isPumping = false;
-		this.#prune(slot);
+		mailbox.isPumping = false;
+		this.#prune(mailbox);
 	}
-	#prune(slot) {
-		const { group } = slot;
-		if (!slot.isWriting && slot.commitsInFlight === 0 && slot.queue.length === 0 && group.state === "Empty" && group.size === 0 && group.pendingMembers.size === 0) this.#slots.delete(group.groupId);
+	#prune(mailbox) {
+		const { group } = mailbox;
+		if (!mailbox.isWriting && mailbox.commitsInFlight === 0 && mailbox.queue.length === 0 && group.state === "Empty" && group.size === 0 && group.pendingMembers.size === 0) this.#mailboxes.delete(group.groupId);
 	}
 	wallMs() {
 		return this.#clock.wallMs();
@@ -1568,37 +1534,37 @@ var Shard = class {
 		return timer;
 	}
 	write(group, records, outcome) {
-		const slot = this.#slots.get(group.groupId);
-		if (slot === void 0 || this.#phase === "closed") {
+		const mailbox = this.#mailboxes.get(group.groupId);
+		if (mailbox === void 0 || this.#phase === "closed") {
 			outcome.settled(errorCodes.NOT_COORDINATOR);
 			return;
 		}
-		assert(!slot.isWriting, `group ${group.groupId} writes one thing at a time`);
-		slot.isWriting = true;
-		let batchesLeft = Math.ceil(records.length / maxRecordsPerBatch);
+		assert(!mailbox.isWriting, `group ${group.groupId} writes one thing at a time`);
+		mailbox.isWriting = true;
+		let batchesLeft = Math.ceil(records.length / recordsPerBatchMax);
 		let firstError = errorCodes.NONE;
 		const settle = (errorCode) => {
 			if (firstError === errorCodes.NONE) firstError = errorCode;
 			if (--batchesLeft > 0) return;
-			slot.isWriting = false;
-			slot.isStalled = false;
+			mailbox.isWriting = false;
+			mailbox.isStalled = false;
 			outcome.settled(firstError);
-			this.#pump(slot);
+			this.#pump(mailbox);
 		};
 		const stall = (errorCode) => {
-			slot.isStalled = true;
+			mailbox.isStalled = true;
 			outcome.stalled?.(errorCode);
-			this.#refuseAll(slot, errorCode);
+			this.#refuseAll(mailbox, errorCode);
 		};
-		for (let from = 0; from < records.length; from += maxRecordsPerBatch) this.#append(records.slice(from, from + maxRecordsPerBatch), {
+		for (let from = 0; from < records.length; from += recordsPerBatchMax) this.#append(records.slice(from, from + recordsPerBatchMax), {
 			settle,
 			stall
 		});
 	}
 	afterWrite(group, settled) {
-		const slot = this.#slots.get(group.groupId);
-		if (slot === void 0 || !slot.isWriting) settled(errorCodes.NONE);
-		else slot.queue.unshift({
+		const mailbox = this.#mailboxes.get(group.groupId);
+		if (mailbox === void 0 || !mailbox.isWriting) settled(errorCodes.NONE);
+		else mailbox.queue.unshift({
 			run: () => settled(errorCodes.NONE),
 			refuse: settled
 		});
@@ -1608,13 +1574,13 @@ var Shard = class {
 			settled(errorCodes.COORDINATOR_NOT_AVAILABLE);
 			return;
 		}
-		const slot = this.#slotOf(group.groupId);
-		slot.commitsInFlight++;
+		const mailbox = this.#mailboxOf(group.groupId);
+		mailbox.commitsInFlight++;
 		this.#append(records, {
 			settle: (errorCode) => {
-				slot.commitsInFlight--;
+				mailbox.commitsInFlight--;
 				settled(errorCode);
-				this.#pump(slot);
+				this.#pump(mailbox);
 			},
 			stall: settled
 		});
@@ -1666,54 +1632,54 @@ var Shard = class {
 			pending.stall(errorCodes.COORDINATOR_NOT_AVAILABLE);
 		}
 	}
-	#refuseAll(slot, errorCode) {
-		for (const member of slot.group.members()) if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member);
-		answerParked(slot.group, errorCode);
+	#refuseAll(mailbox, errorCode) {
+		for (const member of mailbox.group.members()) if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member);
+		answerParked(mailbox.group, errorCode);
 		const kept = [];
-		for (const operation of slot.queue.splice(0)) if (operation.refuse === null) kept.push(operation);
+		for (const operation of mailbox.queue.splice(0)) if (operation.refuse === null) kept.push(operation);
 		else operation.refuse(errorCode);
-		for (const operation of kept) slot.queue.push(operation);
+		for (const operation of kept) mailbox.queue.push(operation);
 	}
 	#activate() {
 		for (const groupId of this.stored.groupIds()) {
 			const metadata = this.stored.get(groupId).metadata;
-			if (metadata !== null && metadata.members.length > 0) restoreGroup(this, this.#slotOf(groupId).group, metadata);
+			if (metadata !== null && metadata.members.length > 0) restoreGroup(this, this.#mailboxOf(groupId).group, metadata);
 		}
-		for (const topic of this.#topicsDeletedMeanwhile) this.topicDeleted(topic);
-		this.#topicsDeletedMeanwhile.clear();
+		for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic);
+		this.#topicsDeletedDuringLoad.clear();
 		this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs);
 	}
 	topicDeleted(topic) {
-		if (this.#phase === "loading") this.#topicsDeletedMeanwhile.add(topic);
+		if (this.#phase === "loading") this.#topicsDeletedDuringLoad.add(topic);
 		if (this.#phase !== "active") return;
-		for (const groupId of this.stored.groupIds()) if (this.stored.get(groupId).offsets.has(topic)) this.#endTopic(groupId, topic);
+		for (const groupId of this.stored.groupIds()) if (this.stored.get(groupId).offsets.has(topic)) this.#deleteTopicOffsets(groupId, topic);
 	}
-	#endTopic(groupId, topic) {
-		this.enqueue(groupId, (group) => ({
-			needsQuiet: true,
+	#deleteTopicOffsets(groupId, topic) {
+		this.enqueue(groupId, {
+			waitsForCommits: true,
 			refuse: null,
-			run: () => {
-				const idOfNow = this.config.topicIdOf(topic);
+			run: (group) => {
+				const currentId = this.config.topicIdOf(topic);
 				const records = topicTombstones(groupId, group.stored, {
 					name: topic,
-					idOfNow
+					currentId
 				});
 				if (records.length === 0) return;
 				const settled = (errorCode) => {
 					if (errorCode === errorCodes.NONE) return;
-					this.timers.arm(new Timer(() => this.#endTopic(groupId, topic)), tombstoneRetryMs);
+					this.timers.arm(new Timer(() => this.#deleteTopicOffsets(groupId, topic)), tombstoneRetryMs);
 				};
 				this.write(group, records, { settled });
 			}
-		}));
+		});
 	}
 	#onRetentionCheck() {
 		this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs);
 		const retentionMs = this.config.offsetsRetentionMs;
-		for (const groupId of this.stored.groupIds()) this.enqueue(groupId, (group) => ({
-			needsQuiet: true,
+		for (const groupId of this.stored.groupIds()) this.enqueue(groupId, {
+			waitsForCommits: true,
 			refuse: null,
-			run: () => {
+			run: (group) => {
 				const records = expiredRecords(group, {
 					nowMs: this.#clock.wallMs(),
 					retentionMs
@@ -1725,7 +1691,7 @@ var Shard = class {
 				});
 				this.write(group, records, { settled: () => {} });
 			}
-		}));
+		});
 	}
 };
 function answerParked(group, errorCode) {
@@ -1777,21 +1743,21 @@ var GroupCoordinator = class {
 	#shardOf(groupId) {
 		return this.#shards.get(this.partitionFor(groupId));
 	}
-	#unavailable(shard) {
+	#availabilityOf(shard) {
 		return shard?.availability ?? errorCodes.NOT_COORDINATOR;
 	}
-	#inGroup(groupId, refused, operate, needsQuiet = false) {
+	#inGroup(groupId, refused, operate, waitsForCommits = false) {
 		return new Promise((resolve) => {
 			const shard = this.#shardOf(groupId);
 			if (shard === void 0) {
 				resolve(refused(errorCodes.NOT_COORDINATOR));
 				return;
 			}
-			shard.enqueue(groupId, (group) => ({
-				needsQuiet,
-				run: () => operate(shard, group, resolve),
+			shard.enqueue(groupId, {
+				waitsForCommits,
+				run: (group) => operate(shard, group, resolve),
 				refuse: (errorCode) => resolve(refused(errorCode))
-			}));
+			});
 		});
 	}
 	joinGroup(request) {
@@ -1845,7 +1811,7 @@ var GroupCoordinator = class {
 	}
 	fetchOffsets(request) {
 		const shard = this.#shardOf(request.groupId);
-		const errorCode = this.#unavailable(shard);
+		const errorCode = this.#availabilityOf(shard);
 		if (shard === void 0 || errorCode !== errorCodes.NONE) return {
 			errorCode,
 			topics: []
@@ -1862,7 +1828,7 @@ var GroupCoordinator = class {
 	}
 	describeGroup(groupId) {
 		const shard = this.#shardOf(groupId);
-		const errorCode = this.#unavailable(shard);
+		const errorCode = this.#availabilityOf(shard);
 		if (shard === void 0 || errorCode !== errorCodes.NONE) return groupError(groupId, errorCode);
 		const group = shard.peek(groupId);
 		if (!group.isVacant) return describeGroup(group);
@@ -1976,7 +1942,7 @@ var GroupCoordinator = class {
 function groupIdError(groupId) {
 	return groupId === "" || isTooLong(groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE;
 }
-const isTooLong = (groupId) => groupId.length > maxStoredStringLength;
+const isTooLong = (groupId) => groupId.length > storedStringLengthMax;
 export { GroupCoordinator, partitionFor };
 
 //# sourceMappingURL=coordinator.js.map

@@ -1,13 +1,15 @@
-import "./output.js";
-import { apis, errorCodes } from "./protocol.js";
-import { byLeader, partitionName, printLine } from "./client2.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { byLeader, partitionName } from "./client2.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal, exceptionText } from "./errors.js";
 import { one } from "./options.js";
-import { knownTopic } from "./groups2.js";
-import { byTopic, partitionsIn } from "./partition-file.js";
+import { knownTopic } from "./groups3.js";
+import { partitionsIn } from "./partition-file.js";
+import { adminTimeoutMs } from "./client3.js";
+import { byTopic } from "./partitions.js";
 // packages/cli/src/scripts/admin/delete-records.ts
-const requestTimeoutMs = 3e4;
 const deleteRecords = {
 	purpose: "Deletes the records of partitions that are older than an offset.",
 	options: {
@@ -18,7 +20,7 @@ const deleteRecords = {
 		const asked = partitionsIn(options.need("offset-json-file"), ["offset"]);
 		await withCluster(options, context, async (client) => {
 			printLine("Executing records delete operation");
-			const outcomes = await Promise.all(byTopic(asked).map(({ topic, partitions }) => removeFrom(client, topic, partitions)));
+			const outcomes = await Promise.all(byTopic(asked, (each) => each).map(({ name, partitions }) => removeFrom(client, name, partitions)));
 			printLine("Records delete operation completed:");
 			for (const line of outcomes.flat()) printLine(line);
 		});
@@ -34,14 +36,11 @@ async function removeFrom(client, name, places) {
 			const leader = await client.broker(leaderId);
 			const wanted = places.filter(({ partition }) => group.includes(partition));
 			return leader.request(apis.deleteRecords, {
-				topics: [{
-					name,
-					partitions: wanted.map(({ partition, offset }) => ({
-						partitionIndex: partition,
-						offset
-					}))
-				}],
-				timeoutMs: requestTimeoutMs
+				topics: byTopic(wanted, ({ partition, offset }) => ({
+					partitionIndex: partition,
+					offset
+				})),
+				timeoutMs: adminTimeoutMs
 			});
 		}));
 		const told = new Map(answers.flatMap(({ topics }) => topics.flatMap((each) => each.partitions)).map((each) => [each.partitionIndex, each]));

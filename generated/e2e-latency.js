@@ -1,10 +1,13 @@
-import { apis, errorCodes } from "./protocol.js";
+import { errorCodes } from "./common.js";
+import "./protocol.js";
 import { ClusterClient, PartitionReader, Producer, listOffsets } from "./client2.js";
+import { UsageError } from "./tool.js";
 import { clientSettings, clusterOptions, tidyHosts, untilReached } from "./cluster2.js";
-import { refusalOf } from "./errors.js";
-import { ScriptUsageError, one } from "./options.js";
+import { one } from "./options.js";
 import { producerOptionsOf } from "./producer-settings.js";
 import { stopSignal } from "./stop-signal.js";
+import { createTopics } from "./topics.js";
+import { throwIfRefused } from "./errors.js";
 // packages/cli/src/scripts/data/e2e-latency.ts
 const reportEvery = 1e3;
 const waitMs = 6e4;
@@ -60,29 +63,19 @@ async function ensureTopic(client, name) {
 	const { topics } = await client.metadata([name]);
 	if (topics[0]?.errorCode === errorCodes.NONE) return;
 	process.stdout.write(`Topic "${name}" does not exist. Will create topic with 1 partition(s) and replication factor = 1\n`);
-	const answer = await client.administer(apis.createTopics, {
-		topics: [{
-			name,
-			numPartitions: 1,
-			replicationFactor: 1,
-			assignments: [],
-			configs: []
-		}],
-		timeoutMs: waitMs,
-		validateOnly: false
-	}, ({ topics: created }) => created.map(({ errorCode }) => errorCode));
-	for (const topic of answer.topics) {
-		const isThere = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS;
-		if (topic.errorCode !== errorCodes.NONE && !isThere) throw refusalOf(topic);
-	}
+	for (const topic of await createTopics(client, [{
+		name,
+		partitions: 1,
+		replicationFactor: 1
+	}])) if (topic.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfRefused(topic);
 	await client.topic(name, true);
 }
 function argumentsOf(options) {
 	const { rest } = options;
 	const values = names.map((name, at) => options.one(name) ?? rest[at]);
-	if (names.filter((_, at) => values[at] === void 0).length > 0 || rest.length > names.length + 1) throw new ScriptUsageError("USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file");
+	if (names.filter((_, at) => values[at] === void 0).length > 0 || rest.length > names.length + 1) throw new UsageError("USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file");
 	const found = Object.fromEntries(names.map((name, at) => [name, values[at] ?? ""]));
-	if (!["1", "all"].includes(found["producer-acks"] ?? "")) throw new ScriptUsageError("Latency testing requires synchronous acknowledgement. Please use 1 or all");
+	if (!["1", "all"].includes(found["producer-acks"] ?? "")) throw new UsageError("Latency testing requires synchronous acknowledgement. Please use 1 or all");
 	const file = options.one("command-config") ?? rest[names.length];
 	return {
 		...found,

@@ -1,9 +1,14 @@
-import { apis, errorCodes } from "./protocol.js";
+import { errorCodes } from "./common.js";
+import "./protocol.js";
 import { leaderlessLines } from "./server.js";
-import { CliError, exitCodes, outcomeText, printJson, printLine, withClient } from "./client2.js";
+import { CliError, UsageError } from "./tool.js";
+import { nameOf } from "./client2.js";
 import { createInterface } from "node:readline/promises";
-import "./output.js";
-import { leaderlessOf, reportOutcomes } from "./topics.js";
+import { printJson, printLine } from "./output2.js";
+import { leaderlessOf } from "./leaderless.js";
+import { requireSuccess, withClient } from "./client3.js";
+import { electLeaders, partitionsOfTopics } from "./partitions.js";
+import { reportOutcomes } from "./outcomes.js";
 // packages/cli/src/confirm.ts
 async function confirmed(question, { input, output } = {
 	input: process.stdin,
@@ -22,26 +27,21 @@ async function confirmed(question, { input, output } = {
 }
 // packages/cli/src/commands/elect.ts
 async function elect(options) {
-	if (options.partition !== void 0 && options.topic === void 0) throw new CliError("--partition needs --topic.", exitCodes.usage);
+	if (options.partition !== void 0 && options.topic === void 0) throw new UsageError("--partition needs --topic.");
 	await withClient(options, async (client) => {
-		const { topic } = options;
-		const partitionsOf = async (name) => options.partition === void 0 ? (await client.topic(name)).partitions.map((each) => each.partitionIndex) : [options.partition];
-		const topicPartitions = topic === void 0 ? null : [{
-			topic,
-			partitions: await partitionsOf(topic)
+		const { topic, partition } = options;
+		const partitionsOf = async (name) => partition === void 0 ? partitionsOfTopics([await client.topic(name)]) : [{
+			topic: name,
+			partition
 		}];
+		const partitions = topic === void 0 ? null : await partitionsOf(topic);
 		if (options.type === "unclean" && options.yes !== true && !await mayLose(client, options)) throw new CliError("Nothing was elected.");
-		const answer = await client.administer(apis.electLeaders, {
-			electionType: options.type === "preferred" ? 0 : 1,
-			topicPartitions,
-			timeoutMs: 3e4
-		}, ({ errorCode }) => [errorCode]);
-		if (answer.errorCode !== errorCodes.NONE) throw new CliError(outcomeText(answer.errorCode));
-		const items = answer.replicaElectionResults.flatMap((result) => result.partitionResult.filter((each) => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED).map((each) => ({
-			name: `${result.topic}-${each.partitionId}`,
-			errorCode: each.errorCode,
-			errorMessage: each.errorMessage
-		})));
+		const answer = await electLeaders(client, options.type === "unclean", partitions);
+		requireSuccess(answer);
+		const items = answer.outcomes.filter((each) => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED).map((each) => ({
+			...each,
+			name: nameOf(each)
+		}));
 		if (items.length > 0) reportOutcomes(options.json, "Elected a leader for", items);
 		else if (options.json === true) printJson([]);
 		else printLine("No election was needed.");

@@ -1,8 +1,7 @@
-import { CliError } from "./client2.js";
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import "./output.js";
+import { CliError } from "./tool.js";
 // packages/cli/src/image/environment.ts
 const commandTimeoutMs = 3e4;
 const readVariables = (args, pattern) => Object.fromEntries(args.map((arg) => {

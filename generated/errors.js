@@ -1,4 +1,6 @@
-import { errorCodes, errorInfo } from "./protocol.js";
+import { errorCodes, errorInfo } from "./common.js";
+import "./protocol.js";
+import { messageOf } from "./output2.js";
 // packages/cli/src/scripts/errors.ts
 const exceptions = {
 	[errorCodes.UNKNOWN_SERVER_ERROR]: "UnknownServerException",
@@ -25,8 +27,11 @@ var Refusal = class extends Error {
 		return `org.apache.kafka.common.errors.${exceptions[this.errorCode] ?? `${name}Exception`}: ${this.message}`;
 	}
 };
-const refusalOf = (outcome) => new Refusal(outcome.errorCode, outcome.errorMessage);
-const exceptionText = (error) => error instanceof Refusal ? error.asException : error.message;
-export { Refusal, exceptionText, refusalOf };
+const refusalOf = ({ errorCode, errorMessage }) => new Refusal(errorCode, errorMessage);
+function throwIfRefused(outcome) {
+	if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome);
+}
+const exceptionText = (error) => error instanceof Refusal ? error.asException : messageOf(error);
+export { Refusal, exceptionText, refusalOf, throwIfRefused };
 
 //# sourceMappingURL=errors.js.map

@@ -1,14 +1,14 @@
-import { ScriptUsageError } from "./options.js";
+import { UsageError } from "./tool.js";
 // packages/cli/src/scripts/admin/exclusive.ts
 function oneActionOf(options, names) {
 	const [action, other] = names.filter((name) => options.has(name));
 	if (action !== void 0 && other === void 0) return action;
 	const all = names.map((name) => `--${name}`).join(", ");
-	throw new ScriptUsageError(`Command must include exactly one action: ${all}`);
+	throw new UsageError(`Command must include exactly one action: ${all}`);
 }
 function atMostOneOf(options, names) {
 	const [first, second] = names.filter((name) => options.has(name));
-	if (second !== void 0) throw new ScriptUsageError(`Option "[${first}]" can't be used with option "[${second}]"`);
+	if (second !== void 0) throw new UsageError(`Option "[${first}]" can't be used with option "[${second}]"`);
 	return first;
 }
 export { atMostOneOf, oneActionOf };

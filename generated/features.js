@@ -1,6 +1,7 @@
 import { apis } from "./protocol.js";
-import { CliError, printLine, softwareOf } from "./client2.js";
-import "./output.js";
+import { softwareOf } from "./client2.js";
+import { CliError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";
 import { flag, many, one } from "./options.js";
 import { subcommandOf } from "./subcommand.js";

@@ -1,4 +1,4 @@
-import { ScriptUsageError } from "./options.js";
+import { UsageError } from "./tool.js";
 import { logLine } from "./log2.js";
 import { javaDecimal } from "./java-decimal.js";
 import { isTrue } from "./settings.js";
@@ -56,7 +56,11 @@ function messageFormatter(settings) {
 	const keyBytes = read("key.deserializer");
 	const valueBytes = read("value.deserializer");
 	const headerBytes = read("headers.deserializer");
-	const headersOf = ({ headers }) => headers.length === 0 ? [Buffer.from("NO_HEADERS")] : headers.flatMap(({ key, value }, at) => [...at === 0 ? [] : [headerSeparator], ...[Buffer.from(`${key}:`), headerBytes(value)]]);
+	const headersOf = ({ headers }) => headers.length === 0 ? [Buffer.from("NO_HEADERS")] : headers.flatMap(({ key, value }, at) => [
+		...at === 0 ? [] : [headerSeparator],
+		Buffer.from(`${key}:`),
+		headerBytes(value)
+	]);
 	const wanted = [
 		["print.timestamp", (record) => [Buffer.from(timestampText(record))]],
 		["print.partition", ({ partition }) => [Buffer.from(`Partition:${partition}`)]],
@@ -98,7 +102,7 @@ async function formatterFor(className, settings) {
 	const name = className.replaceAll("\\", "").split(".").at(-1) ?? "";
 	const make = Object.hasOwn(formatters, name) ? formatters[name] : void 0;
 	if (make !== void 0) return make(settings);
-	throw new ScriptUsageError(`There is no formatter ${className} here, and classes of Java cannot be loaded. There are: ${Object.keys(formatters).join(", ")}.`);
+	throw new UsageError(`There is no formatter ${className} here, and classes of Java cannot be loaded. There are: ${Object.keys(formatters).join(", ")}.`);
 }
 export { formatterFor };
 

@@ -1,9 +1,9 @@
 import { Buffer } from "node:buffer";
 // packages/cluster/src/testkit/frames.ts
-const HEAD_BYTES = 4;
-const MESSAGE_MAX_BYTES = 0x40000000;
+const headBytes = 4;
+const messageBytesMax = 0x40000000;
 function framed(message) {
-	const head = Buffer.alloc(HEAD_BYTES);
+	const head = Buffer.alloc(headBytes);
 	head.writeUInt32BE(message.length);
 	return [head, message];
 }
@@ -14,16 +14,16 @@ var FrameReader = class {
 		this.#chunks.push(chunk);
 		this.#bytes += chunk.length;
 	}
-	next(maxBytes = MESSAGE_MAX_BYTES) {
-		if (this.#bytes < HEAD_BYTES) return null;
-		const messageBytes = this.#first(HEAD_BYTES).readUInt32BE();
-		if (messageBytes > maxBytes) throw new RangeError(`a message of ${messageBytes} bytes`);
-		const frameBytes = HEAD_BYTES + messageBytes;
+	next(maxBytes = messageBytesMax) {
+		if (this.#bytes < headBytes) return null;
+		const messageBytes = this.#first(headBytes).readUInt32BE();
+		if (messageBytes > maxBytes) throw new RangeError(`a message of ${messageBytes} bytes is too long`);
+		const frameBytes = headBytes + messageBytes;
 		if (this.#bytes < frameBytes) return null;
 		const first = this.#first(frameBytes);
 		this.#chunks[0] = first.subarray(frameBytes);
 		this.#bytes -= frameBytes;
-		return first.subarray(HEAD_BYTES, frameBytes);
+		return first.subarray(headBytes, frameBytes);
 	}
 	#first(bytes) {
 		const [first] = this.#chunks;

@@ -1,9 +1,11 @@
-import { CliError, partitionName, printLine } from "./client2.js";
-import "./output.js";
+import { partitionName } from "./client2.js";
+import { CliError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { flag, one } from "./options.js";
 import { logOffsets } from "./log-offsets.js";
 import { topicPattern } from "./topic-pattern.js";
+import { partitionsOfTopics } from "./partitions.js";
 // packages/cli/src/scripts/admin/get-offsets.ts
 const getOffsets = {
 	purpose: "Shows where partitions end, begin, or were at some time.",
@@ -75,10 +77,7 @@ function ruleOf(text) {
 async function partitionsOf(client, options, isWanted) {
 	const { topics } = await client.metadata(null);
 	const isShown = ({ isInternal }) => !(isInternal && options.has("exclude-internal-topics"));
-	return topics.filter(isShown).flatMap(({ name, partitions }) => partitions.map(({ partitionIndex }) => ({
-		topic: name ?? "",
-		partition: partitionIndex
-	}))).filter(isWanted);
+	return partitionsOfTopics(topics.filter(isShown)).filter(isWanted);
 }
 export { getOffsets };
 

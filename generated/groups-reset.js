@@ -1,13 +1,16 @@
 import { apis } from "./protocol.js";
-import { CliError, commitOffsets, count, exitCodes, fetchCommitted, listOffsets, partitionName, printJson, printLine, table, withClient } from "./client2.js";
-import "./output.js";
+import { commitOffsets, fetchCommitted, listOffsets, partitionName } from "./client2.js";
+import { CliError, UsageError, count } from "./tool.js";
+import { printJson, printLine, table } from "./output2.js";
+import { withClient } from "./client3.js";
+import { partitionOf } from "./partitions.js";
 // packages/cli/src/commands/groups-reset.ts
 async function reset(groupId, options) {
-	if (options.topic === void 0 === (options.allTopics !== true)) throw new CliError("Name a --topic, or say --all-topics.", exitCodes.usage);
+	if (options.topic === void 0 === (options.allTopics !== true)) throw new UsageError("Name a --topic, or say --all-topics.");
 	const target = targetOf(options);
 	await withClient(options, async (client) => {
 		const committed = await fetchCommitted(client, groupId, null);
-		const topics = options.topic === void 0 ? new Set([...committed.keys()].map((name) => name.slice(0, name.lastIndexOf("-")))) : [options.topic];
+		const topics = options.topic === void 0 ? new Set([...committed.keys()].map((name) => partitionOf(name).topic)) : [options.topic];
 		const offsets = [];
 		for (const topic of topics) offsets.push(...await newOffsets(client, {
 			topic,
@@ -77,7 +80,7 @@ function targetOf({ to, by }) {
 		kind: "offset",
 		offset
 	};
-	throw new CliError(`--to is earliest, latest, an offset, or a time as in 2026-12-01T10:00, not "${to}".`, exitCodes.usage);
+	throw new UsageError(`--to is earliest, latest, an offset, or a time as in 2026-12-01T10:00, not "${to}".`);
 }
 async function newOffsets(client, { topic, committed, target }) {
 	const partitions = (await client.topic(topic)).partitions.map(({ partitionIndex }) => partitionIndex).toSorted((a, b) => a - b);

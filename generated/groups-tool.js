@@ -1,9 +1,9 @@
-import { printLine } from "./client2.js";
-import "./output.js";
+import { UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
-import { ScriptUsageError, flag, one } from "./options.js";
+import { flag, one } from "./options.js";
 import { columns } from "./columns.js";
-import { listedGroups } from "./groups2.js";
+import { listedGroups } from "./groups3.js";
 // packages/cli/src/scripts/admin/groups-tool.ts
 const groupsTool = {
 	purpose: "Lists the groups of every kind.",
@@ -17,7 +17,7 @@ const groupsTool = {
 		streams: flag("Only groups of Kafka Streams.")
 	},
 	run: async (options, context) => {
-		if (!options.has("list")) throw new ScriptUsageError("Command must include exactly one action: --list");
+		if (!options.has("list")) throw new UsageError("Command must include exactly one action: --list");
 		await withCluster(options, context, async (client) => {
 			const groups = (await listedGroups(client)).filter((group) => isWanted(group, options));
 			const width = Math.max(20, ...groups.map(({ groupId }) => groupId.length));

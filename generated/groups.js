@@ -1,17 +1,16 @@
-import { apis, consumerProtocolAssignment, decodeVersioned, errorCodes, errorInfo } from "./protocol.js";
-import { CliError, RetriableError, count, dim, fetchCommitted, listOffsets, outcomeText, partitionName, printJson, printLine, table, withClient } from "./client2.js";
-import "./output.js";
-import { reportOutcomes } from "./topics.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { fetchCommitted, listOffsets, nameOf, partitionName } from "./client2.js";
+import { CliError, count } from "./tool.js";
+import { dim, printJson, printLine, table } from "./output2.js";
+import { byPartition, partitionOf } from "./partitions.js";
+import { requireSuccess, retryUnlessSuccess, withClient } from "./client3.js";
+import { assignmentOf, deleteGroup } from "./groups2.js";
+import { reportOutcomes } from "./outcomes.js";
 // packages/cli/src/commands/group-offsets.ts
 async function groupOffsets(client, groupId, assigned = []) {
 	const committed = await fetchCommitted(client, groupId, null);
-	const places = [...new Set([...committed.keys(), ...assigned])].map((name) => {
-		const at = name.lastIndexOf("-");
-		return {
-			topic: name.slice(0, at),
-			partition: Number(name.slice(at + 1))
-		};
-	});
+	const places = [...new Set([...committed.keys(), ...assigned])].map(partitionOf);
 	const offsets = [];
 	for (const [topic, group] of Map.groupBy(places, (each) => each.topic)) {
 		const partitions = group.map(({ partition }) => partition);
@@ -32,7 +31,7 @@ async function groupOffsets(client, groupId, assigned = []) {
 			});
 		}
 	}
-	return offsets.toSorted((a, b) => (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition);
+	return offsets.toSorted(byPartition);
 }
 const lagText = ({ lag, lagMax }) => lag ?? `≤${lagMax}`;
 function sumOf(lags) {
@@ -49,7 +48,7 @@ async function list(options) {
 		const groups = [];
 		for (const broker of metadata.brokers) {
 			const answer = await (await client.broker(broker.nodeId)).request(apis.listGroups, {});
-			if (answer.errorCode !== errorCodes.NONE) throw new CliError(outcomeText(answer.errorCode));
+			requireSuccess(answer);
 			for (const group of answer.groups) groups.push({
 				group: group.groupId,
 				protocol: group.protocolType,
@@ -138,29 +137,22 @@ async function describeGroup(client, groupId) {
 		const group = (await (await client.coordinator(groupId)).request(apis.describeGroups, { groups: [groupId] })).groups[0];
 		if (group === void 0) throw new CliError(`The coordinator does not know the group "${groupId}".`);
 		if (group.errorCode === errorCodes.GROUP_ID_NOT_FOUND || group.groupState === "Dead") throw new CliError(`There is no group "${groupId}".`);
-		if (group.errorCode !== errorCodes.NONE) throw new RetriableError(outcomeText(group.errorCode, group.errorMessage), errorInfo(group.errorCode).retriable);
+		retryUnlessSuccess(group);
 		return group;
 	});
 }
 function ownersOf(members) {
 	const owners = new Map();
-	for (const member of members) {
-		if (member.memberAssignment.length === 0) continue;
-		for (const { topic, partitions } of decodeVersioned(consumerProtocolAssignment, member.memberAssignment).assignedPartitions) for (const partition of partitions) owners.set(partitionName(topic, partition), member.memberId);
-	}
+	for (const { memberId, memberAssignment } of members) for (const partition of assignmentOf(memberAssignment)) owners.set(nameOf(partition), memberId);
 	return owners;
 }
 async function remove(names, options) {
 	await withClient(options, async (client) => {
 		const results = [];
-		for (const name of names) {
-			const errorCode = (await (await client.coordinator(name)).request(apis.deleteGroups, { groupsNames: [name] })).results[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR;
-			results.push({
-				name,
-				errorCode,
-				errorMessage: null
-			});
-		}
+		for (const name of names) results.push({
+			name,
+			errorCode: await deleteGroup(client, name)
+		});
 		reportOutcomes(options.json, "Deleted group", results);
 	});
 }

@@ -1,27 +1,7 @@
-/** A record that was sent to a compacted partition and may be in it. */
-interface KeyedWrite {
-  readonly value: number;
-  readonly isTombstone: boolean;
-  /** Infinity if no acknowledgement and no read has shown the offset, so that the record may lie after any other. */
-  readonly offset: number;
-  readonly process: string;
-  readonly acks: Send['acks'];
-  readonly status: Send['status'];
-  readonly invokedAt: number;
-}
-/** What was sent to a compacted partition, by key. */
-declare class KeyedLog {
-  #private;
-  constructor({ retentionMs }: CompactedPartition);
-  add(key: string, write: KeyedWrite): void;
-  /** Must be called after the last `add`. */
-  finish(): void;
-  /** Each key with its writes in the order of the log. Those of unknown offset come last. */
-  get writesByKey(): ReadonlyMap<string, readonly KeyedWrite[]>;
-  expiresAt({ invokedAt }: KeyedWrite): number;
-  /** True if a reader at that time may have been given everything around the value, and not the value itself. */
-  mayBeGone(value: number, at: number): boolean;
-}
+/**
+ * A history records the requests of clients and the responses. Anomalies are computed from it alone, so that simulated
+ * and real clients are judged in the same way. Times are those of any clock that all clients share.
+ */
 /** `topicId/partition`, or any name that is never used for another log. */
 export type PartitionName = string;
 /** A batch that a producer sent, and what became of it. */
@@ -72,7 +52,7 @@ export interface Transaction {
 }
 /** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
 export interface CompactedPartition {
-  /** Records that are older may be gone altogether; Infinity: only compaction takes records away. */
+  /** Records that are older may be gone altogether; Infinity means that only compaction takes records away. */
   readonly retentionMs: number;
 }
 /** The end of a partition, as its leader told it. */
@@ -136,13 +116,13 @@ export interface OffsetFetch {
   readonly invokedAt: number;
   readonly endedAt: number;
 }
-/** What was done to the cluster. No anomaly depends on it, but people want to see it among the operations. */
+/** No anomaly depends on a fault, but people want to see the faults among the operations. */
 export interface Fault {
   readonly what: string;
-  /** -1: the whole cluster. */
+  /** This is -1 if the fault concerns the whole cluster. */
   readonly node: number;
   readonly at: number;
-  /** False: it takes a fault back, as `start` and `resume` do. */
+  /** False means that it takes a fault back, as `start` and `resume` do. */
   readonly harms: boolean;
 }
 /** Everything that clients did and saw, and what was done to the cluster meanwhile. */
@@ -162,44 +142,10 @@ export declare class History {
   readonly deleted: Set<string>;
   /** Partitions that were read to their end after everything else was over. */
   readonly finallyRead: Set<string>;
-  /** The streams that did so, if they are known. What they were not given is lost, even if others had read it. */
+  /** These streams made the final reads. A record that they did not get is lost, even if others had read it. */
   readonly finalStreams: Map<string, string>;
 }
-/**
- * All that was ever seen in a partition: which values at which offset, by acknowledgements and by polls. Nearly every
- * offset has one value and every value one offset, so only those that have more cost a set.
- */
-export declare class SeenLog {
-  #private;
-  /** Offsets with more than one value. */
-  readonly contested: Map<number, Set<number>>;
-  /** Values at more than one offset. */
-  readonly repeated: Map<number, Set<number>>;
-  /** Values that the final stream of the partition has read, or any stream if the final one is not known. */
-  readonly polled: Set<number>;
-  /** The offset after the last record that was read. */
-  polledEnd: number;
-  /** Records below this offset may be gone: a client has deleted them, or the leader has reported a later start. */
-  deletedBelow: number;
-  /** What compaction may take from the partition; null: it keeps every record. */
-  keyed: KeyedLog | null;
-  add(offset: number, value: number): void;
-  /** The first offset at which the value was seen. */
-  offsetOf(value: number): number | undefined;
-  knowsBetween(from: number, to: number): boolean;
-  /** The values that were seen between the two offsets, both of which are excluded. */
-  between(from: number, to: number): Generator<number>;
-  inOrder(): Generator<number>;
-}
-/** Every value that any consumer has read. */
-export declare function readsByValue({ polls }: History): ReadonlySet<number>;
-/** The status of a send's records: if their transaction was aborted, acknowledged ones are not written either. */
-export declare function statusIn(transactions: ReadonlyMap<number, Transaction>, { status, transaction }: Send): Send['status'];
-/** The transactions of a history by their ids. */
-export declare const transactionsById: ({ transactions }: History) => ReadonlyMap<number, Transaction>;
-/** What all consumers together have seen of each partition. */
-export declare function seenLogs(history: History): Map<PartitionName, SeenLog>;
-/** A promise that was not kept, and what to look for in the history to see it. */
+/** Describes a broken promise, and where the history shows it. */
 export interface Anomaly {
   /** The id of the invariant in docs/invariants.md. */
   readonly id: string;
@@ -213,11 +159,71 @@ export interface Anomaly {
 export type AnomalyName = 'lost-write' | 'unseen' | 'lost-key' | 'stale-key' | 'duplicate' | 'inconsistent-offsets' | 'aborted-read' | 'nonmonotonic-poll' | 'poll-skip' | 'int-nonmonotonic-poll' | 'int-poll-skip' | 'nonmonotonic-send' | 'int-nonmonotonic-send' | 'int-send-skip' | 'precommitted-read' | 'torn-transaction' | 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime' | 'realtime-inversion' | 'end-goes-back' | 'start-goes-back' | 'two-owners' | 'older-generation' | 'lost-commit';
 /** Goes through a history and tells every place where one promise was not kept. */
 export type Finder = (history: History) => Iterable<Anomaly>;
+/** A record that was sent to a compacted partition and may be in it. */
+interface KeyedWrite {
+  readonly value: number;
+  readonly isTombstone: boolean;
+  /** Infinity if no acknowledgement and no read has shown the offset, so that the record may lie after any other. */
+  readonly offset: number;
+  readonly process: string;
+  readonly acks: Send['acks'];
+  readonly status: Send['status'];
+  readonly invokedAt: number;
+}
+/** Holds the writes to a compacted partition, by key. */
+declare class KeyedLog {
+  #private;
+  constructor({ retentionMs }: CompactedPartition);
+  add(key: string, write: KeyedWrite): void;
+  /** Must be called after the last `add`. */
+  finish(): void;
+  /** Each key with its writes in the order of the log. Those of unknown offset come last. */
+  get writesByKey(): ReadonlyMap<string, readonly KeyedWrite[]>;
+  expiresAt({ invokedAt }: KeyedWrite): number;
+  /** True if a reader at that time may have been given everything around the value, and not the value itself. */
+  mayBeGone(value: number, at: number): boolean;
+}
+/**
+ * Holds the values that acknowledgements and polls have shown at each offset of a partition. Nearly every offset has
+ * one value and every value one offset, so only those that have more cost a set.
+ */
+export declare class SeenLog {
+  #private;
+  /** Offsets with more than one value. */
+  readonly contested: Map<number, Set<number>>;
+  /** Values at more than one offset. */
+  readonly repeated: Map<number, Set<number>>;
+  /** Values that the final stream of the partition has read, or any stream if the final one is not known. */
+  readonly polled: Set<number>;
+  /** The offset after the last record that was read. */
+  polledEnd: number;
+  /** Records below this offset may be gone: a client has deleted them, or the leader has reported a later start. */
+  deletedBelow: number;
+  /** Tells which records compaction may remove. It is null if the partition is not compacted. */
+  keyed: KeyedLog | null;
+  add(offset: number, value: number): void;
+  /** Returns the first offset at which the value was seen. */
+  offsetOf(value: number): number | undefined;
+  knowsBetween(from: number, to: number): boolean;
+  /** The values that were seen between the two offsets, both of which are excluded. */
+  between(from: number, to: number): Generator<number>;
+  inOrder(): Generator<number>;
+}
+/** Returns every value that any consumer has read. */
+export declare function readsByValue({ polls }: History): ReadonlySet<number>;
+/**
+ * Returns the status of a send's records: if their transaction was aborted, acknowledged ones are not written either.
+ */
+export declare function statusIn(transactions: ReadonlyMap<number, Transaction>, { status, transaction }: Send): Send['status'];
+/** Indexes the transactions of a history by their ids. */
+export declare const transactionsById: ({ transactions }: History) => ReadonlyMap<number, Transaction>;
+/** Returns what all consumers together have seen of each partition. */
+export declare function seenLogs(history: History): Map<PartitionName, SeenLog>;
 interface LostWriteOptions {
   /** Records that only a leader has acknowledged may be lost without breaking a promise. They count only on request. */
   readonly countLeaderAcks: boolean;
 }
-/** Everything that can be said of a history without looking into the cluster, one anomaly after the other. */
+/** Yields every anomaly that the history shows by itself, without a look into the cluster. */
 export declare function findAnomalies(history: History, options?: LostWriteOptions, logs?: Map<string, SeenLog>): Generator<Anomaly>;
 /** An anomaly with the operations that show it, in the order of time. */
 export interface Evidence extends Anomaly {
@@ -229,9 +235,9 @@ export interface Operation {
   readonly process: string;
   readonly what: string;
 }
-/** Everything that touches the anomaly's values and offsets, and what was done to the cluster meanwhile. */
+/** Collects the operations that touch the anomaly's values and offsets, and the faults between them. */
 export declare function evidenceOf(history: History, anomaly: Anomaly): Evidence;
-/** What is wrong with a line, in words for the author of the history. */
+/** Tells the author of a history what is wrong with a line. */
 export declare class HistoryFormatError extends Error {
   readonly name = "HistoryFormatError";
 }
@@ -249,7 +255,7 @@ export interface FaultCost {
 }
 /** For each harmful fault, the longest time between two acknowledgements of one partition, until the next fault. */
 export declare function faultCosts({ sends, faults }: History): FaultCost[];
-/** The middle of the numbers; 0 if there are none. */
+/** Returns 0 if there are no numbers. */
 export declare function median(numbers: readonly number[]): number;
 /**
  * `worst-realtime-lag`: the longest time for which a record was known to be there and a reader had not been given it
@@ -262,7 +268,7 @@ interface Staleness {
 }
 /** Whether the promises were kept, with the counts and the evidence that it rests on. */
 export interface Verdict {
-  /** No anomaly, and enough was done and read to say so. */
+  /** True if there is no anomaly, and enough was written and read to trust that. */
   readonly kept: boolean;
   readonly records: {
     readonly acknowledged: number;

@@ -86,9 +86,9 @@ var Verbs = class {
 };
 const isOneOf = (verbs, verb) => verbs.includes(verb);
 // packages/cluster/src/testkit/host.ts
-const SECRET_BYTES = 32;
+const secretBytes = 32;
 async function openHost(pool) {
-	const secret = randomBytes(SECRET_BYTES).toString("hex");
+	const secret = randomBytes(secretBytes).toString("hex");
 	const directory = mkdtempSync(join(tmpdir(), "trimaran-test-"));
 	const path = process.platform === "win32" ? `\\\\.\\pipe\\${secret.slice(0, 16)}` : join(directory, "host");
 	const server = createServer((socket) => new Caller(socket, secret, pool));
@@ -140,7 +140,7 @@ var Caller = class {
 		if (this.#isKnown) this.#answer(unpack(message));
 		else {
 			this.#isKnown = message.length === this.#secret.length && timingSafeEqual(message, this.#secret);
-			if (!this.#isKnown) throw new Error("a wrong secret");
+			if (!this.#isKnown) throw new Error("the secret is wrong");
 		}
 		return true;
 	}

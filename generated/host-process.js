@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { ClusterError, beside } from "./common.js";
 import { unpackError } from "./messages.js";
 // packages/cluster/src/testkit/host-process.ts
-const HOST_VARIABLE = "TRIMARAN_TEST_HOST";
+const hostVariable = "TRIMARAN_TEST_HOST";
 async function startHost(options = {}) {
 	const host = fork(fileURLToPath(beside(import.meta, "host-main")), [JSON.stringify(options)], { execArgv: [] });
 	const exited = once(host, "exit");
@@ -14,14 +14,14 @@ async function startHost(options = {}) {
 	if (typeof address !== "string") throw unpackError(address, calledAt);
 	host.unref();
 	host.channel?.unref();
-	process.env[HOST_VARIABLE] = address;
+	process.env[hostVariable] = address;
 	return async () => {
-		if (process.env["TRIMARAN_TEST_HOST"] === address) delete process.env[HOST_VARIABLE];
+		if (process.env["TRIMARAN_TEST_HOST"] === address) delete process.env[hostVariable];
 		host.ref();
 		host.disconnect();
 		await exited;
 	};
 }
-export { HOST_VARIABLE, startHost };
+export { hostVariable, startHost };
 
 //# sourceMappingURL=host-process.js.map

@@ -4,6 +4,6 @@ import { t as HostOptions } from "./types-host-process.js";
  * cluster and wait for each other.
  */
 export declare const setupWith: (options: HostOptions) => (() => Promise<void>);
-/** What Jest calls before a run. */
+/** Jest calls this before a run. */
 declare const _default: () => Promise<void>;
 export { _default as default };

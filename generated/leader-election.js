@@ -1,13 +1,15 @@
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, nameOf, printLine } from "./client2.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import "./protocol.js";
+import { nameOf } from "./client2.js";
+import { CliError, UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
-import { Refusal, refusalOf } from "./errors.js";
-import { ScriptUsageError, flag, one } from "./options.js";
+import { Refusal, throwIfRefused } from "./errors.js";
+import { flag, one } from "./options.js";
 import { atMostOneOf } from "./exclusive.js";
-import { byTopic, partitionsIn } from "./partition-file.js";
+import { partitionsIn } from "./partition-file.js";
+import { electLeaders } from "./partitions.js";
 // packages/cli/src/scripts/admin/leader-election.ts
-const requestTimeoutMs = 3e4;
 const electionTypes = ["PREFERRED", "UNCLEAN"];
 const fileOption = one("A file with the partitions: {\"partitions\":[{\"topic\":\"a\",\"partition\":0}]}");
 const leaderElection = {
@@ -27,7 +29,7 @@ const leaderElection = {
 	run: async (options, context) => {
 		const text = options.need("election-type");
 		const type = electionTypes.find((each) => each === text.toUpperCase());
-		if (type === void 0) throw new ScriptUsageError(`Cannot parse argument '${text}' of option election-type: it is preferred or unclean`);
+		if (type === void 0) throw new UsageError(`Cannot parse argument '${text}' of option election-type: it is preferred or unclean`);
 		const partitions = wantedPartitions(options);
 		await withCluster(options, context, async (client) => {
 			const outcomes = await elect(client, type, partitions);
@@ -63,8 +65,8 @@ function wantedPartitions(options) {
 		"all-topic-partitions",
 		"path-to-json-file"
 	]);
-	if (scope === void 0) throw new ScriptUsageError("One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file");
-	if (scope === "topic" !== options.has("partition")) throw new ScriptUsageError("Missing required option(s): topic and partition go together");
+	if (scope === void 0) throw new UsageError("One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file");
+	if (scope === "topic" !== options.has("partition")) throw new UsageError("Missing required option(s): topic and partition go together");
 	if (scope === "all-topic-partitions") return null;
 	if (scope === "path-to-json-file") return partitionsIn(options.need(scope));
 	return [{
@@ -74,21 +76,9 @@ function wantedPartitions(options) {
 }
 const isFailure = (errorCode) => errorCode !== errorCodes.NONE && errorCode !== errorCodes.ELECTION_NOT_NEEDED;
 async function elect(client, type, partitions) {
-	const answer = await client.administer(apis.electLeaders, {
-		electionType: electionTypes.indexOf(type),
-		topicPartitions: partitions === null ? null : byTopic(partitions).map(({ topic, partitions: group }) => ({
-			topic,
-			partitions: group.map(({ partition }) => partition)
-		})),
-		timeoutMs: requestTimeoutMs
-	}, ({ errorCode }) => [errorCode]);
-	if (answer.errorCode !== errorCodes.NONE) throw refusalOf(answer);
-	return answer.replicaElectionResults.flatMap(({ topic, partitionResult }) => partitionResult.map(({ partitionId, errorCode, errorMessage }) => ({
-		topic,
-		partition: partitionId,
-		errorCode,
-		errorMessage
-	})));
+	const answer = await electLeaders(client, type === "UNCLEAN", partitions);
+	throwIfRefused(answer);
+	return answer.outcomes;
 }
 function tell(type, outcomes) {
 	const namesWith = (code) => outcomes.filter(({ errorCode }) => errorCode === code).map(nameOf).join(", ");

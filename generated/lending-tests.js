@@ -5,7 +5,7 @@ import { startHost } from "./host-process.js";
 import { Clients, encodeSeed, toStored } from "./record.js";
 // packages/cluster/src/testkit/host-link.ts
 const { performance: performance$1 } = globalThis;
-const AT_ONCE_MAX_MS = 3e4;
+const blockingMsMax = 3e4;
 var HostLink = class {
 	#port;
 	#signal = new Int32Array(new SharedArrayBuffer(4));
@@ -55,12 +55,12 @@ var HostLink = class {
 			settle: put,
 			fail: put
 		});
-		const untilMs = performance$1.now() + AT_ONCE_MAX_MS;
+		const untilMs = performance$1.now() + blockingMsMax;
 		while (outcomes.length === 0) {
 			const heard = Atomics.load(this.#signal, 0);
 			const received = receiveMessageOnPort(this.#port);
 			if (received !== void 0) this.#hear(received.message);
-			else if (Atomics.wait(this.#signal, 0, heard, untilMs - performance$1.now()) === "timed-out") throw new ClusterError("RPC_TIMEOUT", `${verb}: no answer within ${AT_ONCE_MAX_MS} ms`);
+			else if (Atomics.wait(this.#signal, 0, heard, untilMs - performance$1.now()) === "timed-out") throw new ClusterError("RPC_TIMEOUT", `${verb}: no answer within ${blockingMsMax} ms`);
 		}
 		const [outcome] = outcomes;
 		if (outcome instanceof Error) throw outcome;
@@ -310,14 +310,14 @@ var HostLender = class {
 };
 const waitWithin = (testMs) => Math.max(testMs * .8, testMs - 2e3);
 // packages/cluster/src/testkit/lending-tests.ts
-const TEST_MS = 5e3;
-const LOAD_MAX_MS = 6e4;
+const defaultTestMs = 5e3;
+const loadMsMax = 6e4;
 function lendingTests({ test, beforeAll, afterAll }, lender) {
-	beforeAll(() => lender.load(), LOAD_MAX_MS);
+	beforeAll(() => lender.load(), loadMsMax);
 	afterAll(() => lender.close());
 	const testWith = (options) => {
 		lender.announce(options);
-		const lending = (run) => (name, body, timeoutMs = TEST_MS) => {
+		const lending = (run) => (name, body, timeoutMs = defaultTestMs) => {
 			run(name, () => runWith({
 				lender,
 				options,
@@ -342,6 +342,6 @@ async function runWith({ lender, options, testMs }, body) {
 		await loan.end();
 	}
 }
-export { HostLender, LOAD_MAX_MS, lendingTests, openLender, runWith, waitWithin };
+export { HostLender, lendingTests, loadMsMax, openLender, runWith, waitWithin };
 
 //# sourceMappingURL=lending-tests.js.map

@@ -3,9 +3,10 @@ import { Cluster } from "./cluster-in-process.js";
 import { Clients, encodeSeed, inOrder, toStored } from "./record.js";
 import { Buffer } from "node:buffer";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
-import { CliError, ClusterClient, PartitionReader, Producer, listOffsets } from "./client2.js";
+import { ClusterClient, PartitionReader, Producer, listOffsets } from "./client2.js";
+import { CliError } from "./tool.js";
 // packages/cluster/src/testkit/topic-access.ts
-const LOOK_AGAIN_MS$1 = 5;
+const lookAgainMs$1 = 5;
 var TopicAccess = class {
 	#client;
 	constructor(options) {
@@ -91,7 +92,7 @@ var TopicAccess = class {
 		});
 		const left = positions.filter(isOpen).map(({ partition }) => partition);
 		if (left.length === 0) return found;
-		const text = `topic ${topic}: nobody lets partition ${left.join(", ")} be read to its end`;
+		const text = `topic ${topic}: partition ${left.join(", ")} could not be read to its end`;
 		throw new ClusterError("RPC_TIMEOUT", text);
 	}
 	async #positions(topic) {
@@ -120,7 +121,7 @@ var TopicAccess = class {
 			reader.assign(positions.filter(isOpen));
 			const records = await reader.poll();
 			found.push(...records.map(toRaw));
-			if (records.length === 0) await setTimeout$1(LOOK_AGAIN_MS$1);
+			if (records.length === 0) await setTimeout$1(lookAgainMs$1);
 		}
 		return inOrder(found);
 	}
@@ -130,7 +131,7 @@ async function again(untilMs, attempt) {
 		return await attempt();
 	} catch (error) {
 		if (!(error instanceof CliError) || performance.now() > untilMs) throw error;
-		await setTimeout$1(LOOK_AGAIN_MS$1);
+		await setTimeout$1(lookAgainMs$1);
 	}
 }
 const toRaw = (record) => ({
@@ -150,7 +151,7 @@ const bytesOf = ({ key, value, headers }) => ({
 const copy = (bytes) => bytes === null ? null : Buffer.from(bytes);
 // packages/cluster/src/testkit/until.ts
 const { setTimeout, performance: performance$1 } = globalThis;
-const LOOK_AGAIN_MS = 5;
+const lookAgainMs = 5;
 var ClusterWaits = class {
 	#sources;
 	constructor(sources) {
@@ -181,7 +182,7 @@ var ClusterWaits = class {
 				const members = text(cluster.membersOf(group), "member");
 				if (lag !== 1e400) return `${text(lag, "record")} are left, and the group has ${members}`;
 				if (!cluster.groupIds().includes(group)) return `there is no such group; ${listed("group", cluster.groupIds())}`;
-				return `nobody can tell what is left, and the group has ${members}`;
+				return `its lag is unknown, and the group has ${members}`;
 			}
 		});
 	}
@@ -208,13 +209,13 @@ var ClusterWaits = class {
 			const found = look();
 			if (found !== null) return found;
 			if (performance$1.now() >= untilMs) throw this.#error(timeoutMs, wanted, seen());
-			await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS));
+			await new Promise((resolve) => setTimeout(resolve, lookAgainMs));
 		}
 	}
 	#limit(verb, options = {}) {
 		const { timeoutMs = this.#sources.waitMs() } = options;
 		if (Number.isFinite(timeoutMs) && timeoutMs >= 0) return timeoutMs;
-		throw new ClusterError("BAD_CONFIG", `until.${verb}: timeoutMs ${timeoutMs} is no time to wait`);
+		throw new ClusterError("BAD_CONFIG", `until.${verb}: timeoutMs ${timeoutMs} is not a duration`);
 	}
 	#error(timeoutMs, wanted, seen) {
 		const account = this.#sources.cluster.explain();
@@ -223,13 +224,13 @@ var ClusterWaits = class {
 };
 function checkCount(verb, count) {
 	if (Number.isInteger(count) && count >= 0) return;
-	throw new ClusterError("BAD_CONFIG", `until.${verb}: ${count} is nothing to count up to`);
+	throw new ClusterError("BAD_CONFIG", `until.${verb}: ${count} is not a count`);
 }
 const text = (count, noun) => `${count === 0 ? "no" : count} ${noun}${count === 1 ? "" : "s"}`;
 const listed = (noun, names) => names.length === 0 ? "there are none" : `the ${noun}s are ${names.join(", ")}`;
 // packages/cluster/src/testkit/local-cluster.ts
-const WAIT_MS = 4e3;
-const WAIT_MIN_MS = 100;
+const defaultWaitMs = 4e3;
+const waitMsMin = 100;
 const testConfig = { "group.min.session.timeout.ms": 1e3 };
 async function startCluster(options = {}) {
 	const cluster = new LocalCluster(options);
@@ -245,7 +246,7 @@ var LocalCluster = class extends Cluster {
 	#clients = new Clients(() => this.brokers);
 	#topics = null;
 	#nodeCount = this.nodeIds.length;
-	#waitMs = WAIT_MS;
+	#waitMs = defaultWaitMs;
 	#lastWaitEndsMs = 1e400;
 	until = new ClusterWaits({
 		cluster: this,
@@ -263,7 +264,7 @@ var LocalCluster = class extends Cluster {
 	}
 	get waitMs() {
 		const leftMs = Math.round(this.#lastWaitEndsMs - performance.now());
-		return Math.min(this.#waitMs, Math.max(leftMs, WAIT_MIN_MS));
+		return Math.min(this.#waitMs, Math.max(leftMs, waitMsMin));
 	}
 	set waitMs(waitMs) {
 		this.#waitMs = waitMs;

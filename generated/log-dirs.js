@@ -1,10 +1,12 @@
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, partitionName, printLine } from "./client2.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { partitionName } from "./client2.js";
+import { CliError, UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { Refusal } from "./errors.js";
-import { ScriptUsageError, flag, one } from "./options.js";
-import { byPartition } from "./groups2.js";
+import { flag, one } from "./options.js";
+import { byPartition } from "./partitions.js";
 // packages/cli/src/scripts/admin/log-dirs.ts
 const logDirs = {
 	purpose: "Shows how much room partitions take in the directories of the brokers.",
@@ -15,7 +17,7 @@ const logDirs = {
 		"broker-list": one("Only these brokers: 1,2.")
 	},
 	run: async (options, context) => {
-		if (!options.has("describe")) throw new ScriptUsageError("Missing required argument \"[describe]\"");
+		if (!options.has("describe")) throw new UsageError("Missing required argument \"[describe]\"");
 		const topics = options.list("topic-list");
 		await withCluster(options, context, async (client) => {
 			const ids = await brokersOf(client, options.list("broker-list").map(Number));

@@ -1,6 +1,8 @@
-import { apis, errorCodes, errorInfo } from "./protocol.js";
+import { errorCodes, errorInfo } from "./common.js";
+import { apis } from "./protocol.js";
 import { nameOf, partitionName } from "./client2.js";
-import { checkOutcome } from "./groups2.js";
+import { checkOutcome } from "./groups3.js";
+import { byTopic } from "./partitions.js";
 // packages/cli/src/scripts/admin/log-offsets.ts
 const requestTimeoutMs = 1e4;
 async function logOffsets(client, partitions, timestamp) {
@@ -29,12 +31,9 @@ async function askLeader(client, { leaderId, group, timestamp }, found) {
 	const [first] = (await (await client.broker(leaderId)).request(apis.listOffsets, {
 		replicaId: -1,
 		isolationLevel: 0,
-		topics: [...Map.groupBy(group, ({ topic }) => topic)].map(([name, each]) => ({
-			name,
-			partitions: each.map(({ partition }) => ({
-				partitionIndex: partition,
-				timestamp
-			}))
+		topics: byTopic(group, ({ partition }) => ({
+			partitionIndex: partition,
+			timestamp
 		})),
 		timeoutMs: requestTimeoutMs
 	})).topics.flatMap(({ name, partitions }) => partitions.filter(({ partitionIndex, errorCode, offset }) => {

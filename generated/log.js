@@ -1,6 +1,6 @@
-import { ByPartition, ClusterError, Slots, assert, emptyBytes, must, partitionKey, passOn } from "./common.js";
-import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, encodeBatch, errorCodes, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
-// packages/log/src/checkpoints.ts
+import { ByPartition, ClusterError, Slots, assert, emptyBytes, errorCodes, lend, letGo, must, partitionKey, passOn, share } from "./common.js";
+import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, encodeBatch, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
+// packages/log/src/directory/checkpoints.ts
 const decoder = new TextDecoder("utf-8", { fatal: false });
 const encoder = new TextEncoder();
 const textOf$1 = (bytes) => decoder.decode(bytes);
@@ -79,7 +79,7 @@ function parseCleanShutdown(bytes) {
 		return null;
 	}
 }
-// packages/log/src/file-names.ts
+// packages/log/src/directory/file-names.ts
 const epochsFileName = "leader-epoch-checkpoint";
 const metadataFileName = "partition.metadata";
 const recoveryPointsFileName = "recovery-point-offset-checkpoint";
@@ -100,6 +100,9 @@ const segmentFileKinds = [
 ];
 function segmentFileName(baseOffset, kind) {
 	return `${String(baseOffset).padStart(20, "0")}.${kind}`;
+}
+function segmentFilePath(directory, offset, kind) {
+	return `${directory}/${segmentFileName(offset, kind)}`;
 }
 const segmentFilePattern = /^(\d{20})\.(log|index|timeindex|txnindex|snapshot)$/;
 function parseSegmentFileName(name) {
@@ -144,631 +147,6 @@ function parentOf(path) {
 	if (slash < 0) return ".";
 	return slash === 0 ? "/" : path.slice(0, slash);
 }
-// packages/log/src/directory-checkpoints.ts
-var OffsetsFile = class {
-	#disk;
-	#path;
-	#offsets = new Map();
-	#isDirty = false;
-	#ghosts = new Set();
-	constructor(disk, path, logEvent) {
-		this.#disk = disk;
-		this.#path = path;
-		if (!disk.exists(path)) return;
-		const entries = parseOffsets(disk.readFile(path));
-		if (entries === null) {
-			logEvent("warn", "checkpoint unreadable", { path });
-			return;
-		}
-		for (const entry of entries) this.#offsets.set(keyOf(entry.topicName, entry.partition), entry.offset);
-	}
-	get(topicName, partition) {
-		return this.#offsets.get(keyOf(topicName, partition)) ?? 0;
-	}
-	set(topicName, partition, offset) {
-		const key = keyOf(topicName, partition);
-		if ((this.#offsets.get(key) ?? 0) === offset) return;
-		this.#offsets.set(key, offset);
-		this.#isDirty = true;
-	}
-	delete(topicName, partition) {
-		const key = keyOf(topicName, partition);
-		if (!this.#offsets.delete(key)) return;
-		this.#ghosts.add(key);
-		this.#isDirty = true;
-	}
-	write() {
-		if (!this.#isDirty) return;
-		this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()));
-		this.#isDirty = false;
-		this.#ghosts.clear();
-	}
-	deleteDurably(topicName, partition) {
-		this.delete(topicName, partition);
-		const isNamed = this.#ghosts.has(keyOf(topicName, partition));
-		if (isNamed) this.write();
-		return isNamed;
-	}
-	*#entries() {
-		for (const [key, offset] of this.#offsets) {
-			const space = key.indexOf(" ");
-			yield {
-				topicName: key.slice(0, space),
-				partition: Number(key.slice(space + 1)),
-				offset
-			};
-		}
-	}
-};
-const keyOf = (topicName, partition) => `${topicName} ${partition}`;
-var DirectoryCheckpoints = class {
-	#recoveryPoints;
-	#highWatermarks;
-	#logStartOffsets;
-	#firstDirtyOffsets;
-	constructor(disk, directory, logEvent) {
-		const file = (name) => new OffsetsFile(disk, `${directory}/${name}`, logEvent);
-		this.#recoveryPoints = file(recoveryPointsFileName);
-		this.#highWatermarks = file(highWatermarksFileName);
-		this.#logStartOffsets = file(logStartOffsetsFileName);
-		this.#firstDirtyOffsets = file(firstDirtyOffsetsFileName);
-	}
-	recoveryPoint(topicName, partition) {
-		return this.#recoveryPoints.get(topicName, partition);
-	}
-	logStartOffset(topicName, partition) {
-		return this.#logStartOffsets.get(topicName, partition);
-	}
-	highWatermark(topicName, partition) {
-		return this.#highWatermarks.get(topicName, partition);
-	}
-	firstDirtyOffset(topicName, partition) {
-		return this.#firstDirtyOffsets.get(topicName, partition);
-	}
-	clampHighWatermark(log) {
-		const { topicName, partition, logStartOffset, logEndOffset } = log;
-		const stored = this.highWatermark(topicName, partition);
-		this.#highWatermarks.set(topicName, partition, Math.min(Math.max(stored, logStartOffset), logEndOffset));
-	}
-	writeHighWatermarks(entries) {
-		for (const { topicName, partition, offset } of entries) this.#highWatermarks.set(topicName, partition, offset);
-		this.#highWatermarks.write();
-	}
-	writeOffsets(logs) {
-		for (const log of logs) {
-			if (!log.isOnDisk) continue;
-			this.#recoveryPoints.set(log.topicName, log.partition, log.recoveryPoint);
-			if (log.firstDirtyOffset > 0) this.#firstDirtyOffsets.set(log.topicName, log.partition, log.firstDirtyOffset);
-			else this.#firstDirtyOffsets.delete(log.topicName, log.partition);
-			this.#noteStart(log);
-		}
-		this.#firstDirtyOffsets.write();
-		this.#logStartOffsets.write();
-		this.#recoveryPoints.write();
-	}
-	writeLogStarts(logs) {
-		for (const log of logs) if (log.isOnDisk) this.#noteStart(log);
-		this.#logStartOffsets.write();
-	}
-	#noteStart({ topicName, partition, startsInsideSegment, logStartOffset }) {
-		if (startsInsideSegment) this.#logStartOffsets.set(topicName, partition, logStartOffset);
-		else this.#logStartOffsets.delete(topicName, partition);
-	}
-	lowerRecoveryPoint(log, logs) {
-		const { topicName, partition } = log;
-		if (this.recoveryPoint(topicName, partition) <= log.recoveryPoint && this.firstDirtyOffset(topicName, partition) <= log.firstDirtyOffset) return;
-		this.writeOffsets(logs);
-	}
-	forgetDurably(topicName, partition) {
-		return [
-			this.#recoveryPoints,
-			this.#highWatermarks,
-			this.#logStartOffsets,
-			this.#firstDirtyOffsets
-		].map((file) => file.deleteDurably(topicName, partition)).includes(true);
-	}
-	forget(topicName, partition) {
-		this.#recoveryPoints.delete(topicName, partition);
-		this.#highWatermarks.delete(topicName, partition);
-		this.#logStartOffsets.delete(topicName, partition);
-		this.#firstDirtyOffsets.delete(topicName, partition);
-	}
-};
-// packages/log/src/births.ts
-const turnMs = 5;
-const waitingBytesMax = 16777216;
-var Births = class {
-	#clock;
-	#perTurn;
-	#waiting = new Map();
-	#waitingBytes = 0;
-	#left;
-	#spentMs = 0;
-	#cancel = null;
-	constructor(clock, perTurn) {
-		this.#clock = clock;
-		this.#perTurn = perTurn;
-		this.#left = perTurn;
-	}
-	mustWait(sizeBytes) {
-		return (this.#waiting.size > 0 || this.#isOver) && this.#waitingBytes + sizeBytes <= waitingBytesMax;
-	}
-	get #isOver() {
-		return this.#left === 0 || this.#spentMs >= turnMs;
-	}
-	wait(file, sizeBytes, make) {
-		if (!this.#waiting.has(file)) this.#waiting.set(file, make);
-		this.#waitingBytes += sizeBytes;
-		this.#arm();
-	}
-	forget(file, sizeBytes) {
-		if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes;
-	}
-	now(make) {
-		this.#arm();
-		this.#left = Math.max(0, this.#left - 1);
-		const startedMs = this.#clock.monotonicMs();
-		try {
-			make();
-		} finally {
-			this.#spentMs += this.#clock.monotonicMs() - startedMs;
-		}
-	}
-	stop() {
-		this.#cancel?.();
-		this.#cancel = null;
-	}
-	#arm() {
-		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn());
-	}
-	#turn() {
-		this.#cancel = null;
-		this.#left = this.#perTurn;
-		this.#spentMs = 0;
-		for (const make of this.#waiting.values()) {
-			if (this.#isOver) break;
-			this.now(make);
-		}
-	}
-};
-// packages/log/src/file-pool.ts
-var FilePool = class {
-	#disk;
-	#openCountMax;
-	#open = new Map();
-	#newest = null;
-	constructor(disk, openCountMax) {
-		assert(openCountMax >= 1, "a file pool holds at least one open file");
-		this.#disk = disk;
-		this.#openCountMax = openCountMax;
-	}
-	handle(file) {
-		let handle = this.#open.get(file);
-		if (handle !== void 0) {
-			if (this.#newest !== file) {
-				this.#open.delete(file);
-				this.#open.set(file, handle);
-				this.#newest = file;
-			}
-			return handle;
-		}
-		handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes });
-		this.#open.set(file, handle);
-		this.#newest = file;
-		if (this.#open.size > this.#openCountMax) this.#closeOldest();
-		return handle;
-	}
-	adopt(file, handle) {
-		this.#open.set(file, handle);
-		this.#newest = file;
-		if (this.#open.size > this.#openCountMax) this.#closeOldest();
-	}
-	close(file) {
-		const handle = this.#open.get(file);
-		if (handle === void 0) return;
-		this.#open.delete(file);
-		if (this.#newest === file) this.#newest = null;
-		handle.close();
-	}
-	#closeOldest() {
-		for (const [file, handle] of this.#open) {
-			if (file.callsUnderWay > 0 || file === this.#newest) continue;
-			this.#open.delete(file);
-			handle.close();
-			return;
-		}
-	}
-};
-const nothingLoaded = [];
-var PooledFile = class PooledFile {
-	#pool;
-	#unborn = null;
-	#unwritten = null;
-	#written = null;
-	#path;
-	#sizeBytes;
-	#closeWhenIdle = false;
-	callsUnderWay = 0;
-	#cuts = 0;
-	#loaded = nothingLoaded;
-	constructor(pool, path, sizeBytes) {
-		this.#pool = pool;
-		this.#path = path;
-		this.#sizeBytes = sizeBytes;
-	}
-	static openExisting(pool, disk, path) {
-		const handle = disk.open(path);
-		const file = new PooledFile(pool, path, handle.sizeBytes);
-		handle.close();
-		return file;
-	}
-	static create(pool, disk, path) {
-		const handle = disk.open(path, { create: true });
-		if (handle.sizeBytes > 0) handle.truncate(0);
-		const file = new PooledFile(pool, path, 0);
-		pool.adopt(file, handle);
-		return file;
-	}
-	static unborn(pool, unborn) {
-		const file = new PooledFile(pool, null, 0);
-		file.#unborn = unborn;
-		return file;
-	}
-	get unwritten() {
-		return this.#unwritten?.written.promise ?? this.#written;
-	}
-	ensureMade() {
-		if (this.#unborn !== null) this.#handle;
-	}
-	get isUnborn() {
-		return this.#unborn !== null;
-	}
-	get path() {
-		return this.#path ?? this.#unborn?.path ?? "";
-	}
-	get #handle() {
-		if (this.#unborn !== null) {
-			const unborn = this.#unborn;
-			unborn.births.now(() => this.#bear(unborn));
-		}
-		return this.#pool.handle(this);
-	}
-	#bear(unborn) {
-		const unwritten = this.#unwritten;
-		unborn.births.forget(this, this.#sizeBytes);
-		try {
-			const handle = unborn.make();
-			this.#path = unborn.path;
-			this.#pool.adopt(this, handle);
-			if (unwritten !== null) handle.append(unwritten.parts);
-			this.#unborn = null;
-			this.#unwritten = null;
-			this.#written = handle.written ?? null;
-			unwritten?.written.resolve(this.#written ?? void 0);
-		} catch (error) {
-			const failure = unborn.fail(error);
-			unwritten?.written.reject(failure);
-			throw failure;
-		}
-	}
-	#waits(unborn, parts, sizeBytes) {
-		const { births } = unborn;
-		if (!births.mustWait(sizeBytes)) return false;
-		this.#unwritten ??= newUnwritten();
-		for (const part of parts) this.#unwritten.parts.push(new Uint8Array(part));
-		this.#sizeBytes += sizeBytes;
-		births.wait(this, sizeBytes, () => this.#bearLater(unborn));
-		return true;
-	}
-	#bearLater(unborn) {
-		try {
-			this.#bear(unborn);
-		} catch (error) {
-			if (!(error instanceof ClusterError)) throw error;
-		}
-	}
-	get sizeBytes() {
-		return this.#sizeBytes;
-	}
-	append(parts, sizeBytes) {
-		if (this.#unborn !== null && this.#waits(this.#unborn, parts, sizeBytes)) return;
-		const handle = this.#handle;
-		handle.append(parts);
-		this.#written = handle.written ?? null;
-		this.#sizeBytes += sizeBytes;
-	}
-	read(position, lengthBytes) {
-		const end = position + lengthBytes;
-		let best = null;
-		for (const loaded of this.#loaded) if (loaded.position <= position && loaded.position + loaded.bytes.length >= end && (best === null || loaded.bytes.length < best.bytes.length)) best = loaded;
-		if (best === null) return this.#handle.read(position, lengthBytes);
-		this.#unload(best);
-		return best.bytes.subarray(position - best.position, end - best.position);
-	}
-	coldRead(position, lengthBytes) {
-		let loaded = null;
-		let isReleased = false;
-		return {
-			sizeBytes: lengthBytes,
-			load: async () => {
-				const cuts = this.#cuts;
-				const bytes = await this.#underWay((handle) => handle.readLater(position, lengthBytes));
-				if (this.#cuts !== cuts || isReleased) return;
-				loaded = {
-					position,
-					bytes
-				};
-				this.#loaded = [...this.#loaded, loaded];
-			},
-			release: () => {
-				isReleased = true;
-				if (loaded !== null) this.#unload(loaded);
-			}
-		};
-	}
-	#unload(loaded) {
-		this.#loaded = this.#loaded.filter((other) => other !== loaded);
-	}
-	truncate(sizeBytes) {
-		const handle = this.#handle;
-		handle.truncate(sizeBytes);
-		handle.syncNow();
-		this.#sizeBytes = sizeBytes;
-		this.#cuts++;
-		this.#loaded = nothingLoaded;
-	}
-	sync() {
-		return this.#underWay((handle) => handle.sync());
-	}
-	async #underWay(call) {
-		const handle = this.#handle;
-		this.callsUnderWay++;
-		try {
-			return await call(handle);
-		} finally {
-			this.callsUnderWay--;
-			if (this.callsUnderWay === 0 && this.#closeWhenIdle) this.#pool.close(this);
-		}
-	}
-	syncNow() {
-		this.#handle.syncNow();
-	}
-	renamed(path) {
-		this.#path = path;
-	}
-	close() {
-		if (this.#unborn !== null) {
-			this.#unborn.births.forget(this, this.#sizeBytes);
-			this.#unwritten?.written.resolve();
-		}
-		if (this.callsUnderWay > 0) this.#closeWhenIdle = true;
-		else this.#pool.close(this);
-	}
-};
-function newUnwritten() {
-	const written = Promise.withResolvers();
-	written.promise.catch(() => void 0);
-	return {
-		parts: [],
-		written
-	};
-}
-// packages/log/src/index-entries.ts
-const firstCapacity = 8;
-var IndexEntries = class IndexEntries {
-	entryBytes;
-	path;
-	#bytes;
-	#count = 0;
-	#writtenCount = 0;
-	#fileHoldsMore = false;
-	#isWrittenEmpty = false;
-	constructor(path, entryBytes, bytes) {
-		this.path = path;
-		this.entryBytes = entryBytes;
-		this.#bytes = bytes;
-	}
-	static empty(path, entryBytes, options) {
-		const entries = new IndexEntries(path, entryBytes, new Uint8Array(0));
-		entries.#isWrittenEmpty = options.isWrittenEmpty;
-		entries.#fileHoldsMore = true;
-		return entries;
-	}
-	static fromFile(path, entryBytes, bytes) {
-		if (bytes.length % entryBytes !== 0) return null;
-		const entries = new IndexEntries(path, entryBytes, bytes);
-		entries.#count = bytes.length / entryBytes;
-		entries.#writtenCount = entries.#count;
-		return entries;
-	}
-	get count() {
-		return this.#count;
-	}
-	get capacityBytes() {
-		return this.#bytes.length;
-	}
-	get bytes() {
-		return this.#bytes;
-	}
-	get content() {
-		return this.#bytes.subarray(0, this.#count * this.entryBytes);
-	}
-	get isDirty() {
-		return this.#fileHoldsMore || this.#writtenCount < this.#count;
-	}
-	push() {
-		const at = this.#count * this.entryBytes;
-		if (at === this.#bytes.length) {
-			const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, at * 2));
-			grown.set(this.#bytes);
-			this.#bytes = grown;
-		}
-		this.#count++;
-		return at;
-	}
-	truncateTo(count) {
-		assert(count <= this.#count, "an index is cut, never extended");
-		this.#count = count;
-		if (count < this.#writtenCount) {
-			this.#writtenCount = count;
-			this.#fileHoldsMore = true;
-		}
-	}
-	countWhile(holds) {
-		let low = 0;
-		let high = this.#count;
-		while (low < high) {
-			const middle = low + high >>> 1;
-			if (holds(middle * this.entryBytes)) low = middle + 1;
-			else high = middle;
-		}
-		return low;
-	}
-	write(disk) {
-		if (!this.isDirty) return;
-		if (this.#count === 0 && !this.#isWrittenEmpty && !disk.exists(this.path)) {
-			this.#fileHoldsMore = false;
-			return;
-		}
-		const file = disk.open(this.path, { create: true });
-		try {
-			const keptBytes = this.#writtenCount * this.entryBytes;
-			if (file.sizeBytes !== keptBytes) file.truncate(keptBytes);
-			if (this.#count > this.#writtenCount) file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)]);
-		} finally {
-			file.close();
-		}
-		this.#writtenCount = this.#count;
-		this.#fileHoldsMore = false;
-	}
-};
-function floorPosition(index, baseOffset, offset) {
-	const relative = offset - baseOffset;
-	const { bytes } = index;
-	const count = index.countWhile((at) => int32At(bytes, at) <= relative);
-	return count === 0 ? 0 : int32At(bytes, (count - 1) * 8 + 4);
-}
-function appendOffsetEntry(index, relativeLastOffset, position) {
-	const at = index.push();
-	setInt32(index.bytes, at, relativeLastOffset);
-	setInt32(index.bytes, at + 4, position);
-}
-function truncateOffsetIndex(index, position) {
-	const { bytes } = index;
-	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 4) < position));
-}
-function lastOffsetOlderThan(index, baseOffset, timestampMs) {
-	const { bytes } = index;
-	const count = index.countWhile((at) => int64At(bytes, at) < timestampMs);
-	return count === 0 ? baseOffset - 1 : baseOffset + int32At(bytes, (count - 1) * 12 + 8);
-}
-function appendTimeEntry(index, timestampMs, relativeOffset) {
-	if (timestampMs < 0) return;
-	if (index.count > 0) {
-		const last = (index.count - 1) * 12;
-		if (int64At(index.bytes, last) >= timestampMs) return;
-	}
-	const at = index.push();
-	setInt64(index.bytes, at, timestampMs);
-	setInt32(index.bytes, at + 8, relativeOffset);
-}
-function truncateTimeIndex(index, relativeOffset) {
-	const { bytes } = index;
-	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 8) < relativeOffset));
-}
-function appendAborted(index, aborted) {
-	const at = index.push();
-	const { bytes } = index;
-	setInt16(bytes, at, 0);
-	setInt64(bytes, at + 2, aborted.producerId);
-	setInt64(bytes, at + 10, aborted.firstOffset);
-	setInt64(bytes, at + 18, aborted.lastOffset);
-	setInt64(bytes, at + 26, aborted.lastStableOffset);
-}
-function abortedAt(index, number) {
-	const at = number * 34;
-	const { bytes } = index;
-	return {
-		producerId: int64At(bytes, at + 2),
-		firstOffset: int64At(bytes, at + 10),
-		lastOffset: int64At(bytes, at + 18),
-		lastStableOffset: int64At(bytes, at + 26)
-	};
-}
-function truncateAborted(index, endOffset) {
-	const { bytes } = index;
-	index.truncateTo(index.countWhile((at) => int64At(bytes, at + 18) < endOffset));
-}
-// packages/log/src/segment-indexes.ts
-function pathOf$1(directory, baseOffset, kind) {
-	return `${directory}/${segmentFileName(baseOffset, kind)}`;
-}
-function emptyIndexes(directory, baseOffset) {
-	const empty = (kind, entryBytes) => IndexEntries.empty(pathOf$1(directory, baseOffset, kind), entryBytes, { isWrittenEmpty: kind !== "txnindex" });
-	return {
-		offsets: empty("index", 8),
-		times: empty("timeindex", 12),
-		aborted: empty("txnindex", 34)
-	};
-}
-function loadIndexes(disk, directory, summary) {
-	const load = (kind, entryBytes, crc) => {
-		const path = pathOf$1(directory, summary.baseOffset, kind);
-		const bytes = disk.exists(path) ? disk.readFile(path) : new Uint8Array(0);
-		return crc32c(bytes, 0, bytes.length) === crc ? IndexEntries.fromFile(path, entryBytes, bytes) : null;
-	};
-	const offsets = load("index", 8, summary.offsetsCrc);
-	const times = load("timeindex", 12, summary.timesCrc);
-	const aborted = load("txnindex", 34, summary.abortedCrc);
-	if (offsets === null || times === null || aborted === null) return null;
-	return {
-		offsets,
-		times,
-		aborted
-	};
-}
-function writeIndexes(disk, indexes) {
-	indexes.offsets.write(disk);
-	indexes.times.write(disk);
-	indexes.aborted.write(disk);
-}
-function indexBytes(indexes) {
-	const { offsets, times, aborted } = indexes;
-	return offsets.capacityBytes + times.capacityBytes + aborted.capacityBytes;
-}
-function contentCrc(entries) {
-	const { content } = entries;
-	return crc32c(content, 0, content.length);
-}
-var LoadedIndexes = class {
-	#bytesMax;
-	#unload;
-	#sizes = new Map();
-	#newest = null;
-	#totalBytes = 0;
-	constructor(bytesMax, unload) {
-		this.#bytesMax = bytesMax;
-		this.#unload = unload;
-	}
-	used(owner, sizeBytes) {
-		const before = this.#sizes.get(owner);
-		if (before === sizeBytes && this.#newest === owner) return;
-		if (before !== void 0) this.#sizes.delete(owner);
-		this.#sizes.set(owner, sizeBytes);
-		this.#newest = owner;
-		this.#totalBytes += sizeBytes - (before ?? 0);
-		while (this.#totalBytes > this.#bytesMax && this.#sizes.size > 1) {
-			const oldest = this.#sizes.keys().next().value;
-			this.forget(oldest);
-			this.#unload(oldest);
-		}
-	}
-	forget(owner) {
-		this.#totalBytes -= this.#sizes.get(owner) ?? 0;
-		this.#sizes.delete(owner);
-		if (this.#newest === owner) this.#newest = null;
-	}
-};
 // packages/log/src/shared-sync.ts
 var SharedSync = class {
 	#sync;
@@ -792,310 +170,146 @@ var SharedSync = class {
 		return this.request();
 	}
 };
-// packages/log/src/tail-cache.ts
-const usualBytesMax = 1048576;
-const widenedBytesMax = 16777216;
-const quietMs = 1e4;
-const tailBatchesMax = 1024;
-const firstBlockBytes = 1024;
-const blockBytesMax = 262144;
-const goneBatch = {
-	baseOffset: -1,
-	endOffset: -1,
-	block: {
-		bytes: emptyBytes,
-		used: 0
-	},
-	at: 0,
-	sizeBytes: 0
-};
-var TailCache = class {
-	#budget;
-	#batches = [];
-	#first = 0;
-	#sizeBytes = 0;
-	#bytesMax = usualBytesMax;
-	#hasGrown = false;
-	constructor(budget) {
-		this.#budget = budget;
+// packages/log/src/flusher.ts
+const noFlushes = [];
+var Flusher = class {
+	#context;
+	#segments;
+	#epochs;
+	#recoveryPoint;
+	#logEndOffset;
+	#isNew;
+	#isDirectoryDirty;
+	#isAbandoned = false;
+	#unflushedSinceMs = null;
+	#ends = noFlushes;
+	#namesUnderWay = null;
+	#flushes = null;
+	constructor(segments, epochs, logEndOffset, durable) {
+		this.#context = segments.context;
+		this.#segments = segments;
+		this.#epochs = epochs;
+		this.#recoveryPoint = durable.recoveryPoint;
+		this.#logEndOffset = logEndOffset;
+		this.#isNew = durable.isNew;
+		this.#isDirectoryDirty = durable.isNew;
 	}
-	get sizeBytes() {
-		return this.#sizeBytes;
+	get recoveryPoint() {
+		return this.#recoveryPoint;
 	}
-	append(baseOffset, endOffset, bytes) {
-		const sizeBytes = bytes.length;
-		if (sizeBytes > widenedBytesMax) return this.clear();
-		this.#hasGrown = true;
-		const block = this.#blockFor(bytes);
-		const at = block.used - sizeBytes;
-		this.#batches.push({
-			baseOffset,
-			endOffset,
-			block,
-			at,
-			sizeBytes
-		});
-		this.#trim();
-		this.#budget.grew(this);
+	grewTo(logEndOffset) {
+		this.#logEndOffset = logEndOffset;
+		this.#unflushedSinceMs ??= this.#context.clock.monotonicMs();
 	}
-	#trim() {
-		while (this.#batches.length - this.#first > 1 && (this.#sizeBytes > this.#bytesMax || this.#batches.length - this.#first > tailBatchesMax)) this.#dropOldest();
+	cutTo(logEndOffset) {
+		this.#logEndOffset = logEndOffset;
+		this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset);
+		for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset);
 	}
-	#widen(first, offset) {
-		const last = this.#batches.at(-1);
-		const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset);
-		const neededBytes = (last.endOffset - offset) * bytesPerOffset;
-		if (neededBytes <= this.#bytesMax || neededBytes > widenedBytesMax) return;
-		if (this.#bytesMax === usualBytesMax) this.#narrowWhenQuiet();
-		this.#bytesMax = Math.min(2 * neededBytes, widenedBytesMax);
+	beganAt(offset) {
+		this.#logEndOffset = offset;
+		this.#recoveryPoint = offset;
 	}
-	#narrowWhenQuiet() {
-		this.#hasGrown = false;
-		this.#budget.later(quietMs, () => {
-			if (this.#hasGrown) return this.#narrowWhenQuiet();
-			this.#bytesMax = usualBytesMax;
-			if (this.#batches.length === 0) return void 0;
-			this.#trim();
-			return this.#budget.changed(this);
-		});
+	namesChanged() {
+		this.#isDirectoryDirty = true;
 	}
-	read(offset, limits) {
-		const batches = this.#batches;
-		const first = batches[this.#first];
-		if (first === void 0) return null;
-		if (offset < first.baseOffset) {
-			this.#widen(first, offset);
-			return null;
-		}
-		let low = this.#first;
-		let high = batches.length - 1;
-		while (low < high) {
-			const middle = low + high >>> 1;
-			if (batches[middle].endOffset > offset) high = middle;
-			else low = middle + 1;
-		}
-		const end = this.#endOf(low, limits);
-		if (end === low) return emptyBytes;
-		const { block, at } = batches[low];
-		const last = batches[end - 1];
-		if (last.block === block) return block.bytes.subarray(at, last.at + last.sizeBytes);
-		return this.#join(low, end);
+	isDue(config, nowMonotonicMs) {
+		if (this.#logEndOffset - this.#recoveryPoint >= config.flushMessages) return true;
+		const sinceMs = this.#unflushedSinceMs;
+		return sinceMs !== null && nowMonotonicMs - sinceMs >= config.flushMs;
 	}
-	#endOf(first, limits) {
-		let sizeBytes = 0;
-		let end = first;
-		for (; end < this.#batches.length; end++) {
-			const batch = this.#batches[end];
-			if (batch.endOffset > limits.endOffset) break;
-			sizeBytes += batch.sizeBytes;
-			const always = limits.minOneBatch && end === first;
-			if (sizeBytes > limits.maxBytes && !always) break;
-		}
-		return end;
+	flush() {
+		this.#flushes ??= new SharedSync(() => this.flushTo(this.#logEndOffset));
+		return this.#flushes.request();
 	}
-	#join(first, end) {
-		const parts = [];
-		let sizeBytes = 0;
-		for (let at = first; at < end;) {
-			const { block, at: from } = this.#batches[at];
-			while (at < end && this.#batches[at].block === block) at++;
-			const last = this.#batches[at - 1];
-			parts.push(block.bytes.subarray(from, last.at + last.sizeBytes));
-			sizeBytes += last.at + last.sizeBytes - from;
-		}
-		const joined = Buffer.allocUnsafeSlow(sizeBytes);
-		let to = 0;
-		for (const part of parts) {
-			joined.set(part, to);
-			to += part.length;
-		}
-		return passOn(joined);
-	}
-	clear() {
-		if (this.#batches.length === 0) return;
-		this.#batches = [];
-		this.#first = 0;
-		this.#sizeBytes = 0;
-		this.#budget.cleared(this);
-	}
-	#blockFor(bytes) {
-		const sizeBytes = bytes.length;
-		const last = this.#batches.at(-1)?.block;
-		if (last !== void 0 && last.used + sizeBytes <= blockBytesMax) {
-			if (last.used + sizeBytes > last.bytes.length) this.#grow(last, sizeBytes);
-			last.bytes.set(bytes, last.used);
-			last.used += sizeBytes;
-			return last;
-		}
-		const block = {
-			bytes: this.#room(last, sizeBytes),
-			used: sizeBytes
-		};
-		block.bytes.set(bytes);
-		this.#sizeBytes += block.bytes.length;
-		return block;
-	}
-	#room(last, sizeBytes) {
-		const usualBytes = last === void 0 ? firstBlockBytes : blockBytesMax;
-		return Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes));
-	}
-	#grow(block, sizeBytes) {
-		const bytes = Buffer.allocUnsafeSlow(Math.min(Math.max(block.bytes.length * 2, block.used + sizeBytes), blockBytesMax));
-		bytes.set(block.bytes.subarray(0, block.used));
-		this.#sizeBytes += bytes.length - block.bytes.length;
-		block.bytes = bytes;
-	}
-	#dropOldest() {
-		const { block } = this.#batches[this.#first];
-		this.#batches[this.#first++] = goneBatch;
-		if (this.#batches[this.#first]?.block !== block) this.#sizeBytes -= block.bytes.length;
-		if (this.#first * 2 < this.#batches.length) return;
-		this.#batches = this.#batches.slice(this.#first);
-		this.#first = 0;
-	}
-};
-var TailBudget = class {
-	#bytesMax;
-	later;
-	#sizes = new Map();
-	#totalBytes = 0;
-	constructor(bytesMax, later) {
-		this.#bytesMax = bytesMax;
-		this.later = later;
-	}
-	grew(tail) {
-		this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0);
-		this.#sizes.delete(tail);
-		this.#sizes.set(tail, tail.sizeBytes);
-		while (this.#totalBytes > this.#bytesMax) {
-			const oldest = this.#sizes.keys().next();
-			if (oldest.done === true) return;
-			oldest.value.clear();
-		}
-	}
-	changed(tail) {
-		this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0);
-		this.#sizes.set(tail, tail.sizeBytes);
-	}
-	cleared(tail) {
-		this.#totalBytes -= this.#sizes.get(tail) ?? 0;
-		this.#sizes.delete(tail);
-	}
-};
-const indexBytesMax = 67108864;
-const tailBytesMax = 67108864;
-const nameSyncsAtOnce = 4;
-var DirectoryContext = class {
-	disk;
-	clock;
-	logEvent;
-	warmBytes;
-	files;
-	births;
-	tails;
-	indexes;
-	#recoveryPointFell;
-	#startMoved;
-	#damaged;
-	#flushed;
-	#waiting = new Set();
-	#trashCount = 0;
-	#failed = null;
-	nameSyncs = new Slots(nameSyncsAtOnce);
-	#names;
-	constructor(options) {
-		this.disk = options.disk;
-		this.clock = options.clock;
-		this.logEvent = options.logEvent;
-		this.warmBytes = options.warmBytes;
-		this.#names = new SharedSync(() => options.disk.syncDirectoryLater(options.directory));
-		this.#recoveryPointFell = options.recoveryPointFell;
-		this.#startMoved = options.startMoved;
-		this.#damaged = options.damaged;
-		this.#flushed = options.flushed;
-		this.files = new FilePool(options.disk, options.openFileCountMax);
-		this.births = new Births(options.clock, options.birthsPerTurn);
-		this.tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(this.clock.monotonicMs() + delayMs, work));
-		this.indexes = new LoadedIndexes(indexBytesMax, (segment) => this.#unload(segment));
-	}
-	get failed() {
-		return this.#failed;
-	}
-	fail(error, path) {
-		if (this.#failed !== null) return this.#failed;
-		if (!(error instanceof ClusterError)) throw error;
-		this.#failed = error;
-		this.logEvent("error", "log directory failed", {
-			path,
-			code: error.code,
-			err: error
-		});
-		return error;
-	}
-	damaged(...damage) {
-		this.#damaged(...damage);
-	}
-	recoveryPointFell(log) {
-		this.#recoveryPointFell(log);
-	}
-	startMoved() {
-		this.#startMoved();
-	}
-	flushed(elapsedMs) {
-		this.#flushed?.(elapsedMs);
-	}
-	syncNamesOfLogs() {
-		return this.#names.request();
-	}
-	#unload(segment) {
+	async flushTo(target) {
+		if (this.#context.failed !== null) throw this.#context.failed;
+		if (!this.#segments.isOnDisk && this.#segments.unwritten === null) return;
+		const flush = { end: target };
+		this.#ends = [...this.#ends, flush];
 		try {
-			segment.unload();
+			if (this.#segments.unwritten !== null) await this.#segments.unwritten;
+			if (this.#isAbandoned) return;
+			await this.#namesSynced();
+			const startedMs = this.#context.clock.monotonicMs();
+			for (const segment of this.#segments.all.slice()) if (this.#needsSync(segment, target)) await this.#sync(segment);
+			if (this.#isAbandoned) return;
+			if (this.writeEpochs()) await this.#context.disk.settled?.(this.#segments.directory);
+			if (this.#isAbandoned) return;
+			this.#recoveryPoint = Math.max(this.#recoveryPoint, flush.end);
+			this.#unflushedSinceMs = this.#recoveryPoint < this.#logEndOffset ? startedMs : null;
 		} catch (error) {
-			this.fail(error, segment.file.path);
+			if (this.#isAbandoned) return;
+			throw this.#context.fail(error, this.#segments.directory);
+		} finally {
+			this.#ends = this.#ends.filter((other) => other !== flush);
 		}
 	}
-	removeLater(paths, delayMs) {
-		this.later(this.clock.monotonicMs() + delayMs, () => this.#remove(paths));
+	async #sync(segment) {
+		const { clock } = this.#context;
+		const startedMs = clock.monotonicMs();
+		await segment.file.sync();
+		this.#context.events.flushed(clock.monotonicMs() - startedMs);
 	}
-	later(deadlineMs, work) {
-		const cancel = this.clock.wakeAt(deadlineMs, () => {
-			this.#waiting.delete(cancel);
-			work();
-		});
-		this.#waiting.add(cancel);
+	#needsSync(segment, target) {
+		const number = this.#segments.all.indexOf(segment);
+		if (number < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) return false;
+		return this.#segments.endOffset(number, target) > this.#recoveryPoint;
 	}
-	#remove(paths) {
-		try {
-			const present = paths.filter((path) => this.disk.exists(path));
-			const first = present[0];
-			if (first === void 0) return;
-			const trash = this.#trashName(parentOf(first));
-			this.disk.makeDirectory(trash);
-			for (const path of present) this.disk.rename(path, `${trash}/${path.slice(path.lastIndexOf("/") + 1)}`);
-			this.removeDirectory(trash);
-		} catch (error) {
-			this.fail(error, paths[0] ?? "");
+	writeEpochs() {
+		if (!this.#epochs.isDirty) return false;
+		const path = `${this.#segments.directory}/${epochsFileName}`;
+		this.#context.disk.writeFileAtomic(path, formatEpochs(this.#epochs.starts));
+		this.#epochs.written();
+		return true;
+	}
+	syncNames() {
+		const { disk } = this.#context;
+		const { directory } = this.#segments;
+		if (this.#isNew) {
+			const metadata = disk.open(`${directory}/${metadataFileName}`);
+			metadata.syncNow();
+			metadata.close();
+			disk.syncDirectory(parentOf(directory));
+			disk.inOrder?.(directory);
+			this.#isNew = false;
+		}
+		if (this.#isDirectoryDirty) {
+			disk.syncDirectory(directory);
+			this.#isDirectoryDirty = false;
 		}
 	}
-	#trashName(directory) {
-		let name;
-		do
-			name = `${directory}.segments${this.#trashCount++}-delete`;
-		while (this.disk.exists(name));
-		return name;
-	}
-	removeDirectory(path) {
-		this.disk.removeDirectory(path).catch((error) => {
-			this.logEvent("warn", "directory not removed", {
-				path,
-				err: error
+	async #namesSynced() {
+		while (this.#namesUnderWay !== null || this.#isNew || this.#isDirectoryDirty) {
+			if (this.#isAbandoned) return;
+			this.#namesUnderWay ??= this.#syncNamesLater().finally(() => {
+				this.#namesUnderWay = null;
 			});
-		});
+			await this.#namesUnderWay;
+		}
 	}
-	stop() {
-		this.births.stop();
-		for (const cancel of this.#waiting) cancel();
-		this.#waiting.clear();
+	async #syncNamesLater() {
+		const isNew = this.#isNew;
+		this.#isNew = false;
+		this.#isDirectoryDirty = false;
+		await Promise.all([this.#context.nameSyncs.run(() => this.#syncOwnNames(isNew)), isNew && this.#context.namesOfLogs.request()]);
+	}
+	async #syncOwnNames(isNew) {
+		if (this.#isAbandoned) return;
+		const { directory } = this.#segments;
+		const names = this.#context.disk.syncDirectoryLater(directory);
+		await Promise.all([names, isNew && this.#syncIdentity(directory)]);
+	}
+	async #syncIdentity(directory) {
+		const metadata = this.#context.disk.open(`${directory}/${metadataFileName}`);
+		try {
+			await metadata.sync();
+		} finally {
+			metadata.close();
+		}
+	}
+	abandon() {
+		this.#isAbandoned = true;
 	}
 };
 // packages/log/src/leader-epochs.ts
@@ -1395,25 +609,33 @@ function checkMarker(entry, header, marker) {
 	if (entry === void 0) return next;
 	const stale = checkEpoch(entry, header);
 	if (stale !== null) return stale;
-	if (marker.coordinatorEpoch < entry.coordinatorEpoch) return rejected(errorCodes.TRANSACTION_COORDINATOR_FENCED, `marker of coordinator epoch ${marker.coordinatorEpoch}, ${entry.coordinatorEpoch} was here before`);
+	if (marker.coordinatorEpoch < entry.coordinatorEpoch) return rejected(errorCodes.TRANSACTION_COORDINATOR_FENCED, `the marker has coordinator epoch ${marker.coordinatorEpoch}, but the log has seen epoch ${entry.coordinatorEpoch}`);
 	return next;
 }
-// packages/log/src/control-batch.ts
-const abortType = 0;
-const commitType = 1;
-const maxDecompressedBytes = 1024;
-function readMarker(batch) {
-	const record = decodeBatch(batch, 0, { maxDecompressedBytes }).records[0];
-	if (record === void 0 || record.key === null || record.key.length < 4) return null;
-	const type = int16At(record.key, 2);
-	if (type !== abortType && type !== commitType) return null;
-	if (record.value === null || record.value.length < 6) return null;
+function appendAborted(index, aborted) {
+	const at = index.push();
+	const { bytes } = index;
+	setInt16(bytes, at, 0);
+	setInt64(bytes, at + 2, aborted.producerId);
+	setInt64(bytes, at + 10, aborted.firstOffset);
+	setInt64(bytes, at + 18, aborted.lastOffset);
+	setInt64(bytes, at + 26, aborted.lastStableOffset);
+}
+function abortedAt(index, number) {
+	const at = number * 34;
+	const { bytes } = index;
 	return {
-		committed: type === commitType,
-		coordinatorEpoch: int32At(record.value, 2)
+		producerId: int64At(bytes, at + 2),
+		firstOffset: int64At(bytes, at + 10),
+		lastOffset: int64At(bytes, at + 18),
+		lastStableOffset: int64At(bytes, at + 26)
 	};
 }
-// packages/log/src/producer-snapshot.ts
+function truncateAborted(index, endOffset) {
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int64At(bytes, at + 18) < endOffset));
+}
+// packages/log/src/producers/producer-snapshot.ts
 const snapshotVersion = 1;
 const entriesAt = 6;
 const headBytes = 10;
@@ -1575,9 +797,9 @@ function readSummary(bytes, at) {
 		abortedCrc: uint32At(bytes, at + 52)
 	};
 }
-// packages/log/src/snapshots.ts
+// packages/log/src/producers/snapshots.ts
 function pathOf(directory, offset) {
-	return `${directory}/${segmentFileName(offset, "snapshot")}`;
+	return segmentFilePath(directory, offset, "snapshot");
 }
 function readSnapshot(disk, directory, offset) {
 	const path = pathOf(directory, offset);
@@ -1612,16 +834,25 @@ function snapshotOffsets(disk, directory) {
 	return offsets.reverse();
 }
 function removeSnapshots(disk, directory, isUnwanted) {
-	let removedCount = 0;
-	for (const offset of snapshotOffsets(disk, directory)) {
-		if (!isUnwanted(offset)) continue;
-		disk.removeFile(pathOf(directory, offset));
-		removedCount++;
-	}
-	if (removedCount > 0) disk.syncDirectory(directory);
-	return removedCount;
+	const unwanted = snapshotOffsets(disk, directory).filter(isUnwanted);
+	for (const offset of unwanted) disk.removeFile(pathOf(directory, offset));
+	if (unwanted.length > 0) disk.syncDirectory(directory);
 }
-// packages/log/src/replay.ts
+// packages/log/src/producers/replay.ts
+const abortType = 0;
+const commitType = 1;
+const markerBytesMax = 1024;
+function readMarker(batch) {
+	const record = decodeBatch(batch, 0, { maxDecompressedBytes: markerBytesMax }).records[0];
+	if (record === void 0 || record.key === null || record.key.length < 4) return null;
+	const type = int16At(record.key, 2);
+	if (type !== abortType && type !== commitType) return null;
+	if (record.value === null || record.value.length < 6) return null;
+	return {
+		committed: type === commitType,
+		coordinatorEpoch: int32At(record.value, 2)
+	};
+}
 function applyBatch(states, header, marker, indexes) {
 	if (header.producerId < 0 || header.isControl && marker === null) return;
 	const decided = states.apply(header, marker);
@@ -1637,39 +868,499 @@ function applyScanned(states, batch, indexes) {
 	const marker = batch.header.isControl ? readMarker(batch.bytes()) : null;
 	applyBatch(states, batch.header, marker, indexes);
 }
-function statesAt(segments, endOffset) {
-	const { disk } = segments.context;
+function replayProducers(disk, directory, segments, endOffset) {
 	const states = new ProducerStates();
-	const logFrom = Math.min(segments.first.baseOffset, endOffset);
+	const logFrom = Math.min(segments[0]?.baseOffset ?? endOffset, endOffset);
 	let from = logFrom;
-	for (const offset of snapshotOffsets(disk, segments.directory)) {
+	for (const offset of snapshotOffsets(disk, directory)) {
 		if (offset > endOffset) continue;
 		if (offset < logFrom) break;
-		const snapshot = readSnapshot(disk, segments.directory, offset);
+		const snapshot = readSnapshot(disk, directory, offset);
 		if (snapshot === null) continue;
 		states.restore(snapshot.entries, snapshot.undetermined, offset);
 		from = offset;
 		break;
 	}
-	replay(segments, {
-		from,
-		to: endOffset
-	}, states);
-	return states;
-}
-function replay(segments, range, states) {
-	if (range.from >= range.to) return;
-	for (let number = Math.max(0, segments.floor(range.from)); number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segment.baseOffset >= range.to) return;
+	if (from >= endOffset) return states;
+	const first = segments.findLastIndex((segment) => segment.baseOffset <= from);
+	for (const segment of segments.slice(first)) {
+		if (segment.baseOffset >= endOffset) break;
 		segment.scan({ from: 0 }, (batch) => {
-			if (batch.header.baseOffset >= range.to) return false;
-			if (batch.header.lastOffset >= range.from) applyScanned(states, batch, null);
+			if (batch.header.baseOffset >= endOffset) return false;
+			if (batch.header.lastOffset >= from) applyScanned(states, batch, null);
 			return true;
 		});
 	}
+	return states;
 }
-// packages/log/src/batch-scan.ts
+// packages/log/src/segment/pending-files.ts
+const turnMs = 5;
+const waitingBytesMax = 16777216;
+var PendingFiles = class {
+	#clock;
+	#perTurn;
+	#waiting = new Set();
+	#waitingBytes = 0;
+	#left;
+	#spentMs = 0;
+	#cancel = null;
+	constructor(clock, perTurn) {
+		this.#clock = clock;
+		this.#perTurn = perTurn;
+		this.#left = perTurn;
+	}
+	mustWait(sizeBytes) {
+		return (this.#waiting.size > 0 || this.#isTurnUsedUp) && this.#waitingBytes + sizeBytes <= waitingBytesMax;
+	}
+	get #isTurnUsedUp() {
+		return this.#left === 0 || this.#spentMs >= turnMs;
+	}
+	enqueue(file, sizeBytes) {
+		this.#waiting.add(file);
+		this.#waitingBytes += sizeBytes;
+		this.#arm();
+	}
+	forget(file, sizeBytes) {
+		if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes;
+	}
+	runNow(create) {
+		this.#arm();
+		this.#left = Math.max(0, this.#left - 1);
+		const startedMs = this.#clock.monotonicMs();
+		try {
+			create();
+		} finally {
+			this.#spentMs += this.#clock.monotonicMs() - startedMs;
+		}
+	}
+	stop() {
+		this.#cancel?.();
+		this.#cancel = null;
+	}
+	#arm() {
+		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn());
+	}
+	#turn() {
+		this.#cancel = null;
+		this.#left = this.#perTurn;
+		this.#spentMs = 0;
+		for (const file of this.#waiting) {
+			if (this.#isTurnUsedUp) break;
+			try {
+				file.create();
+			} catch (error) {
+				if (!(error instanceof ClusterError)) throw error;
+			}
+		}
+	}
+};
+var PendingFile = class {
+	#creation;
+	#write;
+	#parts = [];
+	#sizeBytes = 0;
+	#written = null;
+	constructor(creation, write) {
+		this.#creation = creation;
+		this.#write = write;
+	}
+	get written() {
+		return this.#written?.promise ?? null;
+	}
+	hold(parts, sizeBytes) {
+		const { queue } = this.#creation;
+		if (!queue.mustWait(sizeBytes)) return false;
+		if (this.#written === null) {
+			this.#written = Promise.withResolvers();
+			this.#written.promise.catch(() => void 0);
+		}
+		for (const part of parts) this.#parts.push(new Uint8Array(part));
+		this.#sizeBytes += sizeBytes;
+		queue.enqueue(this, sizeBytes);
+		return true;
+	}
+	create() {
+		const { queue } = this.#creation;
+		queue.runNow(() => {
+			queue.forget(this, this.#sizeBytes);
+			try {
+				const written = this.#write(this.#creation.open(), this.#parts);
+				this.#written?.resolve(written ?? void 0);
+			} catch (error) {
+				const failure = this.#creation.fail(error);
+				this.#written?.reject(failure);
+				throw failure;
+			}
+		});
+	}
+	cancel() {
+		this.#creation.queue.forget(this, this.#sizeBytes);
+		this.#written?.resolve();
+	}
+};
+// packages/log/src/segment/file-pool.ts
+var FilePool = class {
+	#disk;
+	#openCountMax;
+	#open = new Map();
+	#newest = null;
+	constructor(disk, openCountMax) {
+		assert(openCountMax >= 1, "a file pool holds at least one open file");
+		this.#disk = disk;
+		this.#openCountMax = openCountMax;
+	}
+	handle(file) {
+		let handle = this.#open.get(file);
+		if (handle !== void 0) {
+			if (this.#newest !== file) {
+				this.#open.delete(file);
+				this.#open.set(file, handle);
+				this.#newest = file;
+			}
+			return handle;
+		}
+		handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes });
+		this.adopt(file, handle);
+		return handle;
+	}
+	adopt(file, handle) {
+		this.#open.set(file, handle);
+		this.#newest = file;
+		if (this.#open.size > this.#openCountMax) this.#closeOldest();
+	}
+	close(file) {
+		const handle = this.#open.get(file);
+		if (handle === void 0) return;
+		this.#open.delete(file);
+		if (this.#newest === file) this.#newest = null;
+		handle.close();
+	}
+	#closeOldest() {
+		for (const [file, handle] of this.#open) {
+			if (file.callsUnderWay > 0 || file === this.#newest) continue;
+			this.#open.delete(file);
+			handle.close();
+			return;
+		}
+	}
+};
+const nothingLoaded = [];
+var PooledFile = class PooledFile {
+	#pool;
+	#pending = null;
+	#written = null;
+	path;
+	#sizeBytes;
+	#closeWhenIdle = false;
+	callsUnderWay = 0;
+	#cuts = 0;
+	#loaded = nothingLoaded;
+	constructor(pool, path, sizeBytes) {
+		this.#pool = pool;
+		this.path = path;
+		this.#sizeBytes = sizeBytes;
+	}
+	static openExisting(pool, disk, path) {
+		const handle = disk.open(path);
+		const file = new PooledFile(pool, path, handle.sizeBytes);
+		handle.close();
+		return file;
+	}
+	static create(pool, disk, path) {
+		const handle = disk.open(path, { create: true });
+		if (handle.sizeBytes > 0) handle.truncate(0);
+		const file = new PooledFile(pool, path, 0);
+		pool.adopt(file, handle);
+		return file;
+	}
+	static pending(pool, path, creation) {
+		const file = new PooledFile(pool, path, 0);
+		file.#pending = new PendingFile(creation, (handle, parts) => {
+			pool.adopt(file, handle);
+			if (parts.length > 0) handle.append(parts);
+			file.#pending = null;
+			file.#written = handle.written ?? null;
+			return file.#written;
+		});
+		return file;
+	}
+	get unwritten() {
+		return this.#pending?.written ?? this.#written;
+	}
+	ensureCreated() {
+		this.#pending?.create();
+	}
+	get isPending() {
+		return this.#pending !== null;
+	}
+	get #handle() {
+		this.ensureCreated();
+		return this.#pool.handle(this);
+	}
+	get sizeBytes() {
+		return this.#sizeBytes;
+	}
+	append(parts, sizeBytes) {
+		if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
+			const handle = this.#handle;
+			handle.append(parts);
+			this.#written = handle.written ?? null;
+		}
+		this.#sizeBytes += sizeBytes;
+	}
+	read(position, lengthBytes) {
+		const end = position + lengthBytes;
+		let best = null;
+		for (const loaded of this.#loaded) if (loaded.position <= position && loaded.position + loaded.bytes.length >= end && (best === null || loaded.bytes.length < best.bytes.length)) best = loaded;
+		if (best === null) return this.#handle.read(position, lengthBytes);
+		this.#unload(best);
+		return best.bytes.subarray(position - best.position, end - best.position);
+	}
+	coldRead(position, lengthBytes) {
+		let loaded = null;
+		let isReleased = false;
+		return {
+			sizeBytes: lengthBytes,
+			load: async () => {
+				const cuts = this.#cuts;
+				const bytes = await this.#underWay((handle) => handle.readLater(position, lengthBytes));
+				if (this.#cuts !== cuts || isReleased) return;
+				loaded = {
+					position,
+					bytes
+				};
+				this.#loaded = [...this.#loaded, loaded];
+			},
+			release: () => {
+				isReleased = true;
+				if (loaded !== null) this.#unload(loaded);
+			}
+		};
+	}
+	#unload(loaded) {
+		this.#loaded = this.#loaded.filter((other) => other !== loaded);
+	}
+	truncate(sizeBytes) {
+		const handle = this.#handle;
+		handle.truncate(sizeBytes);
+		handle.syncNow();
+		this.#sizeBytes = sizeBytes;
+		this.#cuts++;
+		this.#loaded = nothingLoaded;
+	}
+	sync() {
+		return this.#underWay((handle) => handle.sync());
+	}
+	async #underWay(call) {
+		const handle = this.#handle;
+		this.callsUnderWay++;
+		try {
+			return await call(handle);
+		} finally {
+			this.callsUnderWay--;
+			if (this.callsUnderWay === 0 && this.#closeWhenIdle) this.#pool.close(this);
+		}
+	}
+	syncNow() {
+		this.#handle.syncNow();
+	}
+	close() {
+		this.#pending?.cancel();
+		if (this.callsUnderWay > 0) this.#closeWhenIdle = true;
+		else this.#pool.close(this);
+	}
+};
+// packages/log/src/segment/index-entries.ts
+const firstCapacity = 8;
+var IndexEntries = class IndexEntries {
+	entryBytes;
+	path;
+	#bytes;
+	#count = 0;
+	#writtenCount = 0;
+	#fileHoldsMore = false;
+	#isWrittenEmpty = false;
+	constructor(path, entryBytes, bytes) {
+		this.path = path;
+		this.entryBytes = entryBytes;
+		this.#bytes = bytes;
+	}
+	static empty(path, entryBytes, options) {
+		const entries = new IndexEntries(path, entryBytes, new Uint8Array(0));
+		entries.#isWrittenEmpty = options.isWrittenEmpty;
+		entries.#fileHoldsMore = true;
+		return entries;
+	}
+	static fromFile(path, entryBytes, bytes) {
+		if (bytes.length % entryBytes !== 0) return null;
+		const entries = new IndexEntries(path, entryBytes, bytes);
+		entries.#count = bytes.length / entryBytes;
+		entries.#writtenCount = entries.#count;
+		return entries;
+	}
+	get count() {
+		return this.#count;
+	}
+	get capacityBytes() {
+		return this.#bytes.length;
+	}
+	get bytes() {
+		return this.#bytes;
+	}
+	get content() {
+		return this.#bytes.subarray(0, this.#count * this.entryBytes);
+	}
+	get isDirty() {
+		return this.#fileHoldsMore || this.#writtenCount < this.#count;
+	}
+	push() {
+		const at = this.#count * this.entryBytes;
+		if (at === this.#bytes.length) {
+			const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, at * 2));
+			grown.set(this.#bytes);
+			this.#bytes = grown;
+		}
+		this.#count++;
+		return at;
+	}
+	truncateTo(count) {
+		assert(count <= this.#count, "an index is cut, never extended");
+		this.#count = count;
+		if (count < this.#writtenCount) {
+			this.#writtenCount = count;
+			this.#fileHoldsMore = true;
+		}
+	}
+	countWhile(holds) {
+		let low = 0;
+		let high = this.#count;
+		while (low < high) {
+			const middle = low + high >>> 1;
+			if (holds(middle * this.entryBytes)) low = middle + 1;
+			else high = middle;
+		}
+		return low;
+	}
+	write(disk) {
+		if (!this.isDirty) return;
+		if (this.#count === 0 && !this.#isWrittenEmpty && !disk.exists(this.path)) {
+			this.#fileHoldsMore = false;
+			return;
+		}
+		const file = disk.open(this.path, { create: true });
+		try {
+			const keptBytes = this.#writtenCount * this.entryBytes;
+			if (file.sizeBytes !== keptBytes) file.truncate(keptBytes);
+			if (this.#count > this.#writtenCount) file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)]);
+		} finally {
+			file.close();
+		}
+		this.#writtenCount = this.#count;
+		this.#fileHoldsMore = false;
+	}
+};
+function floorPosition(index, baseOffset, offset) {
+	const relative = offset - baseOffset;
+	const { bytes } = index;
+	const count = index.countWhile((at) => int32At(bytes, at) <= relative);
+	return count === 0 ? 0 : int32At(bytes, (count - 1) * 8 + 4);
+}
+function appendOffsetEntry(index, relativeLastOffset, position) {
+	const at = index.push();
+	setInt32(index.bytes, at, relativeLastOffset);
+	setInt32(index.bytes, at + 4, position);
+}
+function truncateOffsetIndex(index, position) {
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 4) < position));
+}
+function lastOffsetOlderThan(index, baseOffset, timestampMs) {
+	const { bytes } = index;
+	const count = index.countWhile((at) => int64At(bytes, at) < timestampMs);
+	return count === 0 ? baseOffset - 1 : baseOffset + int32At(bytes, (count - 1) * 12 + 8);
+}
+function appendTimeEntry(index, timestampMs, relativeOffset) {
+	if (timestampMs < 0) return;
+	if (index.count > 0) {
+		const last = (index.count - 1) * 12;
+		if (int64At(index.bytes, last) >= timestampMs) return;
+	}
+	const at = index.push();
+	setInt64(index.bytes, at, timestampMs);
+	setInt32(index.bytes, at + 8, relativeOffset);
+}
+function truncateTimeIndex(index, relativeOffset) {
+	const { bytes } = index;
+	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 8) < relativeOffset));
+}
+// packages/log/src/segment/segment-indexes.ts
+function emptyIndexes(directory, baseOffset) {
+	const empty = (kind, entryBytes) => IndexEntries.empty(segmentFilePath(directory, baseOffset, kind), entryBytes, { isWrittenEmpty: kind !== "txnindex" });
+	return {
+		offsets: empty("index", 8),
+		times: empty("timeindex", 12),
+		aborted: empty("txnindex", 34)
+	};
+}
+function loadIndexes(disk, directory, summary) {
+	const load = (kind, entryBytes, crc) => {
+		const path = segmentFilePath(directory, summary.baseOffset, kind);
+		const bytes = disk.exists(path) ? disk.readFile(path) : new Uint8Array(0);
+		return crc32c(bytes, 0, bytes.length) === crc ? IndexEntries.fromFile(path, entryBytes, bytes) : null;
+	};
+	const offsets = load("index", 8, summary.offsetsCrc);
+	const times = load("timeindex", 12, summary.timesCrc);
+	const aborted = load("txnindex", 34, summary.abortedCrc);
+	if (offsets === null || times === null || aborted === null) return null;
+	return {
+		offsets,
+		times,
+		aborted
+	};
+}
+function writeIndexes(disk, indexes) {
+	indexes.offsets.write(disk);
+	indexes.times.write(disk);
+	indexes.aborted.write(disk);
+}
+function indexBytes(indexes) {
+	const { offsets, times, aborted } = indexes;
+	return offsets.capacityBytes + times.capacityBytes + aborted.capacityBytes;
+}
+function contentCrc(entries) {
+	const { content } = entries;
+	return crc32c(content, 0, content.length);
+}
+var LoadedIndexes = class {
+	#bytesMax;
+	#unload;
+	#sizes = new Map();
+	#newest = null;
+	#totalBytes = 0;
+	constructor(bytesMax, unload) {
+		this.#bytesMax = bytesMax;
+		this.#unload = unload;
+	}
+	used(owner, sizeBytes) {
+		const before = this.#sizes.get(owner);
+		if (before === sizeBytes && this.#newest === owner) return;
+		if (before !== void 0) this.#sizes.delete(owner);
+		this.#sizes.set(owner, sizeBytes);
+		this.#newest = owner;
+		this.#totalBytes += sizeBytes - (before ?? 0);
+		while (this.#totalBytes > this.#bytesMax && this.#sizes.size > 1) {
+			const oldest = this.#sizes.keys().next().value;
+			this.forget(oldest);
+			this.#unload(oldest);
+		}
+	}
+	forget(owner) {
+		this.#totalBytes -= this.#sizes.get(owner) ?? 0;
+		this.#sizes.delete(owner);
+		if (this.#newest === owner) this.#newest = null;
+	}
+};
+// packages/log/src/segment/batch-scan.ts
 const headerChunkBytes = 8192;
 const wholeChunkBytes = 1048576;
 function scanBatches(file, range, visit) {
@@ -1764,9 +1455,10 @@ function positionOfBatchAfter(file, range) {
 function corrupt(path, problem, position) {
 	return new ClusterError("CORRUPT", `${path} at byte ${position}: ${problem}`);
 }
-// packages/log/src/segment.ts
+// packages/log/src/segment/segment.ts
 const relativeOffsetMax = 2 ** 31 - 1;
 const lastOffsetDeltaAt = 23;
+const headerSlackBytes = 8192;
 const noHints = [];
 var Segment = class {
 	baseOffset;
@@ -1785,16 +1477,13 @@ var Segment = class {
 	isDetached = false;
 	#notesKnown = true;
 	#hints = noHints;
-	constructor(options) {
-		this.baseOffset = options.baseOffset;
-		this.file = options.file;
-		this.#owner = options.owner;
-		this.openedAtWallMs = options.openedAtWallMs;
-		this.wasThere = options.file.sizeBytes > 0;
+	constructor(baseOffset, file, owner, openedAtWallMs) {
+		this.baseOffset = baseOffset;
+		this.file = file;
+		this.#owner = owner;
+		this.openedAtWallMs = openedAtWallMs;
+		this.wasThere = file.sizeBytes > 0;
 		this.#notesKnown = !this.wasThere;
-	}
-	static path(directory, baseOffset) {
-		return `${directory}/${segmentFileName(baseOffset, "log")}`;
 	}
 	get sizeBytes() {
 		return this.file.sizeBytes;
@@ -1821,14 +1510,12 @@ var Segment = class {
 		}
 		return this.#firstTimestampMs;
 	}
-	fullFor(lastOffset, sizeBytes, limits) {
-		if (this.isEmpty) return null;
-		if (this.sizeBytes + sizeBytes > limits.segmentBytes) return "size";
-		if (lastOffset - this.baseOffset > relativeOffsetMax) return "relative offset";
+	isFullFor(lastOffset, sizeBytes, limits) {
+		if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true;
+		if (lastOffset - this.baseOffset > relativeOffsetMax) return true;
 		const { offsets, times } = this.#owner.indexesOf(this);
-		if ((offsets.count + 1) * 8 > limits.segmentIndexBytes) return "index";
-		if ((times.count + 2) * 12 > limits.segmentIndexBytes) return "time index";
-		return null;
+		if ((offsets.count + 1) * 8 > limits.segmentIndexBytes) return true;
+		return (times.count + 2) * 12 > limits.segmentIndexBytes;
 	}
 	note(header, indexIntervalBytes) {
 		const { offsets } = this.#owner.indexesOf(this);
@@ -1863,19 +1550,20 @@ var Segment = class {
 		this.#firstTimestampMs = null;
 		this.#hints = noHints;
 	}
-	restoreNotes(notes) {
+	restoreNotes(summary) {
 		this.#notesKnown = true;
+		this.summary = summary;
 		this.#notedBytes = this.sizeBytes;
-		this.#bytesSinceIndexEntry = notes.bytesSinceIndexEntry;
-		this.maxTimestampMs = notes.maxTimestampMs;
-		this.offsetOfMaxTimestamp = notes.offsetOfMaxTimestamp;
+		this.#bytesSinceIndexEntry = summary.bytesSinceIndexEntry;
+		this.maxTimestampMs = summary.maxTimestampMs;
+		this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp;
 	}
 	get bytesSinceIndexEntry() {
 		return this.#bytesSinceIndexEntry;
 	}
 	unload() {
 		if (this.indexes === null || this.isDetached) return;
-		if (!this.file.isUnborn || !this.isEmpty) this.#owner.settle(this);
+		if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this);
 		this.indexes = null;
 	}
 	read(offset, limits) {
@@ -1989,6 +1677,14 @@ var Segment = class {
 		});
 		return found;
 	}
+	headerAt(position) {
+		let header = null;
+		this.scan({ from: position }, (batch) => {
+			header = batch.header;
+			return false;
+		});
+		return header;
+	}
 	scan(range, visit) {
 		const result = scanBatches(this.file, {
 			from: range.from,
@@ -2003,7 +1699,6 @@ var Segment = class {
 		const indexes = this.#owner.indexesOf(this);
 		let endOffset = this.baseOffset;
 		const from = floorBefore(indexes, position);
-		let lastIndexed = 0;
 		this.scan({ from }, (batch) => {
 			if (batch.position >= position) return false;
 			endOffset = batch.header.lastOffset + 1;
@@ -2014,10 +1709,8 @@ var Segment = class {
 		truncateOffsetIndex(indexes.offsets, position);
 		truncateTimeIndex(indexes.times, endOffset - this.baseOffset);
 		truncateAborted(indexes.aborted, endOffset);
-		const { offsets } = indexes;
-		if (offsets.count > 0) lastIndexed = int32At(offsets.bytes, (offsets.count - 1) * 8 + 4);
 		this.#notedBytes = position;
-		this.#bytesSinceIndexEntry = position - lastIndexed;
+		this.#bytesSinceIndexEntry = position - from;
 		this.#hints = noHints;
 		this.#restoreMaxTimestamp(indexes);
 		if (position === 0) this.#firstTimestampMs = null;
@@ -2039,7 +1732,6 @@ var Segment = class {
 		});
 	}
 };
-const headerSlackBytes = 8192;
 function lastOffsetAt(bytes, at) {
 	return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt);
 }
@@ -2048,24 +1740,22 @@ function floorBefore(indexes, position) {
 	const count = indexes.offsets.countWhile((at) => int32At(bytes, at + 4) < position);
 	return count === 0 ? 0 : int32At(bytes, (count - 1) * 8 + 4);
 }
-// packages/log/src/segments.ts
+// packages/log/src/segment/segments.ts
 const damageReportIntervalMs = 6e4;
 var Segments = class {
 	directory;
 	context;
-	#settings;
-	#log;
+	log;
 	#list = [];
-	#home = null;
+	#isOnDisk = true;
 	#damageReportedMs = -1e400;
-	constructor(options) {
-		this.context = options.context;
-		this.directory = options.directory;
-		this.#log = options.log;
-		this.#settings = options.settings;
+	constructor(context, log) {
+		this.context = context;
+		this.directory = context.directoryOf(log);
+		this.log = log;
 	}
 	get isOnDisk() {
-		return this.#home === null;
+		return this.#isOnDisk;
 	}
 	get unwritten() {
 		return this.first.file.unwritten;
@@ -2086,46 +1776,41 @@ var Segments = class {
 	}
 	adopt(baseOffset) {
 		const { files, disk } = this.context;
-		return this.#push(baseOffset, PooledFile.openExisting(files, disk, Segment.path(this.directory, baseOffset)));
+		return this.#push(baseOffset, PooledFile.openExisting(files, disk, this.#pathOf(baseOffset)));
 	}
 	create(baseOffset) {
 		const { files, disk } = this.context;
-		this.#bear();
-		const path = Segment.path(this.directory, baseOffset);
+		this.#ensureDirectory();
+		const path = this.#pathOf(baseOffset);
 		const segment = this.#push(baseOffset, PooledFile.create(files, disk, path));
 		segment.indexes = emptyIndexes(this.directory, baseOffset);
 		return segment;
 	}
-	createUnborn(home) {
-		this.#home = home;
-		return this.#push(0, PooledFile.unborn(this.context.files, this));
+	createPending() {
+		const { context, directory } = this;
+		const path = this.#pathOf(0);
+		this.#isOnDisk = false;
+		const file = PooledFile.pending(context.files, path, {
+			queue: context.pendingFiles,
+			open: () => {
+				this.#ensureDirectory();
+				return context.disk.open(path, { create: true });
+			},
+			fail: (error) => context.fail(error, directory)
+		});
+		this.#push(0, file);
 	}
-	get births() {
-		return this.context.births;
+	#ensureDirectory() {
+		if (!this.#isOnDisk) this.context.events.directoryNeeded(this.directory, this.log);
+		this.#isOnDisk = true;
 	}
-	get path() {
-		return Segment.path(this.directory, 0);
-	}
-	make() {
-		this.#bear();
-		return this.context.disk.open(this.path, { create: true });
-	}
-	fail(error) {
-		return this.context.fail(error, this.directory);
-	}
-	#bear() {
-		this.#home?.makeDirectory(this.directory, this.#log);
-		this.#home = null;
+	#pathOf(baseOffset) {
+		return segmentFilePath(this.directory, baseOffset, "log");
 	}
 	#push(baseOffset, file) {
 		const last = this.#list.at(-1);
 		assert(last === void 0 || last.baseOffset < baseOffset, "segments are added at the end");
-		const segment = new Segment({
-			baseOffset,
-			file,
-			owner: this,
-			openedAtWallMs: this.context.clock.wallMs()
-		});
+		const segment = new Segment(baseOffset, file, this, this.context.clock.wallMs());
 		if (last === void 0) this.#list = [segment];
 		else this.#list.push(segment);
 		return segment;
@@ -2146,26 +1831,28 @@ var Segments = class {
 	endOffset(number, logEndOffset) {
 		return this.#list[number + 1]?.baseOffset ?? logEndOffset;
 	}
+	producersAt(offset) {
+		return replayProducers(this.context.disk, this.directory, this.#list, offset);
+	}
 	indexesOf(segment) {
 		const indexes = segment.indexes ?? this.#load(segment);
 		this.context.indexes.used(segment, indexBytes(indexes));
 		return indexes;
 	}
 	#load(segment) {
-		if (segment.file.isUnborn) return this.reset(segment);
-		const summary = this.summaryOf(segment);
+		if (segment.file.isPending) return this.reset(segment);
+		const summary = this.#summaryOf(segment);
 		if (summary !== null && summary.sizeBytes === segment.sizeBytes) {
 			const loaded = loadIndexes(this.context.disk, this.directory, summary);
 			if (loaded !== null) {
 				segment.indexes = loaded;
 				segment.restoreNotes(summary);
-				segment.summary = summary;
 				return loaded;
 			}
 		}
-		return this.rebuild(segment);
+		return this.#rebuild(segment);
 	}
-	summaryOf(segment) {
+	#summaryOf(segment) {
 		if (segment.summary !== null) return segment.summary;
 		const next = this.#list[this.#list.indexOf(segment) + 1];
 		if (next === void 0) return null;
@@ -2173,9 +1860,9 @@ var Segments = class {
 		if (summary !== null && summary.baseOffset !== segment.baseOffset) throw new ClusterError("CORRUPT", `${this.directory}: the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`);
 		return summary;
 	}
-	rebuild(segment) {
-		const states = statesAt(this, segment.baseOffset);
-		const intervalBytes = segment.summary?.indexIntervalBytes ?? this.#settings.config.indexIntervalBytes;
+	#rebuild(segment) {
+		const states = this.producersAt(segment.baseOffset);
+		const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes;
 		const indexes = this.reset(segment);
 		segment.scan({ from: 0 }, (batch) => {
 			segment.note(batch.header, intervalBytes);
@@ -2194,7 +1881,7 @@ var Segments = class {
 		const { disk } = this.context;
 		const offset = this.endOffset(this.#list.indexOf(segment), 0);
 		const kept = readSnapshot(disk, this.directory, offset);
-		const states = kept === null ? statesAtEnd ?? statesAt(this, offset) : new ProducerStates();
+		const states = kept === null ? statesAtEnd ?? this.producersAt(offset) : new ProducerStates();
 		if (kept !== null) states.restore(kept.entries, kept.undetermined, offset);
 		const vouched = {
 			summary: this.settle(segment),
@@ -2212,28 +1899,27 @@ var Segments = class {
 		return segment.indexes;
 	}
 	largestTimestampMs(segment) {
-		this.knowNotes(segment);
+		this.#knowNotes(segment);
 		return segment.maxTimestampMs;
 	}
 	writtenAtMs(segment) {
 		segment.writtenAtWallMs ??= this.context.disk.modifiedAtMs?.(segment.file.path) ?? segment.openedAtWallMs;
 		return segment.writtenAtWallMs;
 	}
-	knowNotes(segment) {
+	#knowNotes(segment) {
 		if (segment.notesKnown) return;
-		const summary = this.summaryOf(segment);
+		const summary = this.#summaryOf(segment);
 		if (summary === null || summary.sizeBytes !== segment.sizeBytes) {
 			this.indexesOf(segment);
 			return;
 		}
 		segment.restoreNotes(summary);
-		segment.summary = summary;
 	}
 	settle(segment) {
 		const known = segment.summary;
 		if (known !== null && (segment.indexes === null || !isDirty(segment.indexes))) return known;
 		const indexes = segment.indexes ?? this.indexesOf(segment);
-		segment.file.ensureMade();
+		segment.file.ensureCreated();
 		segment.noteTime();
 		writeIndexes(this.context.disk, indexes);
 		const summary = {
@@ -2242,7 +1928,7 @@ var Segments = class {
 			maxTimestampMs: segment.maxTimestampMs,
 			offsetOfMaxTimestamp: segment.offsetOfMaxTimestamp,
 			bytesSinceIndexEntry: segment.bytesSinceIndexEntry,
-			indexIntervalBytes: this.#settings.config.indexIntervalBytes,
+			indexIntervalBytes: this.log.config.indexIntervalBytes,
 			offsetsCrc: contentCrc(indexes.offsets),
 			timesCrc: contentCrc(indexes.times),
 			abortedCrc: contentCrc(indexes.aborted)
@@ -2253,13 +1939,8 @@ var Segments = class {
 	detached(sources) {
 		const { files, disk, clock } = this.context;
 		const { baseOffset } = must(sources[0], "a group has a segment");
-		const path = `${Segment.path(this.directory, baseOffset)}${cleanedSuffix}`;
-		const segment = new Segment({
-			baseOffset,
-			file: PooledFile.create(files, disk, path),
-			owner: this,
-			openedAtWallMs: clock.wallMs()
-		});
+		const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`;
+		const segment = new Segment(baseOffset, PooledFile.create(files, disk, path), this, clock.wallMs());
 		segment.writtenAtWallMs = Math.max(...sources.map((source) => this.writtenAtMs(source)));
 		segment.isDetached = true;
 		segment.indexes = emptyIndexes(this.directory, baseOffset);
@@ -2275,18 +1956,18 @@ var Segments = class {
 		const { disk } = this.context;
 		const number = this.#list.indexOf(must(sources[0], "a group has a segment"));
 		disclaimSegment(disk, this.directory, this.endOffset(number + sources.length - 1, 0));
-		const path = Segment.path(this.directory, cleaned.baseOffset);
+		const path = this.#pathOf(cleaned.baseOffset);
 		disk.rename(cleaned.file.path, `${path}${swapSuffix}`);
 		disk.syncDirectory(this.directory);
 		const paths = [];
 		for (const source of sources) this.#retire(source, paths, source === sources[0]);
 		disk.rename(`${path}${swapSuffix}`, path);
-		cleaned.file.renamed(path);
+		cleaned.file.path = path;
 		disk.syncDirectory(this.directory);
 		this.#list.splice(number, sources.length, cleaned);
 		cleaned.isDetached = false;
 		this.#rewriteSummary(cleaned, null);
-		this.#retired(paths, delayMs);
+		this.context.removeLater(paths, delayMs);
 	}
 	removeOldest(count, delayMs) {
 		assert(count < this.#list.length, "the active segment is never removed");
@@ -2295,31 +1976,28 @@ var Segments = class {
 			this.#retire(segment, paths);
 			this.#list.shift();
 		}
-		this.#retired(paths, delayMs);
+		this.context.removeLater(paths, delayMs);
 	}
 	removeFrom(number, delayMs) {
 		const paths = [];
 		while (this.#list.length > number) this.#retire(this.#list.pop(), paths);
-		this.#retired(paths, delayMs);
+		this.context.removeLater(paths, delayMs);
 		if (paths.length > 0) this.context.disk.syncDirectory(this.directory);
 	}
 	#retire(segment, paths, keepSnapshot = false) {
 		const { disk, indexes } = this.context;
 		indexes.forget(segment);
-		if (segment.file.isUnborn) return segment.file.close();
+		if (segment.file.isPending) return segment.file.close();
 		for (const kind of segmentFileKinds) {
-			const path = `${this.directory}/${segmentFileName(segment.baseOffset, kind)}`;
+			const path = segmentFilePath(this.directory, segment.baseOffset, kind);
 			if (kind !== "log" && !disk.exists(path)) continue;
 			if (kind === "snapshot" && keepSnapshot) continue;
 			const retired = `${path}${deletedSuffix}`;
 			disk.rename(path, retired);
-			if (kind === "log") segment.file.renamed(retired);
+			if (kind === "log") segment.file.path = retired;
 			paths.push(retired);
 		}
 		segment.file.close();
-	}
-	#retired(paths, delayMs) {
-		if (paths.length > 0) this.context.removeLater(paths, delayMs);
 	}
 	read(offset, limits) {
 		try {
@@ -2346,7 +2024,7 @@ var Segments = class {
 		return segment.file.coldRead(start, lengthBytes);
 	}
 	#reportDamage(err) {
-		this.context.damaged(this.#log, err);
+		this.context.events.damaged(this.log, err);
 		const nowMs = this.context.clock.monotonicMs();
 		if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return;
 		this.#damageReportedMs = nowMs;
@@ -2366,7 +2044,102 @@ var Segments = class {
 function isDirty(indexes) {
 	return indexes.offsets.isDirty || indexes.times.isDirty || indexes.aborted.isDirty;
 }
-// packages/log/src/stored-records.ts
+// packages/log/src/written-end.ts
+var WrittenEnd = class {
+	#end;
+	#underWay = new Set();
+	#last = null;
+	constructor(end) {
+		this.#end = end;
+	}
+	get end() {
+		return this.#end;
+	}
+	get unwritten() {
+		return this.#last?.written ?? null;
+	}
+	grewTo(end, written) {
+		const last = this.#last;
+		if (written === null && last === null) this.#end = end;
+		else if (last !== null && (written === null || written === last.written)) last.end = end;
+		else if (written !== null) this.#await({
+			written,
+			end
+		});
+	}
+	#await(group) {
+		this.#underWay.add(group);
+		this.#last = group;
+		group.written.then(() => {
+			this.#underWay.delete(group);
+			if (this.#last === group) this.#last = null;
+			this.#end = Math.max(this.#end, group.end);
+		}, () => {});
+	}
+	cutTo(end) {
+		this.#end = Math.min(this.#end, end);
+		for (const group of this.#underWay) group.end = Math.min(group.end, end);
+	}
+	beganAt(offset) {
+		this.cutTo(-1);
+		this.#end = offset;
+	}
+};
+// packages/log/src/log-state.ts
+const noFiles = Object.freeze({
+	segments: null,
+	epochs: new LeaderEpochs([], false),
+	producers: new ProducerStates(),
+	logStartOffset: 0,
+	logEndOffset: 0,
+	firstDirtyOffset: 0,
+	recovery: null,
+	flusher: null,
+	written: new WrittenEnd(0),
+	sizeBytes: 0
+});
+function newLogState(context, log) {
+	const segments = new Segments(context, log);
+	segments.createPending();
+	const epochs = new LeaderEpochs([], false);
+	return logStateOf({
+		...noFiles,
+		segments,
+		epochs,
+		producers: new ProducerStates()
+	}, {
+		recoveryPoint: 0,
+		isNew: true
+	});
+}
+function logStateOf(content, durability) {
+	const { segments, epochs, logEndOffset } = content;
+	return {
+		context: segments.context,
+		log: segments.log,
+		segments,
+		epochs,
+		producers: content.producers,
+		logStartOffset: content.logStartOffset,
+		logEndOffset,
+		firstDirtyOffset: content.firstDirtyOffset,
+		recovery: content.recovery,
+		flusher: new Flusher(segments, epochs, logEndOffset, durability),
+		written: new WrittenEnd(logEndOffset),
+		tail: null,
+		sizeBytes: segments.sizeBytes,
+		compactionPass: 0
+	};
+}
+function guarded(state, work) {
+	try {
+		return work();
+	} catch (error) {
+		if (error instanceof ClusterError && error.code !== "CORRUPT") throw state.context.fail(error, state.segments.directory);
+		throw error;
+	}
+}
+// packages/log/src/segment/stored-records.ts
 function storedRecords(batch, maxDecompressedBytes = DECOMPRESSED_BYTES_MAX) {
 	const { baseOffset, lastOffset, compression } = readBatchHeader(batch, 0);
 	const where = `the ${compression} batch of offsets ${baseOffset} to ${lastOffset}`;
@@ -2380,7 +2153,7 @@ function storedRecords(batch, maxDecompressedBytes = DECOMPRESSED_BYTES_MAX) {
 		throw new ClusterError("CORRUPT", `${where} cannot be unpacked: ${cause.message}`, { cause });
 	}
 }
-// packages/log/src/compaction-filter.ts
+// packages/log/src/compaction/compaction-filter.ts
 const keyCountMax = 5e5;
 const keyBytesMax = 67108864;
 var NewestByKey = class {
@@ -2445,7 +2218,7 @@ function emptied(header, rules) {
 	return (header.producerId < 0 ? void 0 : rules.producers.get(header.producerId))?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset) === true ? rewritten(header, [], null) : endOfEpoch(header, rules);
 }
 function endOfEpoch({ lastOffset, partitionLeaderEpoch, maxTimestampMs }, rules) {
-	return rules.leaderEpochAt(lastOffset + 1) !== partitionLeaderEpoch ? closingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null;
+	return rules.epochs.epochAt(lastOffset + 1) !== partitionLeaderEpoch ? closingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null;
 }
 const closingBatch = (lastOffset, leaderEpoch, maxTimestampMs) => encodeBatch({
 	records: [],
@@ -2475,59 +2248,65 @@ function rewritten(header, records, horizonMs) {
 		...deleteHorizonMs === null ? {} : { deleteHorizonMs }
 	});
 }
-// packages/log/src/compaction.ts
+// packages/log/src/compaction/compaction.ts
 const stepBytesMax = 1048576;
-function compactable(segments, config, limits) {
+function planCompaction(state, limits) {
+	const { segments } = state;
+	const { config } = limits;
 	let count = 0;
 	let cleanBytes = 0;
 	let dirtyBytes = 0;
-	let endOffset = segments.first.baseOffset;
 	let isOverdue = false;
-	const dirtyFrom = Math.max(limits.firstDirtyOffset, segments.first.baseOffset);
+	const dirtyFrom = Math.max(state.firstDirtyOffset, segments.first.baseOffset);
 	while (count < segments.all.length - 1) {
 		const segment = segments.at(count);
 		const end = segments.endOffset(count, 1e400);
 		if (end > limits.stableOffset) break;
-		if (isTooYoung(segments, segment, config, limits.nowWallMs)) break;
+		if (isTooYoung(segments, segment, limits)) break;
 		if (end <= dirtyFrom) cleanBytes += segment.sizeBytes;
 		else {
 			dirtyBytes += segment.sizeBytes;
-			isOverdue ||= isTooOld$1(segment, config, limits.nowWallMs);
+			isOverdue ||= isTooOld$1(segment, limits);
 		}
-		endOffset = end;
 		count++;
 	}
 	if (dirtyBytes === 0) return null;
 	if (!(dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)) && !isOverdue) return null;
-	return {
-		count,
-		dirtyFrom,
-		endOffset
-	};
+	return new Compaction(state, limits, count, dirtyFrom);
 }
-function isTooYoung(segments, segment, config, nowWallMs) {
+function isTooYoung(segments, segment, { config, nowWallMs }) {
 	if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false;
 	return segments.largestTimestampMs(segment) > nowWallMs - config.minCompactionLagMs;
 }
-function isTooOld$1(segment, config, nowWallMs) {
+function isTooOld$1(segment, { config, nowWallMs }) {
 	if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false;
 	const firstMs = segment.firstTimestampMs();
 	return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs;
 }
 var Compaction = class {
-	#options;
+	#state;
+	#limits;
+	#number;
 	#steps;
-	constructor(options, plan) {
-		this.#options = options;
-		this.#steps = this.#run(plan.count, plan.dirtyFrom);
+	constructor(state, limits, count, dirtyFrom) {
+		this.#state = state;
+		this.#limits = limits;
+		this.#number = ++state.compactionPass;
+		this.#steps = this.#run(count, dirtyFrom, state.sizeBytes);
 	}
 	step() {
-		if (this.#options.isCurrent()) return this.#steps.next().done !== true;
-		this.#steps.return();
-		return false;
+		const { compactionPass, log, context } = this.#state;
+		const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null;
+		return guarded(this.#state, () => {
+			if (isCurrent) return this.#steps.next().done !== true;
+			this.#steps.return();
+			return false;
+		});
 	}
-	*#run(count, dirtyFrom) {
-		const { segments, config, producers, leaderEpochAt, limits } = this.#options;
+	*#run(count, dirtyFrom, bytesBefore) {
+		const state = this.#state;
+		const { segments, producers, epochs } = state;
+		const { config, nowWallMs, deletionsMayGo } = this.#limits;
 		const sources = segments.all.slice(0, count);
 		const aborted = new AbortedData();
 		for (const segment of segments.all.slice()) {
@@ -2544,9 +2323,9 @@ var Compaction = class {
 			newest,
 			aborted,
 			producers,
-			leaderEpochAt,
-			nowWallMs: limits.nowWallMs,
-			deletionsMayGo: limits.deletionsMayGo,
+			epochs,
+			nowWallMs,
+			deletionsMayGo,
 			deleteRetentionMs: config.deleteRetentionMs,
 			withData: new Set()
 		};
@@ -2558,13 +2337,32 @@ var Compaction = class {
 		});
 		for (const group of groups) {
 			copied += group.length;
-			this.#options.replace(group, yield* this.#copy(group, ends[copied - 1], rules));
+			this.#replace(group, yield* this.#copy(group, ends[copied - 1], rules));
 			yield;
 		}
-		this.#options.done(ends[noted - 1]);
+		state.firstDirtyOffset = ends[noted - 1];
+		state.context.logEvent("debug", "log compacted", {
+			directory: segments.directory,
+			endOffset: state.firstDirtyOffset,
+			removedBytes: bytesBefore - state.sizeBytes
+		});
+	}
+	#replace(sources, cleaned) {
+		const state = this.#state;
+		const { segments } = state;
+		const last = segments.all.indexOf(sources.at(-1));
+		if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) for (const source of sources) source.file.syncNow();
+		segments.replace(sources, cleaned, state.log.config.fileDeleteDelayMs);
+		state.tail?.clear();
+		state.sizeBytes = segments.sizeBytes;
+		state.context.logEvent("trace", "segment compacted", {
+			directory: segments.directory,
+			baseOffset: cleaned.baseOffset,
+			replacedCount: sources.length
+		});
 	}
 	*#noteKeys(sources, dirtyFrom, into) {
-		const { segments } = this.#options;
+		const { segments } = this.#state;
 		for (const [number, segment] of sources.entries()) {
 			if (segments.endOffset(number, 1e400) <= dirtyFrom) continue;
 			if (number > 0 && into.newest.isFull) return number;
@@ -2576,7 +2374,8 @@ var Compaction = class {
 		return sources.length;
 	}
 	*#copy(group, endOffset, rules) {
-		const { segments, config, leaderEpochAt } = this.#options;
+		const { segments, epochs } = this.#state;
+		const { config } = this.#limits;
 		const cleaned = segments.detached(group);
 		let nextOffset = cleaned.baseOffset;
 		let lastTimestampMs = -1;
@@ -2607,7 +2406,7 @@ var Compaction = class {
 			}
 			if (nextOffset < endOffset) {
 				const lastOffset = endOffset - 1;
-				append([closingBatch(lastOffset, leaderEpochAt(lastOffset), lastTimestampMs)]);
+				append([closingBatch(lastOffset, epochs.epochAt(lastOffset), lastTimestampMs)]);
 			}
 			cleaned.file.syncNow();
 			isWhole = true;
@@ -2651,148 +2450,6 @@ function groupsOf(sources, limits) {
 	}
 	return groups;
 }
-// packages/log/src/flusher.ts
-const noFlushes = [];
-var Flusher = class {
-	#context;
-	#segments;
-	#epochs;
-	#recoveryPoint;
-	#logEndOffset;
-	#isNew;
-	#isDirectoryDirty;
-	#isAbandoned = false;
-	#unflushedSinceMs = null;
-	#ends = noFlushes;
-	#namesUnderWay = null;
-	#flushes = null;
-	constructor(options) {
-		this.#context = options.context;
-		this.#segments = options.segments;
-		this.#epochs = options.epochs;
-		this.#recoveryPoint = options.recoveryPoint;
-		this.#logEndOffset = options.logEndOffset;
-		this.#isNew = options.isNew;
-		this.#isDirectoryDirty = options.isNew;
-	}
-	get recoveryPoint() {
-		return this.#recoveryPoint;
-	}
-	grewTo(logEndOffset) {
-		this.#logEndOffset = logEndOffset;
-		this.#unflushedSinceMs ??= this.#context.clock.monotonicMs();
-	}
-	cutTo(logEndOffset) {
-		this.#logEndOffset = logEndOffset;
-		this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset);
-		for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset);
-	}
-	beganAt(offset) {
-		this.#logEndOffset = offset;
-		this.#recoveryPoint = offset;
-	}
-	namesChanged() {
-		this.#isDirectoryDirty = true;
-	}
-	isDue(config, nowMonotonicMs) {
-		if (this.#logEndOffset - this.#recoveryPoint >= config.flushMessages) return true;
-		const sinceMs = this.#unflushedSinceMs;
-		return sinceMs !== null && nowMonotonicMs - sinceMs >= config.flushMs;
-	}
-	flush() {
-		this.#flushes ??= new SharedSync(() => this.flushTo(this.#logEndOffset));
-		return this.#flushes.request();
-	}
-	async flushTo(target) {
-		if (this.#context.failed !== null) throw this.#context.failed;
-		if (!this.#segments.isOnDisk && this.#segments.unwritten === null) return;
-		const flush = { end: target };
-		this.#ends = [...this.#ends, flush];
-		try {
-			if (this.#segments.unwritten !== null) await this.#segments.unwritten;
-			if (this.#isAbandoned) return;
-			await this.#namesSynced();
-			const startedMs = this.#context.clock.monotonicMs();
-			for (const segment of this.#segments.all.slice()) if (this.#needsSync(segment, target)) await this.#sync(segment);
-			if (this.#isAbandoned) return;
-			if (this.writeEpochs()) await this.#context.disk.settled?.(this.#segments.directory);
-			if (this.#isAbandoned) return;
-			this.#recoveryPoint = Math.max(this.#recoveryPoint, flush.end);
-			this.#unflushedSinceMs = this.#recoveryPoint < this.#logEndOffset ? startedMs : null;
-		} catch (error) {
-			if (this.#isAbandoned) return;
-			throw this.#context.fail(error, this.#segments.directory);
-		} finally {
-			this.#ends = this.#ends.filter((other) => other !== flush);
-		}
-	}
-	async #sync(segment) {
-		const { clock } = this.#context;
-		const startedMs = clock.monotonicMs();
-		await segment.file.sync();
-		this.#context.flushed(clock.monotonicMs() - startedMs);
-	}
-	#needsSync(segment, target) {
-		const number = this.#segments.all.indexOf(segment);
-		if (number < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) return false;
-		return this.#segments.endOffset(number, target) > this.#recoveryPoint;
-	}
-	writeEpochs() {
-		if (!this.#epochs.isDirty) return false;
-		const path = `${this.#segments.directory}/${epochsFileName}`;
-		this.#context.disk.writeFileAtomic(path, formatEpochs(this.#epochs.starts));
-		this.#epochs.written();
-		return true;
-	}
-	syncNames() {
-		const { disk } = this.#context;
-		const { directory } = this.#segments;
-		if (this.#isNew) {
-			const metadata = disk.open(`${directory}/${metadataFileName}`);
-			metadata.syncNow();
-			metadata.close();
-			disk.syncDirectory(parentOf(directory));
-			disk.inOrder?.(directory);
-			this.#isNew = false;
-		}
-		if (this.#isDirectoryDirty) {
-			disk.syncDirectory(directory);
-			this.#isDirectoryDirty = false;
-		}
-	}
-	async #namesSynced() {
-		while (this.#namesUnderWay !== null || this.#isNew || this.#isDirectoryDirty) {
-			if (this.#isAbandoned) return;
-			this.#namesUnderWay ??= this.#syncNamesLater().finally(() => {
-				this.#namesUnderWay = null;
-			});
-			await this.#namesUnderWay;
-		}
-	}
-	async #syncNamesLater() {
-		const isNew = this.#isNew;
-		this.#isNew = false;
-		this.#isDirectoryDirty = false;
-		await Promise.all([this.#context.nameSyncs.run(() => this.#syncOwnNames(isNew)), isNew && this.#context.syncNamesOfLogs()]);
-	}
-	async #syncOwnNames(isNew) {
-		if (this.#isAbandoned) return;
-		const { directory } = this.#segments;
-		const names = this.#context.disk.syncDirectoryLater(directory);
-		await Promise.all([names, isNew && this.#syncIdentity(directory)]);
-	}
-	async #syncIdentity(directory) {
-		const metadata = this.#context.disk.open(`${directory}/${metadataFileName}`);
-		try {
-			await metadata.sync();
-		} finally {
-			metadata.close();
-		}
-	}
-	abandon() {
-		this.#isAbandoned = true;
-	}
-};
 // packages/log/src/follower-batches.ts
 function readFollowerBatches(records, expected) {
 	const batches = [];
@@ -2828,883 +2485,20 @@ function nextBatch(records, at, expected) {
 	if (header.partitionLeaderEpoch >= 0 && header.partitionLeaderEpoch < latestEpoch) return `leader epoch ${header.partitionLeaderEpoch} after ${latestEpoch}`;
 	return verifyBatchCrc(records, at, header.sizeBytes) ? header : "checksum mismatch";
 }
-// packages/log/src/lookups.ts
-function findTimestamp(segments, wanted) {
-	let number = Math.max(0, segments.floor(wanted.from));
-	for (; number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segment.isEmpty || segments.largestTimestampMs(segment) < wanted.timestampMs) continue;
-		const first = segment.firstBatchAtOrAfter(wanted.timestampMs);
-		if (first === null) continue;
-		let found = null;
-		segment.scan({ from: first.position }, (batch) => {
-			if (batch.header.maxTimestampMs >= wanted.timestampMs && batch.header.lastOffset >= wanted.from) found = recordIn(batch, wanted);
-			return found === null;
-		});
-		if (found !== null) return found;
-	}
-	return null;
-}
-function findMaxTimestamp(segments, from) {
-	let largestMs = -1;
-	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segments.largestTimestampMs(segment) <= largestMs) continue;
-		largestMs = Math.max(largestMs, largestTimestampFrom(segment, from));
-	}
-	return largestMs < 0 ? null : findTimestamp(segments, {
-		timestampMs: largestMs,
-		from
-	});
-}
-function largestTimestampFrom(segment, from) {
-	let largestMs = -1;
-	segment.scan({ from: segment.positionOf(segment.offsetOfMaxTimestamp) }, ({ header }) => {
-		if (header.baseOffset >= from && header.recordCount > 0) largestMs = header.maxTimestampMs;
-		return false;
-	});
-	if (largestMs >= 0) return largestMs;
-	segment.scan({ from: segment.positionOf(from) }, (batch) => {
-		largestMs = Math.max(largestMs, largestTimestampIn(batch, from));
-		return true;
-	});
-	return largestMs;
-}
-function largestTimestampIn(batch, from) {
-	const { baseOffset, recordCount, maxTimestampMs } = batch.header;
-	if (recordCount === 0) return -1;
-	if (baseOffset >= from) return maxTimestampMs;
-	return recordsOf(batch).reduce((largestMs, { offset, timestampMs }) => offset >= from ? Math.max(largestMs, timestampMs) : largestMs, -1);
-}
-function recordIn(batch, wanted) {
-	for (const record of recordsOf(batch)) {
-		if (record.timestampMs < wanted.timestampMs || record.offset < wanted.from) continue;
-		const { offset, timestampMs } = record;
-		return {
-			offset,
-			timestampMs,
-			leaderEpoch: batch.header.partitionLeaderEpoch
-		};
-	}
-	return null;
-}
-function recordsOf(batch) {
-	try {
-		return storedRecords(batch.bytes());
-	} catch (error) {
-		if (!(error instanceof ClusterError) || error.code !== "CORRUPT") throw error;
-		const { baseOffset, maxTimestampMs } = batch.header;
-		return [{
-			offset: baseOffset,
-			timestampMs: maxTimestampMs
-		}];
-	}
-}
-function abortedBetween(segments, from, to) {
-	const found = [];
-	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-		const { aborted } = segments.indexesOf(segments.at(number));
-		for (let at = 0; at < aborted.count; at++) {
-			const entry = abortedAt(aborted, at);
-			if (entry.lastOffset >= from && entry.firstOffset < to) found.push({
-				producerId: entry.producerId,
-				firstOffset: entry.firstOffset
-			});
-			if (entry.lastStableOffset >= to) return found;
+function runsOf(batches, segmentBytes) {
+	const runs = [];
+	let sizeBytes = 1e400;
+	for (const batch of batches) {
+		if (sizeBytes + batch.header.sizeBytes > segmentBytes) {
+			runs.push([]);
+			sizeBytes = 0;
 		}
+		runs.at(-1)?.push(batch);
+		sizeBytes += batch.header.sizeBytes;
 	}
-	return found;
+	return runs;
 }
-// packages/log/src/retention.ts
-function removableCount(segments, window) {
-	const { config, highWatermark } = window;
-	let excessBytes = config.cleanupDelete && config.retentionBytes >= 0 ? segments.sizeBytes - config.retentionBytes : 0;
-	let count = 0;
-	for (const segment of segments.all) {
-		const endOffset = segments.endOffset(count, window.logEndOffset);
-		if (segment.isEmpty && segment === segments.active) break;
-		if (endOffset > highWatermark) break;
-		const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes;
-		const isBelowStart = endOffset <= window.logStartOffset && segment !== segments.active;
-		if (!isExcess && !isBelowStart && !isExpired(segments, segment, window)) break;
-		excessBytes -= segment.sizeBytes;
-		count++;
-	}
-	return count;
-}
-function isExpired(segments, segment, window) {
-	const { config, nowWallMs } = window;
-	if (!config.cleanupDelete || config.retentionMs < 0) return false;
-	const largestMs = segments.largestTimestampMs(segment);
-	return nowWallMs - (largestMs >= 0 ? largestMs : segments.writtenAtMs(segment)) > config.retentionMs;
-}
-// packages/log/src/rolling.ts
-function rollReason(segment, config, incoming) {
-	if (segment.isEmpty) return null;
-	if (isTooOld(segment, config, incoming)) return "time";
-	return segment.fullFor(incoming.lastOffset, incoming.sizeBytes, config);
-}
-function isRollDue(segment, config, nowWallMs) {
-	if (segment.isEmpty) return false;
-	if (nowWallMs - segment.openedAtWallMs <= longestMs(config) - jitterMs(segment, config) && !segment.wasThere) return false;
-	return isTooOld(segment, config, {
-		maxTimestampMs: nowWallMs,
-		nowWallMs
-	});
-}
-function isTooOld(segment, config, incoming) {
-	const firstMs = segment.firstTimestampMs();
-	return (firstMs !== null && firstMs >= 0 ? incoming.maxTimestampMs - firstMs : incoming.nowWallMs - segment.openedAtWallMs) > longestMs(config) - jitterMs(segment, config);
-}
-const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }) => cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;
-function jitterMs(segment, config) {
-	const rangeMs = Math.min(config.segmentJitterMs, longestMs(config));
-	if (rangeMs <= 0) return 0;
-	let hash = 0x811c9dc5;
-	for (const character of segment.file.path) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 16777619);
-	return (hash >>> 0) % rangeMs;
-}
-// packages/log/src/written-end.ts
-var WrittenEnd = class {
-	#end;
-	#underWay = new Set();
-	#last = null;
-	constructor(end) {
-		this.#end = end;
-	}
-	get end() {
-		return this.#end;
-	}
-	get unwritten() {
-		return this.#last?.written ?? null;
-	}
-	grewTo(end, written) {
-		const last = this.#last;
-		if (written === null && last === null) this.#end = end;
-		else if (last !== null && (written === null || written === last.written)) last.end = end;
-		else if (written !== null) this.#await({
-			written,
-			end
-		});
-	}
-	#await(group) {
-		this.#underWay.add(group);
-		this.#last = group;
-		group.written.then(() => {
-			this.#underWay.delete(group);
-			if (this.#last === group) this.#last = null;
-			this.#end = Math.max(this.#end, group.end);
-		}, () => {});
-	}
-	cutTo(end) {
-		this.#end = Math.min(this.#end, end);
-		for (const group of this.#underWay) group.end = Math.min(group.end, end);
-	}
-	beganAt(offset) {
-		this.cutTo(-1);
-		this.#end = offset;
-	}
-};
-// packages/log/src/stored-log.ts
-var StoredLog = class {
-	topicName;
-	partition;
-	recovery;
-	#settings;
-	#context;
-	#segments;
-	#epochs;
-	#tail = null;
-	#producers;
-	#logStartOffset;
-	#logEndOffset;
-	#sizeBytes;
-	#isClosed = false;
-	#flusher;
-	#written;
-	#firstDirtyOffset;
-	#compactionPass = 0;
-	constructor(parts) {
-		this.topicName = parts.topicName;
-		this.partition = parts.partition;
-		this.recovery = parts.recovery;
-		this.#settings = parts.settings;
-		this.#context = parts.context;
-		this.#segments = parts.segments;
-		this.#epochs = parts.epochs;
-		this.#producers = parts.producers;
-		this.#logStartOffset = parts.logStartOffset;
-		this.#logEndOffset = parts.logEndOffset;
-		this.#sizeBytes = parts.segments.sizeBytes;
-		this.#firstDirtyOffset = parts.firstDirtyOffset;
-		this.#written = new WrittenEnd(parts.logEndOffset);
-		this.#flusher = new Flusher({
-			context: parts.context,
-			segments: parts.segments,
-			epochs: parts.epochs,
-			recoveryPoint: parts.recoveryPoint,
-			logEndOffset: parts.logEndOffset,
-			isNew: parts.isNew
-		});
-	}
-	get config() {
-		return this.#settings.config;
-	}
-	set config(config) {
-		this.#settings.config = config;
-	}
-	get directory() {
-		return this.#segments.directory;
-	}
-	get isOnDisk() {
-		return this.#segments.isOnDisk;
-	}
-	get unwritten() {
-		return this.#written.unwritten;
-	}
-	get writtenEndOffset() {
-		return this.#written.end;
-	}
-	get isClosed() {
-		return this.#isClosed;
-	}
-	get logStartOffset() {
-		return this.#logStartOffset;
-	}
-	get logEndOffset() {
-		return this.#logEndOffset;
-	}
-	get recoveryPoint() {
-		return this.#flusher.recoveryPoint;
-	}
-	get latestEpoch() {
-		return this.#epochs.latestEpoch;
-	}
-	get sizeBytes() {
-		return this.#sizeBytes;
-	}
-	get segmentCount() {
-		return this.#segments.all.length;
-	}
-	get producerCount() {
-		return this.#producers.count;
-	}
-	producers() {
-		return this.#producers.entries();
-	}
-	get startsInsideSegment() {
-		return this.#logStartOffset > this.#segments.first.baseOffset;
-	}
-	appendAsLeader(batch, leaderEpoch) {
-		this.#checkWritable();
-		const unstamped = readBatchHeader(batch, 0);
-		assert(unstamped.sizeBytes === batch.length, "a leader appends exactly one batch");
-		assert(leaderEpoch >= this.latestEpoch, `append in epoch ${leaderEpoch} after ${this.latestEpoch}`);
-		if (batch.length > this.config.segmentBytes) {
-			const errorMessage = `a batch of ${batch.length} bytes, the segment takes ${this.config.segmentBytes}`;
-			return {
-				kind: "rejected",
-				errorCode: errorCodes.RECORD_LIST_TOO_LARGE,
-				errorMessage
-			};
-		}
-		const marker = unstamped.isControl ? readMarker(batch) : null;
-		if (unstamped.producerId >= 0) {
-			const verdict = this.#producers.check(unstamped, marker);
-			if (verdict.kind === "rejected") return verdict;
-			if (verdict.kind === "duplicate") {
-				const { lastOffset, offsetDelta, timestampMs } = verdict.batch;
-				const logAppendTimeMs = this.config.timestampType === "LogAppendTime" ? timestampMs : -1;
-				return {
-					kind: "duplicate",
-					baseOffset: lastOffset - offsetDelta,
-					lastOffset,
-					logAppendTimeMs
-				};
-			}
-		}
-		stampBatch(batch, 0, this.#logEndOffset, leaderEpoch);
-		let logAppendTimeMs = -1;
-		if (this.config.timestampType === "LogAppendTime") {
-			logAppendTimeMs = this.#context.clock.wallMs();
-			stampAppendTime(batch, 0, logAppendTimeMs);
-		}
-		const header = readBatchHeader(batch, 0);
-		this.#write(batch, [{
-			header,
-			marker
-		}]);
-		this.#tail ??= new TailCache(this.#context.tails);
-		this.#tail.append(header.baseOffset, this.#logEndOffset, batch);
-		return {
-			kind: "appended",
-			baseOffset: header.baseOffset,
-			lastOffset: header.lastOffset,
-			logAppendTimeMs
-		};
-	}
-	appendAsFollower(records) {
-		this.#checkWritable();
-		const isEmpty = this.#sizeBytes === 0;
-		const batches = readFollowerBatches(records, {
-			path: this.directory,
-			nextOffset: this.#logEndOffset,
-			latestEpoch: this.latestEpoch,
-			startsAnywhereBefore: isEmpty
-		});
-		const first = batches[0];
-		if (first === void 0) return {
-			firstOffset: this.#logEndOffset,
-			endOffset: this.#logEndOffset
-		};
-		if (first.header.baseOffset < this.#logEndOffset) this.#restartSegmentAt(first.header.baseOffset);
-		for (const run of this.#runsOf(batches)) {
-			const [head, last] = [run[0], run.at(-1)];
-			this.#write(records.subarray(head.at, last.at + last.header.sizeBytes), run);
-		}
-		this.#tail?.clear();
-		return {
-			firstOffset: first.header.baseOffset,
-			endOffset: this.#logEndOffset
-		};
-	}
-	#runsOf(batches) {
-		const runs = [];
-		let sizeBytes = 1e400;
-		for (const batch of batches) {
-			if (sizeBytes + batch.header.sizeBytes > this.config.segmentBytes) {
-				runs.push([]);
-				sizeBytes = 0;
-			}
-			runs.at(-1)?.push(batch);
-			sizeBytes += batch.header.sizeBytes;
-		}
-		return runs;
-	}
-	#write(bytes, batches) {
-		const { header: last } = batches.at(-1);
-		let maxTimestampMs = -1;
-		for (const { header } of batches) maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs);
-		const nowWallMs = this.#context.clock.wallMs();
-		if (rollReason(this.#segments.active, this.config, {
-			sizeBytes: bytes.length,
-			lastOffset: last.lastOffset,
-			maxTimestampMs,
-			nowWallMs
-		}) !== null) this.roll();
-		const segment = this.#segments.active;
-		const indexes = this.#segments.indexesOf(segment);
-		try {
-			segment.file.append([bytes], bytes.length);
-		} catch (error) {
-			throw this.#context.fail(error, segment.file.path);
-		}
-		segment.writtenAtWallMs = nowWallMs;
-		for (const { header, marker } of batches) {
-			segment.note(header, this.config.indexIntervalBytes);
-			if (header.partitionLeaderEpoch >= 0) this.#epochs.assign(header.partitionLeaderEpoch, this.#logEndOffset);
-			this.#logEndOffset = header.lastOffset + 1;
-			applyBatch(this.#producers, header, marker, indexes);
-		}
-		this.#sizeBytes += bytes.length;
-		this.#written.grewTo(this.#logEndOffset, segment.file.unwritten);
-		this.#flusher.grewTo(this.#logEndOffset);
-	}
-	read(offset, limits) {
-		assert(offset >= this.#logStartOffset && offset <= this.#logEndOffset, "read within the log");
-		if (offset >= limits.endOffset || offset === this.#logEndOffset) return emptyBytes;
-		const cached = this.#tail?.read(offset, limits);
-		if (cached) return cached;
-		return this.#segments.read(offset, limits);
-	}
-	coldRead(offset, maxBytes) {
-		if (this.#isClosed || offset < this.#logStartOffset || offset >= this.#logEndOffset) return null;
-		return this.#segments.coldRead(offset, maxBytes);
-	}
-	endOffsetForEpoch(epoch) {
-		return this.#epochs.endOffset(epoch, this.#logEndOffset);
-	}
-	leaderEpochAt(offset) {
-		return this.#epochs.epochAt(offset);
-	}
-	truncateTo(offset) {
-		if (offset >= this.#logEndOffset) {
-			this.#epochs.truncateFromEnd(offset);
-			return;
-		}
-		assert(offset >= this.#logStartOffset, `truncation to ${offset} below the log's start`);
-		this.#checkWritable();
-		const number = this.#segments.floor(offset);
-		const segment = this.#segments.at(number);
-		this.#guard(() => {
-			const position = segment.positionOf(offset);
-			let endOffset = offset;
-			segment.scan({ from: position }, (batch) => {
-				endOffset = Math.min(endOffset, batch.header.baseOffset);
-				return false;
-			});
-			if (endOffset < this.#logStartOffset) return this.#startOver(this.#logStartOffset);
-			this.#segments.indexesOf(segment);
-			this.#segments.removeFrom(number + 1, this.config.fileDeleteDelayMs);
-			segment.truncateTo(position);
-			this.#cutCaches(endOffset);
-		});
-	}
-	truncateFullyAndStartAt(offset) {
-		this.#checkWritable();
-		this.#guard(() => this.#startOver(offset));
-	}
-	#startOver(offset) {
-		this.#segments.removeFrom(0, this.config.fileDeleteDelayMs);
-		this.#segments.create(offset);
-		this.#flusher.namesChanged();
-		this.#flusher.syncNames();
-		this.#logStartOffset = offset;
-		this.#epochs.clear();
-		removeSnapshots(this.#context.disk, this.directory, () => true);
-		this.#producers = new ProducerStates();
-		this.#cutCaches(offset);
-		this.#flusher.beganAt(offset);
-		this.#written.beganAt(offset);
-		this.#context.logEvent("info", "log emptied", {
-			directory: this.directory,
-			startOffset: offset
-		});
-	}
-	#restartSegmentAt(baseOffset) {
-		const startOffset = this.#logStartOffset;
-		this.#guard(() => this.#startOver(baseOffset));
-		this.#logStartOffset = startOffset;
-	}
-	#cutCaches(endOffset) {
-		const isUntouched = this.#producers.changedAt <= endOffset;
-		this.#logEndOffset = endOffset;
-		this.#sizeBytes = this.#segments.sizeBytes;
-		this.#flusher.cutTo(endOffset);
-		this.#written.cutTo(endOffset);
-		this.#compactionPass++;
-		this.#firstDirtyOffset = Math.min(this.#firstDirtyOffset, endOffset);
-		this.#epochs.truncateFromEnd(endOffset);
-		this.#tail?.clear();
-		removeSnapshots(this.#context.disk, this.directory, (offset) => offset > endOffset);
-		if (!isUntouched) this.#producers = statesAt(this.#segments, endOffset);
-		this.#flusher.writeEpochs();
-		this.#context.recoveryPointFell(this);
-		this.#context.disk.inOrder?.(this.directory);
-	}
-	offsetForTimestamp(timestampMs) {
-		return findTimestamp(this.#segments, {
-			timestampMs,
-			from: this.#logStartOffset
-		});
-	}
-	maxTimestamp() {
-		return findMaxTimestamp(this.#segments, this.#logStartOffset);
-	}
-	lastStableOffset(highWatermark) {
-		const firstUnstable = this.#producers.firstUnstableOffset(highWatermark);
-		if (firstUnstable === null) return highWatermark;
-		return Math.min(highWatermark, Math.max(firstUnstable, this.#logStartOffset));
-	}
-	abortedTransactions(from, to) {
-		return abortedBetween(this.#segments, from, to);
-	}
-	incrementLogStartOffset(to) {
-		assert(to <= this.#logEndOffset, "a log starts before its end");
-		if (to <= this.#logStartOffset) return;
-		this.#logStartOffset = to;
-		this.#epochs.truncateFromStart(to);
-		if (this.startsInsideSegment) this.#context.startMoved();
-	}
-	enforceRetention(highWatermark, nowWallMs) {
-		this.#producers.expire(nowWallMs, this.config.producerIdExpirationMs);
-		if (this.#context.failed !== null) return 0;
-		return this.#guard(() => {
-			const window = {
-				config: this.config,
-				nowWallMs,
-				highWatermark,
-				logStartOffset: this.#logStartOffset,
-				logEndOffset: this.#logEndOffset
-			};
-			const count = removableCount(this.#segments, window);
-			if (count === 0) return 0;
-			if (count === this.#segments.all.length) this.roll();
-			this.#compactionPass++;
-			this.#segments.removeOldest(count, this.config.fileDeleteDelayMs);
-			this.#sizeBytes = this.#segments.sizeBytes;
-			this.incrementLogStartOffset(Math.max(this.#logStartOffset, this.#segments.first.baseOffset));
-			return count;
-		});
-	}
-	startCompaction(highWatermark, nowWallMs, deletionsMayGo, config) {
-		if (!config.cleanupCompact || this.#context.failed !== null) return null;
-		const limits = {
-			stableOffset: this.lastStableOffset(highWatermark),
-			firstDirtyOffset: this.#firstDirtyOffset,
-			nowWallMs,
-			deletionsMayGo
-		};
-		const plan = compactable(this.#segments, config, limits);
-		if (plan === null) return null;
-		const pass = ++this.#compactionPass;
-		const sizeBefore = this.#sizeBytes;
-		const isCurrent = () => pass === this.#compactionPass && !this.#isClosed && this.#context.failed === null;
-		const compaction = new Compaction({
-			segments: this.#segments,
-			config,
-			producers: this.#producers,
-			leaderEpochAt: (offset) => this.leaderEpochAt(offset),
-			limits,
-			isCurrent,
-			replace: (sources, cleaned) => {
-				this.#syncSources(sources);
-				this.#segments.replace(sources, cleaned, this.config.fileDeleteDelayMs);
-				this.#tail?.clear();
-				this.#sizeBytes = this.#segments.sizeBytes;
-				this.#context.logEvent("trace", "segment compacted", {
-					directory: this.directory,
-					baseOffset: cleaned.baseOffset,
-					replacedCount: sources.length
-				});
-			},
-			done: (endOffset) => {
-				this.#firstDirtyOffset = endOffset;
-				this.#context.logEvent("debug", "log compacted", {
-					directory: this.directory,
-					endOffset,
-					removedBytes: sizeBefore - this.#sizeBytes
-				});
-			}
-		}, plan);
-		return { step: () => this.#guard(() => compaction.step()) };
-	}
-	#syncSources(sources) {
-		const last = this.#segments.all.indexOf(sources.at(-1));
-		if (this.#segments.endOffset(last, this.#logEndOffset) <= this.recoveryPoint) return;
-		for (const source of sources) source.file.syncNow();
-	}
-	get firstDirtyOffset() {
-		return this.#firstDirtyOffset;
-	}
-	rollIfDue(nowWallMs) {
-		if (this.#context.failed !== null) return;
-		if (isRollDue(this.#segments.active, this.config, nowWallMs)) this.roll();
-	}
-	roll() {
-		const sealed = this.#segments.active;
-		if (sealed.isEmpty) return;
-		this.#guard(() => {
-			const summary = this.#segments.settle(sealed);
-			const target = {
-				directory: this.directory,
-				offset: this.#logEndOffset
-			};
-			writeSnapshot(this.#context.disk, target, this.#producers, {
-				summary,
-				epochsCrc: null
-			});
-			this.#segments.create(this.#logEndOffset);
-			this.#flusher.namesChanged();
-		});
-		this.#flusher.flushTo(this.#logEndOffset).catch(() => void 0);
-	}
-	flushDue(nowMonotonicMs) {
-		return this.#flusher.isDue(this.config, nowMonotonicMs);
-	}
-	flush() {
-		return this.#flusher.flush();
-	}
-	async close() {
-		if (this.#context.failed === null && !this.#isClosed) {
-			await this.flush();
-			this.#guard(() => this.#writeCaches());
-		}
-		this.abandon();
-	}
-	#writeCaches() {
-		const active = this.#segments.active;
-		if (active.isEmpty) return;
-		const summary = this.#segments.settle(active);
-		const { disk } = this.#context;
-		const bases = new Set(this.#segments.all.map((segment) => segment.baseOffset));
-		removeSnapshots(disk, this.directory, (offset) => !bases.has(offset) && offset !== this.#logEndOffset);
-		const target = {
-			directory: this.directory,
-			offset: this.#logEndOffset
-		};
-		const epochsCrc = crc32c(formatEpochs(this.#epochs.starts));
-		writeSnapshot(disk, target, this.#producers, {
-			summary,
-			epochsCrc
-		});
-	}
-	abandon() {
-		this.#isClosed = true;
-		this.#flusher.abandon();
-		this.#tail?.clear();
-		this.#segments.close();
-	}
-	#checkWritable() {
-		if (this.#context.failed !== null) throw this.#context.failed;
-		assert(!this.#isClosed, "a closed log takes no append");
-	}
-	#guard(work) {
-		try {
-			return work();
-		} catch (error) {
-			if (error instanceof ClusterError && error.code !== "CORRUPT") throw this.#context.fail(error, this.directory);
-			throw error;
-		}
-	}
-};
-// packages/log/src/new-log.ts
-function newStoredLog(options) {
-	const { context, directory, home, log } = options;
-	const settings = { config: options.config };
-	const segments = new Segments({
-		context,
-		directory,
-		log,
-		settings
-	});
-	segments.createUnborn(home);
-	return new StoredLog({
-		context,
-		topicName: log.topicName,
-		partition: log.partition,
-		settings,
-		segments,
-		epochs: new LeaderEpochs([], false),
-		producers: new ProducerStates(),
-		logStartOffset: 0,
-		logEndOffset: 0,
-		recoveryPoint: 0,
-		firstDirtyOffset: 0,
-		recovery: null,
-		isNew: true
-	});
-}
-// packages/log/src/partition-log.ts
-const notKnown = {
-	epoch: -1,
-	endOffset: -1
-};
-var PartitionLog = class {
-	topicId;
-	topicName;
-	partition;
-	#context;
-	#home;
-	#config;
-	#isClosed = false;
-	#stored;
-	constructor(options) {
-		const { log } = options;
-		this.topicId = log.topicId;
-		this.topicName = log.topicName;
-		this.partition = log.partition;
-		this.#context = options.context;
-		this.#home = options.home;
-		this.#config = options.config;
-		this.#stored = options.stored;
-	}
-	#store() {
-		if (this.#stored !== null) return this.#stored;
-		if (this.#context.failed !== null) throw this.#context.failed;
-		assert(!this.#isClosed, "a closed log takes no append");
-		this.#stored = newStoredLog({
-			context: this.#context,
-			home: this.#home,
-			directory: this.directory,
-			log: this,
-			config: this.#config
-		});
-		return this.#stored;
-	}
-	get recovery() {
-		return this.#stored?.recovery ?? null;
-	}
-	get config() {
-		return this.#config;
-	}
-	set config(config) {
-		this.#config = config;
-		if (this.#stored !== null) this.#stored.config = config;
-	}
-	get directory() {
-		return this.#stored?.directory ?? this.#home.directoryOf(this);
-	}
-	get isOnDisk() {
-		return this.#stored?.isOnDisk ?? false;
-	}
-	get writtenEndOffset() {
-		return this.#stored?.writtenEndOffset ?? 0;
-	}
-	get unwritten() {
-		return this.#stored?.unwritten ?? null;
-	}
-	get isClosed() {
-		return this.#isClosed;
-	}
-	get logStartOffset() {
-		return this.#stored?.logStartOffset ?? 0;
-	}
-	get logEndOffset() {
-		return this.#stored?.logEndOffset ?? 0;
-	}
-	get recoveryPoint() {
-		return this.#stored?.recoveryPoint ?? 0;
-	}
-	get latestEpoch() {
-		return this.#stored?.latestEpoch ?? -1;
-	}
-	get sizeBytes() {
-		return this.#stored?.sizeBytes ?? 0;
-	}
-	get segmentCount() {
-		return this.#stored?.segmentCount ?? 0;
-	}
-	get producerCount() {
-		return this.#stored?.producerCount ?? 0;
-	}
-	producers() {
-		return this.#stored?.producers() ?? [];
-	}
-	get startsInsideSegment() {
-		return this.#stored?.startsInsideSegment ?? false;
-	}
-	get firstDirtyOffset() {
-		return this.#stored?.firstDirtyOffset ?? 0;
-	}
-	appendAsLeader(batch, leaderEpoch) {
-		return this.#store().appendAsLeader(batch, leaderEpoch);
-	}
-	appendAsFollower(records) {
-		return this.#store().appendAsFollower(records);
-	}
-	read(offset, limits) {
-		if (this.#stored !== null) return this.#stored.read(offset, limits);
-		assert(offset === 0, "read within the log");
-		return emptyBytes;
-	}
-	coldRead(offset, maxBytes) {
-		return this.#stored?.coldRead(offset, maxBytes) ?? null;
-	}
-	endOffsetForEpoch(epoch) {
-		return this.#stored?.endOffsetForEpoch(epoch) ?? notKnown;
-	}
-	leaderEpochAt(offset) {
-		return this.#stored?.leaderEpochAt(offset) ?? -1;
-	}
-	truncateTo(offset) {
-		this.#stored?.truncateTo(offset);
-	}
-	truncateFullyAndStartAt(offset) {
-		this.#store().truncateFullyAndStartAt(offset);
-	}
-	offsetForTimestamp(timestampMs) {
-		return this.#stored?.offsetForTimestamp(timestampMs) ?? null;
-	}
-	maxTimestamp() {
-		return this.#stored?.maxTimestamp() ?? null;
-	}
-	lastStableOffset(highWatermark) {
-		return this.#stored?.lastStableOffset(highWatermark) ?? highWatermark;
-	}
-	abortedTransactions(from, to) {
-		return this.#stored?.abortedTransactions(from, to) ?? [];
-	}
-	incrementLogStartOffset(to) {
-		if (this.#stored !== null) return this.#stored.incrementLogStartOffset(to);
-		assert(to <= 0, "a log starts before its end");
-	}
-	enforceRetention(highWatermark, nowWallMs) {
-		return this.#stored?.enforceRetention(highWatermark, nowWallMs) ?? 0;
-	}
-	startCompaction(highWatermark, nowWallMs, deletionsMayGo = true, config = this.#config) {
-		return this.#stored?.startCompaction(highWatermark, nowWallMs, deletionsMayGo, config) ?? null;
-	}
-	rollIfDue(nowWallMs) {
-		this.#stored?.rollIfDue(nowWallMs);
-	}
-	roll() {
-		this.#stored?.roll();
-	}
-	flushDue(nowMonotonicMs) {
-		return this.#stored?.flushDue(nowMonotonicMs) ?? false;
-	}
-	flush() {
-		if (this.#stored !== null) return this.#stored.flush();
-		const { failed } = this.#context;
-		return failed === null ? Promise.resolve() : Promise.reject(failed);
-	}
-	async close() {
-		await this.#stored?.close();
-		this.#isClosed = true;
-	}
-	abandon() {
-		this.#stored?.abandon();
-		this.#isClosed = true;
-	}
-};
-// packages/log/src/life-marker.ts
-function writeLife(disk, directory, brokerEpoch) {
-	const path = `${directory}/${lifeFileName}`;
-	forgetLife(disk, directory);
-	const file = disk.open(path, { create: true });
-	const identify = () => {
-		try {
-			const pageCacheId = disk.pageCacheId?.(path) ?? null;
-			if (pageCacheId === null) return;
-			file.append([bytesOf(JSON.stringify({
-				version: 0,
-				brokerEpoch,
-				pageCacheId
-			}))]);
-		} finally {
-			file.close();
-		}
-	};
-	const { written } = file;
-	if (written === void 0 || written === null) identify();
-	else written.then(identify).catch(ignoreFailure);
-}
-function ignoreFailure(error) {
-	if (!(error instanceof ClusterError)) throw error;
-}
-function readLife(disk, directory) {
-	const path = `${directory}/${lifeFileName}`;
-	if (!disk.exists(path)) return null;
-	const life = parseLife(textOf$1(disk.readFile(path)));
-	return life !== null && life.pageCacheId === disk.pageCacheId?.(path) ? life.brokerEpoch : null;
-}
-function forgetLife(disk, directory) {
-	const path = `${directory}/${lifeFileName}`;
-	if (disk.exists(path)) disk.removeFile(path);
-}
-function forgetLifeIfPossible(disk, directory) {
-	try {
-		forgetLife(disk, directory);
-	} catch (error) {
-		ignoreFailure(error);
-	}
-}
-function parseLife(text) {
-	try {
-		const life = JSON.parse(text);
-		if (typeof life !== "object" || life === null) return null;
-		const { version, brokerEpoch, pageCacheId } = life;
-		if (version !== 0 || typeof pageCacheId !== "string") return null;
-		return Number.isSafeInteger(brokerEpoch) ? {
-			brokerEpoch,
-			pageCacheId
-		} : null;
-	} catch {
-		return null;
-	}
-}
-// packages/log/src/epoch-recovery.ts
+// packages/log/src/recovery/epoch-recovery.ts
 function loadEpochs(segments, range) {
 	const { disk } = segments.context;
 	const path = `${segments.directory}/${epochsFileName}`;
@@ -3738,7 +2532,7 @@ function agreeWithBatches(epochs, segments, from) {
 	}
 	for (const segment of segments.all.slice(0, from)) {
 		if (head !== void 0 && segment.baseOffset < head.startOffset) continue;
-		const first = firstHeader(segment);
+		const first = segment.headerAt(0);
 		if (first === null || first.partitionLeaderEpoch === -1) continue;
 		if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false;
 	}
@@ -3748,19 +2542,14 @@ function headerAt(segments, offset) {
 	const number = segments.floor(offset);
 	if (number < 0) return null;
 	const segment = segments.at(number);
-	let header = null;
-	segment.scan({ from: segment.positionOf(offset) }, (batch) => {
-		header = batch.header;
-		return false;
-	});
-	return header;
+	return segment.headerAt(segment.positionOf(offset));
 }
 function rebuildEpochs(segments, count) {
 	const epochs = new LeaderEpochs([], true);
 	let nextOffset = null;
 	for (let number = 0; number < count; number++) {
 		const next = segments.all[number + 1];
-		const endEpoch = next === void 0 ? null : firstHeader(next)?.partitionLeaderEpoch;
+		const endEpoch = next === void 0 ? null : next.headerAt(0)?.partitionLeaderEpoch;
 		segments.at(number).scan({ from: 0 }, ({ header }) => {
 			if (header.partitionLeaderEpoch > epochs.latestEpoch) epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset);
 			nextOffset = header.lastOffset + 1;
@@ -3769,58 +2558,42 @@ function rebuildEpochs(segments, count) {
 	}
 	return epochs;
 }
-function firstHeader(segment) {
-	let first = null;
-	segment.scan({ from: 0 }, ({ header }) => {
-		first = header;
-		return false;
-	});
-	return first;
-}
-// packages/log/src/recovery.ts
-function openStoredLog(options) {
-	const settings = { config: options.config };
-	const { context, directory, topicId, topicName, partition } = options;
-	const segments = new Segments({
+// packages/log/src/recovery/recovery.ts
+function openLogState(context, log, checkpoints) {
+	const segments = new Segments(context, log);
+	const options = {
+		...checkpoints,
 		context,
-		directory,
-		log: {
-			topicId,
-			topicName,
-			partition
-		},
-		settings
-	});
+		directory: segments.directory,
+		config: log.config
+	};
 	adoptFiles(segments, options);
-	const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint);
-	const opened = isRestored ? restoreRest(segments, options) : recoverTail(segments, options);
+	const opened = options.isClean && restoreActive(segments, options.recoveryPoint) ? restoreRest(segments, options) : recoverTail(segments, options);
 	let { logEndOffset, producers } = opened;
-	const { epochs } = opened;
+	const { epochs, report: recovery } = opened;
 	const logStartOffset = startOf(segments, options);
 	if (logStartOffset > logEndOffset) {
 		segments.removeFrom(0, 0);
 		segments.create(logStartOffset);
 		logEndOffset = logStartOffset;
 		epochs.clear();
-		producers = statesAt(segments, logEndOffset);
+		producers = segments.producersAt(logEndOffset);
 	}
 	epochs.truncateFromEnd(logEndOffset);
 	epochs.truncateFromStart(logStartOffset);
 	removeSnapshots(options.context.disk, options.directory, (offset) => offset > logEndOffset);
 	producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs);
-	return new StoredLog({
-		context: options.context,
-		topicName: options.topicName,
-		partition: options.partition,
-		settings,
+	const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset);
+	return logStateOf({
 		segments,
 		epochs,
 		producers,
 		logStartOffset,
 		logEndOffset,
+		firstDirtyOffset,
+		recovery
+	}, {
 		recoveryPoint: Math.min(options.recoveryPoint, logEndOffset),
-		firstDirtyOffset: Math.min(options.firstDirtyOffset, logEndOffset),
-		recovery: isRestored ? null : opened.report,
 		isNew: !options.isClean
 	});
 }
@@ -3840,7 +2613,7 @@ function adoptFiles(segments, options) {
 		if (name.endsWith(".deleted") || name.endsWith(".cleaned")) leftovers.push(`${directory}/${name}`);
 		else if (parsed && parsed.kind !== "snapshot" && !bases.has(parsed.baseOffset)) disk.removeFile(`${directory}/${name}`);
 	}
-	if (leftovers.length > 0) options.context.removeLater(leftovers, 0);
+	options.context.removeLater(leftovers, 0);
 	for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base);
 	if (bases.size === 0) segments.create(options.logStartOffset);
 }
@@ -3882,7 +2655,6 @@ function restoreActive(segments, logEndOffset) {
 	if (summary === null || summary.baseOffset !== active.baseOffset) return false;
 	if (summary.sizeBytes !== active.sizeBytes) return false;
 	active.restoreNotes(summary);
-	active.summary = summary;
 	return true;
 }
 const startOf = (segments, { logStartOffset }) => Math.max(logStartOffset, segments.first.baseOffset);
@@ -3891,7 +2663,7 @@ function restoreRest(segments, options) {
 	const logStartOffset = startOf(segments, options);
 	return {
 		logEndOffset,
-		producers: statesAt(segments, logEndOffset),
+		producers: segments.producersAt(logEndOffset),
 		epochs: loadEpochs(segments, {
 			from: segments.all.length,
 			vouchedAt: logEndOffset,
@@ -3909,7 +2681,7 @@ function recoverTail(segments, options) {
 		logStartOffset: startOf(segments, options)
 	});
 	epochs.truncateFromEnd(start.baseOffset);
-	const producers = statesAt(segments, start.baseOffset);
+	const producers = segments.producersAt(start.baseOffset);
 	let nextOffset = start.baseOffset;
 	let scannedBytes = 0;
 	let damage = null;
@@ -4012,18 +2784,1006 @@ function cutDamage(segments, damage, options) {
 	const refuse = (why) => {
 		throw new ClusterError("CORRUPT", `${file.path} at byte ${damage.position} (offset ${damage.offset}): ${damage.problem}; ${why}`);
 	};
-	if (damage.offset < options.recoveryPoint) refuse("it was durable before");
+	if (damage.offset < options.recoveryPoint) refuse("the damage lies below the recovery point");
 	if ((later.some((other) => !other.isEmpty) || positionOfBatchAfter(file, {
 		from: damage.position,
 		to: file.sizeBytes,
 		minOffset: damage.offset
-	}) !== null) && damage.offset < options.highWatermark) refuse("good batches follow, and it was replicated");
+	}) !== null) && damage.offset < options.highWatermark) refuse("good batches follow, and the damage lies below the high watermark");
 	const cutBytes = later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position;
 	segments.removeFrom(damage.number + 1, 0);
 	if (damage.position < file.sizeBytes) file.truncate(damage.position);
 	return cutBytes;
 }
-// packages/log/src/log-directory.ts
+// packages/log/src/retention.ts
+function removableCount(state, highWatermark, nowWallMs) {
+	const { segments } = state;
+	const { config } = state.log;
+	let excessBytes = config.cleanupDelete && config.retentionBytes >= 0 ? segments.sizeBytes - config.retentionBytes : 0;
+	let count = 0;
+	for (const segment of segments.all) {
+		const endOffset = segments.endOffset(count, state.logEndOffset);
+		if (segment.isEmpty && segment === segments.active) break;
+		if (endOffset > highWatermark) break;
+		const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes;
+		const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active;
+		if (!isExcess && !isBelowStart && !isExpired(segments, segment, nowWallMs)) break;
+		excessBytes -= segment.sizeBytes;
+		count++;
+	}
+	return count;
+}
+function isExpired(segments, segment, nowWallMs) {
+	const { config } = segments.log;
+	if (!config.cleanupDelete || config.retentionMs < 0) return false;
+	const largestMs = segments.largestTimestampMs(segment);
+	return nowWallMs - (largestMs >= 0 ? largestMs : segments.writtenAtMs(segment)) > config.retentionMs;
+}
+// packages/log/src/rolling.ts
+function needsRoll(segment, config, incoming) {
+	if (segment.isEmpty) return false;
+	if (isTooOld(segment, config, incoming)) return true;
+	return segment.isFullFor(incoming.lastOffset, incoming.sizeBytes, config);
+}
+function isRollDue(segment, config, nowWallMs) {
+	if (segment.isEmpty) return false;
+	if (nowWallMs - segment.openedAtWallMs <= longestMs(config) - jitterMs(segment, config) && !segment.wasThere) return false;
+	return isTooOld(segment, config, {
+		maxTimestampMs: nowWallMs,
+		nowWallMs
+	});
+}
+function isTooOld(segment, config, incoming) {
+	const firstMs = segment.firstTimestampMs();
+	return (firstMs !== null && firstMs >= 0 ? incoming.maxTimestampMs - firstMs : incoming.nowWallMs - segment.openedAtWallMs) > longestMs(config) - jitterMs(segment, config);
+}
+const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }) => cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs;
+function jitterMs(segment, config) {
+	const rangeMs = Math.min(config.segmentJitterMs, longestMs(config));
+	if (rangeMs <= 0) return 0;
+	let hash = 0x811c9dc5;
+	for (const character of segment.file.path) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 16777619);
+	return (hash >>> 0) % rangeMs;
+}
+// packages/log/src/segment/lookups.ts
+function findTimestamp(segments, wanted) {
+	let number = Math.max(0, segments.floor(wanted.from));
+	for (; number < segments.all.length; number++) {
+		const segment = segments.at(number);
+		if (segment.isEmpty || segments.largestTimestampMs(segment) < wanted.timestampMs) continue;
+		const first = segment.firstBatchAtOrAfter(wanted.timestampMs);
+		if (first === null) continue;
+		let found = null;
+		segment.scan({ from: first.position }, (batch) => {
+			if (batch.header.maxTimestampMs >= wanted.timestampMs && batch.header.lastOffset >= wanted.from) found = recordIn(batch, wanted);
+			return found === null;
+		});
+		if (found !== null) return found;
+	}
+	return null;
+}
+function findMaxTimestamp(segments, from) {
+	let largestMs = -1;
+	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
+		const segment = segments.at(number);
+		if (segments.largestTimestampMs(segment) <= largestMs) continue;
+		largestMs = Math.max(largestMs, largestTimestampFrom(segment, from));
+	}
+	return largestMs < 0 ? null : findTimestamp(segments, {
+		timestampMs: largestMs,
+		from
+	});
+}
+function largestTimestampFrom(segment, from) {
+	const header = segment.headerAt(segment.positionOf(segment.offsetOfMaxTimestamp));
+	let largestMs = header !== null && header.baseOffset >= from && header.recordCount > 0 ? header.maxTimestampMs : -1;
+	if (largestMs >= 0) return largestMs;
+	segment.scan({ from: segment.positionOf(from) }, (batch) => {
+		largestMs = Math.max(largestMs, largestTimestampIn(batch, from));
+		return true;
+	});
+	return largestMs;
+}
+function largestTimestampIn(batch, from) {
+	const { baseOffset, recordCount, maxTimestampMs } = batch.header;
+	if (recordCount === 0) return -1;
+	if (baseOffset >= from) return maxTimestampMs;
+	return recordsOf(batch).reduce((largestMs, { offset, timestampMs }) => offset >= from ? Math.max(largestMs, timestampMs) : largestMs, -1);
+}
+function recordIn(batch, wanted) {
+	for (const record of recordsOf(batch)) {
+		if (record.timestampMs < wanted.timestampMs || record.offset < wanted.from) continue;
+		const { offset, timestampMs } = record;
+		return {
+			offset,
+			timestampMs,
+			leaderEpoch: batch.header.partitionLeaderEpoch
+		};
+	}
+	return null;
+}
+function recordsOf(batch) {
+	try {
+		return storedRecords(batch.bytes());
+	} catch (error) {
+		if (!(error instanceof ClusterError) || error.code !== "CORRUPT") throw error;
+		const { baseOffset, maxTimestampMs } = batch.header;
+		return [{
+			offset: baseOffset,
+			timestampMs: maxTimestampMs
+		}];
+	}
+}
+function abortedBetween(segments, from, to) {
+	const found = [];
+	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
+		const { aborted } = segments.indexesOf(segments.at(number));
+		for (let at = 0; at < aborted.count; at++) {
+			const entry = abortedAt(aborted, at);
+			if (entry.lastOffset >= from && entry.firstOffset < to) found.push({
+				producerId: entry.producerId,
+				firstOffset: entry.firstOffset
+			});
+			if (entry.lastStableOffset >= to) return found;
+		}
+	}
+	return found;
+}
+// packages/log/src/tail-cache.ts
+const usualBytesMax = 1048576;
+const widenedBytesMax = 16777216;
+const quietMs = 1e4;
+const tailBatchesMax = 1024;
+const firstBlockBytes = 1024;
+const blockBytesMax = 262144;
+const goneBatch = {
+	baseOffset: -1,
+	endOffset: -1,
+	block: {
+		bytes: emptyBytes,
+		used: 0
+	},
+	at: 0,
+	sizeBytes: 0
+};
+var TailCache = class {
+	#budget;
+	#batches = [];
+	#first = 0;
+	#sizeBytes = 0;
+	#bytesMax = usualBytesMax;
+	#hasGrown = false;
+	constructor(budget) {
+		this.#budget = budget;
+	}
+	get sizeBytes() {
+		return this.#sizeBytes;
+	}
+	append(baseOffset, endOffset, bytes) {
+		const sizeBytes = bytes.length;
+		if (sizeBytes > widenedBytesMax) return this.clear();
+		this.#hasGrown = true;
+		const block = this.#blockFor(bytes);
+		const at = block.used - sizeBytes;
+		this.#batches.push({
+			baseOffset,
+			endOffset,
+			block,
+			at,
+			sizeBytes
+		});
+		this.#trim();
+		this.#budget.grew(this);
+	}
+	#trim() {
+		while (this.#batches.length - this.#first > 1 && (this.#sizeBytes > this.#bytesMax || this.#batches.length - this.#first > tailBatchesMax)) this.#dropOldest();
+	}
+	#widen(first, offset) {
+		const last = this.#batches.at(-1);
+		const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset);
+		const neededBytes = (last.endOffset - offset) * bytesPerOffset;
+		if (neededBytes <= this.#bytesMax || neededBytes > widenedBytesMax) return;
+		if (this.#bytesMax === usualBytesMax) this.#narrowWhenQuiet();
+		this.#bytesMax = Math.min(2 * neededBytes, widenedBytesMax);
+	}
+	#narrowWhenQuiet() {
+		this.#hasGrown = false;
+		this.#budget.later(quietMs, () => {
+			if (this.#hasGrown) return this.#narrowWhenQuiet();
+			this.#bytesMax = usualBytesMax;
+			if (this.#batches.length === 0) return void 0;
+			this.#trim();
+			return this.#budget.changed(this);
+		});
+	}
+	read(offset, limits) {
+		const batches = this.#batches;
+		const first = batches[this.#first];
+		if (first === void 0) return null;
+		if (offset < first.baseOffset) {
+			this.#widen(first, offset);
+			return null;
+		}
+		let low = this.#first;
+		let high = batches.length - 1;
+		while (low < high) {
+			const middle = low + high >>> 1;
+			if (batches[middle].endOffset > offset) high = middle;
+			else low = middle + 1;
+		}
+		const end = this.#endOf(low, limits);
+		if (end === low) return emptyBytes;
+		const { block, at } = batches[low];
+		const last = batches[end - 1];
+		if (last.block === block) return lend(block.bytes.subarray(at, last.at + last.sizeBytes));
+		return this.#join(low, end);
+	}
+	#endOf(first, limits) {
+		let sizeBytes = 0;
+		let end = first;
+		for (; end < this.#batches.length; end++) {
+			const batch = this.#batches[end];
+			if (batch.endOffset > limits.endOffset) break;
+			sizeBytes += batch.sizeBytes;
+			const always = limits.minOneBatch && end === first;
+			if (sizeBytes > limits.maxBytes && !always) break;
+		}
+		return end;
+	}
+	#join(first, end) {
+		const parts = [];
+		let sizeBytes = 0;
+		for (let at = first; at < end;) {
+			const { block, at: from } = this.#batches[at];
+			while (at < end && this.#batches[at].block === block) at++;
+			const last = this.#batches[at - 1];
+			parts.push(block.bytes.subarray(from, last.at + last.sizeBytes));
+			sizeBytes += last.at + last.sizeBytes - from;
+		}
+		const joined = Buffer.allocUnsafeSlow(sizeBytes);
+		let to = 0;
+		for (const part of parts) {
+			joined.set(part, to);
+			to += part.length;
+		}
+		return passOn(joined);
+	}
+	clear() {
+		if (this.#batches.length === 0) return;
+		this.#batches = [];
+		this.#first = 0;
+		this.#sizeBytes = 0;
+		this.#budget.cleared(this);
+	}
+	#blockFor(bytes) {
+		const sizeBytes = bytes.length;
+		const last = this.#batches.at(-1)?.block;
+		if (last !== void 0 && last.used + sizeBytes <= blockBytesMax) {
+			if (last.used + sizeBytes > last.bytes.length) this.#grow(last, sizeBytes);
+			last.bytes.set(bytes, last.used);
+			last.used += sizeBytes;
+			return last;
+		}
+		const block = {
+			bytes: this.#room(last, sizeBytes),
+			used: sizeBytes
+		};
+		block.bytes.set(bytes);
+		this.#sizeBytes += block.bytes.length;
+		return block;
+	}
+	#room(last, sizeBytes) {
+		const usualBytes = last === void 0 ? firstBlockBytes : blockBytesMax;
+		return share(Buffer.allocUnsafeSlow(Math.max(usualBytes, sizeBytes)));
+	}
+	#grow(block, sizeBytes) {
+		const bytes = Buffer.allocUnsafeSlow(Math.min(Math.max(block.bytes.length * 2, block.used + sizeBytes), blockBytesMax));
+		bytes.set(block.bytes.subarray(0, block.used));
+		this.#sizeBytes += bytes.length - block.bytes.length;
+		block.bytes = bytes;
+	}
+	#dropOldest() {
+		const { block } = this.#batches[this.#first];
+		this.#batches[this.#first++] = goneBatch;
+		if (this.#batches[this.#first]?.block !== block) {
+			this.#sizeBytes -= block.bytes.length;
+			letGo(block.bytes);
+		}
+		if (this.#first * 2 < this.#batches.length) return;
+		this.#batches = this.#batches.slice(this.#first);
+		this.#first = 0;
+	}
+};
+var TailBudget = class {
+	#bytesMax;
+	later;
+	#sizes = new Map();
+	#totalBytes = 0;
+	constructor(bytesMax, later) {
+		this.#bytesMax = bytesMax;
+		this.later = later;
+	}
+	grew(tail) {
+		this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0);
+		this.#sizes.delete(tail);
+		this.#sizes.set(tail, tail.sizeBytes);
+		while (this.#totalBytes > this.#bytesMax) {
+			const oldest = this.#sizes.keys().next();
+			if (oldest.done === true) return;
+			oldest.value.clear();
+		}
+	}
+	changed(tail) {
+		this.#totalBytes += tail.sizeBytes - (this.#sizes.get(tail) ?? 0);
+		this.#sizes.set(tail, tail.sizeBytes);
+	}
+	cleared(tail) {
+		this.#totalBytes -= this.#sizes.get(tail) ?? 0;
+		this.#sizes.delete(tail);
+	}
+};
+// packages/log/src/truncation.ts
+function cutAt(state, offset) {
+	const { segments } = state;
+	const number = segments.floor(offset);
+	const segment = segments.at(number);
+	const position = segment.positionOf(offset);
+	const endOffset = Math.min(offset, segment.headerAt(position)?.baseOffset ?? offset);
+	if (endOffset < state.logStartOffset) return startOver(state, state.logStartOffset);
+	segments.indexesOf(segment);
+	segments.removeFrom(number + 1, state.log.config.fileDeleteDelayMs);
+	segment.truncateTo(position);
+	cutCaches(state, endOffset);
+}
+function startOver(state, offset) {
+	const { context, segments } = state;
+	segments.removeFrom(0, state.log.config.fileDeleteDelayMs);
+	segments.create(offset);
+	state.flusher.namesChanged();
+	state.flusher.syncNames();
+	state.logStartOffset = offset;
+	state.epochs.clear();
+	removeSnapshots(context.disk, segments.directory, () => true);
+	state.producers = new ProducerStates();
+	cutCaches(state, offset);
+	state.flusher.beganAt(offset);
+	state.written.beganAt(offset);
+	context.logEvent("info", "log emptied", {
+		directory: segments.directory,
+		startOffset: offset
+	});
+}
+function cutCaches(state, endOffset) {
+	const { context, segments } = state;
+	const isUntouched = state.producers.changedAt <= endOffset;
+	state.logEndOffset = endOffset;
+	state.sizeBytes = segments.sizeBytes;
+	state.flusher.cutTo(endOffset);
+	state.written.cutTo(endOffset);
+	state.compactionPass++;
+	state.firstDirtyOffset = Math.min(state.firstDirtyOffset, endOffset);
+	state.epochs.truncateFromEnd(endOffset);
+	state.tail?.clear();
+	removeSnapshots(context.disk, segments.directory, (offset) => offset > endOffset);
+	if (!isUntouched) state.producers = segments.producersAt(endOffset);
+	state.flusher.writeEpochs();
+	context.events.recoveryPointFell(state.log);
+	context.disk.inOrder?.(segments.directory);
+}
+// packages/log/src/partition-log.ts
+var PartitionLog = class {
+	topicId;
+	topicName;
+	partition;
+	config;
+	#context;
+	#isClosed = false;
+	#state = noFiles;
+	constructor(context, log, checkpoints) {
+		this.topicId = log.topicId;
+		this.topicName = log.topicName;
+		this.partition = log.partition;
+		this.config = log.config;
+		this.#context = context;
+		if (checkpoints !== null) this.#state = openLogState(context, this, checkpoints);
+	}
+	#writable() {
+		if (this.#context.failed !== null) throw this.#context.failed;
+		assert(!this.#isClosed, "a closed log takes no append");
+		if (this.#state.segments === null) this.#state = newLogState(this.#context, this);
+		return this.#state;
+	}
+	get recovery() {
+		return this.#state.recovery;
+	}
+	get directory() {
+		return this.#state.segments?.directory ?? this.#context.directoryOf(this);
+	}
+	get isOnDisk() {
+		return this.#state.segments?.isOnDisk ?? false;
+	}
+	get writtenEndOffset() {
+		return this.#state.written.end;
+	}
+	get unwritten() {
+		return this.#state.written.unwritten;
+	}
+	get isClosed() {
+		return this.#isClosed;
+	}
+	get logStartOffset() {
+		return this.#state.logStartOffset;
+	}
+	get logEndOffset() {
+		return this.#state.logEndOffset;
+	}
+	get recoveryPoint() {
+		return this.#state.flusher?.recoveryPoint ?? 0;
+	}
+	get latestEpoch() {
+		return this.#state.epochs.latestEpoch;
+	}
+	get sizeBytes() {
+		return this.#state.sizeBytes;
+	}
+	get segmentCount() {
+		return this.#state.segments?.all.length ?? 0;
+	}
+	get producerCount() {
+		return this.#state.producers.count;
+	}
+	producers() {
+		return this.#state.producers.entries();
+	}
+	get startsInsideSegment() {
+		const { segments } = this.#state;
+		return segments !== null && this.logStartOffset > segments.first.baseOffset;
+	}
+	get firstDirtyOffset() {
+		return this.#state.firstDirtyOffset;
+	}
+	appendAsLeader(batch, leaderEpoch) {
+		const state = this.#writable();
+		const unstamped = readBatchHeader(batch, 0);
+		assert(unstamped.sizeBytes === batch.length, "a leader appends exactly one batch");
+		assert(leaderEpoch >= this.latestEpoch, `append in epoch ${leaderEpoch} after ${this.latestEpoch}`);
+		if (batch.length > this.config.segmentBytes) {
+			const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`;
+			return {
+				kind: "rejected",
+				errorCode: errorCodes.RECORD_LIST_TOO_LARGE,
+				errorMessage
+			};
+		}
+		const marker = unstamped.isControl ? readMarker(batch) : null;
+		if (unstamped.producerId >= 0) {
+			const verdict = state.producers.check(unstamped, marker);
+			if (verdict.kind === "rejected") return verdict;
+			if (verdict.kind === "duplicate") {
+				const { lastOffset, offsetDelta, timestampMs } = verdict.batch;
+				const logAppendTimeMs = this.config.timestampType === "LogAppendTime" ? timestampMs : -1;
+				return {
+					kind: "duplicate",
+					baseOffset: lastOffset - offsetDelta,
+					lastOffset,
+					logAppendTimeMs
+				};
+			}
+		}
+		stampBatch(batch, 0, state.logEndOffset, leaderEpoch);
+		let logAppendTimeMs = -1;
+		if (this.config.timestampType === "LogAppendTime") {
+			logAppendTimeMs = this.#context.clock.wallMs();
+			stampAppendTime(batch, 0, logAppendTimeMs);
+		}
+		const header = readBatchHeader(batch, 0);
+		this.#write(state, batch, [{
+			header,
+			marker
+		}]);
+		state.tail ??= new TailCache(this.#context.tails);
+		state.tail.append(header.baseOffset, state.logEndOffset, batch);
+		return {
+			kind: "appended",
+			baseOffset: header.baseOffset,
+			lastOffset: header.lastOffset,
+			logAppendTimeMs
+		};
+	}
+	appendAsFollower(records) {
+		const state = this.#writable();
+		const isEmpty = state.sizeBytes === 0;
+		const batches = readFollowerBatches(records, {
+			path: this.directory,
+			nextOffset: state.logEndOffset,
+			latestEpoch: this.latestEpoch,
+			startsAnywhereBefore: isEmpty
+		});
+		const first = batches[0];
+		if (first === void 0) return {
+			firstOffset: state.logEndOffset,
+			endOffset: state.logEndOffset
+		};
+		if (first.header.baseOffset < state.logEndOffset) {
+			const { logStartOffset } = state;
+			this.truncateFullyAndStartAt(first.header.baseOffset);
+			state.logStartOffset = logStartOffset;
+		}
+		for (const run of runsOf(batches, this.config.segmentBytes)) {
+			const [head, last] = [run[0], run.at(-1)];
+			this.#write(state, records.subarray(head.at, last.at + last.header.sizeBytes), run);
+		}
+		state.tail?.clear();
+		return {
+			firstOffset: first.header.baseOffset,
+			endOffset: state.logEndOffset
+		};
+	}
+	#write(state, bytes, batches) {
+		const { header: last } = batches.at(-1);
+		let maxTimestampMs = -1;
+		for (const { header } of batches) maxTimestampMs = Math.max(maxTimestampMs, header.maxTimestampMs);
+		const nowWallMs = this.#context.clock.wallMs();
+		const incoming = {
+			sizeBytes: bytes.length,
+			lastOffset: last.lastOffset,
+			maxTimestampMs,
+			nowWallMs
+		};
+		if (needsRoll(state.segments.active, this.config, incoming)) this.roll();
+		const segment = state.segments.active;
+		const indexes = state.segments.indexesOf(segment);
+		try {
+			segment.file.append([bytes], bytes.length);
+		} catch (error) {
+			throw this.#context.fail(error, segment.file.path);
+		}
+		segment.writtenAtWallMs = nowWallMs;
+		for (const { header, marker } of batches) {
+			segment.note(header, this.config.indexIntervalBytes);
+			if (header.partitionLeaderEpoch >= 0) state.epochs.assign(header.partitionLeaderEpoch, state.logEndOffset);
+			state.logEndOffset = header.lastOffset + 1;
+			applyBatch(state.producers, header, marker, indexes);
+		}
+		state.sizeBytes += bytes.length;
+		state.written.grewTo(state.logEndOffset, segment.file.unwritten);
+		state.flusher.grewTo(state.logEndOffset);
+	}
+	read(offset, limits) {
+		const state = this.#state;
+		assert(offset >= state.logStartOffset && offset <= state.logEndOffset, "read within the log");
+		if (offset >= limits.endOffset || offset === state.logEndOffset || state.segments === null) return emptyBytes;
+		return state.tail?.read(offset, limits) ?? state.segments.read(offset, limits);
+	}
+	coldRead(offset, maxBytes) {
+		if (this.#isClosed || offset < this.logStartOffset || offset >= this.logEndOffset) return null;
+		return this.#state.segments?.coldRead(offset, maxBytes) ?? null;
+	}
+	endOffsetForEpoch(epoch) {
+		return this.#state.epochs.endOffset(epoch, this.logEndOffset);
+	}
+	leaderEpochAt(offset) {
+		return this.#state.epochs.epochAt(offset);
+	}
+	truncateTo(offset) {
+		if (this.#state.segments === null) return;
+		if (offset >= this.logEndOffset) {
+			this.#state.epochs.truncateFromEnd(offset);
+			return;
+		}
+		assert(offset >= this.logStartOffset, `truncation to ${offset} below the log's start`);
+		const state = this.#writable();
+		guarded(state, () => cutAt(state, offset));
+	}
+	truncateFullyAndStartAt(offset) {
+		const state = this.#writable();
+		guarded(state, () => startOver(state, offset));
+	}
+	offsetForTimestamp(timestampMs) {
+		const { segments } = this.#state;
+		return segments && findTimestamp(segments, {
+			timestampMs,
+			from: this.logStartOffset
+		});
+	}
+	maxTimestamp() {
+		const { segments } = this.#state;
+		return segments && findMaxTimestamp(segments, this.logStartOffset);
+	}
+	lastStableOffset(highWatermark) {
+		const firstUnstable = this.#state.producers.firstUnstableOffset(highWatermark);
+		if (firstUnstable === null) return highWatermark;
+		return Math.min(highWatermark, Math.max(firstUnstable, this.logStartOffset));
+	}
+	abortedTransactions(from, to) {
+		const { segments } = this.#state;
+		return segments === null ? [] : abortedBetween(segments, from, to);
+	}
+	incrementLogStartOffset(to) {
+		const state = this.#state;
+		assert(to <= state.logEndOffset, "a log starts before its end");
+		if (state.segments === null || to <= state.logStartOffset) return;
+		state.logStartOffset = to;
+		state.epochs.truncateFromStart(to);
+		if (this.startsInsideSegment) this.#context.events.startMoved();
+	}
+	enforceRetention(highWatermark, nowWallMs) {
+		const state = this.#state;
+		if (state.segments === null) return 0;
+		state.producers.expire(nowWallMs, this.config.producerIdExpirationMs);
+		if (this.#context.failed !== null) return 0;
+		return guarded(state, () => {
+			const count = removableCount(state, highWatermark, nowWallMs);
+			if (count === 0) return 0;
+			if (count === state.segments.all.length) this.roll();
+			state.compactionPass++;
+			state.segments.removeOldest(count, this.config.fileDeleteDelayMs);
+			state.sizeBytes = state.segments.sizeBytes;
+			this.incrementLogStartOffset(Math.max(state.logStartOffset, state.segments.first.baseOffset));
+			return count;
+		});
+	}
+	startCompaction(highWatermark, nowWallMs, deletionsMayGo = true, config = this.config) {
+		const state = this.#state;
+		if (state.segments === null) return null;
+		if (!config.cleanupCompact || this.#context.failed !== null) return null;
+		return planCompaction(state, {
+			config,
+			stableOffset: this.lastStableOffset(highWatermark),
+			nowWallMs,
+			deletionsMayGo
+		});
+	}
+	rollIfDue(nowWallMs) {
+		const { segments } = this.#state;
+		if (segments === null || this.#context.failed !== null) return;
+		if (isRollDue(segments.active, this.config, nowWallMs)) this.roll();
+	}
+	roll() {
+		const state = this.#state;
+		if (state.segments === null || state.segments.active.isEmpty) return;
+		guarded(state, () => {
+			const summary = state.segments.settle(state.segments.active);
+			const target = {
+				directory: this.directory,
+				offset: state.logEndOffset
+			};
+			writeSnapshot(this.#context.disk, target, state.producers, {
+				summary,
+				epochsCrc: null
+			});
+			state.segments.create(state.logEndOffset);
+			state.flusher.namesChanged();
+		});
+		state.flusher.flushTo(state.logEndOffset).catch(() => void 0);
+	}
+	flushDue(nowMonotonicMs) {
+		return this.#state.flusher?.isDue(this.config, nowMonotonicMs) ?? false;
+	}
+	flush() {
+		if (this.#state.segments !== null) return this.#state.flusher.flush();
+		const { failed } = this.#context;
+		return failed === null ? Promise.resolve() : Promise.reject(failed);
+	}
+	async close() {
+		const state = this.#state;
+		if (this.#context.failed === null && !this.#isClosed) {
+			await this.flush();
+			if (state.segments !== null) guarded(state, () => writeCaches(state));
+		}
+		this.abandon();
+	}
+	abandon() {
+		this.#isClosed = true;
+		const state = this.#state;
+		if (state.segments === null) return;
+		state.flusher.abandon();
+		state.tail?.clear();
+		state.segments.close();
+	}
+};
+function writeCaches({ context, segments, epochs, producers, logEndOffset }) {
+	const { active, directory } = segments;
+	if (active.isEmpty) return;
+	const summary = segments.settle(active);
+	const { disk } = context;
+	const bases = new Set(segments.all.map((segment) => segment.baseOffset));
+	removeSnapshots(disk, directory, (offset) => !bases.has(offset) && offset !== logEndOffset);
+	const epochsCrc = crc32c(formatEpochs(epochs.starts));
+	writeSnapshot(disk, {
+		directory,
+		offset: logEndOffset
+	}, producers, {
+		summary,
+		epochsCrc
+	});
+}
+// packages/log/src/directory/context.ts
+const openFileCountMax = 512;
+const warmBytes = 67108864;
+const indexBytesMax = 67108864;
+const tailBytesMax = 67108864;
+const nameSyncsAtOnce = 4;
+var LogContext = class {
+	disk;
+	clock;
+	logEvent;
+	events;
+	warmBytes;
+	files;
+	pendingFiles;
+	tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(delayMs, work));
+	indexes = new LoadedIndexes(indexBytesMax, (segment) => this.#unload(segment));
+	nameSyncs = new Slots(nameSyncsAtOnce);
+	namesOfLogs = new SharedSync(() => this.disk.syncDirectoryLater(this.#directory));
+	#directory;
+	#waiting = new Set();
+	#trashCount = 0;
+	#failed = null;
+	constructor(options, events) {
+		this.disk = options.disk;
+		this.clock = options.clock;
+		this.logEvent = options.logEvent;
+		this.events = events;
+		this.warmBytes = options.warmBytes ?? warmBytes;
+		this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax);
+		this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? 16);
+		this.#directory = options.directory;
+	}
+	directoryOf({ topicName, partition }) {
+		return `${this.#directory}/${partitionDirectoryName(topicName, partition)}`;
+	}
+	get failed() {
+		return this.#failed;
+	}
+	fail(error, path) {
+		if (this.#failed !== null) return this.#failed;
+		if (!(error instanceof ClusterError)) throw error;
+		this.#failed = error;
+		this.logEvent("error", "log directory failed", {
+			path,
+			code: error.code,
+			err: error
+		});
+		return error;
+	}
+	#unload(segment) {
+		try {
+			segment.unload();
+		} catch (error) {
+			this.fail(error, segment.file.path);
+		}
+	}
+	removeLater(paths, delayMs) {
+		if (paths.length > 0) this.later(delayMs, () => this.#remove(paths));
+	}
+	later(delayMs, work) {
+		const cancel = this.clock.wakeAt(this.clock.monotonicMs() + delayMs, () => {
+			this.#waiting.delete(cancel);
+			work();
+		});
+		this.#waiting.add(cancel);
+	}
+	#remove(paths) {
+		try {
+			const present = paths.filter((path) => this.disk.exists(path));
+			const first = present[0];
+			if (first === void 0) return;
+			const trash = this.#trashName(parentOf(first));
+			this.disk.makeDirectory(trash);
+			for (const path of present) this.disk.rename(path, `${trash}/${path.slice(path.lastIndexOf("/") + 1)}`);
+			this.removeDirectory(trash);
+		} catch (error) {
+			this.fail(error, paths[0] ?? "");
+		}
+	}
+	#trashName(directory) {
+		let name;
+		do
+			name = `${directory}.segments${this.#trashCount++}-delete`;
+		while (this.disk.exists(name));
+		return name;
+	}
+	removeDirectory(path) {
+		this.disk.removeDirectory(path).catch((error) => {
+			this.logEvent("warn", "directory not removed", {
+				path,
+				err: error
+			});
+		});
+	}
+	stop() {
+		this.pendingFiles.stop();
+		for (const cancel of this.#waiting) cancel();
+		this.#waiting.clear();
+	}
+};
+// packages/log/src/directory/directory-checkpoints.ts
+var OffsetsFile = class {
+	#disk;
+	#path;
+	#offsets = new Map();
+	#isDirty = false;
+	#deletedKeys = new Set();
+	constructor(disk, path, logEvent) {
+		this.#disk = disk;
+		this.#path = path;
+		if (!disk.exists(path)) return;
+		const entries = parseOffsets(disk.readFile(path));
+		if (entries === null) {
+			logEvent("warn", "checkpoint unreadable", { path });
+			return;
+		}
+		for (const entry of entries) this.#offsets.set(keyOf(entry.topicName, entry.partition), entry.offset);
+	}
+	get(topicName, partition) {
+		return this.#offsets.get(keyOf(topicName, partition)) ?? 0;
+	}
+	set(topicName, partition, offset) {
+		const key = keyOf(topicName, partition);
+		if ((this.#offsets.get(key) ?? 0) === offset) return;
+		this.#offsets.set(key, offset);
+		this.#isDirty = true;
+	}
+	delete(topicName, partition) {
+		const key = keyOf(topicName, partition);
+		if (!this.#offsets.delete(key)) return;
+		this.#deletedKeys.add(key);
+		this.#isDirty = true;
+	}
+	write() {
+		if (!this.#isDirty) return;
+		this.#disk.inOrder?.(this.#path);
+		this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()));
+		this.#isDirty = false;
+		this.#deletedKeys.clear();
+	}
+	deleteDurably(topicName, partition) {
+		this.delete(topicName, partition);
+		const isNamed = this.#deletedKeys.has(keyOf(topicName, partition));
+		if (isNamed) this.write();
+		return isNamed;
+	}
+	*#entries() {
+		for (const [key, offset] of this.#offsets) {
+			const space = key.indexOf(" ");
+			yield {
+				topicName: key.slice(0, space),
+				partition: Number(key.slice(space + 1)),
+				offset
+			};
+		}
+	}
+};
+const keyOf = (topicName, partition) => `${topicName} ${partition}`;
+var DirectoryCheckpoints = class {
+	#recoveryPoints;
+	#highWatermarks;
+	#logStartOffsets;
+	#firstDirtyOffsets;
+	constructor(disk, directory, logEvent) {
+		const file = (name) => new OffsetsFile(disk, `${directory}/${name}`, logEvent);
+		this.#recoveryPoints = file(recoveryPointsFileName);
+		this.#highWatermarks = file(highWatermarksFileName);
+		this.#logStartOffsets = file(logStartOffsetsFileName);
+		this.#firstDirtyOffsets = file(firstDirtyOffsetsFileName);
+	}
+	offsetsOf({ topicName, partition }) {
+		return {
+			recoveryPoint: this.#recoveryPoints.get(topicName, partition),
+			logStartOffset: this.#logStartOffsets.get(topicName, partition),
+			highWatermark: this.#highWatermarks.get(topicName, partition),
+			firstDirtyOffset: this.#firstDirtyOffsets.get(topicName, partition)
+		};
+	}
+	highWatermark(topicName, partition) {
+		return this.#highWatermarks.get(topicName, partition);
+	}
+	clampHighWatermark(log) {
+		const { topicName, partition, logStartOffset, logEndOffset } = log;
+		const stored = this.highWatermark(topicName, partition);
+		this.#highWatermarks.set(topicName, partition, Math.min(Math.max(stored, logStartOffset), logEndOffset));
+	}
+	writeHighWatermarks(entries) {
+		for (const { topicName, partition, offset } of entries) this.#highWatermarks.set(topicName, partition, offset);
+		this.#highWatermarks.write();
+	}
+	writeOffsets(logs) {
+		for (const log of logs) {
+			if (!log.isOnDisk) continue;
+			this.#recoveryPoints.set(log.topicName, log.partition, log.recoveryPoint);
+			if (log.firstDirtyOffset > 0) this.#firstDirtyOffsets.set(log.topicName, log.partition, log.firstDirtyOffset);
+			else this.#firstDirtyOffsets.delete(log.topicName, log.partition);
+			this.#noteStart(log);
+		}
+		this.#firstDirtyOffsets.write();
+		this.#logStartOffsets.write();
+		this.#recoveryPoints.write();
+	}
+	writeLogStarts(logs) {
+		for (const log of logs) if (log.isOnDisk) this.#noteStart(log);
+		this.#logStartOffsets.write();
+	}
+	#noteStart({ topicName, partition, startsInsideSegment, logStartOffset }) {
+		if (startsInsideSegment) this.#logStartOffsets.set(topicName, partition, logStartOffset);
+		else this.#logStartOffsets.delete(topicName, partition);
+	}
+	lowerRecoveryPoint(log, logs) {
+		const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log);
+		if (recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset) this.writeOffsets(logs);
+	}
+	forgetDurably(topicName, partition) {
+		return [
+			this.#recoveryPoints,
+			this.#highWatermarks,
+			this.#logStartOffsets,
+			this.#firstDirtyOffsets
+		].map((file) => file.deleteDurably(topicName, partition)).includes(true);
+	}
+	forget(topicName, partition) {
+		this.#recoveryPoints.delete(topicName, partition);
+		this.#highWatermarks.delete(topicName, partition);
+		this.#logStartOffsets.delete(topicName, partition);
+		this.#firstDirtyOffsets.delete(topicName, partition);
+	}
+};
+// packages/log/src/directory/life-marker.ts
+function writeLife(disk, directory, brokerEpoch) {
+	const path = `${directory}/${lifeFileName}`;
+	forgetLife(disk, directory);
+	const file = disk.open(path, { create: true });
+	const identify = () => {
+		try {
+			const pageCacheId = disk.pageCacheId?.(path) ?? null;
+			if (pageCacheId === null) return;
+			file.append([bytesOf(JSON.stringify({
+				version: 0,
+				brokerEpoch,
+				pageCacheId
+			}))]);
+		} finally {
+			file.close();
+		}
+	};
+	const { written } = file;
+	if (written === void 0 || written === null) identify();
+	else written.then(identify).catch(ignoreFailure);
+}
+function ignoreFailure(error) {
+	if (!(error instanceof ClusterError)) throw error;
+}
+function readLife(disk, directory) {
+	const path = `${directory}/${lifeFileName}`;
+	if (!disk.exists(path)) return null;
+	const life = parseLife(textOf$1(disk.readFile(path)));
+	return life !== null && life.pageCacheId === disk.pageCacheId?.(path) ? life.brokerEpoch : null;
+}
+function forgetLife(disk, directory) {
+	const path = `${directory}/${lifeFileName}`;
+	if (disk.exists(path)) disk.removeFile(path);
+}
+function forgetLifeIfPossible(disk, directory) {
+	try {
+		forgetLife(disk, directory);
+	} catch (error) {
+		ignoreFailure(error);
+	}
+}
+function parseLife(text) {
+	try {
+		const life = JSON.parse(text);
+		if (typeof life !== "object" || life === null) return null;
+		const { version, brokerEpoch, pageCacheId } = life;
+		if (version !== 0 || typeof pageCacheId !== "string") return null;
+		return Number.isSafeInteger(brokerEpoch) ? {
+			brokerEpoch,
+			pageCacheId
+		} : null;
+	} catch {
+		return null;
+	}
+}
+// packages/log/src/directory/log-directory.ts
 const startCheckpointDelayMs = 1e3;
 const closesAtOnce = 16;
 var LogDirectory = class LogDirectory {
@@ -4037,10 +3797,6 @@ var LogDirectory = class LogDirectory {
 	#context;
 	#checkpoints;
 	#logs = new ByPartition();
-	#home = {
-		directoryOf: ({ topicName, partition }) => this.#path(partitionDirectoryName(topicName, partition)),
-		makeDirectory: (path, log) => this.#makeDirectory(path, log)
-	};
 	#damaged = new Map();
 	#isStartCheckpointDue = false;
 	#onDamage = () => {};
@@ -4049,20 +3805,14 @@ var LogDirectory = class LogDirectory {
 		this.#disk = disk;
 		this.directory = directory;
 		this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent);
-		this.#context = new DirectoryContext({
-			disk,
-			directory,
-			clock: options.clock,
-			logEvent: options.logEvent,
-			openFileCountMax: options.openFileCountMax ?? 512,
-			birthsPerTurn: options.birthsPerTurn ?? 16,
-			warmBytes: options.warmBytes ?? 67108864,
+		this.#context = new LogContext(options, {
+			directoryNeeded: (path, log) => this.#makeDirectory(path, log),
 			damaged: ({ topicId, partition }, error) => {
 				if (this.log(topicId, partition) !== void 0) this.#onDamage(topicId, partition, error);
 			},
 			recoveryPointFell: (log) => this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values()),
 			startMoved: () => this.#startMoved(),
-			flushed: options.flushed
+			flushed: options.flushed ?? (() => {})
 		});
 		makeDurable(disk, directory);
 		const brokerEpoch = takeMarker(disk, directory);
@@ -4087,7 +3837,7 @@ var LogDirectory = class LogDirectory {
 		return this.#context.failed;
 	}
 	beginLife(brokerEpoch) {
-		this.#failing(this.directory, () => writeLife(this.#disk, this.directory, brokerEpoch));
+		this.#guarded(this.directory, () => writeLife(this.#disk, this.directory, brokerEpoch));
 	}
 	distrustPageCache() {
 		forgetLifeIfPossible(this.#disk, this.directory);
@@ -4114,14 +3864,8 @@ var LogDirectory = class LogDirectory {
 		this.#checkpoints.forget(topicName, partition);
 		return this.#add(log, null);
 	}
-	#add(log, stored) {
-		const added = new PartitionLog({
-			context: this.#context,
-			home: this.#home,
-			log,
-			config: log.config,
-			stored
-		});
+	#add(log, checkpoints) {
+		const added = new PartitionLog(this.#context, log, checkpoints);
 		this.#logs.set(log.topicId, log.partition, added);
 		return added;
 	}
@@ -4138,12 +3882,11 @@ var LogDirectory = class LogDirectory {
 		if (log === void 0) return;
 		const retired = this.#removeLog(log, "delete");
 		if (retired === null) return;
-		const { clock } = this.#context;
-		this.#context.later(clock.monotonicMs() + log.config.fileDeleteDelayMs, () => this.#context.removeDirectory(retired));
+		this.#context.later(log.config.fileDeleteDelayMs, () => this.#context.removeDirectory(retired));
 	}
 	strays(known) {
 		const moved = [];
-		for (const log of [...this.#logs.values()]) {
+		for (const log of Array.from(this.#logs.values())) {
 			if (known(log.topicId, log.partition)) continue;
 			const retired = this.#removeLog(log, "stray");
 			if (retired !== null) moved.push(retired);
@@ -4159,7 +3902,7 @@ var LogDirectory = class LogDirectory {
 		const key = partitionKey(topicId, partition);
 		const damaged = this.#damaged.get(key);
 		if (damaged === void 0) return;
-		this.#failing(damaged.directory, () => this.#retire(damaged.directory, damaged, "stray"));
+		this.#guarded(damaged.directory, () => this.#retire(damaged.directory, damaged, "stray"));
 		this.#damaged.delete(key);
 		this.#checkpoints.forget(damaged.topicName, damaged.partition);
 	}
@@ -4167,15 +3910,15 @@ var LogDirectory = class LogDirectory {
 		return this.#checkpoints.highWatermark(topicName, partition);
 	}
 	checkpointHighWatermarks(entries) {
-		this.#failing(this.directory, () => this.#checkpoints.writeHighWatermarks(entries));
+		this.#guarded(this.directory, () => this.#checkpoints.writeHighWatermarks(entries));
 	}
 	checkpointRecoveryPoints() {
-		this.#failing(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()));
+		this.#guarded(this.directory, () => this.#checkpoints.writeOffsets(this.#logs.values()));
 	}
 	#startMoved() {
 		if (this.#isStartCheckpointDue) return;
 		this.#isStartCheckpointDue = true;
-		this.#context.later(this.#context.clock.monotonicMs() + startCheckpointDelayMs, () => {
+		this.#context.later(startCheckpointDelayMs, () => {
 			this.#isStartCheckpointDue = false;
 			if (this.failed !== null) return;
 			try {
@@ -4207,7 +3950,7 @@ var LogDirectory = class LogDirectory {
 		const parsed = parsePartitionDirectoryName(name);
 		if (parsed === null) return;
 		const topicId = this.#topicIdIn(path);
-		if (topicId === null) return this.#withoutIdentity(path, parsed);
+		if (topicId === null) return this.#retireUnidentified(path, parsed);
 		const log = {
 			...parsed,
 			topicId,
@@ -4218,7 +3961,11 @@ var LogDirectory = class LogDirectory {
 			return;
 		}
 		try {
-			this.#openLog(path, log);
+			const checkpoints = {
+				...this.#checkpoints.offsetsOf(log),
+				isClean: this.wasCleanShutdown
+			};
+			this.#checkpoints.clampHighWatermark(this.#add(log, checkpoints));
 		} catch (error) {
 			if (!(error instanceof ClusterError) || error.code !== "CORRUPT") throw error;
 			const damaged = {
@@ -4239,7 +3986,7 @@ var LogDirectory = class LogDirectory {
 		if (!this.#disk.exists(metadata)) return null;
 		return parsePartitionMetadata(textOf$1(this.#disk.readFile(metadata)));
 	}
-	#withoutIdentity(path, parsed) {
+	#retireUnidentified(path, parsed) {
 		if (isFile(this.#disk, path)) return;
 		const hasRecords = this.#disk.list(path).some((name) => {
 			if (!name.endsWith(".log")) return false;
@@ -4255,26 +4002,12 @@ var LogDirectory = class LogDirectory {
 		}, suffix);
 		if (!hasRecords) this.#context.removeDirectory(retired);
 	}
-	#openLog(path, log) {
-		const { topicName, partition } = log;
-		const opened = openStoredLog({
-			...log,
-			context: this.#context,
-			directory: path,
-			recoveryPoint: this.#checkpoints.recoveryPoint(topicName, partition),
-			logStartOffset: this.#checkpoints.logStartOffset(topicName, partition),
-			highWatermark: this.#checkpoints.highWatermark(topicName, partition),
-			firstDirtyOffset: this.#checkpoints.firstDirtyOffset(topicName, partition),
-			isClean: this.wasCleanShutdown
-		});
-		this.#checkpoints.clampHighWatermark(this.#add(log, opened));
-	}
 	#removeLog(log, suffix) {
 		this.#logs.delete(log.topicId, log.partition);
 		log.abandon();
 		this.#checkpoints.forget(log.topicName, log.partition);
 		if (!log.isOnDisk) return null;
-		return this.#failing(log.directory, () => this.#retire(log.directory, log, suffix));
+		return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix));
 	}
 	#retire(path, log, suffix) {
 		let retired;
@@ -4298,7 +4031,7 @@ var LogDirectory = class LogDirectory {
 	#path(name) {
 		return `${this.directory}/${name}`;
 	}
-	#failing(path, work) {
+	#guarded(path, work) {
 		try {
 			return work();
 		} catch (error) {

@@ -6,7 +6,6 @@ function timeText() {
 function logLine(level, text) {
 	process.stderr.write(`[${timeText()}] ${level} ${text}\n`);
 }
-const messageOf = (error) => error instanceof Error ? error.message : String(error);
-export { logLine, messageOf, timeText };
+export { logLine, timeText };
 
 //# sourceMappingURL=log2.js.map

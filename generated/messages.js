@@ -1,6 +1,6 @@
 import { deserialize, serialize } from "node:v8";
 import { ClusterError } from "./common.js";
-import { CliError } from "./client2.js";
+import { CliError } from "./tool.js";
 // packages/cluster/src/testkit/messages.ts
 const pack = (message) => serialize(message);
 const unpack = (bytes) => deserialize(bytes);

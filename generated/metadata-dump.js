@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { ClusterError } from "./common.js";
 import { decodeRecords } from "./metadata.js";
 import { readQuorum } from "./server.js";
-import { CliError } from "./client2.js";
-import "./output.js";
+import { CliError } from "./tool.js";
 // packages/cli/src/dump/metadata-dump.ts
 async function dumpMetadata(path, run) {
 	const directory = [join(path, "quorum"), path].find((each) => existsSync(join(each, "level")));

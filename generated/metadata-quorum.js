@@ -1,10 +1,10 @@
-import "./output.js";
-import { printLine } from "./client2.js";
 import "./common.js";
-import { describedQuorum } from "./quorum2.js";
+import { UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";
-import { ScriptUsageError, flag, one } from "./options.js";
+import { flag, one } from "./options.js";
 import { subcommandOf } from "./subcommand.js";
+import { describedQuorum } from "./quorum.js";
 // packages/cli/src/scripts/admin/metadata-quorum.ts
 const metadataQuorum = {
 	purpose: "describe --status · describe --replication · add-controller · remove-controller --controller-id 3",
@@ -43,8 +43,8 @@ const metadataQuorum = {
 };
 function checkDescribe(options) {
 	const [status, replication] = [options.has("status"), options.has("replication")];
-	if (status === replication) throw new ScriptUsageError(status ? "Only one of --status or --replication should be specified with describe sub-command" : "One of --status or --replication must be specified with describe sub-command");
-	if (status && options.has("human-readable")) throw new ScriptUsageError("The option --human-readable is only supported along with --replication");
+	if (status === replication) throw new UsageError(status ? "Only one of --status or --replication should be specified with describe sub-command" : "One of --status or --replication must be specified with describe sub-command");
+	if (status && options.has("human-readable")) throw new UsageError("The option --human-readable is only supported along with --replication");
 }
 async function tellStatus(client, quorum) {
 	const { clusterId } = await client.metadata([]);

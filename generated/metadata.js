@@ -1,9 +1,9 @@
-import { ProtocolError, Reader, Writer, api, array, codecsOf, errorCodes, int32, int64, int8, nullable, string, struct, tagged, uint16, uuid } from "./protocol.js";
-import { AssertionError, ClusterError, WeakPairs, assert, bool, int, intLists, ints, list, must, nullable as nullable$1, text, texts, unreachable, word } from "./common.js";
+import { AssertionError, ClusterError, WeakPairs, assert, bool, errorCodes, int, intLists, ints, list, must, nullable, text, texts, unreachable, word } from "./common.js";
+import { ProtocolError, Reader, Writer, api, array, codecsOf, int32, int64, int8, nullable as nullable$1, string, struct, tagged, uint16, uuid } from "./protocol.js";
 // packages/metadata/src/controller-requests.ts
 const outcome = {
 	errorCode: int(1),
-	errorMessage: nullable$1(text(2))
+	errorMessage: nullable(text(2))
 };
 const partitionOutcome = {
 	...outcome,
@@ -12,7 +12,7 @@ const partitionOutcome = {
 };
 const resourceTypes = ["topic", "broker"];
 const voter = {
-	clusterId: nullable$1(text(1)),
+	clusterId: nullable(text(1)),
 	nodeId: int(2),
 	directoryId: text(3)
 };
@@ -54,7 +54,7 @@ const controllerCalls = {
 			}),
 			nodeHost: text(5),
 			nodePort: int(6),
-			rack: nullable$1(text(7)),
+			rack: nullable(text(7)),
 			logDirs: texts(8),
 			previousBrokerEpoch: int(9)
 		},
@@ -144,7 +144,7 @@ const controllerCalls = {
 				}),
 				configs: list(5, {
 					name: text(1),
-					value: nullable$1(text(2))
+					value: nullable(text(2))
 				})
 			})
 		},
@@ -159,12 +159,12 @@ const controllerCalls = {
 	deleteTopics: {
 		number: 8,
 		request: { topics: list(1, {
-			name: nullable$1(text(1)),
-			topicId: nullable$1(text(2))
+			name: nullable(text(1)),
+			topicId: nullable(text(2))
 		}) },
 		response: { topics: list(1, {
 			...outcome,
-			name: nullable$1(text(3)),
+			name: nullable(text(3)),
 			topicId: text(4)
 		}) },
 		doneIf: [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.UNKNOWN_TOPIC_ID]
@@ -176,7 +176,7 @@ const controllerCalls = {
 			topics: list(2, {
 				name: text(1),
 				count: int(2),
-				assignments: nullable$1(intLists(3))
+				assignments: nullable(intLists(3))
 			})
 		},
 		response: { topics: list(1, {
@@ -199,7 +199,7 @@ const controllerCalls = {
 						"append",
 						"subtract"
 					]),
-					value: nullable$1(text(3))
+					value: nullable(text(3))
 				})
 			})
 		},
@@ -213,7 +213,7 @@ const controllerCalls = {
 		number: 11,
 		request: {
 			kind: word(1, ["preferred", "unclean"]),
-			partitions: nullable$1(list(2, {
+			partitions: nullable(list(2, {
 				topic: text(1),
 				partition: int(2)
 			}))
@@ -248,7 +248,7 @@ const controllerCalls = {
 			partitions: list(2, {
 				topic: text(1),
 				partition: int(2),
-				replicas: nullable$1(ints(3))
+				replicas: nullable(ints(3))
 			})
 		},
 		response: {
@@ -297,12 +297,10 @@ function localChangesOf(brokerId, base, view, changes) {
 			const image = after.partitions[partition];
 			if (image === void 0) continue;
 			if (image.replicas.includes(brokerId)) {
-				const newLeaderEpoch = old === void 0 || old.leaderEpoch !== image.leaderEpoch;
 				const local = {
 					topicId,
 					topicName: after.name,
-					image,
-					newLeaderEpoch
+					image
 				};
 				if (image.leader === brokerId) leaders.push(local);
 				else followers.push(local);
@@ -329,11 +327,6 @@ function localChangesOf(brokerId, base, view, changes) {
 		deletes,
 		deletions
 	};
-}
-function addTo(sets, key, value) {
-	const set = sets.get(key);
-	if (set === void 0) sets.set(key, new Set([value]));
-	else set.add(value);
 }
 // packages/metadata/src/persistent-map.ts
 const bitsPerLevel = 5;
@@ -873,12 +866,14 @@ var Delta = class Delta {
 	base;
 	#live;
 	#log;
-	#topics = new Set();
-	#partitions = new Map();
-	#removedTopics = new Map();
-	#brokers = new Set();
-	#configs = new Set();
-	#deletions = new Set();
+	#changes = {
+		topics: new Set(),
+		partitions: new Map(),
+		removedTopics: new Map(),
+		brokers: new Set(),
+		configs: new Set(),
+		deletions: new Set()
+	};
 	#builders = new Map();
 	#undecided = new Map();
 	#image = null;
@@ -888,22 +883,22 @@ var Delta = class Delta {
 		this.#log = new StateChangeLog(listener);
 	}
 	get changedTopics() {
-		return this.#topics;
+		return this.#changes.topics;
 	}
 	get changedPartitions() {
-		return this.#partitions;
+		return this.#changes.partitions;
 	}
 	get removedTopics() {
-		return this.#removedTopics;
+		return this.#changes.removedTopics;
 	}
 	get changedBrokers() {
-		return this.#brokers;
+		return this.#changes.brokers;
 	}
 	get changedConfigs() {
-		return this.#configs;
+		return this.#changes.configs;
 	}
 	get changedDeletions() {
-		return this.#deletions;
+		return this.#changes.deletions;
 	}
 	get view() {
 		return this.#image ?? this.#live;
@@ -939,23 +934,11 @@ var Delta = class Delta {
 		return this.#image;
 	}
 	localChanges(brokerId) {
-		return localChangesOf(brokerId, this.base, this.view, {
-			topics: this.#topics,
-			partitions: this.#partitions,
-			removedTopics: this.#removedTopics,
-			brokers: this.#brokers,
-			configs: this.#configs,
-			deletions: this.#deletions
-		});
+		return localChangesOf(brokerId, this.base, this.view, this.#changes);
 	}
 	static of(base, image, changes) {
 		const delta = new Delta(base);
-		for (const id of changes.topics) delta.#topics.add(id);
-		for (const [id, partitions] of changes.partitions) delta.#partitions.set(id, new Set(partitions));
-		for (const [id, topic] of changes.removedTopics) delta.#removedTopics.set(id, topic);
-		for (const id of changes.brokers) delta.#brokers.add(id);
-		for (const key of changes.configs) delta.#configs.add(key);
-		for (const key of changes.deletions) delta.#deletions.add(key);
+		delta.#changes = changes;
 		delta.#image = image;
 		return delta;
 	}
@@ -975,7 +958,7 @@ var Delta = class Delta {
 		const before = must(this.#live.brokers.get(brokerId), `broker ${brokerId} is registered`);
 		assert(before.epoch === brokerEpoch, "a broker is unregistered in its own epoch");
 		this.#live.brokers.delete(brokerId);
-		this.#brokers.add(brokerId);
+		this.#changes.brokers.add(brokerId);
 		this.#log.broker(brokerId, before, void 0);
 	}
 	#changeBroker(record) {
@@ -990,7 +973,7 @@ var Delta = class Delta {
 	#setBroker(broker) {
 		const before = this.#live.brokers.get(broker.id);
 		this.#live.brokers.set(broker.id, broker);
-		this.#brokers.add(broker.id);
+		this.#changes.brokers.add(broker.id);
 		this.#log.broker(broker.id, before, broker);
 	}
 	#createTopic(topicId, name) {
@@ -1006,7 +989,7 @@ var Delta = class Delta {
 		this.#builders.set(topic.id, topic);
 		this.#live.topicsById.set(topic.id, topic);
 		this.#live.topicsByName.set(topic.name, topic);
-		this.#topics.add(topic.id);
+		this.#changes.topics.add(topic.id);
 	}
 	#builder(topicId) {
 		const own = this.#builders.get(topicId);
@@ -1030,21 +1013,21 @@ var Delta = class Delta {
 			else known.push(partition);
 		}
 		const known = this.base.topicsById.get(topicId);
-		if (known !== void 0) this.#removedTopics.set(topicId, known);
+		if (known !== void 0) this.#changes.removedTopics.set(topicId, known);
 		this.#builders.delete(topicId);
-		this.#topics.delete(topicId);
-		this.#partitions.delete(topicId);
+		this.#changes.topics.delete(topicId);
+		this.#changes.partitions.delete(topicId);
 		this.#live.topicsById.delete(topicId);
 		this.#live.topicsByName.delete(topic.name);
 		const overrides = configKey("topic", topic.name);
-		if (this.#live.configs.delete(overrides)) this.#configs.add(overrides);
+		if (this.#live.configs.delete(overrides)) this.#changes.configs.add(overrides);
 	}
 	#createPartition(topicId, partition) {
 		const topic = this.#builder(topicId);
 		assert(partition.partition === topic.partitions.length, "partitions are numbered without gaps");
 		checkPartition(topic.name, partition, this.#live);
 		topic.partitions.push(partition);
-		addTo(this.#partitions, topicId, partition.partition);
+		addTo(this.#changes.partitions, topicId, partition.partition);
 		this.#log.partition(topic, void 0, partition, this.#live);
 	}
 	#changePartition(record) {
@@ -1053,7 +1036,7 @@ var Delta = class Delta {
 		const after = changedPartition(before, record);
 		checkPartition(topic.name, after, this.#live);
 		topic.partitions[record.partition] = after;
-		addTo(this.#partitions, topic.id, record.partition);
+		addTo(this.#changes.partitions, topic.id, record.partition);
 		this.#log.partition(topic, before, after, this.#live);
 	}
 	#changeConfig(record) {
@@ -1064,7 +1047,7 @@ var Delta = class Delta {
 		else overrides.set(record.key, record.value);
 		if (overrides.size === 0) this.#live.configs.delete(key);
 		else this.#live.configs.set(key, sharedOverrides(overrides));
-		this.#configs.add(key);
+		this.#changes.configs.add(key);
 	}
 	#changeDeletion(record) {
 		const key = deletionKey(record.topicId, record.brokerId);
@@ -1087,9 +1070,14 @@ var Delta = class Delta {
 			this.#live.deletions.set(key, deletion);
 		}
 		this.#undecided.delete(key);
-		this.#deletions.add(key);
+		this.#changes.deletions.add(key);
 	}
 };
+function addTo(sets, key, value) {
+	const set = sets.get(key);
+	if (set === void 0) sets.set(key, new Set([value]));
+	else set.add(value);
+}
 // packages/metadata/src/delta-between.ts
 function changedKeys(from, to, isSame) {
 	const changed = new Set();
@@ -1154,7 +1142,7 @@ const registerBroker = record(0, "RegisterBroker", {
 	})),
 	nodeHost: string,
 	nodePort: uint16,
-	rack: nullable(string),
+	rack: nullable$1(string),
 	logDirs: array(uuid)
 });
 const unregisterBroker = record(1, "UnregisterBroker", {
@@ -1183,26 +1171,26 @@ const partition = record(3, "Partition", {
 	leaderEpoch: int32,
 	partitionEpoch: int32,
 	recovering: int8,
-	elr: tagged(0, "0+", nullable(brokerIds)),
-	lastKnownElr: tagged(1, "0+", nullable(brokerIds))
+	elr: tagged(0, "0+", nullable$1(brokerIds)),
+	lastKnownElr: tagged(1, "0+", nullable$1(brokerIds))
 });
 const partitionChange = record(5, "PartitionChange", {
 	topicId: uuid,
 	partition: int32,
 	leader: tagged(0, "0+", int32, -2),
-	isr: tagged(1, "0+", nullable(brokerIds)),
-	replicas: tagged(2, "0+", nullable(brokerIds)),
-	addingReplicas: tagged(3, "0+", nullable(brokerIds)),
-	removingReplicas: tagged(4, "0+", nullable(brokerIds)),
+	isr: tagged(1, "0+", nullable$1(brokerIds)),
+	replicas: tagged(2, "0+", nullable$1(brokerIds)),
+	addingReplicas: tagged(3, "0+", nullable$1(brokerIds)),
+	removingReplicas: tagged(4, "0+", nullable$1(brokerIds)),
 	recovering: tagged(5, "0+", int8, -1),
-	elr: tagged(6, "0+", nullable(brokerIds)),
-	lastKnownElr: tagged(7, "0+", nullable(brokerIds))
+	elr: tagged(6, "0+", nullable$1(brokerIds)),
+	lastKnownElr: tagged(7, "0+", nullable$1(brokerIds))
 });
 const config = record(4, "Config", {
 	resourceType: int8,
 	resourceName: string,
 	key: string,
-	value: nullable(string)
+	value: nullable$1(string)
 });
 const producerIds = record(15, "ProducerIds", {
 	brokerId: int32,
@@ -1454,7 +1442,7 @@ function decodeSnapshot(bytes, endOffset) {
 }
 function deletionEntry(record) {
 	const { kind: _kind, state, ...rest } = record;
-	if (state === "nonExistent") throw new ClusterError("CORRUPT", "a snapshot holds what exists");
+	if (state === "nonExistent") throw new ClusterError("CORRUPT", "a snapshot has a finished deletion");
 	return [deletionKey(rest.topicId, rest.brokerId), {
 		...rest,
 		state
@@ -1463,12 +1451,10 @@ function deletionEntry(record) {
 // packages/metadata/src/loader.ts
 var MetadataLoader = class {
 	#publishers;
-	#onImage;
 	#onTransition;
 	#image = emptyImage;
 	constructor(options) {
 		this.#publishers = options.publishers;
-		this.#onImage = options.onImage;
 		this.#onTransition = options.onTransition;
 	}
 	get image() {
@@ -1493,21 +1479,20 @@ var MetadataLoader = class {
 	#publish(delta, image) {
 		this.#image = image;
 		for (const publisher of this.#publishers) publisher.onMetadata(delta, image);
-		this.#onImage?.(image);
 	}
 };
 // packages/metadata/src/configs/config-def.ts
-const types = new Set([
-	"boolean",
-	"int",
-	"long",
-	"double",
-	"string",
-	"list",
-	"password",
-	"short",
-	"class"
-]);
+const configTypeIds = {
+	boolean: 1,
+	string: 2,
+	int: 3,
+	short: 4,
+	long: 5,
+	double: 6,
+	list: 7,
+	class: 8,
+	password: 9
+};
 const dynamicOf = {
 	R: "readOnly",
 	B: "perBroker",
@@ -1527,7 +1512,7 @@ function parseRow(line, kind) {
 	const columns = line.split("|").map((column) => column.trim());
 	const [name = "", type = "", defaultText = "", fourth = "", validText = "", doc = ""] = columns;
 	const dynamic = kind === "topic" ? "clusterWide" : dynamicOf[fourth];
-	if (columns.length !== 6 || !types.has(type) || dynamic === void 0) throw new Error(`not a row of the config table: ${line}`);
+	if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === void 0) throw new Error(`not a row of the config table: ${line}`);
 	return {
 		name,
 		type,
@@ -1580,6 +1565,11 @@ function parseConfigValue(def, text) {
 	if (!parsed.ok) return parsed;
 	const why = def.validator?.(parsed.value) ?? null;
 	return why === null ? parsed : invalid(def, trimmed, why);
+}
+function checkedConfigValue(def, text) {
+	const result = parseConfigValue(def, text);
+	if (!result.ok) throw new ClusterError("BAD_CONFIG", result.error);
+	return result.value;
 }
 function configText(def, text) {
 	if (text === def.defaultValue) return text;
@@ -2098,39 +2088,10 @@ segment.jitter.ms | long | 0 | log.roll.jitter.ms log.roll.jitter.hours | >=0 | 
 segment.ms | long | 604800000 | log.roll.ms log.roll.hours | >=1 | Age at which a segment is closed even if it is not full.
 unclean.leader.election.enable | boolean | false | unclean.leader.election.enable |  | Whether a replica that is not in sync may lead when no other can, losing records.
 `, "topic");
-parseTable(`
-consumer.assignment.interval.ms | int | 1000 | group.consumer.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a consumer group.
-consumer.heartbeat.interval.ms | int | 5000 | group.consumer.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-consumer.session.timeout.ms | int | 45000 | group.consumer.session.timeout.ms | >=1 | Silence after which a member is out.
-share.assignment.interval.ms | int | 1000 | group.share.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a share group.
-share.auto.offset.reset | string | latest | share.auto.offset.reset |  | Where a share group begins: latest, earliest, or by_duration:<ISO 8601 duration>.
-share.delivery.count.limit | int | 5 | group.share.delivery.count.limit | >=1 | Delivery attempts of a record.
-share.heartbeat.interval.ms | int | 5000 | group.share.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-share.isolation.level | string | read_uncommitted | share.isolation.level | {read_committed,read_uncommitted} | Whether records of open and aborted transactions are delivered.
-share.partition.max.record.locks | int | 2000 | group.share.partition.max.record.locks | >=100 | Records of a partition that are locked at a time.
-share.record.lock.duration.ms | int | 30000 | group.share.record.lock.duration.ms | >=1000 | How long a record is locked for one consumer.
-share.renew.acknowledge.enable | boolean | true | share.renew.acknowledge.enable |  | Whether consumers may renew a lock.
-share.session.timeout.ms | int | 45000 | group.share.session.timeout.ms | >=1 | Silence after which a member is out.
-streams.assignment.interval.ms | int | 1000 | group.streams.assignment.interval.ms | >=0 | Shortest time between two assignments computed for a streams group.
-streams.heartbeat.interval.ms | int | 5000 | group.streams.heartbeat.interval.ms | >=1 | Heartbeat interval given to the members.
-streams.initial.rebalance.delay.ms | int | 3000 | group.streams.initial.rebalance.delay.ms | >=0 | How long the first assignment of an empty group waits for more members.
-streams.num.standby.replicas | int | 0 | group.streams.num.standby.replicas | >=0 | Standby copies of each stateful task.
-streams.session.timeout.ms | int | 45000 | group.streams.session.timeout.ms | >=1 | Silence after which a member is out.
-`, "topic");
-parseTable(`
-interval.ms | int | 300000 |  | 100..3600000 | Time between two pushes of a client.
-match | list |  |  |  | Which clients, as label=pattern.
-metrics | list |  |  |  | Prefixes of the metrics that are pushed; * is all.
-`, "topic");
 // packages/metadata/src/configs/topic-config.ts
 const propertyOf = (name) => name.replace(/\.(?<letter>.)/g, (_dot, letter) => letter.toUpperCase());
 const notInTopicConfig = new Set([...topicConfigs.keys()].filter((name) => /^(?:remote|local)\./.test(name) || name.endsWith(".throttled.replicas")));
 const scaleOf = (synonym) => synonym.endsWith(".hours") ? 36e5 : synonym.endsWith(".minutes") ? 6e4 : 1;
-function parsed(def, text) {
-	const result = parseConfigValue(def, text);
-	if (!result.ok) throw new ClusterError("BAD_CONFIG", result.error);
-	return result.value;
-}
 const noLimit = "-1";
 function topicDefaultText(def, layers) {
 	const [synonym] = synonymsOf(def.brokerSynonyms, layers);
@@ -2145,8 +2106,8 @@ function resolve(overrides, base, layers) {
 	for (const [name, def] of topicConfigs) {
 		if (notInTopicConfig.has(name)) continue;
 		const override = overrides.get(name);
-		if (override !== void 0) config[propertyOf(name)] = parsed(def, override);
-		else if (base === null) config[propertyOf(name)] = parsed(def, topicDefaultText(def, layers));
+		if (override !== void 0) config[propertyOf(name)] = checkedConfigValue(def, override);
+		else if (base === null) config[propertyOf(name)] = checkedConfigValue(def, topicDefaultText(def, layers));
 	}
 	return Object.freeze(config);
 }
@@ -2180,17 +2141,6 @@ function effectiveTopicConfig(image, staticConfig, topicName, brokerId = null) {
 	return overriddenOf.get(base, overrides, () => resolve(overrides, base, []));
 }
 // packages/metadata/src/configs/describe-configs.ts
-const configTypeIds = {
-	boolean: 1,
-	string: 2,
-	int: 3,
-	short: 4,
-	long: 5,
-	double: 6,
-	list: 7,
-	class: 8,
-	password: 9
-};
 function described(name, def, value, synonyms) {
 	const isSensitive = def === void 0 || def.sensitive;
 	return {
@@ -2261,6 +2211,37 @@ function effectiveBrokerConfig(image, staticConfig, brokerId, name) {
 	const [set] = synonymsOf([name], brokerConfigLayers(image, staticConfig, brokerId));
 	return set?.value ?? brokerConfigDef(name)?.defaultValue ?? null;
 }
-export { Delta, MapEditor, MetadataLoader, PersistentMap, brokerConfigDef, brokerConfigLayers, brokerConfigs, configKey, configSources, configText, configTypeIds, controllerCalls, decodeRecords, decodeSnapshot, deletionKey, deletionPath, deltaBetween, derivedReplicaState, describeBrokerConfigs, describeTopicConfigs, dynamicOnlyBrokerConfigs, effectiveBrokerConfig, effectiveTopicConfig, emptyImage, encodeRecords, encodeSnapshot, isBrokerActive, isLegalPartitionTransition, noConfigs, parseConfigValue, parseTable, partitionOf, partitionPath, partitionStateOf, partitionTransitions, rackAwareSelector, replicaPath, replicaStateOfDeletion, replicaTransitions, snapshotRecords, synonymsOf, topicConfigs, topicDefaultText };
+// packages/metadata/src/configs/settings.ts
+const ownConfigs = parseTable(`
+compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
+http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+log.level | string | info | R |  | The least severe level that is logged, or silent.
+node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
+node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
+test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
+test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
+`, "broker");
+const settingDef = (key) => ownConfigs.get(key) ?? brokerConfigDef(key);
+var Settings = class {
+	#given;
+	constructor(given) {
+		this.#given = given;
+	}
+	text(key) {
+		return this.#given.get(key)?.trim() ?? defOf(key).defaultValue;
+	}
+	number(key) {
+		const value = Number(this.#value(key));
+		return Math.max(Number.MIN_SAFE_INTEGER, Math.min(Number.MAX_SAFE_INTEGER, value));
+	}
+	boolean(key) {
+		return this.#value(key) === true;
+	}
+	#value(key) {
+		return checkedConfigValue(defOf(key), this.text(key) ?? "");
+	}
+};
+const defOf = (key) => must(settingDef(key), `${key} has a row in a table of configs`);
+export { Delta, MapEditor, MetadataLoader, PersistentMap, Settings, brokerConfigDef, brokerConfigLayers, brokerConfigs, checkedConfigValue, configKey, configSources, configText, configTypeIds, controllerCalls, decodeRecords, decodeSnapshot, deletionKey, deletionPath, deltaBetween, derivedReplicaState, describeBrokerConfigs, describeTopicConfigs, effectiveBrokerConfig, effectiveTopicConfig, emptyImage, encodeRecords, encodeSnapshot, isBrokerActive, isLegalPartitionTransition, noConfigs, ownConfigs, parseConfigValue, parseTable, partitionOf, partitionPath, partitionStateOf, partitionTransitions, rackAwareSelector, replicaPath, replicaStateOfDeletion, replicaTransitions, settingDef, synonymsOf, topicConfigs, topicDefaultText };
 
 //# sourceMappingURL=metadata.js.map

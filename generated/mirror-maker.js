@@ -1,6 +1,7 @@
 import { ClusterClient, Subscription } from "./client2.js";
+import { UsageError } from "./tool.js";
 import { tidyHosts, untilReached } from "./cluster2.js";
-import { ScriptUsageError, flag, one } from "./options.js";
+import { flag, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";
 import { logLine } from "./log2.js";
 import { pollPatiently } from "./patience.js";
@@ -27,7 +28,7 @@ const mirrorMaker = {
 		"rebalance.listener.args": one("Not supported.")
 	},
 	run: async (options) => {
-		for (const name of ["message.handler", "consumer.rebalance.listener"]) if (options.has(name)) throw new ScriptUsageError(`--${name} names a class of Java, which cannot be loaded here.`);
+		for (const name of ["message.handler", "consumer.rebalance.listener"]) if (options.has(name)) throw new UsageError(`--${name} names a class of Java, which cannot be loaded here.`);
 		const from = settingsOf(options, {
 			files: ["consumer.config"],
 			lines: []
@@ -62,12 +63,12 @@ const mirrorMaker = {
 };
 function includedBy(options) {
 	const expression = options.one("include") ?? options.one("whitelist");
-	if (expression === void 0) throw new ScriptUsageError("--include names the topics to copy; .* is all of them.");
+	if (expression === void 0) throw new UsageError("--include names the topics to copy; .* is all of them.");
 	return expression;
 }
 function clientOf(settings, option) {
 	const servers = settings.get("bootstrap.servers");
-	if (servers === void 0) throw new ScriptUsageError(`--${option} is a file that has to say bootstrap.servers.`);
+	if (servers === void 0) throw new UsageError(`--${option} is a file that has to say bootstrap.servers.`);
 	return new ClusterClient({
 		bootstrapServers: tidyHosts(servers),
 		clientId: settings.get("client.id") ?? "mirror-maker",
@@ -76,7 +77,7 @@ function clientOf(settings, option) {
 }
 async function refuseItself(source, target) {
 	const [from, to] = await Promise.all([source.metadata([]), target.metadata([])]);
-	if (from.clusterId !== null && from.clusterId === to.clusterId) throw new ScriptUsageError(`Source and target are the same cluster, ${from.clusterId}.`);
+	if (from.clusterId !== null && from.clusterId === to.clusterId) throw new UsageError(`Source and target are the same cluster, ${from.clusterId}.`);
 }
 async function copyAll(subscription, target, stop) {
 	while (!stop.isStopped) {

@@ -1,15 +1,16 @@
-import "./output.js";
-import { fetchCommitted, partitionName, printLine } from "./client2.js";
+import { fetchCommitted, nameOf, partitionName } from "./client2.js";
+import { UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { readText } from "./cluster2.js";
-import { ScriptUsageError } from "./options.js";
 import { everyLogOffset } from "./log-offsets.js";
+import { partitionsOfTopics } from "./partitions.js";
 // packages/cli/src/scripts/admin/moments.ts
 function momentMs(text) {
 	const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(text);
 	const [, time = "", zone = "Z"] = match ?? [];
 	const timestampMs = Date.parse(time + (/^.\d\d$/.test(zone) ? `${zone}:00` : zone));
 	if (match !== null && !Number.isNaN(timestampMs)) return timestampMs;
-	throw new ScriptUsageError(`"${text}" is no time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`);
+	throw new UsageError(`"${text}" is not a time; it is written YYYY-MM-DDTHH:mm:SS.sss, as in 2026-01-31T10:00:00.000.`);
 }
 const number = String.raw`([-+]?\d+(?:\.\d+)?)`;
 const durationPattern = new RegExp(`^([-+]?)P(?:${number}D)?(?:T(?:${number}H)?(?:${number}M)?(?:${number}S)?)?$`, "i");
@@ -21,7 +22,7 @@ const unitsMs = [
 ];
 function durationMs(text) {
 	const [, sign, ...parts] = durationPattern.exec(text) ?? [];
-	if (!parts.some((part) => part !== void 0)) throw new ScriptUsageError(`"${text}" is no duration; it is written PnDTnHnMnS, as in PT2H.`);
+	if (!parts.some((part) => part !== void 0)) throw new UsageError(`"${text}" is not a duration; it is written PnDTnHnMnS, as in PT2H.`);
 	const sum = parts.reduce((total, part, at) => total + Number(part ?? 0) * (unitsMs[at] ?? 0), 0);
 	return sign === "-" ? -sum : sum;
 }
@@ -67,8 +68,8 @@ async function newOffsets(client, reset, partitionsOf) {
 }
 async function checkThere(client, partitions) {
 	const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))]);
-	const known = new Set(topics.flatMap((topic) => topic.partitions.map((each) => partitionName(topic.name ?? "", each.partitionIndex))));
-	const absent = partitions.map(({ topic, partition }) => partitionName(topic, partition)).filter((name) => !known.has(name));
+	const known = new Set(partitionsOfTopics(topics).map(nameOf));
+	const absent = partitions.map(nameOf).filter((name) => !known.has(name));
 	if (absent.length > 0) throw new Error(`The partitions "${absent.join(",")}" do not exist`);
 }
 const at = (partitions, offsets) => partitions.map(({ topic, partition }) => ({
@@ -80,7 +81,7 @@ function shifted(partitions, committed, by) {
 	return partitions.map(({ topic, partition }) => {
 		const name = partitionName(topic, partition);
 		const offset = committed.get(name);
-		if (offset === void 0) throw new ScriptUsageError(`Cannot shift offset for partition ${name} since there is no current committed offset`);
+		if (offset === void 0) throw new UsageError(`Cannot shift offset for partition ${name} since there is no current committed offset`);
 		return {
 			topic,
 			partition,
@@ -125,7 +126,7 @@ function planFor({ groupId, options }) {
 		const fields = line.split(",").map((field) => field.trim().replaceAll(/^"|"$/g, ""));
 		const group = fields.length === 4 ? fields.shift() : groupId;
 		const [topic = "", partition = "", offset = ""] = fields;
-		if (fields.length !== 3 || !/^\d+$/.test(partition) || !/^\d+$/.test(offset)) throw new ScriptUsageError(`${file}: "${line}" is not topic,partition,offset.`);
+		if (fields.length !== 3 || !/^\d+$/.test(partition) || !/^\d+$/.test(offset)) throw new UsageError(`${file}: "${line}" is not topic,partition,offset.`);
 		return group === groupId ? [{
 			topic,
 			partition: Number(partition),

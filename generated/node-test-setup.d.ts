@@ -1,4 +1,4 @@
-/** What Node calls before a run. */
+/** Node calls this before a run. */
 export declare function globalSetup(): Promise<void>;
-/** What Node calls after a run. */
+/** Node calls this after a run. */
 export declare function globalTeardown(): Promise<void>;

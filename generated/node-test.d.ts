@@ -1,10 +1,10 @@
 import { TestContext, TestOptions } from "node:test";
-import { d as StartClusterOptions } from "./types-index3.js";
+import { d as StartClusterOptions } from "./types-index2.js";
 import { r as Fixtures } from "./types-lending-tests.js";
 import { r as TestCluster } from "./types-local-cluster.js";
-/** What the function of a test gets. */
+/** The function of a test gets these. */
 export interface NodeFixtures extends Fixtures {
-  /** What `node:test` gives to a test. */
+  /** This is the context that `node:test` gives to a test. */
   readonly context: TestContext;
 }
 type Body = (fixtures: NodeFixtures) => unknown;

@@ -9,7 +9,7 @@ exports.advice = `trimaran needs Node.js ${needed.join('.')} or newer, and this 
 exports.demand = () => {
   if (exports.isSupported) return
   const error = new Error(exports.advice)
-  // Where it was thrown helps nobody.
+  // The stack would not help the user.
   error.stack = `Error: ${exports.advice}`
   throw error
 }

@@ -1,10 +1,11 @@
 import { apis } from "./protocol.js";
-import { CliError, printLine, softwareOf } from "./client2.js";
-import "./output.js";
+import { softwareOf } from "./client2.js";
+import { CliError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { parseOptions } from "./options.js";
 import { columns } from "./columns.js";
-import { listedGroups } from "./groups2.js";
+import { listedGroups } from "./groups3.js";
 // packages/cli/src/scripts/admin/not-supported.ts
 const absent = ({ purpose, lists, apiKey, head, why }) => ({
 	purpose,
@@ -30,10 +31,10 @@ function placeIn(args) {
 	return parseOptions(clusterOptions, known);
 }
 const acls = absent({
-	purpose: "Shows and changes who may do what.",
+	purpose: "Shows and changes access rules.",
 	lists: ["--list"],
 	apiKey: 30,
-	why: "ACLs are not supported: whoever reaches a broker may do everything. Let only those reach its port who may."
+	why: "ACLs are not supported: every client that reaches a broker may do everything. Restrict access to its port."
 });
 const delegationTokens = absent({
 	purpose: "Makes and shows delegation tokens.",

@@ -1,5 +1,4 @@
-import { CliError } from "./client2.js";
-import "./output.js";
+import { UsageError } from "./tool.js";
 // packages/cli/src/scripts/options.ts
 const flag = (help) => ({
 	arity: "flag",
@@ -45,7 +44,7 @@ var ScriptOptions = class {
 	}
 	need(name) {
 		const value = this.one(name);
-		if (value === void 0) throw new ScriptUsageError(`Missing required argument "[${name}]"`);
+		if (value === void 0) throw new UsageError(`Missing required argument "[${name}]"`);
 		return value;
 	}
 	wholeNumber(name) {
@@ -53,7 +52,7 @@ var ScriptOptions = class {
 		if (text === void 0) return void 0;
 		const value = Number(text);
 		if (text.trim() !== "" && Number.isSafeInteger(value)) return value;
-		throw new ScriptUsageError(`--${name} is a whole number, and "${text}" is none.`);
+		throw new UsageError(`--${name} must be a whole number, not "${text}".`);
 	}
 	limit(name) {
 		const limit = this.wholeNumber(name) ?? -1;
@@ -67,7 +66,6 @@ var ScriptOptions = class {
 		return this.#values.get(name);
 	}
 };
-var ScriptUsageError = class extends CliError {};
 function parseOptions(table, args) {
 	const values = new Map();
 	const rest = [];
@@ -92,7 +90,7 @@ function parseOptions(table, args) {
 		const next = args[at];
 		const isValue = next !== void 0 && !looksLikeOption(table, next);
 		if (!isValue && arity === "optional") continue;
-		if (!isValue) throw new ScriptUsageError(`Option ${name} requires an argument`);
+		if (!isValue) throw new UsageError(`Option ${name} requires an argument`);
 		at++;
 		let value = next;
 		while (isHosts === true && value.trimEnd().endsWith(",") && at < args.length) value += args[at++];
@@ -112,9 +110,10 @@ function candidates(table, word) {
 }
 function nameOf(table, word) {
 	const [name, ...others] = candidates(table, word);
-	if (name === void 0) throw new ScriptUsageError(`${word} is not a recognized option`);
+	if (name === void 0) throw new UsageError(`${word} is not a recognized option`);
 	if (others.length === 0) return name;
-	throw new ScriptUsageError(`--${word} may be ${[name, ...others].map((each) => `--${each}`).join(", ")}`);
+	const all = [name, ...others].map((each) => `--${each}`);
+	throw new UsageError(`--${word} may be ${all.join(", ")}`);
 }
 function optionsHelp(table) {
 	const rows = Object.entries(table).map(([name, { arity, help }]) => {
@@ -128,6 +127,6 @@ function optionsHelp(table) {
 	const width = Math.max(...rows.map(([left]) => left.length));
 	return rows.map(([left, help]) => `  ${left.padEnd(width)}  ${help}`.trimEnd()).join("\n");
 }
-export { ScriptUsageError, flag, hosts, many, one, optional, optionsHelp, parseOptions };
+export { flag, hosts, many, one, optional, optionsHelp, parseOptions };
 
 //# sourceMappingURL=options.js.map

@@ -1,2 +1,1 @@
-import "./client2.js";
-export {};
+export { messageOf, printStack, red } from "./output2.js";

@@ -1,5 +1,5 @@
-import { CliError, partitionName } from "./client2.js";
-import "./output.js";
+import { partitionName } from "./client2.js";
+import { CliError } from "./tool.js";
 import { readText } from "./cluster2.js";
 // packages/cli/src/scripts/admin/partition-file.ts
 function partitionsIn(file, fields = []) {
@@ -9,7 +9,7 @@ function partitionsIn(file, fields = []) {
 		const each = item ?? {};
 		if (typeof each["topic"] !== "string") throw bad(`partitions[${at}] has no topic`);
 		const wrong = ["partition", ...fields].find((field) => !Number.isSafeInteger(each[field]));
-		if (wrong !== void 0) throw bad(`${wrong} of partitions[${at}] is no whole number`);
+		if (wrong !== void 0) throw bad(`${wrong} of partitions[${at}] is not a whole number`);
 		return each;
 	});
 	const names = partitions.map(({ topic, partition }) => partitionName(topic, partition));
@@ -29,10 +29,6 @@ function listIn(file, bad) {
 	if (!Array.isArray(partitions)) throw bad("it has no list \"partitions\"");
 	return partitions;
 }
-const byTopic = (partitions) => [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, group]) => ({
-	topic,
-	partitions: group
-}));
-export { byTopic, partitionsIn };
+export { partitionsIn };
 
 //# sourceMappingURL=partition-file.js.map

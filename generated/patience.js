@@ -1,6 +1,7 @@
-import { CliError, ConnectionError, RetriableError, exitCodes } from "./client2.js";
-import "./output.js";
-import { logLine, messageOf } from "./log2.js";
+import { ConnectionError, RetriableError } from "./client2.js";
+import { CliError, exitCodes } from "./tool.js";
+import { messageOf } from "./output2.js";
+import { logLine } from "./log2.js";
 // packages/cli/src/scripts/data/patience.ts
 const isOutage = (error) => error instanceof ConnectionError || error instanceof RetriableError && error.retriable || error instanceof CliError && error.exitCode === exitCodes.unreachable;
 async function pollPatiently(poll, stop) {
@@ -8,7 +9,7 @@ async function pollPatiently(poll, stop) {
 		return await stop.orDone(poll());
 	} catch (error) {
 		if (!isOutage(error)) throw error;
-		logLine("WARN", `${messageOf(error)} Trying on.`);
+		logLine("WARN", `${messageOf(error)} Retrying.`);
 		return [];
 	}
 }

@@ -1,8 +1,7 @@
 import { compressions } from "./protocol.js";
-import { CliError, exitCodes } from "./client2.js";
-import "./output.js";
+import { UsageError } from "./tool.js";
 // packages/cli/src/commands/perf-properties.ts
-const wrong = (key, value, allowed) => new CliError(`${key} must be ${allowed}, not "${value}".`, exitCodes.usage);
+const wrong = (key, value, allowed) => new UsageError(`${key} must be ${allowed}, not "${value}".`);
 function whole(key, value) {
 	if (!/^\d+$/.test(value)) throw wrong(key, value, "a whole number");
 	return Number(value);
@@ -37,10 +36,10 @@ const isProducerProperty = (key) => Object.hasOwn(properties, key);
 function producerProperties(lines) {
 	return Object.assign({}, ...lines.map((line) => {
 		const at = line.indexOf("=");
-		if (at < 1) throw new CliError(`"${line}" is no property; it is written key=value.`, exitCodes.usage);
+		if (at < 1) throw new UsageError(`"${line}" is not a property; it is written key=value.`);
 		const key = line.slice(0, at);
 		const read = Object.hasOwn(properties, key) ? properties[key] : void 0;
-		if (read === void 0) throw new CliError(`The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(", ")}.`, exitCodes.usage);
+		if (read === void 0) throw new UsageError(`The load generator has no producer property "${key}". Did you mean ${nearest(key)}? It knows ${Object.keys(properties).join(", ")}.`);
 		return read(key, line.slice(at + 1));
 	}));
 }

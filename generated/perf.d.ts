@@ -1,4 +1,4 @@
-import { i as Compression } from "./types-index2.js";
+import { i as Compression } from "./types-index3.js";
 /** A histogram as threads send it to each other. */
 interface HistogramData {
   readonly buckets: Float64Array;
@@ -114,7 +114,7 @@ interface EndToEndOptions extends Omit<ProduceOptions, 'workers' | 'producers' |
 export declare const MEGABYTE: number;
 /** Records and bytes in the measured time. */
 interface Moved {
-  /** In the measured time: acknowledged, or read. */
+  /** These records were acknowledged, or read, in the measured time. */
   readonly records: number;
   /** Bytes of the produced values, or of the stored batches that were read. */
   readonly bytes: number;
@@ -124,7 +124,7 @@ interface Moved {
 }
 /** What every load reports. */
 interface LoadReport extends Moved {
-  /** Of the whole run, the warm-up included. */
+  /** This counts the whole run, the warm-up included. */
   readonly totalRecords: number;
   readonly totalBytes: number;
   readonly requests: number;
@@ -160,17 +160,17 @@ interface EndToEndReport extends LoadReport {
 }
 /**
  * Produces to a topic of any Kafka cluster. Resolves with what was acknowledged, also if the load was aborted.
- * @throws CliError if an option is wrong, the topic does not exist, or the cluster refuses for good
+ * @throws ClientError if an option is wrong, the topic does not exist, or the cluster refuses for good
  */
 export declare function runProduce(options: ProduceOptions): Promise<ProduceReport>;
 /**
  * Reads topics of any Kafka cluster, alone or as a group; records are counted, not looked at.
- * @throws CliError as `runProduce`
+ * @throws ClientError as `runProduce`
  */
 export declare function runConsume(options: ConsumeOptions): Promise<ConsumeReport>;
 /**
  * Produces records by a schedule, reads them back, and reports both latencies.
- * @throws CliError as `runProduce`; Error if an acknowledged record cannot be read
+ * @throws ClientError as `runProduce`; Error if an acknowledged record cannot be read
  */
 export declare function runEndToEnd(options: EndToEndOptions): Promise<EndToEndReport>;
 export type { ConsumeOptions, ConsumeReport, EndToEndOptions, EndToEndReport, HistogramData, LatencySummary, LoadOptions, LoadReport, Moved, ProduceOptions, ProduceReport, Progress };

@@ -1,28 +1,28 @@
-import { beside } from "./common.js";
-import { DECOMPRESSED_BYTES_MAX, Writer, apis, batchCrc, compressions, decodeResponse, encodeBatch, errorCodes, errorInfo, forEachBatch, int16At, int32At, recordCursor, responseReader, sequenceAfter, setInt16, setInt32, setInt64, uint32At } from "./protocol.js";
-import { CliError, ClusterClient, ConnectionError, GroupMember, exitCodes, listOffsets, outcomeText, parseBootstrap, partitionName } from "./client2.js";
+import { beside, errorCodes, errorInfo } from "./common.js";
+import { DECOMPRESSED_BYTES_MAX, Writer, apis, batchCrc, compressions, decodeResponse, encodeBatch, forEachBatch, int16At, int32At, recordCursor, responseReader, sequenceAfter, setInt16, setInt32, setInt64, uint32At } from "./protocol.js";
+import { ClientError, ClusterClient, ConnectionError, GroupMember, listOffsets, outcomeText, parseBootstrap, partitionName } from "./client2.js";
 import { existsSync, readFileSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { Worker } from "node:worker_threads";
 import { connect } from "node:net";
 // packages/perf/src/histogram.ts
-const SUB_BUCKETS = 128;
-const SUB_BITS = 7;
-const EXACT_MICROS = 256;
-const MICROS_MAX = 2 ** 31 - 1;
-const BUCKETS = 3200;
+const subBuckets = 128;
+const subBits = 7;
+const exactMicros = 256;
+const microsMax = 2 ** 31 - 1;
+const bucketCount = 3200;
 function bucketOf(micros) {
-	if (micros < EXACT_MICROS) return micros;
-	const shift = 31 - Math.clz32(micros) - SUB_BITS;
-	return EXACT_MICROS + (shift - 1) * SUB_BUCKETS + (micros >>> shift) - SUB_BUCKETS;
+	if (micros < exactMicros) return micros;
+	const shift = 31 - Math.clz32(micros) - subBits;
+	return exactMicros + (shift - 1) * subBuckets + (micros >>> shift) - subBuckets;
 }
 function microsOf(bucket) {
-	if (bucket < EXACT_MICROS) return bucket;
-	const shift = Math.floor((bucket - EXACT_MICROS) / SUB_BUCKETS) + 1;
-	return (SUB_BUCKETS + (bucket - EXACT_MICROS) % SUB_BUCKETS) * 2 ** shift + (2 ** shift - 1) / 2;
+	if (bucket < exactMicros) return bucket;
+	const shift = Math.floor((bucket - exactMicros) / subBuckets) + 1;
+	return (subBuckets + (bucket - exactMicros) % subBuckets) * 2 ** shift + (2 ** shift - 1) / 2;
 }
 var LatencyHistogram = class {
-	#buckets = new Float64Array(BUCKETS);
+	#buckets = new Float64Array(bucketCount);
 	#count = 0;
 	#sumMs = 0;
 	#maxMs = 0;
@@ -33,14 +33,14 @@ var LatencyHistogram = class {
 		return this.#sumMs;
 	}
 	record(latencyMs, times = 1) {
-		const bucket = bucketOf(Math.min(MICROS_MAX, Math.max(0, Math.round(latencyMs * 1e3))));
+		const bucket = bucketOf(Math.min(microsMax, Math.max(0, Math.round(latencyMs * 1e3))));
 		this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + times;
 		this.#count += times;
 		this.#sumMs += latencyMs * times;
 		if (latencyMs > this.#maxMs) this.#maxMs = latencyMs;
 	}
 	merge(other) {
-		for (let at = 0; at < BUCKETS; at++) this.#buckets[at] = (this.#buckets[at] ?? 0) + (other.buckets[at] ?? 0);
+		for (let at = 0; at < bucketCount; at++) this.#buckets[at] = (this.#buckets[at] ?? 0) + (other.buckets[at] ?? 0);
 		this.#count += other.count;
 		this.#sumMs += other.sumMs;
 		this.#maxMs = Math.max(this.#maxMs, other.maxMs);
@@ -56,7 +56,7 @@ var LatencyHistogram = class {
 	percentileMs(percent) {
 		const rank = Math.ceil(percent / 100 * this.#count);
 		let seen = 0;
-		for (let at = 0; at < BUCKETS; at++) {
+		for (let at = 0; at < bucketCount; at++) {
 			seen += this.#buckets[at] ?? 0;
 			if (seen > 0 && seen >= rank) return Math.min(microsOf(at) / 1e3, this.#maxMs);
 		}
@@ -165,8 +165,8 @@ var Crew = class {
 				this.#joined(message.membership);
 				return;
 			case "failed": {
-				const { exitCode } = message;
-				fail(exitCode === null ? new Error(message.message) : new CliError(message.message, exitCode));
+				const { problem } = message;
+				fail(problem === null ? new Error(message.message) : new ClientError(message.message, problem));
 				return;
 			}
 			case "done":
@@ -237,7 +237,7 @@ var Crew = class {
 				...moved(now.records - last.records, now.bytes - last.bytes, now.atMs - last.atMs),
 				elapsedMs: now.atMs - startMs,
 				averageMs: waited === 0 ? 0 : (now.latencySumMs - last.latencySumMs) / waited,
-				maxMs: now.intervalMaxMs
+				maxMs: now.intervalMsMax
 			});
 			last = now;
 		};
@@ -264,7 +264,7 @@ function totals(beats) {
 		bytes: 0,
 		latencySumMs: 0,
 		latencyCount: 0,
-		intervalMaxMs: 0
+		intervalMsMax: 0
 	};
 	for (const beat of beats) {
 		if (beat === null) continue;
@@ -272,23 +272,23 @@ function totals(beats) {
 		total.bytes += beat.bytes;
 		total.latencySumMs += beat.latencySumMs;
 		total.latencyCount += beat.latencyCount;
-		total.intervalMaxMs = Math.max(total.intervalMaxMs, beat.intervalMaxMs);
+		total.intervalMsMax = Math.max(total.intervalMsMax, beat.intervalMsMax);
 	}
 	return total;
 }
 // packages/perf/src/options.ts
 const wrong = (text) => {
-	throw new CliError(text, exitCodes.usage);
+	throw new ClientError(text, { kind: "badOption" });
 };
 function whole(name, value, min, max = 2 ** 31 - 1) {
 	if (value === void 0) return;
 	if (!Number.isInteger(value) || value < min || value > max) wrong(`${name} must be a whole number from ${min} to ${max}, not ${value}.`);
 }
-const BATCH_BYTES_MAX = 67108864;
-const WORKERS_MAX = 64;
+const batchBytesMax = 67108864;
+const workersMax = 64;
 function checkLoad(options) {
 	parseBootstrap(options.bootstrapServers);
-	whole("workers", options.workers, 1, WORKERS_MAX);
+	whole("workers", options.workers, 1, workersMax);
 }
 function checkProduce(options) {
 	checkLoad(options);
@@ -331,11 +331,11 @@ function checkProduce(options) {
 }
 function checkSizes(checked) {
 	const { recordSizeBytes, payloadFile } = checked;
-	whole("recordSizeBytes", recordSizeBytes, 1, BATCH_BYTES_MAX);
+	whole("recordSizeBytes", recordSizeBytes, 1, batchBytesMax);
 	whole("numRecords", checked.numRecords, 1, Number.MAX_SAFE_INTEGER);
 	whole("durationMs", checked.durationMs, 1);
 	whole("warmUpMs", checked.warmUpMs, 0);
-	whole("batchBytes", checked.batchBytes, 1, BATCH_BYTES_MAX);
+	whole("batchBytes", checked.batchBytes, 1, batchBytesMax);
 	whole("lingerMs", checked.lingerMs, 0);
 	whole("maxInFlight", checked.maxInFlight, 1, 1e3);
 	whole("partitionsPerRequest", checked.partitionsPerRequest, 1);
@@ -459,9 +459,9 @@ async function runEndToEnd(options) {
 	};
 }
 // packages/perf/src/fetch-format.ts
-const TOPIC_ID_VERSION$1 = 13;
-const REPLICA_TAG_VERSION = 15;
-const CORRELATION_ID_AT$1 = 8;
+const topicIdVersion$1 = 13;
+const replicaTagVersion = 15;
+const correlationIdAt$1 = 8;
 var FetchRequest = class {
 	bytes;
 	#positions;
@@ -476,7 +476,7 @@ var FetchRequest = class {
 		writer.int32(0);
 		writer.nullableString(settings.clientId);
 		writer.uvarint(0);
-		if (version < REPLICA_TAG_VERSION) writer.int32(-1);
+		if (version < replicaTagVersion) writer.int32(-1);
 		writer.int32(settings.maxWaitMs);
 		writer.int32(settings.minBytes);
 		writer.int32(settings.maxBytes);
@@ -487,7 +487,7 @@ var FetchRequest = class {
 		this.#positions = topics.flatMap(([, group]) => group);
 		writer.compactArrayLength(topics.length);
 		for (const [topic, group] of topics) {
-			if (version >= TOPIC_ID_VERSION$1) writer.uuid(topic.topicId);
+			if (version >= topicIdVersion$1) writer.uuid(topic.topicId);
 			else writer.compactString(topic.topic);
 			writer.compactArrayLength(group.length);
 			for (const { partition } of group) {
@@ -511,14 +511,14 @@ var FetchRequest = class {
 		setInt32(this.bytes, 0, this.bytes.length - 4);
 	}
 	renew(correlationId) {
-		setInt32(this.bytes, CORRELATION_ID_AT$1, correlationId);
+		setInt32(this.bytes, correlationIdAt$1, correlationId);
 		this.#positions.forEach((position, index) => setInt64(this.bytes, this.#offsetsAt[index], position.nextOffset));
 		return this.bytes;
 	}
 };
-const topicKey = (version, { topic, topicId }) => version >= TOPIC_ID_VERSION$1 ? topicId : topic;
-const FIELDS_BYTES_MAX = 65536;
-const PIECE_BYTES = 1024;
+const topicKey = (version, { topic, topicId }) => version >= topicIdVersion$1 ? topicId : topic;
+const fieldsBytesMax = 65536;
+const pieceBytes = 1024;
 const cutOff = new Error("cut off");
 var FetchParser = class {
 	#version;
@@ -527,7 +527,7 @@ var FetchParser = class {
 	#bytes = Buffer.alloc(0);
 	#at = 0;
 	#end = 0;
-	#rest = Buffer.allocUnsafeSlow(FIELDS_BYTES_MAX);
+	#rest = Buffer.allocUnsafeSlow(fieldsBytesMax);
 	#restBytes = 0;
 	#skip = 0;
 	#arriving = null;
@@ -546,7 +546,7 @@ var FetchParser = class {
 		let at = 0;
 		while (this.#restBytes > 0) {
 			const kept = this.#restBytes;
-			const added = Math.min(end - at, PIECE_BYTES, FIELDS_BYTES_MAX - kept);
+			const added = Math.min(end - at, pieceBytes, fieldsBytesMax - kept);
 			if (added === 0 && at < end) throw new ConnectionError("an answer to a fetch has no end");
 			bytes.copy(this.#rest, kept, at, at + added);
 			this.#restBytes = 0;
@@ -563,7 +563,7 @@ var FetchParser = class {
 		}
 		const readTo = this.#read(bytes, at, end, end);
 		const left = end - readTo;
-		if (left > FIELDS_BYTES_MAX) throw new ConnectionError("an answer to a fetch has no end");
+		if (left > fieldsBytesMax) throw new ConnectionError("an answer to a fetch has no end");
 		bytes.copy(this.#rest, 0, readTo, end);
 		this.#restBytes = left;
 	}
@@ -639,7 +639,7 @@ var FetchParser = class {
 		this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endAnswer;
 	}
 	#beginTopic() {
-		const topic = this.#version >= TOPIC_ID_VERSION$1 ? this.#bytes.toString("base64url", this.#need(16), this.#at) : this.#bytes.toString("utf8", this.#need(this.#uvarint() - 1), this.#at);
+		const topic = this.#version >= topicIdVersion$1 ? this.#bytes.toString("base64url", this.#need(16), this.#at) : this.#bytes.toString("utf8", this.#need(this.#uvarint() - 1), this.#at);
 		const partitions = this.#uvarint() - 1;
 		this.#topic = topic;
 		this.#partitionsLeft = partitions;
@@ -659,7 +659,7 @@ var FetchParser = class {
 		this.#int32();
 		const recordBytes = this.#uvarint() - 1;
 		this.#recordsLeft = Math.max(0, recordBytes);
-		if (errorCode === 0) this.#events.onPartition(this.#topic, partition, highWatermark);
+		if (errorCode === errorCodes.NONE) this.#events.onPartition(this.#topic, partition, highWatermark);
 		else this.#events.onError(this.#topic, partition, errorCode);
 		this.#step = this.#recordsLeft > 0 ? this.#batch : this.#endPartition;
 	}
@@ -786,11 +786,11 @@ var GroupReader = class {
 	}
 };
 // packages/perf/src/prepared-batch.ts
-const CRC_AT = 17;
-const PRODUCER_ID_AT = 43;
-const PRODUCER_EPOCH_AT = 51;
-const SEQUENCE_AT = 53;
-const SEQUENCE_BITS = 31;
+const crcAt = 17;
+const producerIdAt = 43;
+const producerEpochAt = 51;
+const sequenceAt = 53;
+const sequenceBits = 31;
 const notIdempotent = {
 	producerId: -1,
 	producerEpoch: -1
@@ -811,11 +811,11 @@ var PreparedBatch = class PreparedBatch {
 		this.body = body;
 		this.#isIdempotent = identity.producerId >= 0;
 		this.#flips = flips;
-		setInt64(bytes, PRODUCER_ID_AT, identity.producerId);
-		setInt16(bytes, PRODUCER_EPOCH_AT, identity.producerEpoch);
-		setInt32(bytes, SEQUENCE_AT, this.#isIdempotent ? 0 : -1);
+		setInt64(bytes, producerIdAt, identity.producerId);
+		setInt16(bytes, producerEpochAt, identity.producerEpoch);
+		setInt32(bytes, sequenceAt, this.#isIdempotent ? 0 : -1);
 		this.#crc = batchCrc(bytes, 0, bytes.length);
-		setInt32(bytes, CRC_AT, this.#crc);
+		setInt32(bytes, crcAt, this.#crc);
 		this.#head = bytes.slice(0, 61);
 	}
 	static of(values, timestampMs, compression = "none") {
@@ -847,18 +847,18 @@ var PreparedBatch = class PreparedBatch {
 	writeHead(into, at, sequence) {
 		into.set(this.#head, at);
 		if (this.#isIdempotent) {
-			setInt32(into, at + SEQUENCE_AT, sequence);
-			setInt32(into, at + CRC_AT, this.crcWith(sequence));
+			setInt32(into, at + sequenceAt, sequence);
+			setInt32(into, at + crcAt, this.crcWith(sequence));
 		}
 		return at + 61;
 	}
 };
 function flipsOf(bytes) {
-	const flips = new Int32Array(SEQUENCE_BITS);
-	setInt32(bytes, SEQUENCE_AT, 0);
+	const flips = new Int32Array(sequenceBits);
+	setInt32(bytes, sequenceAt, 0);
 	const crc = batchCrc(bytes, 0, bytes.length);
-	for (let bit = 0; bit < SEQUENCE_BITS; bit++) {
-		setInt32(bytes, SEQUENCE_AT, 2 ** bit);
+	for (let bit = 0; bit < sequenceBits; bit++) {
+		setInt32(bytes, sequenceAt, 2 ** bit);
 		flips[bit] = batchCrc(bytes, 0, bytes.length) ^ crc;
 	}
 	return flips;
@@ -920,7 +920,7 @@ var LoadCluster = class {
 	async version(definition, min) {
 		const broker = await this.client.anyBroker();
 		const version = broker.versionOf(definition);
-		if (version === null || version < min) throw new CliError(`${broker.host}:${broker.port} speaks ${definition.name} up to version ${version ?? "none"}; ${min} at least is needed.`);
+		if (version === null || version < min) throw new ClientError(`${broker.host}:${broker.port} speaks ${definition.name} up to version ${version ?? "none"}; ${min} at least is needed.`);
 		return version;
 	}
 	async identity(isIdempotent) {
@@ -1042,7 +1042,6 @@ var RawSocket = class RawSocket {
 		this.#socket.destroy();
 	}
 };
-const FRAME_BYTES_MAX = 268435456;
 var FrameAssembler = class {
 	#onFrame;
 	#partial = Buffer.alloc(0);
@@ -1089,7 +1088,7 @@ var FrameAssembler = class {
 };
 function sizeAt(bytes, at) {
 	const size = bytes.readInt32BE(at);
-	if (size < 4 || size > FRAME_BYTES_MAX) throw new ConnectionError(`a frame of ${size} bytes: this is not a Kafka listener`);
+	if (size < 4 || size > 268435456) throw new ConnectionError(`a frame of ${size} bytes: this is not a Kafka listener`);
 	return size;
 }
 // packages/perf/src/load-consumer.ts
@@ -1259,7 +1258,7 @@ var LoadConsumer = class {
 			return;
 		}
 		const where = position === void 0 ? "" : `${position.topic.topic}-${position.partition}, offset ${position.nextOffset}: `;
-		this.#host.onFatal(new CliError(`${where}${outcomeText(errorCode)}`));
+		this.#host.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`));
 	}
 	#broken(link) {
 		link.socket?.close();
@@ -1285,7 +1284,7 @@ var Tally = class {
 	retries = 0;
 	throttledMs = 0;
 	errors = {};
-	#intervalMaxMs = 0;
+	#intervalMsMax = 0;
 	#latencySumMs = 0;
 	#latencyCount = 0;
 	count(records, bytes, nowMs) {
@@ -1300,21 +1299,21 @@ var Tally = class {
 	delay(latencyMs, records, atMs) {
 		this.#latencySumMs += latencyMs * records;
 		this.#latencyCount += records;
-		if (latencyMs > this.#intervalMaxMs) this.#intervalMaxMs = latencyMs;
+		if (latencyMs > this.#intervalMsMax) this.#intervalMsMax = latencyMs;
 		if (atMs >= this.fromMs && atMs < this.untilMs) this.latency.record(latencyMs, records);
 	}
 	error(name) {
 		this.errors[name] = (this.errors[name] ?? 0) + 1;
 	}
 	beat() {
-		const intervalMaxMs = this.#intervalMaxMs;
-		this.#intervalMaxMs = 0;
+		const intervalMsMax = this.#intervalMsMax;
+		this.#intervalMsMax = 0;
 		return {
 			records: this.totalRecords,
 			bytes: this.totalBytes,
 			latencySumMs: this.#latencySumMs,
 			latencyCount: this.#latencyCount,
-			intervalMaxMs
+			intervalMsMax
 		};
 	}
 	outcome() {
@@ -1497,14 +1496,14 @@ var ConsumeWork = class {
 };
 const key = (topic, partition) => `${topic} ${partition}`;
 // packages/perf/src/payload.ts
-const PAYLOAD_BYTES_MAX = 16777216;
-const RANDOM_VALUES_BYTES = 1048576;
-const RATIO_ALLOWANCE = 1.05;
+const payloadBytesMax = 16777216;
+const randomValuesBytes = 1048576;
+const ratioAllowance = 1.05;
 function payloads(options) {
 	const { recordSizeBytes, payloadFile, payloadDelimiter = "\n" } = options;
 	if (payloadFile !== void 0) return valuesOf(payloadFile, Buffer.from(payloadDelimiter));
 	const size = recordSizeBytes ?? 0;
-	const count = Math.max(1, Math.floor(RANDOM_VALUES_BYTES / size));
+	const count = Math.max(1, Math.floor(randomValuesBytes / size));
 	const letters = Buffer.allocUnsafeSlow(size * count);
 	for (let at = 0; at < letters.length; at++) letters[at] = 65 + Math.floor(Math.random() * 26);
 	return Array.from({ length: count }, (_, at) => letters.subarray(at * size, (at + 1) * size));
@@ -1512,13 +1511,13 @@ function payloads(options) {
 function valuesOf(file, delimiter) {
 	const content = readFileSync(file);
 	const values = [];
-	for (let at = 0; at < Math.min(content.length, PAYLOAD_BYTES_MAX);) {
+	for (let at = 0; at < Math.min(content.length, payloadBytesMax);) {
 		const end = content.indexOf(delimiter, at);
 		const value = content.subarray(at, end < 0 ? content.length : end);
 		if (value.length > 0) values.push(value);
 		at += value.length + delimiter.length;
 	}
-	if (values.length === 0) throw new CliError(`${file} has no line that is not empty.`, exitCodes.usage);
+	if (values.length === 0) throw new ClientError(`${file} has no line that is not empty.`, { kind: "badOption" });
 	return values;
 }
 function fill(values, from, bytesMax) {
@@ -1536,7 +1535,7 @@ function prepareBatches(values, batchBytes, compression) {
 	let bytesMax = batchBytes;
 	if (compression !== "none") {
 		const sample = PreparedBatch.of(fill(values, 0, batchBytes), timestampMs, compression);
-		bytesMax = Math.max(batchBytes, batchBytes * sample.payloadBytes / sample.sizeBytes / RATIO_ALLOWANCE);
+		bytesMax = Math.max(batchBytes, batchBytes * sample.payloadBytes / sample.sizeBytes / ratioAllowance);
 	}
 	const batches = [];
 	for (let at = 0; at < values.length;) {
@@ -1581,8 +1580,8 @@ const loadBatch = (prepared) => ({
 	body: prepared.body,
 	dueMs: null
 });
-const WAITING_BYTES_MAX = 33554432;
-const FULL_PAUSE_MS = 5;
+const waitingBytesMax = 33554432;
+const fullPauseMs = 5;
 var ScheduledSource = class {
 	#options;
 	#queues;
@@ -1613,7 +1612,7 @@ var ScheduledSource = class {
 	advance(nowMs) {
 		const { intervalMs, values, recordOf } = this.#options;
 		let dueMs = this.#startMs + this.#scheduled * intervalMs;
-		while (dueMs <= nowMs && this.#scheduled < this.#records && this.#waitingBytes < WAITING_BYTES_MAX) {
+		while (dueMs <= nowMs && this.#scheduled < this.#records && this.#waitingBytes < waitingBytesMax) {
 			const value = recordOf?.(dueMs) ?? values[this.#scheduled % values.length];
 			const queue = this.#queues[this.#choose(value.length)];
 			queue.dueMs.push(dueMs);
@@ -1624,7 +1623,7 @@ var ScheduledSource = class {
 			dueMs = this.#startMs + this.#scheduled * intervalMs;
 		}
 		let nextMs = this.#scheduled < this.#records ? dueMs : 1e400;
-		if (this.#waitingBytes >= WAITING_BYTES_MAX) nextMs = nowMs + FULL_PAUSE_MS;
+		if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + fullPauseMs;
 		if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) for (const queue of this.#queues) {
 			const ripeMs = (queue.dueMs[0] ?? 1e400) + this.#options.lingerMs;
 			if (ripeMs > nowMs && ripeMs < nextMs) nextMs = ripeMs;
@@ -1681,10 +1680,10 @@ var ScheduledSource = class {
 	}
 };
 // packages/perf/src/produce-format.ts
-const TOPIC_ID_VERSION = 13;
-const CORRELATION_ID_AT = 8;
-const PARTITION_BYTES_MAX = 10;
-const REQUEST_BYTES_MAX$1 = 7;
+const topicIdVersion = 13;
+const correlationIdAt = 8;
+const partitionBytesMax = 10;
+const requestBytesMax$1 = 7;
 var ProduceFormat = class {
 	#version;
 	#prefix;
@@ -1702,18 +1701,18 @@ var ProduceFormat = class {
 		writer.int32(target.timeoutMs);
 		writer.compactArrayLength(1);
 		const topicAt = writer.sizeBytes;
-		if (target.version >= TOPIC_ID_VERSION) writer.uuid(target.topicId);
+		if (target.version >= topicIdVersion) writer.uuid(target.topicId);
 		else writer.compactString(target.topic);
 		this.#topicNameBytes = writer.sizeBytes - topicAt;
 		this.#prefix = writer.finishOne();
 		this.#version = target.version;
 	}
 	headBytesMax(partitions, batchHeadBytes) {
-		return this.#prefix.length + REQUEST_BYTES_MAX$1 + partitions * (PARTITION_BYTES_MAX + batchHeadBytes);
+		return this.#prefix.length + requestBytesMax$1 + partitions * (partitionBytesMax + batchHeadBytes);
 	}
 	begin(into, correlationId, partitions) {
 		into.set(this.#prefix);
-		into.writeInt32BE(correlationId, CORRELATION_ID_AT);
+		into.writeInt32BE(correlationId, correlationIdAt);
 		return writeUvarint(into, this.#prefix.length, partitions + 1);
 	}
 	beginPartition(into, at, partition, batchBytes) {
@@ -1733,9 +1732,9 @@ var ProduceFormat = class {
 	readAnswer(bytes, at, end, tell) {
 		const partitionsAt = at + 6 + this.#topicNameBytes;
 		const count = (bytes[partitionsAt] ?? 0) - 1;
-		if (!(bytes[at + 4] === 0 && bytes[at + 5] === 2 && count < 127 && partitionsAt + 1 + count * PLAIN_PARTITION_BYTES + 6 === end)) return this.#decode(bytes.subarray(at, end), tell);
+		if (!(bytes[at + 4] === 0 && bytes[at + 5] === 2 && count < 127 && partitionsAt + 1 + count * plainPartitionBytes + 6 === end)) return this.#decode(bytes.subarray(at, end), tell);
 		for (let index = 0; index < count; index++) {
-			const partitionAt = partitionsAt + 1 + index * PLAIN_PARTITION_BYTES;
+			const partitionAt = partitionsAt + 1 + index * plainPartitionBytes;
 			tell(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null);
 		}
 		return int32At(bytes, end - 5);
@@ -1746,7 +1745,7 @@ var ProduceFormat = class {
 		return body.throttleTimeMs;
 	}
 };
-const PLAIN_PARTITION_BYTES = 33;
+const plainPartitionBytes = 33;
 function writeUvarint(into, start, value) {
 	let at = start;
 	let rest = value;
@@ -1755,7 +1754,7 @@ function writeUvarint(into, start, value) {
 	return at;
 }
 // packages/perf/src/load-producer.ts
-const REQUEST_BYTES_MAX = 1048576;
+const requestBytesMax = 1048576;
 var LoadProducer = class {
 	#options;
 	#host;
@@ -1887,7 +1886,7 @@ var LoadProducer = class {
 		const countMax = Math.min(lanes.length, this.#options.partitionsPerRequest);
 		let bytes = 0;
 		for (let step = 0; step < lanes.length && sendings.length < countMax; step++) {
-			if (bytes > 0 && bytes + this.#options.batchBytes > REQUEST_BYTES_MAX) break;
+			if (bytes > 0 && bytes + this.#options.batchBytes > requestBytesMax) break;
 			const lane = lanes[(link.cursor + step) % lanes.length];
 			if (lane.inFlight > 0 && lane.nodeId !== link.nodeId) continue;
 			const sending = this.#next(lane, nowMs);
@@ -1967,7 +1966,7 @@ var LoadProducer = class {
 			told++;
 			this.#outcome(sending, code, message, nowMs);
 		});
-		if (told !== sendings.length) this.#host.onFatal(new CliError("A broker answered a produce request without a partition."));
+		if (told !== sendings.length) this.#host.onFatal(new ClientError("A broker answered a produce request without a partition."));
 		this.#host.tally.throttledMs += throttleMs;
 		this.#release(link, slot);
 	}
@@ -1993,7 +1992,7 @@ var LoadProducer = class {
 		const followsAnother = code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER && lane.again.some((other) => isBefore(other.sequence, sending.sequence));
 		if (!errorInfo(code).retriable && !followsAnother) {
 			const text = outcomeText(code, message);
-			this.#host.onFatal(new CliError(`Partition ${lane.partition}: ${text}`));
+			this.#host.onFatal(new ClientError(`Partition ${lane.partition}: ${text}`));
 			return;
 		}
 		this.#sendAgain(sending, outcomeText(code, message), nowMs);
@@ -2001,7 +2000,7 @@ var LoadProducer = class {
 	#sendAgain(sending, why, nowMs) {
 		const { again } = sending.lane;
 		if (nowMs - sending.sinceMs > this.#options.deliveryTimeoutMs) {
-			this.#host.onFatal(new CliError(`Partition ${sending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${why}`));
+			this.#host.onFatal(new ClientError(`Partition ${sending.lane.partition}: a batch was not acknowledged in ${this.#options.deliveryTimeoutMs} ms: ${why}`));
 			return;
 		}
 		this.#host.tally.retries++;
@@ -2043,7 +2042,7 @@ var LoadProducer = class {
 };
 const isBefore = (a, b) => b - a << 1 > 0;
 // packages/perf/src/produce-work.ts
-const REPLICATION_TIMEOUT_MS = 3e4;
+const replicationTimeoutMs = 3e4;
 var ProduceWork = class {
 	tally = new Tally();
 	cluster;
@@ -2075,7 +2074,7 @@ var ProduceWork = class {
 		const partitions = this.#options.partitions ?? this.cluster.partitions(topic);
 		const known = this.cluster.partitions(topic);
 		const unknown = partitions.find((partition) => !known.includes(partition));
-		if (unknown !== void 0 || partitions.length === 0) throw new CliError(`Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`, exitCodes.usage);
+		if (unknown !== void 0 || partitions.length === 0) throw new ClientError(`Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`, { kind: "badOption" });
 		const { clientId, acks } = this.#options;
 		const format = new ProduceFormat({
 			version: await this.cluster.version(apis.produce, 9),
@@ -2083,7 +2082,7 @@ var ProduceWork = class {
 			acks,
 			topic,
 			topicId: this.cluster.topic(topic).topicId,
-			timeoutMs: REPLICATION_TIMEOUT_MS
+			timeoutMs: replicationTimeoutMs
 		});
 		const values = payloads(this.#options);
 		const isThrottled = this.#options.throughput > 0;
@@ -2163,10 +2162,10 @@ var ProduceWork = class {
 	#sleepUntil(nextMs) {
 		const leftMs = nextMs - performance.now();
 		const isIdle = this.#producers.every((producer) => !producer.hasUnderWay) && this.#extras.isQuiet?.() !== false;
-		if (leftMs > 0 && leftMs < SLEPT_MS && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs);
+		if (leftMs > 0 && leftMs < sleptMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs);
 		const timerMs = nextMs - performance.now();
 		if (timerMs <= 0) setImmediate(() => this.#advance());
-		else this.#pump = setTimeout(() => this.#advance(), Math.max(1, timerMs - (SLEPT_MS - .5)));
+		else this.#pump = setTimeout(() => this.#advance(), Math.max(1, timerMs - (sleptMs - .5)));
 	}
 	stop() {
 		for (const source of this.#scheduled) source.advance(performance.now());
@@ -2196,7 +2195,7 @@ var ProduceWork = class {
 		};
 	}
 };
-const SLEPT_MS = 2;
+const sleptMs = 2;
 // packages/perf/src/record-reader.ts
 var RecordReader = class {
 	#frames;
@@ -2247,15 +2246,15 @@ var RecordReader = class {
 	}
 };
 // packages/perf/src/end-to-end-work.ts
-const READ_TIMEOUT_MS = 1e4;
-const TIME_AT = 8;
+const readTimeoutMs = 1e4;
+const timeAt = 8;
 var EndToEndWork = class {
 	done;
 	#options;
 	#produce;
 	#tally = new Tally();
 	#settle;
-	#mark = randomBytes(TIME_AT);
+	#mark = randomBytes(timeAt);
 	#consumer = null;
 	#isProduced = false;
 	#late = null;
@@ -2273,7 +2272,7 @@ var EndToEndWork = class {
 	#value(dueMs) {
 		const value = Buffer.alloc(this.#options.recordSizeBytes ?? 16, 65);
 		this.#mark.copy(value);
-		value.writeDoubleBE(dueMs, TIME_AT);
+		value.writeDoubleBE(dueMs, timeAt);
 		return value;
 	}
 	async open() {
@@ -2308,8 +2307,8 @@ var EndToEndWork = class {
 	}
 	#read(bytes, at, length) {
 		if (length < 16) return;
-		for (let index = 0; index < TIME_AT; index++) if (bytes[at + index] !== this.#mark[index]) return;
-		const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(TIME_AT);
+		for (let index = 0; index < timeAt; index++) if (bytes[at + index] !== this.#mark[index]) return;
+		const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(timeAt);
 		const nowMs = performance.now();
 		this.#tally.count(1, length, dueMs);
 		this.#tally.lastMs = nowMs;
@@ -2320,8 +2319,8 @@ var EndToEndWork = class {
 		this.#isProduced = true;
 		this.#late = setTimeout(() => {
 			const missing = this.#produce.tally.totalRecords - this.#tally.totalRecords;
-			this.#settle.reject(new Error(`${missing} acknowledged records were not read within ${READ_TIMEOUT_MS} ms.`));
-		}, READ_TIMEOUT_MS);
+			this.#settle.reject(new Error(`${missing} acknowledged records were not read within ${readTimeoutMs} ms.`));
+		}, readTimeoutMs);
 		this.#check();
 	}
 	#check() {
@@ -2407,7 +2406,7 @@ async function serve(port, assignment) {
 		post({
 			type: "failed",
 			message: error instanceof Error ? error.message : String(error),
-			exitCode: error instanceof CliError ? error.exitCode : null
+			problem: error instanceof ClientError ? error.problem : null
 		});
 	} finally {
 		if (tick !== null) clearInterval(tick);

@@ -1,11 +1,12 @@
-import "./output.js";
 import { runConsume, runEndToEnd, runProduce } from "./perf2.js";
+import { CliError, UsageError } from "./tool.js";
+import { printJson, printLine } from "./output2.js";
 import { producerProperties } from "./perf-properties.js";
 import { createWriteStream, mkdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { CliError, exitCodes, parseBootstrap, printJson, printLine } from "./client2.js";
-import { readState } from "./cluster-processes.js";
+import { parseBootstrap } from "./client2.js";
+import { readState } from "./cluster-state.js";
 // packages/cli/src/commands/perf-profile.ts
 const { get } = process.getBuiltinModule("node:http");
 const profileSecondsMax = 120;
@@ -38,7 +39,7 @@ function profiledNodes({ bootstrapServer, dir }) {
 	].includes(host) && state?.nodes.some((node) => node.port === port) === true);
 	if (state === null || !isLocal) {
 		const what = state === null ? "there is none" : `the one there is not at ${bootstrapServer}`;
-		throw new CliError(`Profiles are taken of a cluster started by \`trimaran cluster up\`, and in ${resolve(dir)} ${what}. Name its directory with --dir and its nodes with --bootstrap-server.`, exitCodes.usage);
+		throw new UsageError(`Profiles are taken of a cluster started by \`trimaran cluster up\`, and in ${resolve(dir)} ${what}. Name its directory with --dir and its nodes with --bootstrap-server.`);
 	}
 	return state.nodes;
 }
@@ -92,9 +93,12 @@ async function untilInterrupted(run) {
 const rates = (moved) => `${moved.recordsPerSecond.toFixed(1)} records/sec (${moved.megabytesPerSecond.toFixed(2)} MB/sec)`;
 const liveLine = (verb) => ({ records, averageMs, maxMs, ...progress }) => printLine(`${records} records ${verb}, ${rates(progress)}, ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.`);
 const percentiles = (latency) => [
-	...[`${latency.averageMs.toFixed(2)} ms avg latency`, `${latency.maxMs.toFixed(2)} ms max latency`],
-	...[`${latency.p50Ms.toFixed(1)} ms 50th`, `${latency.p95Ms.toFixed(1)} ms 95th`],
-	...[`${latency.p99Ms.toFixed(1)} ms 99th`, `${latency.p999Ms.toFixed(1)} ms 99.9th`]
+	`${latency.averageMs.toFixed(2)} ms avg latency`,
+	`${latency.maxMs.toFixed(2)} ms max latency`,
+	`${latency.p50Ms.toFixed(1)} ms 50th`,
+	`${latency.p95Ms.toFixed(1)} ms 95th`,
+	`${latency.p99Ms.toFixed(1)} ms 99th`,
+	`${latency.p999Ms.toFixed(1)} ms 99.9th`
 ].join(", ");
 function printTroubles({ errors, aborted, throttledMs }) {
 	const named = Object.entries(errors).map(([name, times]) => `${name} × ${times}`);
@@ -105,8 +109,8 @@ function printTroubles({ errors, aborted, throttledMs }) {
 const milliseconds = (seconds) => seconds === void 0 ? {} : { durationMs: seconds * 1e3 };
 async function perfProduce(topic, options) {
 	const { numRecords, payloadFile, duration } = options;
-	if (payloadFile !== void 0 && options.recordSize !== void 0) throw new CliError("--record-size and --payload-file exclude each other.", exitCodes.usage);
-	if (numRecords === void 0 && duration === void 0) throw new CliError("Say when it ends: --num-records or --duration.", exitCodes.usage);
+	if (payloadFile !== void 0 && options.recordSize !== void 0) throw new UsageError("--record-size and --payload-file exclude each other.");
+	if (numRecords === void 0 && duration === void 0) throw new UsageError("Say when it ends: --num-records or --duration.");
 	const load = {
 		bootstrapServers: options.bootstrapServer,
 		topic,
@@ -140,7 +144,7 @@ async function perfProduce(topic, options) {
 async function perfConsume(topics, options) {
 	const { messages, group, duration, fromBeginning = false } = options;
 	const hasEnd = messages !== void 0 || duration !== void 0;
-	if (!hasEnd && !fromBeginning) throw new CliError("Say when it ends: --messages, --duration, or --from-beginning to read what is there.", exitCodes.usage);
+	if (!hasEnd && !fromBeginning) throw new UsageError("Say when it ends: --messages, --duration, or --from-beginning to read what is there.");
 	const report = await untilInterrupted((signal) => withProfiles(options, () => runConsume({
 		bootstrapServers: options.bootstrapServer,
 		topics,

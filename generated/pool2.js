@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "./common.js";
 import { startCluster } from "./local-cluster.js";
 // packages/cluster/src/testkit/pool.ts
-const FAREWELL_MAX_MS = 50;
+const disconnectMsMax = 50;
 var ClusterPool = class {
 	#clustersMax;
 	#slots = [];
@@ -68,8 +68,8 @@ var ClusterPool = class {
 const kindOf = (options) => JSON.stringify(Object.entries(options).toSorted(([a], [b]) => a < b ? -1 : 1));
 async function renew(cluster, options) {
 	await cluster.disconnect();
-	const untilMs = performance.now() + FAREWELL_MAX_MS;
-	while (!cluster.isAsStarted && performance.now() < untilMs) await setTimeout(FAREWELL_MAX_MS / 10);
+	const untilMs = performance.now() + disconnectMsMax;
+	while (!cluster.isAsStarted && performance.now() < untilMs) await setTimeout(disconnectMsMax / 10);
 	if (cluster.isAsStarted) try {
 		await cluster.reset();
 		return cluster;

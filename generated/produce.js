@@ -1,6 +1,8 @@
-import { CliError, Producer, count, dim, exitCodes, printJson, withClient } from "./client2.js";
+import { Producer } from "./client2.js";
+import { CliError, count, exitCodes } from "./tool.js";
 import { linesOf } from "./lines.js";
-import "./output.js";
+import { dim, printJson } from "./output2.js";
+import { withClient } from "./client3.js";
 // packages/cli/src/commands/produce.ts
 const lingerMs = 5;
 async function produce(topic, options) {
@@ -44,7 +46,7 @@ async function produce(topic, options) {
 }
 function delayText(topic, { partition, error, leader, ...copies }) {
 	const missing = copies.replicas.filter((id) => !copies.inSync.includes(id));
-	return `${topic}-${partition} takes no records yet (${leader < 0 ? "it has no leader" : `${error}; in sync: ${copies.inSync.join(", ")}${missing.length === 0 ? "" : `, not ${missing.join(", ")}`}`}). Trying on…`;
+	return `${topic}-${partition} takes no records yet (${leader < 0 ? "it has no leader" : `${error}; in sync: ${copies.inSync.join(", ")}${missing.length === 0 ? "" : `, not ${missing.join(", ")}`}`}). Retrying…`;
 }
 async function sendLines(producer, options) {
 	let linger = null;

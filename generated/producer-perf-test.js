@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { ClusterClient } from "./client2.js";
-import { isProducerProperty, producerProperties } from "./perf-properties.js";
 import { runProduce } from "./perf2.js";
+import { UsageError } from "./tool.js";
+import { isProducerProperty, producerProperties } from "./perf-properties.js";
 import { bootstrapServersFor, clusterOptions, readText, tidyHosts, untilReached } from "./cluster2.js";
-import { ScriptUsageError, flag, many, one } from "./options.js";
+import { flag, many, one } from "./options.js";
 import { everyInterval, printMetrics, untilSignal } from "./load.js";
 import { logLine } from "./log2.js";
 import { settingsOf } from "./settings.js";
@@ -39,7 +40,7 @@ const producerPerfTest = {
 		const payload = payloadOf(options);
 		const warmUp = options.wholeNumber("warmup-records") ?? 0;
 		const numRecords = (load.numRecords ?? 0) - warmUp;
-		if (numRecords <= 0) throw new ScriptUsageError("--num-records must be greater than 0 and than --warmup-records.");
+		if (numRecords <= 0) throw new UsageError("--num-records must be greater than 0 and than --warmup-records.");
 		try {
 			if (warmUp > 0) {
 				process.stdout.write(`Warmup first ${warmUp} records.\n`);
@@ -73,10 +74,10 @@ function loadOf(options, context) {
 	});
 	for (const text of options.rest) {
 		const at = text.indexOf("=");
-		if (at <= 0) throw new ScriptUsageError(`unrecognized arguments: '${text}'`);
+		if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`);
 		settings.set(text.slice(0, at), text.slice(at + 1));
 	}
-	if (options.has("transactional-id") || settings.has("transactional.id")) throw new ScriptUsageError("Transactions are not supported here.");
+	if (options.has("transactional-id") || settings.has("transactional.id")) throw new UsageError("Transactions are not supported here.");
 	const bootstrap = settings.get("bootstrap.servers");
 	const isNamed = options.has("bootstrap-server") || options.has("broker-list");
 	const ignored = [...settings.keys()].filter((key) => !isProducerProperty(key));
@@ -107,7 +108,7 @@ function payloadOf(options) {
 		recordSizeBytes,
 		file,
 		options.has("payload-monotonic") || void 0
-	].filter((way) => way !== void 0).length !== 1) throw new ScriptUsageError("Exactly one of --record-size, --payload-file and --payload-monotonic is needed.");
+	].filter((way) => way !== void 0).length !== 1) throw new UsageError("Exactly one of --record-size, --payload-file and --payload-monotonic is needed.");
 	if (recordSizeBytes !== void 0) return {
 		options: { recordSizeBytes },
 		remove: () => {}

@@ -1,5 +1,5 @@
 import { compressions } from "./protocol.js";
-import { ScriptUsageError } from "./options.js";
+import { UsageError } from "./tool.js";
 import { wholeSetting } from "./settings.js";
 // packages/cli/src/scripts/data/producer-settings.ts
 const acksByName = {
@@ -11,12 +11,12 @@ const acksByName = {
 function acksOf(text) {
 	const name = text.trim().toLowerCase();
 	if (Object.hasOwn(acksByName, name)) return acksByName[name];
-	throw new ScriptUsageError(`acks is all, -1, 0 or 1, and not "${text}".`);
+	throw new UsageError(`acks is all, -1, 0 or 1, and not "${text}".`);
 }
 function compressionOf(text) {
 	const found = compressions.find((name) => name === text.trim().toLowerCase());
 	if (found !== void 0) return found;
-	throw new ScriptUsageError(`Unknown compression name: ${text}; there are ${compressions.join(", ")}.`);
+	throw new UsageError(`Unknown compression name: ${text}; there are ${compressions.join(", ")}.`);
 }
 function producerOptionsOf(settings) {
 	const compression = settings.get("compression.type");

@@ -1,29 +1,27 @@
-import { CliError, exitCodes, red } from "./client2.js";
 import { Command, CommanderError } from "./commander.js";
-import "./output.js";
-import { addAdmin, addChaos, addCluster, addConsume, addDumpLog, addGroups, addPerf, addProduce, addReassign, addScripts, addStart, addTopics } from "./cli-program.js";
+import { CliError, exitCodes, productVersion } from "./tool.js";
+import { chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics } from "./cli-program.js";
 // packages/cli/src/program.ts
+const verbs = [
+	start,
+	cluster,
+	topics,
+	produce,
+	consume,
+	perf,
+	chaos,
+	groups,
+	configs,
+	quorum,
+	elect,
+	reassign,
+	dumpLog,
+	scripts,
+	script
+];
 function buildProgram() {
-	const program = new Command("trimaran").description("A Kafka-compatible, Raft-replicated cluster, and the tools for it (and for any Kafka cluster).").version("0.1.0").showHelpAfterError("(add --help for what is possible)").exitOverride();
-	for (const add of [
-		addStart,
-		addCluster,
-		addTopics,
-		addProduce,
-		addConsume,
-		addPerf,
-		addChaos,
-		addGroups,
-		addAdmin,
-		addReassign,
-		addDumpLog,
-		addScripts
-	]) add(program);
-	const inherit = (command) => {
-		command.exitOverride();
-		command.commands.forEach(inherit);
-	};
-	inherit(program);
+	const program = new Command("trimaran").description("A Kafka-compatible, Raft-replicated cluster, and the tools for it (and for any Kafka cluster).").version(productVersion).showHelpAfterError("(add --help for what is possible)").exitOverride();
+	for (const add of verbs) add(program);
 	return program;
 }
 async function run(argv) {
@@ -40,9 +38,9 @@ async function run(argv) {
 		return typeof process.exitCode === "number" ? process.exitCode : exitCodes.done;
 	} catch (error) {
 		if (error instanceof CommanderError) return error.exitCode === 0 ? exitCodes.done : exitCodes.usage;
-		const message = error instanceof Error ? error.message : String(error);
-		process.stderr.write(`${red("error:")} ${message}\n`);
-		if (!(error instanceof CliError) && process.env["TRIMARAN_DEBUG"] !== void 0) process.stderr.write(`${error instanceof Error ? error.stack : ""}\n`);
+		const { messageOf, printStack, red } = await import("./output.js");
+		process.stderr.write(`${red("error:")} ${messageOf(error)}\n`);
+		printStack(error);
 		return error instanceof CliError ? error.exitCode : exitCodes.failed;
 	}
 }

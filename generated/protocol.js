@@ -1,6 +1,6 @@
-import { assert, concatBytes, emptyBytes, zeroUuid } from "./common.js";
-import { crc32c as crc32c$1 } from "@node-rs/crc32";
+import { assert, concatBytes, emptyBytes, errorCodes, passOn, zeroUuid } from "./common.js";
 import { createRequire } from "node:module";
+import { crc32c as crc32c$1 } from "@node-rs/crc32";
 import zlib from "node:zlib";
 // packages/protocol/src/schema.ts
 const scalar = (wire, fallback) => ({
@@ -1338,18 +1338,18 @@ function setInt64(bytes, at, value) {
 	setInt32(bytes, at + 4, value - high * 4294967296);
 }
 // packages/protocol/src/writer.ts
-const FIRST_CHUNK_BYTES = 512;
-const CHUNK_BYTES_MAX = 65536;
-const PASS_THROUGH_BYTES_MIN = 1024;
-const INT16_MAX = 32767;
-const VARLONG_MAX = 2 ** 52 - 1;
+const firstChunkBytesDefault = 512;
+const chunkBytesMax = 65536;
+const passThroughBytesMin = 1024;
+const int16Max = 32767;
+const varlongMax = 2 ** 52 - 1;
 var Writer = class {
 	#chunks = [];
 	#chunksBytes = 0;
 	#buffer;
 	#start = 0;
 	#at = 0;
-	constructor(firstChunkBytes = FIRST_CHUNK_BYTES) {
+	constructor(firstChunkBytes = firstChunkBytesDefault) {
 		this.#buffer = Buffer.allocUnsafe(firstChunkBytes);
 	}
 	get sizeBytes() {
@@ -1404,7 +1404,7 @@ var Writer = class {
 		this.uvarint(value << 1 ^ value >> 31);
 	}
 	varlong(value) {
-		assert(Math.abs(value) <= VARLONG_MAX, `varlong of ${value}`);
+		assert(Math.abs(value) <= varlongMax, `varlong of ${value}`);
 		let rest = value >= 0 ? value * 2 : -value * 2 - 1;
 		while (rest >= 128) {
 			this.int8(rest % 128 | 128);
@@ -1419,7 +1419,7 @@ var Writer = class {
 	}
 	string(value) {
 		const size = textBytes(value);
-		assert(size <= INT16_MAX, `a string of ${size} bytes is too long for this version of the message`);
+		assert(size <= int16Max, `a string of ${size} bytes is too long for this version of the message`);
 		this.int16(size);
 		this.#text(value, size);
 	}
@@ -1459,7 +1459,7 @@ var Writer = class {
 		this.uvarint(count + 1);
 	}
 	raw(value) {
-		if (value.length >= PASS_THROUGH_BYTES_MIN) {
+		if (value.length >= passThroughBytesMin) {
 			this.#flush();
 			this.#chunks.push(value);
 			this.#chunksBytes += value.length;
@@ -1507,7 +1507,7 @@ var Writer = class {
 		let at = this.#at;
 		if (at + count > this.#buffer.length) {
 			this.#flush();
-			const size = Math.max(count, Math.min(this.#buffer.length * 2, CHUNK_BYTES_MAX));
+			const size = Math.max(count, Math.min(this.#buffer.length * 2, chunkBytesMax));
 			this.#buffer = Buffer.allocUnsafe(size);
 			this.#start = 0;
 			at = 0;
@@ -1777,166 +1777,6 @@ function codecOf(definition, version) {
 	return codecs(version);
 }
 // packages/protocol/src/errors.ts
-const final = (code, text) => ({
-	code,
-	retriable: false,
-	text
-});
-const again = (code, text) => ({
-	code,
-	retriable: true,
-	text
-});
-const table = {
-	UNKNOWN_SERVER_ERROR: final(-1, "The server failed in a way that the protocol has no code for."),
-	NONE: final(0, "No error."),
-	OFFSET_OUT_OF_RANGE: final(1, "The offset is not within the range that this replica holds."),
-	CORRUPT_MESSAGE: again(2, "The record batch has a wrong checksum, a wrong size or a wrong shape."),
-	UNKNOWN_TOPIC_OR_PARTITION: again(3, "This server does not host the topic or the partition."),
-	INVALID_FETCH_SIZE: final(4, "The fetch size is invalid."),
-	LEADER_NOT_AVAILABLE: again(5, "The partition has no leader at the moment."),
-	NOT_LEADER_OR_FOLLOWER: again(6, "This broker is not the leader, or not a replica, of the partition."),
-	REQUEST_TIMED_OUT: again(7, "The time allowed for the request has passed; its outcome may be unknown."),
-	BROKER_NOT_AVAILABLE: final(8, "The broker is not available."),
-	REPLICA_NOT_AVAILABLE: again(9, "The replica is not available on this broker."),
-	MESSAGE_TOO_LARGE: final(10, "The record batch is larger than the topic allows."),
-	STALE_CONTROLLER_EPOCH: final(11, "The controller has moved on to a newer epoch."),
-	OFFSET_METADATA_TOO_LARGE: final(12, "The metadata of the committed offset is too long."),
-	NETWORK_EXCEPTION: again(13, "The connection broke before an answer came."),
-	COORDINATOR_LOAD_IN_PROGRESS: again(14, "The coordinator is still loading its state."),
-	COORDINATOR_NOT_AVAILABLE: again(15, "There is no coordinator at the moment."),
-	NOT_COORDINATOR: again(16, "This broker is not the coordinator asked for."),
-	INVALID_TOPIC_EXCEPTION: final(17, "The operation is not allowed on a topic of this name."),
-	RECORD_LIST_TOO_LARGE: final(18, "The records do not fit into one segment."),
-	NOT_ENOUGH_REPLICAS: again(19, "Fewer replicas are in sync than the topic requires."),
-	NOT_ENOUGH_REPLICAS_AFTER_APPEND: again(20, "The records are written, but to fewer in-sync replicas than required."),
-	INVALID_REQUIRED_ACKS: final(21, "acks must be -1, 0 or 1."),
-	ILLEGAL_GENERATION: final(22, "The generation of the group is another one."),
-	INCONSISTENT_GROUP_PROTOCOL: final(23, "The member shares no protocol with the rest of its group."),
-	INVALID_GROUP_ID: final(24, "The group id is not valid."),
-	UNKNOWN_MEMBER_ID: final(25, "The coordinator does not know this member."),
-	INVALID_SESSION_TIMEOUT: final(26, "The session timeout is outside of what the broker allows."),
-	REBALANCE_IN_PROGRESS: final(27, "The group is rebalancing: join it again."),
-	INVALID_COMMIT_OFFSET_SIZE: final(28, "The data of the offset commit is too large."),
-	TOPIC_AUTHORIZATION_FAILED: final(29, "The principal may not do this with the topic."),
-	GROUP_AUTHORIZATION_FAILED: final(30, "The principal may not do this with the group."),
-	CLUSTER_AUTHORIZATION_FAILED: final(31, "The principal may not do this with the cluster."),
-	INVALID_TIMESTAMP: final(32, "A record timestamp is outside of what the topic allows."),
-	UNSUPPORTED_SASL_MECHANISM: final(33, "The broker does not offer this SASL mechanism."),
-	ILLEGAL_SASL_STATE: final(34, "The request does not fit the state of authentication."),
-	UNSUPPORTED_VERSION: final(35, "This version of the api is not supported."),
-	TOPIC_ALREADY_EXISTS: final(36, "A topic of this name exists."),
-	INVALID_PARTITIONS: final(37, "The number of partitions is not valid."),
-	INVALID_REPLICATION_FACTOR: final(38, "The replication factor is below one or above the number of usable brokers."),
-	INVALID_REPLICA_ASSIGNMENT: final(39, "The replica assignment is not valid."),
-	INVALID_CONFIG: final(40, "The configuration is not valid."),
-	NOT_CONTROLLER: again(41, "This node is not the controller."),
-	INVALID_REQUEST: final(42, "The request does not make sense as a whole."),
-	UNSUPPORTED_FOR_MESSAGE_FORMAT: final(43, "The message format does not support this."),
-	POLICY_VIOLATION: final(44, "The request violates a policy of the cluster."),
-	OUT_OF_ORDER_SEQUENCE_NUMBER: final(45, "The producer skipped or repeated sequence numbers."),
-	DUPLICATE_SEQUENCE_NUMBER: final(46, "The producer sent a sequence number that is already written."),
-	INVALID_PRODUCER_EPOCH: final(47, "The producer has an old epoch."),
-	INVALID_TXN_STATE: final(48, "The transaction is in a state that does not allow this."),
-	INVALID_PRODUCER_ID_MAPPING: final(49, "The producer id is not the one of this transactional id."),
-	INVALID_TRANSACTION_TIMEOUT: final(50, "The transaction timeout is above what the broker allows."),
-	CONCURRENT_TRANSACTIONS: again(51, "The previous transaction of this producer is still being completed."),
-	TRANSACTION_COORDINATOR_FENCED: final(52, "The coordinator that sent the marker has been replaced."),
-	TRANSACTIONAL_ID_AUTHORIZATION_FAILED: final(53, "The principal may not use this transactional id."),
-	SECURITY_DISABLED: final(54, "Security is not enabled on this broker."),
-	OPERATION_NOT_ATTEMPTED: final(55, "Another part of the request failed, so this one was not tried."),
-	KAFKA_STORAGE_ERROR: again(56, "The disk that holds the partition failed."),
-	LOG_DIR_NOT_FOUND: final(57, "The broker has no such log directory."),
-	SASL_AUTHENTICATION_FAILED: final(58, "Authentication failed."),
-	UNKNOWN_PRODUCER_ID: final(59, "The broker has no state for this producer any more."),
-	REASSIGNMENT_IN_PROGRESS: final(60, "A reassignment of the partition is in progress."),
-	DELEGATION_TOKEN_AUTH_DISABLED: final(61, "Delegation tokens are not enabled."),
-	DELEGATION_TOKEN_NOT_FOUND: final(62, "There is no such delegation token."),
-	DELEGATION_TOKEN_OWNER_MISMATCH: final(63, "The principal neither owns nor may renew the delegation token."),
-	DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: final(64, "Delegation tokens may not be handled over this connection."),
-	DELEGATION_TOKEN_AUTHORIZATION_FAILED: final(65, "The principal may not do this with the delegation token."),
-	DELEGATION_TOKEN_EXPIRED: final(66, "The delegation token has expired."),
-	INVALID_PRINCIPAL_TYPE: final(67, "The type of the principal is not supported."),
-	NON_EMPTY_GROUP: final(68, "The group has members."),
-	GROUP_ID_NOT_FOUND: final(69, "There is no such group."),
-	FETCH_SESSION_ID_NOT_FOUND: again(70, "There is no such fetch session."),
-	INVALID_FETCH_SESSION_EPOCH: again(71, "The epoch of the fetch session is another one."),
-	LISTENER_NOT_FOUND: again(72, "The leader has no listener of the kind that this request came over."),
-	TOPIC_DELETION_DISABLED: final(73, "Deletion of topics is disabled."),
-	FENCED_LEADER_EPOCH: again(74, "The leader epoch in the request is older than the one here."),
-	UNKNOWN_LEADER_EPOCH: again(75, "The leader epoch in the request is newer than the one here."),
-	UNSUPPORTED_COMPRESSION_TYPE: final(76, "The compression is not supported in this version."),
-	STALE_BROKER_EPOCH: final(77, "The broker epoch belongs to an earlier incarnation."),
-	OFFSET_NOT_AVAILABLE: again(78, "The leader has not yet raised its high watermark since it was elected."),
-	MEMBER_ID_REQUIRED: final(79, "Join again with the member id in this response."),
-	PREFERRED_LEADER_NOT_AVAILABLE: again(80, "The preferred leader is not available."),
-	GROUP_MAX_SIZE_REACHED: final(81, "The group has as many members as it may have."),
-	FENCED_INSTANCE_ID: final(82, "Another member has taken this group instance id."),
-	ELIGIBLE_LEADERS_NOT_AVAILABLE: again(83, "No replica that may lead is available."),
-	ELECTION_NOT_NEEDED: again(84, "The partition has the leader it should have."),
-	NO_REASSIGNMENT_IN_PROGRESS: final(85, "The partition is not being reassigned."),
-	GROUP_SUBSCRIBED_TO_TOPIC: final(86, "The group is subscribed to the topic."),
-	INVALID_RECORD: final(87, "A record of the batch is not valid; the batch was refused."),
-	UNSTABLE_OFFSET_COMMIT: again(88, "Offsets of a transaction that is not complete are in the way."),
-	THROTTLING_QUOTA_EXCEEDED: again(89, "The quota is used up: try again after the throttle time."),
-	PRODUCER_FENCED: final(90, "A newer producer has the same transactional id."),
-	RESOURCE_NOT_FOUND: final(91, "There is no such resource."),
-	DUPLICATE_RESOURCE: final(92, "The request names a resource twice."),
-	UNACCEPTABLE_CREDENTIAL: final(93, "The credential does not meet the requirements."),
-	INCONSISTENT_VOTER_SET: final(94, "One side of the request is not in the set of voters."),
-	INVALID_UPDATE_VERSION: final(95, "The version given for the update is not valid."),
-	FEATURE_UPDATE_FAILED: final(96, "The finalized features could not be changed."),
-	PRINCIPAL_DESERIALIZATION_FAILURE: final(97, "The principal in a forwarded request could not be read."),
-	SNAPSHOT_NOT_FOUND: final(98, "There is no such snapshot."),
-	POSITION_OUT_OF_RANGE: final(99, "The position is not within the snapshot."),
-	UNKNOWN_TOPIC_ID: again(100, "This server does not host a topic with this id."),
-	DUPLICATE_BROKER_REGISTRATION: final(101, "The broker id is in use."),
-	BROKER_ID_NOT_REGISTERED: final(102, "No broker is registered under this id."),
-	INCONSISTENT_TOPIC_ID: again(103, "The topic id does not match the one in the log."),
-	INCONSISTENT_CLUSTER_ID: final(104, "The cluster id is the one of another cluster."),
-	TRANSACTIONAL_ID_NOT_FOUND: final(105, "There is no such transactional id."),
-	FETCH_SESSION_TOPIC_ID_ERROR: again(106, "The fetch session mixes topic names and topic ids."),
-	INELIGIBLE_REPLICA: final(107, "A replica is not eligible to join the in-sync set."),
-	NEW_LEADER_ELECTED: final(108, "The partition change led to another leader."),
-	OFFSET_MOVED_TO_TIERED_STORAGE: final(109, "The offset is in tiered storage only."),
-	FENCED_MEMBER_EPOCH: final(110, "The member epoch is fenced: rejoin the group."),
-	UNRELEASED_INSTANCE_ID: final(111, "Another member still holds this group instance id."),
-	UNSUPPORTED_ASSIGNOR: final(112, "The group cannot use this assignor."),
-	STALE_MEMBER_EPOCH: final(113, "The member epoch is old: heartbeat first, then try again."),
-	MISMATCHED_ENDPOINT_TYPE: final(114, "The request went to the wrong kind of endpoint."),
-	UNSUPPORTED_ENDPOINT_TYPE: final(115, "This kind of endpoint is not supported."),
-	UNKNOWN_CONTROLLER_ID: final(116, "There is no controller with this id."),
-	UNKNOWN_SUBSCRIPTION_ID: final(117, "The telemetry subscription is not the current one."),
-	TELEMETRY_TOO_LARGE: final(118, "The telemetry is larger than the broker accepts."),
-	INVALID_REGISTRATION: final(119, "The registration of the controller is not valid."),
-	TRANSACTION_ABORTABLE: final(120, "The transaction met an error: abort it and start anew."),
-	INVALID_RECORD_STATE: final(121, "The record is not in a state that allows this acknowledgement."),
-	SHARE_SESSION_NOT_FOUND: again(122, "There is no such share session."),
-	INVALID_SHARE_SESSION_EPOCH: again(123, "The epoch of the share session is another one."),
-	FENCED_STATE_EPOCH: final(124, "The share state has a newer epoch."),
-	INVALID_VOTER_KEY: final(125, "The voter key is not the one of this replica."),
-	DUPLICATE_VOTER: final(126, "The voter is in the set of voters."),
-	VOTER_NOT_FOUND: final(127, "The voter is not in the set of voters."),
-	INVALID_REGULAR_EXPRESSION: final(128, "The regular expression is not valid."),
-	REBOOTSTRAP_REQUIRED: final(129, "The client must start again from its bootstrap servers."),
-	STREAMS_INVALID_TOPOLOGY: final(130, "The topology is not valid."),
-	STREAMS_INVALID_TOPOLOGY_EPOCH: final(131, "The topology epoch is not valid."),
-	STREAMS_TOPOLOGY_FENCED: final(132, "The topology epoch is old."),
-	SHARE_SESSION_LIMIT_REACHED: again(133, "There are as many share sessions as there may be.")
-};
-const errorCodes = Object.fromEntries(Object.entries(table).map(([name, entry]) => [name, entry.code]));
-const byCode = new Map(Object.entries(table).map(([name, entry]) => [entry.code, {
-	name,
-	...entry
-}]));
-function errorInfo(code) {
-	return byCode.get(code) ?? {
-		name: `UNKNOWN_ERROR_${code}`,
-		code,
-		retriable: false,
-		text: `Error code ${code} is not known here.`
-	};
-}
 var ProtocolError = class extends Error {
 	name = "ProtocolError";
 };
@@ -1945,12 +1785,104 @@ var OutputTooLargeError = class extends ProtocolError {
 		super(`the decompressed records are more than ${maxBytes} bytes`);
 	}
 };
+// packages/protocol/src/framing.ts
+const sizeBytes = 4;
+const responseBytesMax = 268435456;
+var FramingError = class extends Error {
+	name = "FramingError";
+	frameBytes;
+	constructor(message, frameBytes) {
+		super(message);
+		this.frameBytes = frameBytes;
+	}
+};
+var FrameReader = class {
+	#frameBytesMax;
+	#chunks = [];
+	#bufferedBytes = 0;
+	#frameBytes = -1;
+	constructor(frameBytesMax = responseBytesMax) {
+		this.#frameBytesMax = frameBytesMax;
+	}
+	get bufferedBytes() {
+		return this.#bufferedBytes;
+	}
+	add(chunk) {
+		this.#chunks.push(chunk);
+		this.#bufferedBytes += chunk.length;
+	}
+	next() {
+		if (this.#frameBytes < 0) {
+			if (this.#bufferedBytes < sizeBytes) return null;
+			const head = this.#take(sizeBytes);
+			const size = head.readInt32BE(0);
+			if (size <= 0 || size > this.#frameBytesMax) throw new FramingError(this.#describe(head, size), size);
+			this.#frameBytes = size;
+		}
+		if (this.#bufferedBytes < this.#frameBytes) return null;
+		const frame = this.#take(this.#frameBytes);
+		this.#frameBytes = -1;
+		return frame;
+	}
+	#take(count) {
+		this.#bufferedBytes -= count;
+		const first = this.#chunks[0];
+		if (first.length > count) {
+			this.#chunks[0] = first.subarray(count);
+			return first.subarray(0, count);
+		}
+		if (first.length === count) {
+			this.#chunks.shift();
+			return first;
+		}
+		const parts = [];
+		let missing = count;
+		let used = 0;
+		while (missing > 0) {
+			const chunk = this.#chunks[used];
+			if (chunk.length > missing) {
+				parts.push(chunk.subarray(0, missing));
+				this.#chunks[used] = chunk.subarray(missing);
+				missing = 0;
+			} else {
+				parts.push(chunk);
+				missing -= chunk.length;
+				used++;
+			}
+		}
+		const whole = this.#chunks.splice(0, used);
+		const frame = Buffer.concat(parts, count);
+		for (const chunk of whole) release(chunk);
+		return passOn(frame);
+	}
+	#describe(head, size) {
+		if (head[0] === 22 && head[1] === 3) return "a TLS handshake on a plaintext listener";
+		if (httpMethods.has(head.toString("latin1"))) return "an HTTP request on a Kafka listener";
+		if (size <= 0) return `a request of ${size} bytes`;
+		return `a request of ${size} bytes; socket.request.max.bytes is ${this.#frameBytesMax}`;
+	}
+};
+function release(chunk) {
+	const { buffer } = chunk;
+	if (buffer instanceof ArrayBuffer && chunk.length === buffer.byteLength) buffer.transfer(0);
+}
+const httpMethods = new Set([
+	"GET ",
+	"POST",
+	"PUT ",
+	"HEAD",
+	"OPTI",
+	"DELE",
+	"PATC",
+	"CONN",
+	"PRI "
+]);
 // packages/protocol/src/reader.ts
 const REQUEST_ELEMENTS_MAX = 131072;
-const RESPONSE_ELEMENTS_MAX = 67108864;
-const INT64_HIGH_MIN = -(2 ** 21);
-const INT64_HIGH_MAX = 2 ** 21;
-const SAFE_MAX = Number.MAX_SAFE_INTEGER;
+const responseElementsMax = 67108864;
+const int64HighMin = -(2 ** 21);
+const int64HighMax = 2 ** 21;
+const safeMax = Number.MAX_SAFE_INTEGER;
 var Reader = class {
 	position;
 	#end;
@@ -1994,12 +1926,12 @@ var Reader = class {
 		const high = b[at] << 24 | b[at + 1] << 16 | b[at + 2] << 8 | b[at + 3];
 		const low = (b[at + 4] << 24 | b[at + 5] << 16 | b[at + 6] << 8 | b[at + 7]) >>> 0;
 		const value = high * 4294967296 + low;
-		if (high >= INT64_HIGH_MAX || high < INT64_HIGH_MIN || value < -SAFE_MAX) throw new ProtocolError(`int64 ${high}·2^32 + ${low} is out of the range of ±2^53`);
+		if (high >= int64HighMax || high < int64HighMin || value < -safeMax) throw new ProtocolError(`int64 ${high}·2^32 + ${low} is out of the range of ±2^53`);
 		return value;
 	}
 	saturatedInt64() {
 		const value = this.int32() * 4294967296 + this.uint32();
-		return Math.max(-SAFE_MAX, Math.min(SAFE_MAX, value));
+		return Math.max(-safeMax, Math.min(safeMax, value));
 	}
 	float64() {
 		return this.#buffer.readDoubleBE(this.#take(8));
@@ -2028,7 +1960,7 @@ var Reader = class {
 			raw += (byte & 127) * scale;
 			scale *= 128;
 			if (byte >= 128) continue;
-			if (raw > SAFE_MAX) throw new ProtocolError("varlong is out of the range of ±2^52");
+			if (raw > safeMax) throw new ProtocolError("varlong is out of the range of ±2^52");
 			return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2;
 		}
 		throw new ProtocolError("varlong is longer than ten bytes");
@@ -2162,7 +2094,7 @@ function encodeResponse(definition, version, correlationId, body) {
 	codecsOf(definition).response(version).encode(writer, body);
 	return writer.finishFrame();
 }
-const responseReader = (frame) => new Reader(frame, 0, frame.length, RESPONSE_ELEMENTS_MAX);
+const responseReader = (frame) => new Reader(frame, 0, frame.length, responseElementsMax);
 function decodeResponse(definition, version, reader) {
 	const correlationId = reader.int32();
 	if (hasResponseTags(definition, version)) reader.skipTags();
@@ -2185,10 +2117,10 @@ function decodeVersioned(definition, encoded) {
 	return codecOf(definition, version).decode(reader);
 }
 // packages/protocol/src/internal/consumer-offsets.ts
-const OFFSET_COMMIT_KEY_VERSION = 1;
-const GROUP_METADATA_KEY_VERSION = 2;
-const OFFSET_COMMIT_VALUE_VERSION = 3;
-const GROUP_METADATA_VALUE_VERSION = 3;
+const offsetCommitKeyVersion = 1;
+const groupMetadataKeyVersion = 2;
+const offsetCommitValueVersion = 3;
+const groupMetadataValueVersion = 3;
 const offsetCommitKey = message({
 	name: "OffsetCommitKey",
 	versions: "0-1",
@@ -2256,18 +2188,18 @@ function decodeConsumerOffsetsKey(key) {
 		version
 	};
 }
-const encodeOffsetCommitKey = (group, topic, partition) => encodeVersioned(offsetCommitKey, OFFSET_COMMIT_KEY_VERSION, {
+const encodeOffsetCommitKey = (group, topic, partition) => encodeVersioned(offsetCommitKey, offsetCommitKeyVersion, {
 	group,
 	topic,
 	partition
 });
-const encodeGroupMetadataKey = (group) => encodeVersioned(groupMetadataKey, GROUP_METADATA_KEY_VERSION, { group });
-const encodeOffsetCommitValue = (value) => encodeVersioned(offsetCommitValue, OFFSET_COMMIT_VALUE_VERSION, value);
-const encodeGroupMetadataValue = (value) => encodeVersioned(groupMetadataValue, GROUP_METADATA_VALUE_VERSION, value);
+const encodeGroupMetadataKey = (group) => encodeVersioned(groupMetadataKey, groupMetadataKeyVersion, { group });
+const encodeOffsetCommitValue = (value) => encodeVersioned(offsetCommitValue, offsetCommitValueVersion, value);
+const encodeGroupMetadataValue = (value) => encodeVersioned(groupMetadataValue, groupMetadataValueVersion, value);
 const decodeOffsetCommitValue = (value) => decodeVersioned(offsetCommitValue, value);
 const decodeGroupMetadataValue = (value) => decodeVersioned(groupMetadataValue, value);
 // packages/protocol/src/internal/consumer-protocol.ts
-const LAST_VERSION = 3;
+const knownVersionMax = 3;
 const consumerProtocolSubscription = message({
 	name: "ConsumerProtocolSubscription",
 	versions: "0-3",
@@ -2303,21 +2235,21 @@ function decodeConsumerSubscription(encoded) {
 		return decodeForward(consumerProtocolSubscription, encoded, 0);
 	}
 }
-function decodeForward(definition, encoded, lastVersion = LAST_VERSION) {
+function decodeForward(definition, encoded, lastVersion = knownVersionMax) {
 	const reader = new Reader(encoded);
 	const version = reader.int16();
 	if (version < 0) throw new ProtocolError(`there is no version ${version} of ${definition.name}`);
 	return codecOf(definition, Math.min(version, lastVersion)).decode(reader);
 }
 // packages/protocol/src/records/crc32c.ts
-const NATIVE_BYTES_MIN = 200;
-const POLYNOMIAL = 0x82f63b78;
+const nativeBytesMin = 200;
+const polynomial = 0x82f63b78;
 const tables = buildTables();
 function buildTables() {
 	const built = new Int32Array(2048);
 	for (let byte = 0; byte < 256; byte++) {
 		let crc = byte;
-		for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? crc >>> 1 ^ POLYNOMIAL : crc >>> 1;
+		for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? crc >>> 1 ^ polynomial : crc >>> 1;
 		built[byte] = crc;
 	}
 	for (let at = 256; at < built.length; at++) {
@@ -2327,7 +2259,7 @@ function buildTables() {
 	return built;
 }
 function crc32c(bytes, start = 0, end = bytes.length) {
-	if (end - start >= NATIVE_BYTES_MIN) return crc32c$1(bytes.subarray(start, end)) >>> 0;
+	if (end - start >= nativeBytesMin) return crc32c$1(bytes.subarray(start, end)) >>> 0;
 	return crc32cByTable(bytes, start, end);
 }
 function crc32cByTable(bytes, start, end) {
@@ -2340,9 +2272,9 @@ function crc32cByTable(bytes, start, end) {
 	for (; at < end; at++) crc = crc >>> 8 ^ tables[(crc ^ bytes[at]) & 255];
 	return ~crc >>> 0;
 }
-const LEADER_EPOCH_AT = 12;
-const CRC_AT = 17;
-const MAX_TIMESTAMP_AT$1 = 35;
+const leaderEpochAt = 12;
+const crcAt = 17;
+const maxTimestampAt$1 = 35;
 const compressions = [
 	"none",
 	"gzip",
@@ -2350,11 +2282,11 @@ const compressions = [
 	"lz4",
 	"zstd"
 ];
-const SEQUENCE_COUNT = 2 ** 31;
+const sequenceCount = 2 ** 31;
 const batchBaseOffset = (bytes, at) => int64At(bytes, at);
 const batchSizeBytes = (bytes, at) => int32At(bytes, at + 8) + 12;
 function sequenceAfter(sequence, delta) {
-	return (sequence + delta) % SEQUENCE_COUNT;
+	return (sequence + delta) % sequenceCount;
 }
 function readBatchHeader(bytes, at) {
 	if (at < 0 || at + 61 > bytes.length) throw new ProtocolError(`${bytes.length - at} bytes are too few for the header of a record batch`);
@@ -2370,9 +2302,9 @@ function readBatchHeader(bytes, at) {
 		baseOffset,
 		batchLength,
 		sizeBytes: batchLength + 12,
-		partitionLeaderEpoch: int32At(bytes, at + LEADER_EPOCH_AT),
+		partitionLeaderEpoch: int32At(bytes, at + leaderEpochAt),
 		magic,
-		crc: uint32At(bytes, at + CRC_AT),
+		crc: uint32At(bytes, at + crcAt),
 		attributes,
 		compression: compressions[attributes & 7] ?? "unknown",
 		timestampType: attributes & 8 ? "logAppendTime" : "createTime",
@@ -2382,7 +2314,7 @@ function readBatchHeader(bytes, at) {
 		lastOffsetDelta,
 		lastOffset: baseOffset + lastOffsetDelta,
 		baseTimestampMs: int64At(bytes, at + 27),
-		maxTimestampMs: int64At(bytes, at + MAX_TIMESTAMP_AT$1),
+		maxTimestampMs: int64At(bytes, at + maxTimestampAt$1),
 		producerId: int64At(bytes, at + 43),
 		producerEpoch: int16At(bytes, at + 51),
 		baseSequence,
@@ -2403,37 +2335,37 @@ function forEachBatch(bytes, visit) {
 const batchCrc = (bytes, at, sizeBytes) => crc32c(bytes, at + 21, at + sizeBytes);
 function verifyBatchCrc(bytes, at, sizeBytes) {
 	if (sizeBytes < 61 || at + sizeBytes > bytes.length) return false;
-	return uint32At(bytes, at + CRC_AT) === batchCrc(bytes, at, sizeBytes);
+	return uint32At(bytes, at + crcAt) === batchCrc(bytes, at, sizeBytes);
 }
 function stampBatch(bytes, at, baseOffset, leaderEpoch) {
 	setInt64(bytes, at, baseOffset);
-	setInt32(bytes, at + LEADER_EPOCH_AT, leaderEpoch);
+	setInt32(bytes, at + leaderEpochAt, leaderEpoch);
 }
 function stampAppendTime(bytes, at, timestampMs) {
 	setInt16(bytes, at + 21, int16At(bytes, at + 21) | 8);
-	setInt64(bytes, at + MAX_TIMESTAMP_AT$1, timestampMs);
+	setInt64(bytes, at + maxTimestampAt$1, timestampMs);
 	renewCrc(bytes, at, batchSizeBytes(bytes, at));
 }
 function renewCrc(bytes, at, sizeBytes) {
-	setInt32(bytes, at + CRC_AT, batchCrc(bytes, at, sizeBytes));
+	setInt32(bytes, at + crcAt, batchCrc(bytes, at, sizeBytes));
 }
-const FLAG_INDEPENDENT_BLOCKS = 32;
-const VERSION = 1;
-const BLOCK_SIZE_CODE_MIN = 4;
-const PRIME_1 = 0x9e3779b1;
-const PRIME_2 = 0x85ebca77;
-const PRIME_3 = 0xc2b2ae3d;
-const PRIME_4 = 668265263;
-const PRIME_5 = 374761393;
+const flagIndependentBlocks = 32;
+const frameVersion = 1;
+const blockSizeCodeMin = 4;
+const prime1 = 0x9e3779b1;
+const prime2 = 0x85ebca77;
+const prime3 = 0xc2b2ae3d;
+const prime4 = 668265263;
+const prime5 = 374761393;
 const uint32Le = (bytes, at) => (bytes[at] | bytes[at + 1] << 8 | bytes[at + 2] << 16 | bytes[at + 3] << 24) >>> 0;
 function lz4HeaderFault(frame) {
 	if (frame.length < 7 || uint32Le(frame, 0) !== 407708164) return "no frame";
 	const flags = frame[4];
 	const blockSize = frame[5];
-	if (flags >>> 6 !== VERSION) return `version ${flags >>> 6} of the frame is not supported`;
-	if ((flags & FLAG_INDEPENDENT_BLOCKS) === 0) return "the blocks depend on each other, which Java clients do not read";
+	if (flags >>> 6 !== frameVersion) return `version ${flags >>> 6} of the frame is not supported`;
+	if ((flags & flagIndependentBlocks) === 0) return "the blocks depend on each other, which Java clients do not read";
 	if ((flags & 3) !== 0) return "dictionaries are not supported";
-	if ((blockSize & 143) !== 0 || blockSize >>> 4 < BLOCK_SIZE_CODE_MIN) return "the largest size of a block is not one of the four that there are";
+	if ((blockSize & 143) !== 0 || blockSize >>> 4 < blockSizeCodeMin) return "the largest size of a block is not one of the four that there are";
 	const checksumAt = flags & 8 ? 14 : 6;
 	if (frame.length <= checksumAt) return "the frame is cut off";
 	const checksum = shortXxHash32(frame, 4, checksumAt) >>> 8 & 255;
@@ -2441,21 +2373,21 @@ function lz4HeaderFault(frame) {
 }
 const rotated = (value, bits) => value << bits | value >>> 32 - bits;
 function shortXxHash32(bytes, start, end) {
-	let hash = PRIME_5 + (end - start);
+	let hash = prime5 + (end - start);
 	let at = start;
-	for (; at + 4 <= end; at += 4) hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), PRIME_3), 17), PRIME_4);
-	for (; at < end; at++) hash = Math.imul(rotated(hash + Math.imul(bytes[at], PRIME_5), 11), PRIME_1);
-	hash = Math.imul(hash ^ hash >>> 15, PRIME_2);
-	hash = Math.imul(hash ^ hash >>> 13, PRIME_3);
+	for (; at + 4 <= end; at += 4) hash = Math.imul(rotated(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4);
+	for (; at < end; at++) hash = Math.imul(rotated(hash + Math.imul(bytes[at], prime5), 11), prime1);
+	hash = Math.imul(hash ^ hash >>> 15, prime2);
+	hash = Math.imul(hash ^ hash >>> 13, prime3);
 	return (hash ^ hash >>> 16) >>> 0;
 }
 // packages/protocol/src/records/lz4.ts
-const FLAG_BLOCK_CHECKSUM = 16;
-const BLOCK_BYTES_MAX = 4194304;
-const FIRST_GUESS_RATIO = 4;
-const SHORT_COPY_BYTES = 32;
-const MATCH_BYTES_MIN = 4;
-const SCRATCH_BYTES_MAX = 1048576;
+const flagBlockChecksum = 16;
+const blockBytesMax = 4194304;
+const firstGuessRatio = 4;
+const shortCopyBytes = 32;
+const matchBytesMin = 4;
+const scratchBytesMax = 1048576;
 let scratch = new Uint8Array(0);
 var Output = class {
 	bytes;
@@ -2478,7 +2410,7 @@ var Output = class {
 	}
 	content() {
 		const { length } = this.bytes;
-		if (this.#isTransient && length > scratch.length && length <= SCRATCH_BYTES_MAX) scratch = this.bytes;
+		if (this.#isTransient && length > scratch.length && length <= scratchBytesMax) scratch = this.bytes;
 		return this.bytes.subarray(0, this.size);
 	}
 };
@@ -2487,9 +2419,9 @@ function decompressLz4Frame(frame, maxBytes, isTransient = false) {
 	const flags = frame[4];
 	if (flags >>> 6 !== 1) throw new ProtocolError("lz4: unknown version of the frame");
 	if (flags & 1) throw new ProtocolError("lz4: dictionaries are not supported");
-	const blockTrailerBytes = flags & FLAG_BLOCK_CHECKSUM ? 4 : 0;
+	const blockTrailerBytes = flags & flagBlockChecksum ? 4 : 0;
 	let at = flags & 8 ? 15 : 7;
-	const output = new Output(frame.length * FIRST_GUESS_RATIO, maxBytes, isTransient);
+	const output = new Output(frame.length * firstGuessRatio, maxBytes, isTransient);
 	for (;;) {
 		if (at + 4 > frame.length) throw new ProtocolError("lz4: the frame is cut off");
 		const sizeField = uint32Le(frame, at);
@@ -2497,7 +2429,7 @@ function decompressLz4Frame(frame, maxBytes, isTransient = false) {
 		if (sizeField === 0) return output.content();
 		const stored = sizeField >= 0x80000000;
 		const size = stored ? sizeField - 0x80000000 : sizeField;
-		if (size > BLOCK_BYTES_MAX || at + size > frame.length) throw new ProtocolError("lz4: the block is cut off");
+		if (size > blockBytesMax || at + size > frame.length) throw new ProtocolError("lz4: the block is cut off");
 		if (stored) copyStored(frame, at, size, output);
 		else decompressBlock(frame, at, at + size, output);
 		at += size + blockTrailerBytes;
@@ -2521,7 +2453,7 @@ function decompressBlock(bytes, start, end, output) {
 		}
 		if (at + literalCount > end) throw new ProtocolError("lz4: the literals are cut off");
 		if (to + literalCount > into.length) into = output.reserve(to, literalCount);
-		if (literalCount <= SHORT_COPY_BYTES) for (const stop = at + literalCount; at < stop;) into[to++] = bytes[at++];
+		if (literalCount <= shortCopyBytes) for (const stop = at + literalCount; at < stop;) into[to++] = bytes[at++];
 		else {
 			into.set(bytes.subarray(at, at + literalCount), to);
 			to += literalCount;
@@ -2531,7 +2463,7 @@ function decompressBlock(bytes, start, end, output) {
 		if (at + 2 > end) throw new ProtocolError("lz4: the match is cut off");
 		const distance = bytes[at] | bytes[at + 1] << 8;
 		at += 2;
-		let matchCount = (token & 15) + MATCH_BYTES_MIN;
+		let matchCount = (token & 15) + matchBytesMin;
 		if (matchCount === 19) for (let more = 255; more === 255;) {
 			if (at >= end) throw new ProtocolError("lz4: the length is cut off");
 			more = bytes[at++];
@@ -2540,7 +2472,7 @@ function decompressBlock(bytes, start, end, output) {
 		if (distance === 0 || distance > to) throw new ProtocolError("lz4: match before the start");
 		if (to + matchCount > into.length) into = output.reserve(to, matchCount);
 		let from = to - distance;
-		if (distance >= matchCount && matchCount > SHORT_COPY_BYTES) {
+		if (distance >= matchCount && matchCount > shortCopyBytes) {
 			into.copyWithin(to, from, from + matchCount);
 			to += matchCount;
 		} else for (const stop = to + matchCount; to < stop;) into[to++] = into[from++];
@@ -2548,11 +2480,11 @@ function decompressBlock(bytes, start, end, output) {
 	output.size = to;
 }
 // packages/protocol/src/records/compression.ts
-const ZSTD_WINDOW_LOG_MAX = 27;
+const zstdWindowLogMax = 27;
 const xerialMagic = Uint8Array.of(130, 83, 78, 65, 80, 80, 89, 0);
-const XERIAL_HEADER_BYTES = 16;
-const XERIAL_BLOCK_BYTES = 32768;
-const SNAPPY_BLOCK_BYTES_MIN = 1;
+const xerialHeaderBytes = 16;
+const xerialBlockBytes = 32768;
+const snappyBlockBytesMin = 1;
 const load = createRequire(import.meta.url);
 let snappyModule;
 let lz4Module;
@@ -2590,7 +2522,7 @@ function byZlib(codec, maxBytes, run) {
 	return asBytes(content);
 }
 function decompressZstd(packed, maxBytes) {
-	const params = { [zlib.constants.ZSTD_d_windowLogMax]: ZSTD_WINDOW_LOG_MAX };
+	const params = { [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax };
 	const frames = [];
 	let readBytes = 0;
 	let left = maxBytes;
@@ -2613,13 +2545,13 @@ function decompressZstd(packed, maxBytes) {
 	return frames.length === 1 ? frames[0] : concatBytes(frames);
 }
 function compressSnappy(content) {
-	const header = new Uint8Array(XERIAL_HEADER_BYTES);
+	const header = new Uint8Array(xerialHeaderBytes);
 	header.set(xerialMagic);
 	setInt32(header, 8, 1);
 	setInt32(header, 12, 1);
 	const parts = [header];
-	for (let at = 0; at < content.length; at += XERIAL_BLOCK_BYTES) {
-		const block = snappy().compressSync(content.subarray(at, at + XERIAL_BLOCK_BYTES));
+	for (let at = 0; at < content.length; at += xerialBlockBytes) {
+		const block = snappy().compressSync(content.subarray(at, at + xerialBlockBytes));
 		const size = new Uint8Array(4);
 		setInt32(size, 0, block.length);
 		parts.push(size, block);
@@ -2630,12 +2562,12 @@ function decompressSnappy(packed, maxBytes) {
 	if (!isXerial(packed)) return decompressSnappyBlock(packed, maxBytes);
 	const parts = [];
 	let left = maxBytes;
-	let at = XERIAL_HEADER_BYTES;
+	let at = xerialHeaderBytes;
 	while (at < packed.length) {
 		if (at + 4 > packed.length) throw new ProtocolError("snappy: the block is cut off");
 		const size = int32At(packed, at);
 		at += 4;
-		if (size < SNAPPY_BLOCK_BYTES_MIN || at + size > packed.length) throw new ProtocolError("snappy: the block is cut off");
+		if (size < snappyBlockBytesMin || at + size > packed.length) throw new ProtocolError("snappy: the block is cut off");
 		const part = decompressSnappyBlock(packed.subarray(at, at + size), left);
 		left -= part.length;
 		at += size;
@@ -2643,7 +2575,7 @@ function decompressSnappy(packed, maxBytes) {
 	}
 	return concatBytes(parts);
 }
-const isXerial = (packed) => packed.length >= XERIAL_HEADER_BYTES && xerialMagic.every((byte, at) => packed[at] === byte);
+const isXerial = (packed) => packed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => packed[at] === byte);
 function decompressSnappyBlock(block, maxBytes) {
 	let size = 0;
 	let at = 0;
@@ -2901,12 +2833,12 @@ function headersOf(cursor) {
 }
 const part = (bytes, at, length) => length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + at, length);
 // packages/protocol/src/records/validate.ts
-const ZSTD_API_VERSION_MIN = 7;
-const DECOMPRESSED_RATIO_MAX = 32;
-const RECORD_ERRORS_MAX = 100;
-const MAX_TIMESTAMP_AT = 35;
-const RECORD_BYTES_MIN = 7;
-const NO_TIMESTAMP_MAX = -1;
+const zstdApiVersionMin = 7;
+const decompressedRatioMax = 32;
+const recordErrorsMax = 100;
+const maxTimestampAt = 35;
+const recordBytesMin = 7;
+const noTimestampMax = -1;
 const refuse = (errorCode, errorMessage) => ({
 	ok: false,
 	errorCode,
@@ -2939,7 +2871,7 @@ function isBatch(records, at) {
 	return sizeBytes >= 61 && at + sizeBytes <= records.length;
 }
 function checkHeader(bytes, header, rules) {
-	if (header.compression === "zstd" && rules.apiVersion < ZSTD_API_VERSION_MIN) return refuse(errorCodes.UNSUPPORTED_COMPRESSION_TYPE, `zstd needs Produce version ${ZSTD_API_VERSION_MIN} or later.`);
+	if (header.compression === "zstd" && rules.apiVersion < zstdApiVersionMin) return refuse(errorCodes.UNSUPPORTED_COMPRESSION_TYPE, `zstd needs Produce version ${zstdApiVersionMin} or later.`);
 	if (header.baseOffset !== 0) return invalid(`The base offset must be 0, not ${header.baseOffset}.`);
 	if (header.sizeBytes > rules.maxMessageBytes) return refuse(errorCodes.MESSAGE_TOO_LARGE, `The record batch is ${header.sizeBytes} bytes long; the topic allows ${rules.maxMessageBytes}.`);
 	if (!verifyBatchCrc(bytes, 0, header.sizeBytes)) return corrupt("The checksum of the record batch is wrong.");
@@ -2955,7 +2887,7 @@ function checkRecords(bytes, header, rules) {
 		const fault = lz4HeaderFault(bytes.subarray(61, header.sizeBytes));
 		if (fault !== null) return invalid(`lz4: ${fault}`);
 	}
-	const unpackedBytesMax = Math.min(rules.maxMessageBytes * DECOMPRESSED_RATIO_MAX, rules.unpacking?.leftBytes ?? 1e400);
+	const unpackedBytesMax = Math.min(rules.maxMessageBytes * decompressedRatioMax, rules.unpacking?.leftBytes ?? 1e400);
 	if (header.compression !== "none" && rules.inspectCompressed === false && !rules.compactedTopic && isPlausible(header, unpackedBytesMax)) return checkTimestampOfHeader(header, rules) ?? {
 		ok: true,
 		header
@@ -2970,7 +2902,7 @@ function checkRecords(bytes, header, rules) {
 		throw error;
 	}
 }
-const isPlausible = (header, unpackedBytesMax) => header.maxTimestampMs >= header.baseTimestampMs && header.recordCount * RECORD_BYTES_MIN <= unpackedBytesMax;
+const isPlausible = (header, unpackedBytesMax) => header.maxTimestampMs >= header.baseTimestampMs && header.recordCount * recordBytesMin <= unpackedBytesMax;
 function timestampRange(rules) {
 	if (rules.timestampType === "logAppendTime") return {
 		earliestMs: -1e400,
@@ -2981,7 +2913,7 @@ function timestampRange(rules) {
 		latestMs: rules.nowMs + rules.timestampAfterMaxMs
 	};
 }
-const isOutside = (timestampMs, { earliestMs, latestMs }) => timestampMs > latestMs || timestampMs < earliestMs && timestampMs > NO_TIMESTAMP_MAX;
+const isOutside = (timestampMs, { earliestMs, latestMs }) => timestampMs > latestMs || timestampMs < earliestMs && timestampMs > noTimestampMax;
 const outsideText = (timestampMs, { earliestMs, latestMs }) => `The timestamp ${timestampMs} is not between ${earliestMs} and ${latestMs}.`;
 function checkTimestampOfHeader(header, rules) {
 	const range = timestampRange(rules);
@@ -2994,7 +2926,7 @@ function walk(bytes, header, cursor, rules) {
 	const range = timestampRange(rules);
 	const { compactedTopic } = rules;
 	const { baseTimestampMs, recordCount } = header;
-	let maxTimestampMs = NO_TIMESTAMP_MAX;
+	let maxTimestampMs = noTimestampMax;
 	const recordErrors = [];
 	let errorCode = errorCodes.INVALID_RECORD;
 	for (let index = 0; index < recordCount; index++) {
@@ -3006,7 +2938,7 @@ function walk(bytes, header, cursor, rules) {
 		const outside = isOutside(timestampMs, range);
 		if (!keyless && !outside) continue;
 		if (outside) errorCode = errorCodes.INVALID_TIMESTAMP;
-		if (recordErrors.length === RECORD_ERRORS_MAX) continue;
+		if (recordErrors.length === recordErrorsMax) continue;
 		recordErrors.push({
 			batchIndex: index,
 			batchIndexErrorMessage: keyless ? "A record in a compacted topic must have a key." : outsideText(timestampMs, range)
@@ -3027,13 +2959,13 @@ function walk(bytes, header, cursor, rules) {
 		ok: true,
 		header
 	};
-	setInt64(bytes, MAX_TIMESTAMP_AT, maxTimestampMs);
+	setInt64(bytes, maxTimestampAt, maxTimestampMs);
 	renewCrc(bytes, 0, header.sizeBytes);
 	return {
 		ok: true,
 		header: readBatchHeader(bytes, 0)
 	};
 }
-export { DECOMPRESSED_BYTES_MAX, ProtocolError, Reader, Writer, api, apiByKey, apis, array, batchBaseOffset, batchCrc, batchSizeBytes, boolean, bytes, codecOf, codecsOf, compressions, consumerProtocolAssignment, consumerProtocolSubscription, crc32c, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, decodeRequestHeader, decodeResponse, decodeVersioned, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, encodeRequest, encodeResponse, encodeVersioned, errorCodes, errorInfo, float64, forEachBatch, groupMetadataValue, inVersions, int16, int16At, int32, int32At, int64, int64At, int8, nullable, offsetCommitValue, readBatchHeader, recordCursor, responseReader, sequenceAfter, setInt16, setInt32, setInt64, since, stampAppendTime, stampBatch, string, struct, supports, tagged, uint16, uint32At, uuid, validateProduceBatch, verifyBatchCrc, versionRange };
+export { DECOMPRESSED_BYTES_MAX, FrameReader, FramingError, ProtocolError, Reader, Writer, api, apiByKey, apis, array, batchBaseOffset, batchCrc, batchSizeBytes, boolean, bytes, codecOf, codecsOf, compressions, consumerProtocolAssignment, consumerProtocolSubscription, crc32c, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, decodeRequestHeader, decodeResponse, decodeVersioned, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, encodeRequest, encodeResponse, encodeVersioned, float64, forEachBatch, groupMetadataValue, inVersions, int16, int16At, int32, int32At, int64, int64At, int8, nullable, offsetCommitValue, readBatchHeader, recordCursor, responseBytesMax, responseReader, sequenceAfter, setInt16, setInt32, setInt64, since, stampAppendTime, stampBatch, string, struct, supports, tagged, uint16, uint32At, uuid, validateProduceBatch, verifyBatchCrc, versionRange };
 
 //# sourceMappingURL=protocol.js.map

@@ -1,19 +1,17 @@
-import { CliError, printLine } from "./client2.js";
-import { describedQuorum } from "./quorum2.js";
-import { addVoter, removeVoter } from "./quorum-voters2.js";
-import "./output.js";
+import { CliError, UsageError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clientSettings } from "./cluster2.js";
-import { ScriptUsageError } from "./options.js";
+import { adminTimeoutMs } from "./client3.js";
+import { addVoter, describedQuorum, removeVoter } from "./quorum.js";
 // packages/cli/src/scripts/admin/quorum-changes.ts
-const requestTimeoutMs = 3e4;
 async function changeVoters(client, command, options) {
 	const isDryRun = options.has("dry-run");
 	if (command === "add-controller") return add(client, newVoterId(options), isDryRun);
 	const id = options.wholeNumber("controller-id");
-	if (id === void 0) throw new ScriptUsageError("argument --controller-id/-i is required");
+	if (id === void 0) throw new UsageError("argument --controller-id/-i is required");
 	const { voters } = await describedQuorum(client);
 	const directoryId = options.one("controller-directory-id") ?? voters.find((each) => each.id === id)?.directoryId;
-	if (directoryId === void 0) throw new CliError(`Controller ${id} is no voter.`);
+	if (directoryId === void 0) throw new CliError(`Controller ${id} is not a voter.`);
 	if (!isDryRun) await removeVoter(client, id, directoryId);
 	printLine(`${isDryRun ? "DRY RUN of removing" : "Removed"}  KRaft controller ${id} with directory id ${directoryId}`);
 }
@@ -22,7 +20,7 @@ function newVoterId(options) {
 	const text = options.one("controller-id") ?? clientSettings(file).get("node.id");
 	const id = text === void 0 ? NaN : Number(text);
 	if (Number.isInteger(id)) return id;
-	throw new ScriptUsageError("You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.");
+	throw new UsageError("You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.");
 }
 async function add(client, id, isDryRun) {
 	const { observers } = await describedQuorum(client);
@@ -31,7 +29,7 @@ async function add(client, id, isDryRun) {
 	if (!isDryRun) await addVoter(client, {
 		...observer,
 		address: observer.address
-	}, requestTimeoutMs);
+	}, adminTimeoutMs);
 	const { host, port } = observer.address;
 	printLine(`${isDryRun ? "DRY RUN of adding" : "Added"} controller ${id} with directory id ${observer.directoryId} and endpoints: CONTROLLER://${host}:${port}`);
 }

@@ -1,39 +1,7 @@
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, bold, dim, outcomeText, printJson, printLine, table, withClient } from "./client2.js";
-import "./output.js";
+import { bold, dim, printJson, printLine, table } from "./output2.js";
+import { withClient } from "./client3.js";
+import { describedQuorum } from "./quorum.js";
 // packages/cli/src/commands/quorum.ts
-async function describedQuorum(client) {
-	const answer = await client.request(apis.describeQuorum, { topics: [{
-		topicName: "__cluster_metadata",
-		partitions: [{ partitionIndex: 0 }]
-	}] });
-	const quorum = answer.topics[0]?.partitions[0];
-	const errorCode = answer.errorCode === errorCodes.NONE ? quorum?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : answer.errorCode;
-	if (quorum === void 0 || errorCode !== errorCodes.NONE) throw new CliError(outcomeText(errorCode, answer.errorMessage));
-	const member = (replica) => {
-		const [place] = answer.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? [];
-		return {
-			id: replica.replicaId,
-			directoryId: replica.replicaDirectoryId,
-			logEndOffset: replica.logEndOffset,
-			lastFetchTimestampMs: replica.lastFetchTimestamp,
-			lastCaughtUpTimestampMs: replica.lastCaughtUpTimestamp,
-			address: place === void 0 ? null : {
-				host: place.host,
-				port: place.port
-			}
-		};
-	};
-	const { leaderId, leaderEpoch, highWatermark } = quorum;
-	return {
-		leaderId,
-		leaderEpoch,
-		highWatermark,
-		voters: quorum.currentVoters.map(member).toSorted(byId),
-		observers: quorum.observers.map(member).toSorted(byId)
-	};
-}
-const byId = (a, b) => a.id - b.id;
 function ago(timestampMs, nowMs) {
 	if (timestampMs < 0) return "-";
 	const ms = Math.max(0, nowMs - timestampMs);
@@ -93,6 +61,6 @@ async function status(options) {
 		])));
 	});
 }
-export { describedQuorum, status };
+export { status };
 
 //# sourceMappingURL=quorum2.js.map

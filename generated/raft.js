@@ -1,14 +1,12 @@
-import { ClusterError, assert, concatBytes, must, ownBytes, unreachable } from "./common.js";
+import { ClusterError, assert, backoffMs, concatBytes, must, ownBytes, unreachable } from "./common.js";
 // packages/raft/src/limits.ts
-const fetchResponseBytesMax = 1048576;
-const snapshotChunkBytesMax = 524288;
-const snapshotBytesMax = 0x40000000;
 const defaultLimits = {
-	fetchResponseBytesMax,
-	snapshotChunkBytesMax,
+	fetchResponseBytesMax: 1048576,
+	snapshotChunkBytesMax: 524288,
 	replicasMax: 4096,
 	committedBytesPerTurn: 65536
 };
+const snapshotBytesMax = 0x40000000;
 const checkQuorumFactor = 1.5;
 const coldStartMs = {
 	min: 30,
@@ -43,34 +41,24 @@ function describe(voters) {
 	const reached = majorityReached(ends);
 	return [...lines, `majority ${Number.isFinite(reached) ? reached : "none"}`].join("\n");
 }
-// packages/raft/src/bugs.ts
-const noBugs = Object.freeze({
-	doubleVote: false,
-	noUpToDateCheck: false,
-	voteBeforeDurable: false,
-	ackBeforeDurable: false,
-	leaderCountsUnsynced: false,
-	commitOlderEpochs: false,
-	resumeLeadership: false,
-	halfIsMajority: false,
-	noDivergenceCheck: false,
-	truncateAll: false,
-	noCheckQuorum: false,
-	snapshotEndOffByOne: false,
-	acceptOldAnswers: false,
-	forgetVote: false,
-	countLostDisks: false,
-	manyChangesAtOnce: false,
-	removedReturns: false
+// packages/raft/src/roles.ts
+const newProgress = (nodeId, directoryId, nowMs) => ({
+	nodeId,
+	directoryId,
+	endOffset: 0,
+	lastFetchMs: nowMs,
+	lastCaughtUpMs: 0,
+	leaderEndOffsetAtLastFetch: 1e400,
+	lastProgressMs: 0,
+	downloadingSinceMs: null,
+	hasFetched: false
 });
 // packages/raft/src/voters.ts
 var VoterHistory = class {
 	#base;
 	#changes = [];
-	#anyDisk;
-	constructor(base, anyDisk = false) {
+	constructor(base) {
 		this.#base = base;
-		this.#anyDisk = anyDisk;
 	}
 	get current() {
 		return this.currentSet.voters;
@@ -113,7 +101,6 @@ var VoterHistory = class {
 	#names(voters, nodeId, directoryId) {
 		const voter = voters.find((each) => each.nodeId === nodeId);
 		if (voter === void 0) return false;
-		if (this.#anyDisk) return true;
 		return voter.directoryId === null || directoryId === null || voter.directoryId === directoryId;
 	}
 };
@@ -174,7 +161,7 @@ function becomeUnattached(q, standsInMs = q.electionTimeoutMs()) {
 	});
 }
 function becomeFollower(q, leaderId) {
-	assert(leaderId !== q.nodeId, "nobody follows itself");
+	assert(leaderId !== q.nodeId, "a node never follows itself");
 	assert(q.leaderOfEpoch === null || q.leaderOfEpoch === leaderId, "one leader per epoch");
 	q.leaderOfEpoch = leaderId;
 	const { fetchTimeoutMs } = q.config;
@@ -236,21 +223,8 @@ function becomeLeader(q) {
 	q.markLed();
 	q.losses = 0;
 	const epochStartOffset = q.log.endOffset;
-	const replicas = new Map();
-	for (const voter of q.voters.current) {
-		if (voter.nodeId === q.nodeId) continue;
-		replicas.set(voter.nodeId, {
-			nodeId: voter.nodeId,
-			directoryId: voter.directoryId,
-			endOffset: 0,
-			lastFetchMs: q.nowMs,
-			lastCaughtUpMs: 0,
-			leaderEndOffsetAtLastFetch: 1e400,
-			lastProgressMs: 0,
-			downloadingSinceMs: null,
-			hasFetched: false
-		});
-	}
+	const others = q.voters.current.filter((voter) => voter.nodeId !== q.nodeId);
+	const replicas = new Map(others.map(({ nodeId, directoryId }) => [nodeId, newProgress(nodeId, directoryId, q.nowMs)]));
 	q.become({
 		kind: "leader",
 		epoch: q.epoch,
@@ -286,7 +260,7 @@ function becomeResigned(q) {
 		standsAtMs: q.leaving ? 1e400 : q.nowMs + q.electionTimeoutMs()
 	});
 }
-function succeed(q, preferredSuccessors) {
+function standAsSuccessor(q, preferredSuccessors) {
 	const at = preferredSuccessors.indexOf(q.nodeId);
 	if (at === 0 && q.isVoter && !q.leaving) {
 		becomeCandidate(q);
@@ -297,13 +271,11 @@ function succeed(q, preferredSuccessors) {
 // packages/raft/src/election.ts
 function onVoteRequest(q, from, request) {
 	const upToDate = isUpToDate(q, request);
-	const rightVoter = isRightVoter(q, from, request);
-	const granted = request.epoch === q.epoch && rightVoter && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from));
+	const granted = request.epoch === q.epoch && hasRightDisk(q, from, request) && upToDate && (request.preVote ? mayPreVote(q, from) : mayVote(q, from));
 	if (granted && !request.preVote) {
-		assert(isUpToDate(q, request) || q.bugs.noUpToDateCheck, "a vote goes only to a log at least as up to date");
 		q.voteFor(from);
 		becomeUnattached(q);
-	} else if (granted) defer(q);
+	} else if (granted) deferOwnRound(q);
 	else if (!upToDate) standSoon(q);
 	const response = {
 		kind: "voteResponse",
@@ -314,7 +286,6 @@ function onVoteRequest(q, from, request) {
 		voterDirectoryId: q.config.directoryId
 	};
 	if (!granted || request.preVote) q.send(from, response);
-	else if (q.bugs.voteBeforeDurable) q.out.send(from, response);
 	else q.sendWhenDurable(from, response);
 }
 function onVoteResponse(q, from, response) {
@@ -343,7 +314,7 @@ function onEndQuorumEpoch(q, from, message) {
 	if (role.kind === "leader" || role.kind === "candidate" || role.kind === "resigned") return;
 	if (q.leaderOfEpoch !== null && q.leaderOfEpoch !== from) return;
 	q.leaderOfEpoch = from;
-	succeed(q, message.preferredSuccessors);
+	standAsSuccessor(q, message.preferredSuccessors);
 }
 function onPeerGone(q, nodeId) {
 	q.unreachable.add(nodeId);
@@ -400,15 +371,13 @@ function onElectionTime(q) {
 	}
 }
 function isUpToDate(q, { lastEpoch, endOffset }) {
-	if (q.bugs.noUpToDateCheck) return true;
 	if (lastEpoch !== q.log.lastEpoch) return lastEpoch > q.log.lastEpoch;
 	return endOffset >= q.log.endOffset;
 }
-function isRightVoter(q, from, { candidateDirectoryId }) {
+function hasRightDisk(q, from, { candidateDirectoryId }) {
 	return !q.voters.current.some((voter) => voter.nodeId === from) || q.voters.has(from, candidateDirectoryId);
 }
 function mayVote(q, from) {
-	if (q.bugs.doubleVote) return q.role.kind !== "leader";
 	return (q.role.kind === "unattached" || q.role.kind === "prospective") && q.leaderOfEpoch === null && (q.votedFor === null || q.votedFor === from);
 }
 function mayPreVote(q, from) {
@@ -420,7 +389,7 @@ function hearsLeader(q, from) {
 	if (role.kind !== "follower" || role.leaderId === from) return false;
 	return role.hasFetched && !q.unreachable.has(role.leaderId) && q.nowMs < role.timesOutAtMs;
 }
-function defer(q) {
+function deferOwnRound(q) {
 	const untilMs = q.nowMs + q.random.between(deferenceMs.min, deferenceMs.max);
 	const { role } = q;
 	if (role.kind === "unattached") role.standsAtMs = Math.max(role.standsAtMs, untilMs);
@@ -443,7 +412,7 @@ function refusalOf(q, change) {
 	if (!mayChange(q, role)) return "changePending";
 	return change.kind === "add" ? objectionToAdding(q, role, change.voter) : objectionToRemoving(q, role, change);
 }
-function changed(q, change) {
+function votersAfter(q, change) {
 	const { voters, lost } = q.voters.currentSet;
 	const nodeId = change.kind === "add" ? change.voter.nodeId : change.nodeId;
 	const others = voters.filter((voter) => voter.nodeId !== nodeId);
@@ -468,8 +437,7 @@ function appendVoters(q, role, set) {
 	role.checksQuorumAtMs = q.nowMs;
 }
 function mayChange(q, role) {
-	if (!role.announced) return false;
-	return q.voters.lastChangeOffset < q.highWatermark || q.bugs.manyChangesAtOnce;
+	return role.announced && q.voters.lastChangeOffset < q.highWatermark;
 }
 function objectionToAdding(q, role, voter) {
 	if (q.voters.current.some(({ nodeId }) => nodeId === voter.nodeId)) return "duplicate";
@@ -511,7 +479,7 @@ function withoutLost(q, role) {
 	const { voters, lost } = q.voters.currentSet;
 	const gone = voters.find(({ nodeId }) => {
 		const replica = role.replicas.get(nodeId);
-		return replica?.directoryId != null && !q.voters.has(nodeId, replica.directoryId) ? hasAll(q, replica) : false;
+		return replica?.directoryId != null && !q.voters.has(nodeId, replica.directoryId) && isCaughtUp(q, replica);
 	});
 	if (gone === void 0) return null;
 	return {
@@ -521,10 +489,10 @@ function withoutLost(q, role) {
 }
 function withReturned(q, role) {
 	const { voters, lost } = q.voters.currentSet;
-	for (const { nodeId, host, port } of q.bugs.removedReturns ? q.config.bootstrapVoters : lost) {
+	for (const { nodeId, host, port } of lost) {
 		if (voters.some((voter) => voter.nodeId === nodeId)) continue;
 		const replica = role.replicas.get(nodeId);
-		if (replica === void 0 || replica.directoryId === null || !hasAll(q, replica)) continue;
+		if (replica === void 0 || replica.directoryId === null || !isCaughtUp(q, replica)) continue;
 		return {
 			voters: [...voters, {
 				nodeId,
@@ -537,7 +505,7 @@ function withReturned(q, role) {
 	}
 	return null;
 }
-const hasAll = (q, replica) => replica.endOffset >= q.highWatermark && isHeard(q, replica);
+const isCaughtUp = (q, replica) => replica.endOffset >= q.highWatermark && isHeard(q, replica);
 const isHeard = (q, { hasFetched, lastFetchMs }) => hasFetched && q.nowMs - lastFetchMs < q.config.fetchTimeoutMs;
 // packages/raft/src/replication.ts
 const parkedFetchMs = (config) => Math.min(500, config.fetchTimeoutMs / 4);
@@ -558,9 +526,10 @@ function onFetchRequest(q, from, request) {
 		return;
 	}
 	const replica = noteContact(q, role, from, request.replicaDirectoryId);
-	releaseParked(q, role, from, request.fetchId);
 	const { fetchId, fetchOffset } = request;
-	const divergence = q.bugs.noDivergenceCheck ? null : bootstrapOfItsOwn(q, from, request) ?? q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch);
+	if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from);
+	else answerParked(q, role, from);
+	const divergence = divergenceAtEntryZero(q, from, request) ?? q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch);
 	if (divergence !== null) {
 		respond(q, from, {
 			fetchId,
@@ -589,11 +558,9 @@ function onFetchRequest(q, from, request) {
 	if (fetchOffset < visibleEndFor(q, from, replica) || request.highWatermark < q.highWatermark) respondEntries(q, from, fetchId, fetchOffset);
 	else {
 		const deadlineMs = q.nowMs + parkedFetchMs(q.config);
-		const { highWatermark } = request;
 		role.parked.set(from, {
 			fetchId,
 			fetchOffset,
-			highWatermark,
 			deadlineMs
 		});
 	}
@@ -602,18 +569,9 @@ function noteContact(q, role, from, directoryId) {
 	let replica = role.replicas.get(from);
 	if (replica === void 0 || directoryId !== null && replica.directoryId !== directoryId) {
 		if (replica === void 0) makeRoomForObserver(q, role);
-		const lost = replica !== void 0 && replica.directoryId !== null;
-		replica = {
-			nodeId: from,
-			directoryId,
-			endOffset: replica === void 0 || lost ? 0 : replica.endOffset,
-			lastFetchMs: q.nowMs,
-			lastCaughtUpMs: 0,
-			leaderEndOffsetAtLastFetch: 1e400,
-			lastProgressMs: 0,
-			downloadingSinceMs: null,
-			hasFetched: true
-		};
+		const endOffset = replica?.directoryId === null ? replica.endOffset : 0;
+		replica = newProgress(from, directoryId, q.nowMs);
+		replica.endOffset = endOffset;
 		role.replicas.set(from, replica);
 	}
 	replica.hasFetched = true;
@@ -623,31 +581,24 @@ function noteContact(q, role, from, directoryId) {
 function advanceHighWatermark(q) {
 	const { role } = q;
 	if (role.kind !== "leader") return;
-	const ends = q.voters.current.map(({ nodeId }) => {
-		if (nodeId === q.nodeId) return q.bugs.leaderCountsUnsynced ? q.log.endOffset : q.durableEndOffset;
-		return voterProgress(q, role, nodeId)?.endOffset ?? 0;
-	});
-	const reached = q.bugs.halfIsMajority ? [...ends].sort((a, b) => b - a)[q.majority - 1] ?? 0 : majorityReached(ends);
-	if (reached <= role.epochStartOffset && !q.bugs.commitOlderEpochs) return;
+	const reached = majorityReached(q.voters.current.map(({ nodeId }) => nodeId === q.nodeId ? q.durableEndOffset : voterProgress(q, role, nodeId)?.endOffset ?? 0));
+	if (reached <= role.epochStartOffset) return;
 	if (reached <= q.highWatermark) return;
 	q.setHighWatermark(reached);
-	if (!role.announced && reached > role.epochStartOffset) {
+	if (!role.announced) {
 		role.announced = true;
 		q.out.notice({
 			kind: "leading",
 			epoch: q.epoch
 		});
 	}
-	for (const [nodeId, parked] of role.parked) {
-		role.parked.delete(nodeId);
-		respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset);
-	}
+	for (const nodeId of role.parked.keys()) answerParked(q, role, nodeId);
 	if (!q.isVoter && q.voters.lastChangeOffset < q.highWatermark) becomeResigned(q);
 }
 function changeVoters(q, change) {
 	const { role } = q;
 	if (role.kind !== "leader" || refusalOf(q, change) !== null) return;
-	appendVoters(q, role, changed(q, change));
+	appendVoters(q, role, votersAfter(q, change));
 	wakeVoters(q, role);
 }
 function onLeaderTime(q) {
@@ -655,8 +606,7 @@ function onLeaderTime(q) {
 	if (role.kind !== "leader") return;
 	for (const [nodeId, parked] of role.parked) {
 		if (parked.deadlineMs > q.nowMs) break;
-		role.parked.delete(nodeId);
-		respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset);
+		answerParked(q, role, nodeId);
 	}
 	if (q.nowMs >= role.remindsVotersAtMs) remindVoters(q, role);
 	if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role);
@@ -677,7 +627,7 @@ function noteProgress(q, replica, fetchOffset) {
 	replica.leaderEndOffsetAtLastFetch = visibleEnd;
 	replica.lastProgressMs = q.nowMs;
 }
-function bootstrapOfItsOwn(q, from, request) {
+function divergenceAtEntryZero(q, from, request) {
 	const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request;
 	if (fetchOffset !== 1 || lastFetchedEpoch !== 0 || highWatermark > 0) return null;
 	return q.voters.has(from, replicaDirectoryId) ? null : {
@@ -689,18 +639,13 @@ function needsSnapshot(q, { fetchOffset, lastFetchedEpoch }) {
 	return fetchOffset < q.log.startOffset || q.snapshot !== null && q.log.endOffsetForEpoch(lastFetchedEpoch) === null;
 }
 function wakeVoters(q, role) {
-	for (const nodeId of q.peers) {
-		const parked = role.parked.get(nodeId);
-		if (parked === void 0) continue;
-		role.parked.delete(nodeId);
-		respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset);
-	}
+	for (const nodeId of q.peers) answerParked(q, role, nodeId);
 }
-function releaseParked(q, role, nodeId, fetchId) {
+function answerParked(q, role, nodeId) {
 	const parked = role.parked.get(nodeId);
 	if (parked === void 0) return;
 	role.parked.delete(nodeId);
-	if (parked.fetchId !== fetchId) respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset);
+	respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset);
 }
 function respondEntries(q, to, fetchId, fetchOffset) {
 	respond(q, to, {
@@ -744,8 +689,7 @@ function checkQuorum(q, role) {
 	const patienceMs = checkQuorumFactor * q.config.fetchTimeoutMs;
 	role.checksQuorumAtMs = majorityReached(q.voters.current.map(({ nodeId }) => nodeId === q.nodeId ? q.nowMs : voterProgress(q, role, nodeId)?.lastFetchMs ?? 0)) + patienceMs;
 	if (role.checksQuorumAtMs <= q.nowMs) {
-		if (q.bugs.noCheckQuorum) role.checksQuorumAtMs = q.nowMs + patienceMs;
-		else becomeResigned(q);
+		becomeResigned(q);
 		return;
 	}
 	for (const replica of role.replicas.values()) {
@@ -768,13 +712,12 @@ function makeRoomForObserver(q, role) {
 function onFetchResponse(q, from, response) {
 	const { role } = q;
 	if (role.kind !== "follower" || from !== role.leaderId || response.epoch !== q.epoch) return;
+	if (response.fetchId !== role.fetchId) return;
 	if (response.outcome === "notLeader") {
-		if (response.fetchId !== role.fetchId) return;
 		if (q.mayStand) becomeProspective(q);
 		else becomeUnattached(q);
 		return;
 	}
-	if (response.fetchId !== role.fetchId && !q.bugs.acceptOldAnswers) return;
 	noteLeaderAlive(q, role);
 	switch (response.outcome) {
 		case "entries":
@@ -807,9 +750,7 @@ function fetchIfDue(q) {
 	role.fetchId = q.nextFetchId();
 	role.fetchesAtMs = q.nowMs + fetchRetryMs(q);
 	if (role.download === null) {
-		const request = fetchRequest(q, role.fetchId, q.highWatermark);
-		if (q.bugs.ackBeforeDurable) q.out.send(role.leaderId, request);
-		else q.sendWhenDurable(role.leaderId, request);
+		q.sendWhenDurable(role.leaderId, fetchRequest(q, role.fetchId, q.highWatermark));
 		return;
 	}
 	q.send(role.leaderId, {
@@ -842,7 +783,7 @@ function epochsFit(q, entries) {
 function truncateDiverging(q, role, hint) {
 	const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint);
 	if (target >= q.log.endOffset) retryLater(q, role);
-	else q.truncate(q.bugs.truncateAll ? q.log.startOffset : target);
+	else q.truncate(target);
 }
 function retryLater(q, role) {
 	role.fetchesAtMs = q.nowMs + q.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max);
@@ -859,8 +800,9 @@ function askWhoLeads(q) {
 	known.delete(q.nodeId);
 	if (known.size === 0) for (const nodeId of q.linked) known.add(nodeId);
 	const to = [...known][role.asked % Math.max(1, known.size)];
-	const waitMs = q.random.between(askLeaderMs.min, askLeaderMs.max) * 2 ** Math.min(Math.floor(role.asked / Math.max(1, known.size)), 10);
-	role.asksAtMs = q.nowMs + Math.min(waitMs, q.config.electionBackoffMaxMs);
+	const once = q.random.between(askLeaderMs.min, askLeaderMs.max);
+	const rounds = Math.floor(role.asked / Math.max(1, known.size));
+	role.asksAtMs = q.nowMs + backoffMs(once, rounds, q.config.electionBackoffMaxMs);
 	role.asked++;
 	if (to !== void 0) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1));
 }
@@ -1049,7 +991,6 @@ var LogView = class {
 var Quorum = class {
 	config;
 	random;
-	bugs;
 	limits;
 	out = new Outbox();
 	log;
@@ -1078,19 +1019,18 @@ var Quorum = class {
 	#nextFetchId = 1;
 	#announced;
 	constructor(options) {
-		const { config, durable, random, limits, bugs } = options;
+		const { config, durable, random, limits } = options;
 		this.config = config;
 		this.random = random;
 		this.limits = limits;
-		this.bugs = bugs;
 		this.epoch = durable.vote.epoch;
-		this.votedFor = bugs.forgetVote ? null : durable.vote.votedFor;
+		this.votedFor = durable.vote.votedFor;
 		this.led = durable.vote.led;
 		this.snapshot = durable.snapshot;
 		const snapshotEnd = durable.snapshot?.id.endOffset ?? 0;
 		assert(durable.logStartOffset === snapshotEnd, "the log starts where the snapshot ends");
 		this.log = new LogView(durable.snapshot?.id ?? null, durable.entries);
-		this.voters = new VoterHistory(durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters), bugs.countLostDisks);
+		this.voters = new VoterHistory(durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters));
 		durable.entries.forEach((entry, at) => this.#noteVoters(snapshotEnd + at, entry));
 		this.highWatermark = snapshotEnd;
 		this.durableEndOffset = this.log.endOffset;
@@ -1115,8 +1055,7 @@ var Quorum = class {
 		return this.voters.current.map((voter) => voter.nodeId).filter((id) => id !== this.nodeId);
 	}
 	get majority() {
-		const count = this.voters.current.length;
-		return this.bugs.halfIsMajority ? Math.max(1, Math.floor(count / 2)) : majorityOf(count);
+		return majorityOf(this.voters.current.length);
 	}
 	get leaderId() {
 		switch (this.role.kind) {
@@ -1149,14 +1088,14 @@ var Quorum = class {
 		this.#persistVote();
 	}
 	voteFor(nodeId) {
-		assert(this.votedFor === null || this.votedFor === nodeId || this.bugs.doubleVote, "one vote per epoch");
+		assert(this.votedFor === null || this.votedFor === nodeId, "one vote per epoch");
 		if (this.votedFor === nodeId) return;
 		this.votedFor = nodeId;
 		this.#persistVote();
 	}
 	markLed() {
 		assert(this.votedFor === this.nodeId, "a leader has voted for itself");
-		assert(!this.led || this.bugs.resumeLeadership, "nobody leads an epoch twice");
+		assert(!this.led, "a node never leads an epoch twice");
 		this.led = true;
 		this.leaderOfEpoch = this.nodeId;
 		this.#persistVote();
@@ -1207,7 +1146,7 @@ var Quorum = class {
 		};
 		const voters = encodeVoters(this.voters.asOf(endOffset));
 		this.snapshot = {
-			id: this.bugs.snapshotEndOffByOne ? this.#oneTooMany(id) : id,
+			id,
 			voters,
 			state
 		};
@@ -1256,7 +1195,7 @@ var Quorum = class {
 	}
 	backoffMs() {
 		const once = this.random.between(lostRoundBackoffMs.min, lostRoundBackoffMs.max);
-		return Math.min(this.config.electionBackoffMaxMs, once * 2 ** Math.min(this.losses, 10));
+		return backoffMs(once, this.losses, this.config.electionBackoffMaxMs);
 	}
 	electionTimeoutMs() {
 		const { electionTimeoutMs } = this.config;
@@ -1314,13 +1253,6 @@ var Quorum = class {
 	#limitDurable(offset) {
 		this.durableEndOffset = Math.min(this.durableEndOffset, offset);
 		for (const write of this.#outstanding) write.endOffset = Math.min(write.endOffset, offset);
-	}
-	#oneTooMany({ endOffset }) {
-		const end = Math.min(endOffset + 1, this.log.endOffset);
-		return {
-			endOffset: end,
-			epoch: this.log.epochBefore(end)
-		};
 	}
 };
 // packages/raft/src/snapshot.ts
@@ -1404,11 +1336,10 @@ function assemble(id, bytes) {
 var Raft = class {
 	#q;
 	constructor(options) {
-		const { limits = defaultLimits, bugs = noBugs } = options;
+		const { limits = defaultLimits } = options;
 		this.#q = new Quorum({
 			...options,
-			limits,
-			bugs
+			limits
 		});
 	}
 	get leads() {
@@ -1511,12 +1442,11 @@ function start(q) {
 			})
 		});
 	}
-	if (q.bugs.resumeLeadership && q.led && q.votedFor === nodeId) becomeLeader(q);
-	else becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max));
+	becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max));
 }
 function onMessage(q, from, message) {
 	q.unreachable.delete(from);
-	meetEpoch(q, from, message);
+	adoptEpoch(q, from, message);
 	switch (message.kind) {
 		case "voteRequest":
 			onVoteRequest(q, from, message);
@@ -1546,7 +1476,7 @@ function onMessage(q, from, message) {
 		default: unreachable(message);
 	}
 }
-function meetEpoch(q, from, message) {
+function adoptEpoch(q, from, message) {
 	const leaderId = leaderNamedBy(from, message);
 	const known = leaderId === q.nodeId ? null : leaderId;
 	if (message.epoch > q.epoch) {
@@ -1576,7 +1506,7 @@ var RaftDriver = class {
 	#options;
 	#notices = [];
 	#notifying = false;
-	#resume = null;
+	#cancelNextTurn = null;
 	#bytesLeft;
 	#writes = [];
 	#armedMs = 1e400;
@@ -1670,7 +1600,7 @@ var RaftDriver = class {
 	stop() {
 		this.#stopped = true;
 		this.#disarm();
-		this.#resume?.();
+		this.#cancelNextTurn?.();
 		this.#settleResigning();
 	}
 	get status() {
@@ -1699,7 +1629,7 @@ var RaftDriver = class {
 		if (this.#stopped) return;
 		const { clock, network, store } = this.#options;
 		const effects = this.#raft.step(input, clock.monotonicMs());
-		this.#logRole();
+		this.#reportChanges();
 		this.#notices.push(...effects.notices);
 		for (const { to, message } of effects.send) network.send(to, message);
 		const { write, sendAfterWrite } = effects;
@@ -1726,14 +1656,14 @@ var RaftDriver = class {
 		});
 	}
 	#notify() {
-		if (this.#notifying || this.#resume !== null) return;
+		if (this.#notifying || this.#cancelNextTurn !== null) return;
 		this.#notifying = true;
 		try {
 			for (let next = this.#notices.shift(); next !== void 0; next = this.#notices.shift()) {
 				if (this.#stopped) return;
 				this.#tell(next.kind === "committed" ? this.#partForThisTurn(next) : next);
 				if (this.#bytesLeft > 0) continue;
-				this.#putOff();
+				this.#notifyInNextTurn();
 				return;
 			}
 		} finally {
@@ -1757,10 +1687,10 @@ var RaftDriver = class {
 			endOffset: next.offset
 		};
 	}
-	#putOff() {
+	#notifyInNextTurn() {
 		const { clock } = this.#options;
-		this.#resume = clock.wakeAt(clock.monotonicMs(), () => {
-			this.#resume = null;
+		this.#cancelNextTurn = clock.wakeAt(clock.monotonicMs(), () => {
+			this.#cancelNextTurn = null;
 			this.#bytesLeft = this.#bytesPerTurn;
 			this.#notify();
 		});
@@ -1798,7 +1728,7 @@ var RaftDriver = class {
 			this.#feed({ kind: "deadline" });
 		});
 	}
-	#logRole() {
+	#reportChanges() {
 		const { epoch, leaderId, role, nodeId, voters } = this.#raft.state;
 		if (voters.current !== this.#lastVoters) {
 			const before = this.#lastVoters;

@@ -1,12 +1,17 @@
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, nameOf, printLine } from "./client2.js";
-import { alter, currentMoves, listed, parseBrokers, propose, readPlan } from "./reassign.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import "./protocol.js";
+import { nameOf } from "./client2.js";
+import { CliError } from "./tool.js";
+import { currentMoves, parseBrokers, propose, readPlan } from "./reassign-plan.js";
+import { messageOf, printLine } from "./output2.js";
 import { clusterOptions, controllerOption, readText, withCluster } from "./cluster2.js";
 import { Refusal } from "./errors.js";
-import { ScriptUsageError, flag, one } from "./options.js";
+import { flag, one } from "./options.js";
 import { oneActionOf } from "./exclusive.js";
-import { byPartition, knownTopic } from "./groups2.js";
+import { knownTopic } from "./groups3.js";
+import { byPartition } from "./partitions.js";
+import { alterConfigs, brokerResource, toDefault, topicResource } from "./configs.js";
+import { alterReassignments, listReassignments } from "./reassignments.js";
 // packages/cli/src/scripts/admin/reassign-partitions.ts
 const actions = [
 	"generate",
@@ -51,8 +56,7 @@ const reassignPartitions = {
 			await withCluster(options, context, (client) => carryOut(action, client, options));
 			return 0;
 		} catch (error) {
-			if (error instanceof ScriptUsageError) throw error;
-			printLine(`Error: ${error.message}`);
+			printLine(`Error: ${messageOf(error)}`);
 			return 1;
 		}
 	}
@@ -101,7 +105,7 @@ async function replicasNow(client, plan) {
 	return new Map(currentMoves(topics).map((move) => [nameOf(move), move]));
 }
 async function execute(client, plan, options) {
-	if ((await listed(client, null)).size > 0 && !options.has("additional")) throw new CliError("Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one.");
+	if ((await listReassignments(client, null)).size > 0 && !options.has("additional")) throw new CliError("Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one.");
 	const live = (await client.metadata([])).brokers.map(({ nodeId }) => nodeId);
 	const unknown = plan.flatMap(({ replicas }) => replicas).find((id) => !live.includes(id));
 	if (unknown !== void 0) throw new CliError(`Unknown broker id ${unknown}`);
@@ -111,7 +115,7 @@ async function execute(client, plan, options) {
 	const before = plan.flatMap((move) => now.get(nameOf(move)) ?? []);
 	printLine(`Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`);
 	if (options.has("throttle")) process.stderr.write("notice: moves are not slowed down; --throttle has no effect.\n");
-	checkOutcomes(await alter(client, plan, { disallowReplicationFactorChange: options.has("disallow-replication-factor-change") }), "Error reassigning partition(s):");
+	checkOutcomes(await alterReassignments(client, plan, { disallowReplicationFactorChange: options.has("disallow-replication-factor-change") }), "Error reassigning partition(s):");
 	printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`);
 }
 function checkOutcomes(outcomes, title) {
@@ -119,7 +123,7 @@ function checkOutcomes(outcomes, title) {
 	if (failed.length > 0) throw new CliError(`${title}\n${failed.join("\n")}`);
 }
 async function verify(client, plan, options) {
-	const moving = await listed(client, null);
+	const moving = await listReassignments(client, null);
 	const now = await replicasNow(client, plan);
 	printLine("Status of partition reassignment:");
 	for (const move of plan) {
@@ -134,11 +138,11 @@ async function verify(client, plan, options) {
 	if (moving.size === 0 && !options.has("preserve-throttles")) await clearThrottles(client, plan);
 }
 async function cancel(client, plan, options) {
-	const moving = await listed(client, plan);
+	const moving = await listReassignments(client, plan);
 	const active = plan.filter((move) => moving.has(nameOf(move)));
 	if (active.length === 0) printLine("None of the specified partition reassignments are active.");
 	else {
-		checkOutcomes(await alter(client, active.map((move) => ({
+		checkOutcomes(await alterReassignments(client, active.map((move) => ({
 			...move,
 			replicas: null
 		}))), `Error cancelling partition reassignment${plural(active)} for:`);
@@ -148,7 +152,7 @@ async function cancel(client, plan, options) {
 	if (!options.has("preserve-throttles")) await clearThrottles(client, plan);
 }
 async function list(client) {
-	const moving = [...(await listed(client, null)).values()].toSorted(byPartition);
+	const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition);
 	if (moving.length === 0) return printLine("No partition reassignments found.");
 	printLine("Current partition reassignments:");
 	for (const { adding, removing, replicas, ...place } of moving) {
@@ -168,19 +172,8 @@ async function clearThrottles(client, plan) {
 	const topics = [...new Set(plan.map(({ topic }) => topic))];
 	printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(",")}`);
 	printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(",")}`);
-	const without = (resourceType, resourceName, keys) => ({
-		resourceType,
-		resourceName,
-		configs: keys.map((name) => ({
-			name,
-			value: null,
-			configOperation: 1
-		}))
-	});
-	await client.request(apis.incrementalAlterConfigs, {
-		resources: [...ids.map((id) => without(4, String(id), brokerThrottles)), ...topics.map((topic) => without(2, topic, topicThrottles))],
-		validateOnly: false
-	});
+	await alterConfigs(client, ids.map(String).map(brokerResource), brokerThrottles.map(toDefault));
+	await alterConfigs(client, topics.map(topicResource), topicThrottles.map(toDefault));
 }
 export { reassignPartitions };
 

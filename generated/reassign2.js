@@ -1,1 +1,248 @@
-export { reassign } from "./reassign.js";
+import { errorCodes } from "./common.js";
+import { setTimeout } from "node:timers/promises";
+import "./protocol.js";
+import { nameOf, outcomeText } from "./client2.js";
+import { CliError, UsageError, count, exitCodes } from "./tool.js";
+import { printJson, printLine, red, table } from "./output2.js";
+import { currentMoves, parseBrokers, planJson, propose, readPlan } from "./reassign-plan.js";
+import { withClient } from "./client3.js";
+import { alterReassignments, listReassignments } from "./reassignments.js";
+import { reportOutcomes } from "./outcomes.js";
+// packages/cli/src/commands/reassign.ts
+const pollIntervalMs = 200;
+const doubtsMax = 5;
+const modes = [
+	"generate",
+	"execute",
+	"verify",
+	"cancel",
+	"list"
+];
+async function reassign(topics, options) {
+	const [mode = "execute", other] = modes.filter((each) => options[each] === true);
+	if (other !== void 0) throw new UsageError(`--${mode} and --${other} exclude each other; give only one.`);
+	await withClient(options, async (client) => {
+		switch (mode) {
+			case "generate": return generate(client, topics, options);
+			case "execute": return execute(client, moveFrom(topics, options), options);
+			case "verify": return verify(client, moveFrom(topics, options), options);
+			case "cancel": return cancel(client, topics, options);
+			case "list": return list(client, topics, options);
+		}
+	});
+}
+function moveFrom(topics, options) {
+	const { file, partition, replicas } = options;
+	const [topic] = topics;
+	if (file !== void 0) {
+		if (topic !== void 0 || partition !== void 0 || replicas !== void 0) throw new UsageError("--file says which partitions go where; leave the topic, --partition and --replicas out.");
+		return readPlan(file);
+	}
+	if (topic === void 0 || topics.length > 1 || partition === void 0 || replicas === void 0) throw new UsageError("Say what goes where: TOPIC --partition 0 --replicas 2,3,1 for one partition, --file plan.json for many. --generate makes such a file.");
+	return [{
+		topic,
+		partition,
+		replicas: parseBrokers("--replicas", replicas)
+	}];
+}
+async function topicsNamed(client, names) {
+	return Promise.all([...new Set(names)].map((name) => client.topic(name)));
+}
+async function progressOf(client, moves) {
+	const moving = await listReassignments(client, moves);
+	const topics = await topicsNamed(client, moves.map(({ topic }) => topic));
+	const known = new Map(topics.flatMap(({ name, partitions }) => partitions.map((each) => [`${name}-${each.partitionIndex}`, each])));
+	return moves.map((move) => {
+		const partition = known.get(nameOf(move));
+		if (partition === void 0) {
+			const error = `There is no partition ${nameOf(move)}.`;
+			return {
+				...move,
+				state: "failed",
+				current: [],
+				missing: [],
+				down: [],
+				error
+			};
+		}
+		const current = partition.replicaNodes;
+		const missing = move.replicas.filter((id) => !partition.isrNodes.includes(id));
+		const down = missing.filter((id) => partition.offlineReplicas.includes(id));
+		const state = stateOf(move, current, moving.get(nameOf(move)));
+		const error = state === "elsewhere" ? `Its replicas are ${current.join(",")}, and it does not move.` : null;
+		return {
+			...move,
+			state,
+			current,
+			missing,
+			down,
+			error
+		};
+	});
+}
+function stateOf(move, current, moving) {
+	if (moving !== void 0) return "moving";
+	return current.join() === move.replicas.join() ? "done" : "elsewhere";
+}
+async function execute(client, moves, options) {
+	const topics = await topicsNamed(client, moves.map(({ topic }) => topic));
+	const wanted = new Set(moves.map(nameOf));
+	const before = currentMoves(topics).filter((each) => wanted.has(nameOf(each)));
+	if (options.json !== true && moves.length > 0) {
+		printLine("Before, as a file for the way back:");
+		printLine(planJson(before));
+		printLine();
+	}
+	const outcomes = await alterReassignments(client, moves, options);
+	const errors = new Map(outcomes.filter(({ errorCode }) => errorCode !== errorCodes.NONE).map((each) => [nameOf(each), outcomeText(each.errorCode, each.errorMessage)]));
+	const begun = moves.filter((move) => !errors.has(nameOf(move)));
+	const ended = begun.length === 0 ? [] : options.wait ? await waited(client, begun, options) : await progressOf(client, begun);
+	const failed = moves.filter((move) => errors.has(nameOf(move))).map((move) => ({
+		...move,
+		state: "failed",
+		current: before.find((each) => nameOf(each) === nameOf(move))?.replicas ?? [],
+		missing: [],
+		down: [],
+		error: errors.get(nameOf(move)) ?? null
+	}));
+	tell([...ended, ...failed], options, options.wait ? [] : ended);
+}
+async function moveAll(client, moves) {
+	if (moves.length === 0) return;
+	const refused = (await alterReassignments(client, moves)).find(({ errorCode }) => errorCode !== errorCodes.NONE);
+	if (refused !== void 0) {
+		const why = outcomeText(refused.errorCode, refused.errorMessage);
+		throw new CliError(`${nameOf(refused)} cannot be moved: ${why}`);
+	}
+	const lost = (await waited(client, moves)).find(({ error }) => error !== null);
+	if (lost !== void 0) throw new CliError(`${nameOf(lost)}: ${lost.error}`);
+}
+async function waited(client, moves, options = {}) {
+	process.once("SIGINT", leave);
+	try {
+		return await untilMoved(client, moves, options);
+	} finally {
+		process.off("SIGINT", leave);
+	}
+}
+function leave() {
+	process.stderr.write("\nThe partitions go on moving: trimaran reassign --list shows them, --cancel calls it off.\n");
+	process.exit(130);
+}
+async function untilMoved(client, moves, options) {
+	let doubts = 0;
+	let told = "";
+	const isLive = process.stderr.isTTY === true && options.json !== true;
+	for (;;) {
+		const progress = await progressOf(client, moves);
+		const moving = progress.filter(({ state }) => state === "moving");
+		const waiting = waitingText(moving);
+		if (isLive) {
+			const text = moving.length > 0 ? liveText(moving, moves) : "";
+			process.stderr.write(`\r\u001b[K${text}`);
+		} else if (waiting !== told && waiting !== "") process.stderr.write(`${waiting}\n`);
+		told = waiting;
+		const isDoubtful = progress.some(({ state }) => state === "elsewhere");
+		if (moving.length === 0 && (!isDoubtful || ++doubts > doubtsMax)) return progress;
+		await setTimeout(pollIntervalMs);
+	}
+}
+function waitingText(moving) {
+	const down = [...new Set(moving.flatMap((each) => each.down))].toSorted((a, b) => a - b);
+	if (down.length === 0) return "";
+	const blocked = moving.filter((each) => each.down.length > 0).length;
+	const nodes = down.length === 1 ? "node" : "nodes";
+	const verb = blocked === 1 ? "waits" : "wait";
+	return `${count(blocked, "partition")} ${verb} for ${nodes} ${down.join(", ")}, which ${down.length === 1 ? "is" : "are"} down.`;
+}
+function liveText(moving, moves) {
+	const moved = `${moves.length - moving.length} of ${count(moves.length, "partition")} moved`;
+	const [first] = moving;
+	const who = first === void 0 ? "" : `${nameOf(first)} waits for ${first.missing.join(", ")}`;
+	return `${moved} · ${waitingText(moving) || who}`;
+}
+function tell(progress, options, alsoMoving) {
+	if (options.json === true) printJson(progress.map(({ state, ...rest }) => ({
+		...rest,
+		state
+	})));
+	else {
+		for (const each of progress) if (each.state === "done") printLine(`Moved ${nameOf(each)} to ${each.replicas.join(",")}.`);
+		else if (each.error !== null) process.stderr.write(`${red("error:")} ${nameOf(each)}: ${each.error}\n`);
+		for (const each of alsoMoving) if (each.state === "moving") printLine(`${nameOf(each)} moves to ${each.replicas.join(",")}: see --verify, --cancel.`);
+	}
+	const failed = progress.filter(({ state }) => state === "failed" || state === "elsewhere");
+	if (failed.length > 0) process.exitCode = failed.length === progress.length ? exitCodes.failed : exitCodes.partly;
+}
+async function verify(client, moves, options) {
+	const progress = await progressOf(client, moves);
+	if (options.json === true) printJson(progress);
+	else printLine(table([
+		"PARTITION",
+		"TARGET",
+		"REPLICAS",
+		"STATE",
+		"WAITS FOR"
+	], progress.map((each) => [
+		nameOf(each),
+		each.replicas.join(","),
+		each.current.join(","),
+		each.state,
+		each.state === "moving" && each.missing.length > 0 ? each.missing.join(",") : "-"
+	])));
+	const done = progress.filter(({ state }) => state === "done").length;
+	const isAnyOnItsWay = progress.some(({ state }) => state !== "failed" && state !== "elsewhere");
+	if (done < progress.length) process.exitCode = isAnyOnItsWay ? exitCodes.partly : exitCodes.failed;
+}
+async function list(client, topics, options) {
+	const moving = [...(await listReassignments(client, null)).values()].filter(({ topic }) => topics.length === 0 || topics.includes(topic)).toSorted((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);
+	if (options.json === true) return printJson(moving);
+	if (moving.length === 0) return printLine("Nothing is being reassigned.");
+	const ids = (brokers) => brokers.length > 0 ? brokers.join(",") : "-";
+	printLine(table([
+		"PARTITION",
+		"REPLICAS",
+		"ADDING",
+		"REMOVING"
+	], moving.map((each) => [
+		nameOf(each),
+		ids(each.replicas),
+		ids(each.adding),
+		ids(each.removing)
+	])));
+}
+async function cancel(client, topics, options) {
+	const { file, partition } = options;
+	if (partition !== void 0 && topics.length !== 1) throw new UsageError("--partition needs one topic.");
+	const named = file === void 0 ? null : new Set(readPlan(file).map(nameOf));
+	const moving = [...(await listReassignments(client, null)).values()].filter((each) => (named?.has(nameOf(each)) ?? true) && (topics.length === 0 || topics.includes(each.topic)) && (partition === void 0 || each.partition === partition));
+	const items = (await alterReassignments(client, moving.map(({ topic, partition: number }) => ({
+		topic,
+		partition: number,
+		replicas: null
+	})), options)).filter(({ errorCode }) => errorCode !== errorCodes.NO_REASSIGNMENT_IN_PROGRESS).map((each) => ({
+		...each,
+		name: nameOf(each)
+	}));
+	if (items.length === 0 && options.json !== true) printLine("Nothing is being reassigned.");
+	else reportOutcomes(options.json, "Cancelled the reassignment of", items);
+}
+async function generate(client, topics, options) {
+	const metadata = await client.metadata(topics.length === 0 ? null : []);
+	const brokers = options.brokers === void 0 ? metadata.brokers.map(({ nodeId }) => nodeId) : parseBrokers("--brokers", options.brokers);
+	const named = topics.length === 0 ? metadata.topics : await topicsNamed(client, topics);
+	const current = currentMoves(named);
+	const proposed = propose(current, brokers, metadata, options.replicationFactor);
+	if (options.json === true) {
+		printJson({
+			current: JSON.parse(planJson(current)),
+			proposed: JSON.parse(planJson(proposed))
+		});
+		return;
+	}
+	process.stderr.write(`Now:\n${planJson(current)}\n\nProposed:\n`);
+	printLine(planJson(proposed));
+}
+export { moveAll, reassign };
+
+//# sourceMappingURL=reassign2.js.map

@@ -1,5 +1,4 @@
-import { CliError, exitCodes } from "./client2.js";
-import "./output.js";
+import { UsageError } from "./tool.js";
 // packages/cli/src/dump/record-decoders.ts
 const asText = (bytes) => bytes.toString("utf8");
 const decodersByClass = new Map([
@@ -24,7 +23,7 @@ function decoderOf(name) {
 	const decoder = decodersByClass.get(name);
 	if (decoder !== void 0) return decoder;
 	const known = [...decodersByClass.keys()].join(", ");
-	throw new CliError(`The decoder ${name} is not known; there are ${known}.`, exitCodes.usage);
+	throw new UsageError(`The decoder ${name} is not known; there are ${known}.`);
 }
 export { classDecoder, part };
 

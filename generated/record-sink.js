@@ -1,8 +1,8 @@
 import { Producer } from "./client2.js";
 import { untilReached } from "./cluster2.js";
-import { messageOf } from "./log2.js";
 import { producerOptionsOf } from "./producer-settings.js";
 import { wholeSetting } from "./settings.js";
+import { messageOf } from "./output2.js";
 // packages/cli/src/scripts/data/record-sink.ts
 const maxBlockMsOf = (settings) => wholeSetting(settings, "max.block.ms") ?? 6e4;
 const lingerMs = 5;

@@ -2,7 +2,7 @@ import { ClusterError } from "./common.js";
 import { Buffer, isUtf8 } from "node:buffer";
 // packages/cluster/src/testkit/kafkajs-log.ts
 const { setImmediate } = globalThis;
-const CALLS_MAX = 1e3;
+const callsMax = 1e3;
 function silentLog() {
 	let calls = 0;
 	let isCounting = false;
@@ -15,18 +15,18 @@ function silentLog() {
 				calls = 0;
 			});
 		}
-		if (++calls > CALLS_MAX) throw new Error("a consumer that is stopped still fetches");
+		if (++calls > callsMax) throw new Error("a consumer that is stopped still fetches");
 	};
 }
 // packages/cluster/src/testkit/clients.ts
 const { setTimeout, clearTimeout } = globalThis;
-const NO_LOG = 0;
-const EVERYTHING = 5;
+const logNothing = 0;
+const logEverything = 5;
 const silent = () => ({
-	logLevel: EVERYTHING,
+	logLevel: logEverything,
 	logCreator: silentLog
 });
-const CLOSE_MAX_MS = 2e3;
+const closeMsMax = 2e3;
 const retry = {
 	initialRetryTime: 20,
 	maxRetryTime: 200,
@@ -76,7 +76,7 @@ var Clients = class {
 				..."logLevel" in more ? {} : silent()
 			}, more) : merged({ kafkaJS: {
 				...common,
-				logLevel: NO_LOG
+				logLevel: logNothing
 			} }, more);
 			return this.#watch(new Class(options), isKafkajs);
 		}
@@ -102,7 +102,7 @@ var Clients = class {
 		this.#closings = [];
 		if (closings.length === 0) return;
 		const { promise: late, resolve } = Promise.withResolvers();
-		const timer = setTimeout(resolve, CLOSE_MAX_MS);
+		const timer = setTimeout(resolve, closeMsMax);
 		await Promise.race([Promise.allSettled(closings.map((close) => close())), late]);
 		clearTimeout(timer);
 	}

@@ -1,11 +1,13 @@
+import { errorCodes } from "./common.js";
 import { setTimeout } from "node:timers/promises";
-import { apis, errorCodes, forEachBatch } from "./protocol.js";
+import { apis, forEachBatch } from "./protocol.js";
 import { listOffsets, partitionName } from "./client2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
 import { one } from "./options.js";
-import { logLine, messageOf, timeText } from "./log2.js";
+import { logLine, timeText } from "./log2.js";
 import { stopSignal } from "./stop-signal.js";
 import { matchingTopics } from "./topic-search.js";
+import { messageOf } from "./output2.js";
 // packages/cli/src/scripts/data/replica-verification.ts
 const debuggingReplicaId = -2;
 const reportIntervalMs = 3e4;

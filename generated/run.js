@@ -1,7 +1,7 @@
-import { CliError } from "./client2.js";
-import "./output.js";
-import { ScriptUsageError, flag, optionsHelp, parseOptions } from "./options.js";
+import { UsageError } from "./tool.js";
+import { flag, optionsHelp, parseOptions } from "./options.js";
 import { scripts } from "./table.js";
+import { messageOf, printStack } from "./output2.js";
 // packages/cli/src/scripts/run.ts
 const failed = 1;
 const kafkaRelease = "4.3.1";
@@ -9,7 +9,7 @@ async function runScript(called, args) {
 	const name = called.replace(/\.sh$/, "");
 	const load = Object.hasOwn(scripts, name) ? scripts[name] : void 0;
 	if (load === void 0) {
-		process.stderr.write(`${called} is none of Kafka's scripts. There are:\n`);
+		process.stderr.write(`${called} is not one of Kafka's scripts. There are:\n`);
 		process.stderr.write(`${Object.keys(scripts).toSorted().join("\n")}\n`);
 		return failed;
 	}
@@ -35,10 +35,9 @@ async function runScript(called, args) {
 			args
 		}) ?? 0;
 	} catch (error) {
-		const message = error instanceof Error ? error.message : String(error);
-		process.stderr.write(`${message}\n`);
-		if (error instanceof ScriptUsageError) process.stderr.write(`${name}.sh --help lists the options.\n`);
-		else if (!(error instanceof CliError) && process.env["TRIMARAN_DEBUG"] !== void 0) process.stderr.write(`${error instanceof Error ? error.stack : ""}\n`);
+		process.stderr.write(`${messageOf(error)}\n`);
+		if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`);
+		printStack(error);
 		return failed;
 	}
 }

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, linkSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { processFields } from "./cluster-processes.js";
+import { processFields } from "./cluster-state.js";
 // packages/cli/src/scripts/running-nodes.ts
 const directory = () => join(tmpdir(), "trimaran-nodes");
 const fileOf = (pid) => join(directory(), `${pid}.json`);

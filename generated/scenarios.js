@@ -1,4 +1,61 @@
-// packages/chaos/src/scenarios/draw.ts
+// packages/chaos/src/faults.ts
+const faultTable = {
+	kill: {
+		remedy: "start",
+		by: "signal"
+	},
+	stop: {
+		remedy: "start",
+		by: "signal"
+	},
+	pause: {
+		remedy: "resume",
+		by: "signal"
+	},
+	cut: {
+		remedy: "reconnect",
+		by: "proxy"
+	},
+	unplug: {
+		remedy: "reconnect",
+		by: "proxy"
+	},
+	mute: {
+		remedy: "reconnect",
+		by: "proxy"
+	},
+	deafen: {
+		remedy: "reconnect",
+		by: "proxy"
+	},
+	"slow-links": {
+		remedy: "reconnect",
+		by: "proxy"
+	},
+	"slow-disk": {
+		remedy: "repair-disk",
+		by: "route"
+	},
+	"fill-disk": {
+		remedy: "start",
+		by: "route"
+	},
+	"cut-power": {
+		remedy: "start",
+		by: "route"
+	}
+};
+const faults = Object.keys(faultTable);
+const isFault = (word) => Object.hasOwn(faultTable, word);
+const remedyOf = (fault) => faultTable[fault].remedy;
+const meansOf = (fault) => faultTable[fault].by;
+const routes = {
+	"slow-disk": "/faults/slow-disk?ms=300",
+	"repair-disk": "/faults/repaired-disk",
+	"fill-disk": "/faults/full-disk",
+	"cut-power": "/faults/power-cut"
+};
+// packages/chaos/src/scenarios/steps.ts
 function shuffled(random, items) {
 	const order = [...items];
 	for (let at = order.length - 1; at > 0; at--) {
@@ -9,18 +66,26 @@ function shuffled(random, items) {
 	}
 	return order;
 }
+const anyLeader = ({ torture: nemesis, random, partitions }) => nemesis.leader(random.between(0, partitions - 1));
+const waitAroundSession = ({ random, wait }) => random.chance(1, 2) ? wait(200, 2500) : wait(1e4, 13e3);
+const strikeLeader = (fault, wait) => async (scene) => {
+	const leader = await anyLeader(scene);
+	await scene.torture.strike(fault, leader);
+	await wait(scene);
+	await scene.torture.help(remedyOf(fault), leader);
+};
 // packages/chaos/src/scenarios/all-kill.ts
 const allKill = {
 	name: "all-kill",
 	words: "all nodes die within moments, and start again on what they have",
 	needs: ["kill"],
 	compacts: true,
-	async round({ torture, random, wait }) {
-		for (const node of shuffled(random, torture.nodes)) {
-			await torture.kill(node);
+	async round({ torture: nemesis, random, wait }) {
+		for (const node of shuffled(random, nemesis.nodes)) {
+			await nemesis.kill(node);
 			await wait(0, 50);
 		}
-		await Promise.all(torture.nodes.map((node) => torture.start(node)));
+		await Promise.all(nemesis.nodes.map((node) => nemesis.start(node)));
 	}
 };
 // packages/chaos/src/scenarios/controller-kill.ts
@@ -28,11 +93,11 @@ const controllerKill = {
 	name: "controller-kill",
 	words: "the active controller dies without a word, and comes back a little later",
 	needs: ["kill"],
-	async round({ torture, wait }) {
-		const controller = await torture.controller();
-		await torture.kill(controller);
+	async round({ torture: nemesis, wait }) {
+		const controller = await nemesis.controller();
+		await nemesis.kill(controller);
 		await wait(500, 3e3);
-		await torture.start(controller);
+		await nemesis.start(controller);
 	}
 };
 // packages/chaos/src/scenarios/disk.ts
@@ -40,24 +105,14 @@ const slowDisk = {
 	name: "slow-disk",
 	words: "a leader's disk takes up to 300 ms longer for whatever waits for it",
 	needs: ["slow-disk"],
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		await torture.strike("slow-disk", leader);
-		await wait(1e3, 6e3);
-		await torture.help("repair-disk", leader);
-	}
+	round: strikeLeader("slow-disk", ({ wait }) => wait(1e3, 6e3))
 };
 const stopped = (name, fault, words) => ({
 	name,
 	words,
 	needs: [fault],
 	compacts: true,
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		await torture.strike(fault, leader);
-		await wait(500, 3e3);
-		await torture.start(leader);
-	}
+	round: strikeLeader(fault, ({ wait }) => wait(500, 3e3))
 });
 const diskFull = stopped("disk-full", "fill-disk", "a leader's disk is full in the middle of a write: it stops by itself, and starts with room");
 const powerLoss = stopped("power-loss", "cut-power", "a leader loses power, and with it what it had not synced");
@@ -67,10 +122,10 @@ const blackout = {
 	needs: ["cut-power"],
 	compacts: true,
 	settings: { "log.flush.interval.messages": "1" },
-	async round({ torture, wait }) {
-		await Promise.all(torture.nodes.map((node) => torture.strike("cut-power", node)));
+	async round({ torture: nemesis, wait }) {
+		await Promise.all(nemesis.nodes.map((node) => nemesis.strike("cut-power", node)));
 		await wait(0, 1e3);
-		await Promise.all(torture.nodes.map((node) => torture.start(node)));
+		await Promise.all(nemesis.nodes.map((node) => nemesis.start(node)));
 	}
 };
 // packages/chaos/src/scenarios/leader-kill.ts
@@ -79,17 +134,12 @@ const leaderKill = {
 	words: "the leader of some partition dies without a word, and comes back a little later",
 	needs: ["kill"],
 	compacts: true,
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		await torture.kill(leader);
-		await wait(500, 3e3);
-		await torture.start(leader);
-	}
+	round: strikeLeader("kill", ({ wait }) => wait(500, 3e3))
 };
 // packages/chaos/src/scenarios/mix.ts
 const mixOf = (scenarios) => ({
 	name: "mix",
-	words: "each time one of those that need no settings of their own",
+	words: "each round plays one of the scenarios that need no settings of their own",
 	needs: ["kill"],
 	compacts: true,
 	wants: [...new Set(scenarios.flatMap(({ needs, wants }) => [...needs, ...wants ?? []]))],
@@ -97,26 +147,24 @@ const mixOf = (scenarios) => ({
 });
 // packages/chaos/src/scenarios/partition.ts
 async function isolate(scene, node, ways) {
-	const { torture, random, wait } = scene;
-	await torture.strike(random.pick(ways.filter((way) => torture.can.has(way))), node);
-	if (random.chance(1, 2)) await wait(200, 2500);
-	else await wait(1e4, 13e3);
-	await torture.reconnect(node);
+	const { torture: nemesis, random } = scene;
+	await nemesis.strike(random.pick(ways.filter((way) => nemesis.can.has(way))), node);
+	await waitAroundSession(scene);
+	await nemesis.reconnect(node);
 }
-const aLeader = ({ torture, random, partitions }) => torture.leader(random.between(0, partitions - 1));
 const partition = {
 	name: "partition",
 	words: "a leader is cut off without a word; half of the times its clients still reach it",
 	needs: ["unplug"],
 	compacts: true,
 	wants: ["cut"],
-	round: async (scene) => isolate(scene, await aLeader(scene), ["unplug", "cut"])
+	round: async (scene) => isolate(scene, await anyLeader(scene), ["unplug", "cut"])
 };
 const oneWayPartition = {
 	name: "one-way-partition",
 	words: "a leader does not hear the other nodes, or they do not hear it",
 	needs: ["mute", "deafen"],
-	round: async (scene) => isolate(scene, await aLeader(scene), ["mute", "deafen"])
+	round: async (scene) => isolate(scene, await anyLeader(scene), ["mute", "deafen"])
 };
 const controllerPartition = {
 	name: "controller-partition",
@@ -129,12 +177,7 @@ const slowLinks = {
 	name: "slow-links",
 	words: "a leader's links to nodes and clients take 100 ms longer, each way",
 	needs: ["slow-links"],
-	async round(scene) {
-		const leader = await aLeader(scene);
-		await scene.torture.strike("slow-links", leader);
-		await scene.wait(1e3, 6e3);
-		await scene.torture.reconnect(leader);
-	}
+	round: strikeLeader("slow-links", ({ wait }) => wait(1e3, 6e3))
 };
 // packages/chaos/src/scenarios/pause.ts
 const pause = {
@@ -142,13 +185,7 @@ const pause = {
 	words: "a leader hangs with its connections open (SIGSTOP), and wakes up believing that it leads",
 	needs: ["pause"],
 	compacts: true,
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		await torture.pause(leader);
-		if (random.chance(1, 2)) await wait(200, 2500);
-		else await wait(1e4, 13e3);
-		await torture.resume(leader);
-	}
+	round: strikeLeader("pause", waitAroundSession)
 };
 // packages/chaos/src/scenarios/rolling-restart.ts
 const rollingRestart = {
@@ -156,12 +193,12 @@ const rollingRestart = {
 	words: "every node is stopped in order and started again, one after the other",
 	needs: ["stop"],
 	compacts: true,
-	async round({ torture, random, wait }) {
-		for (const node of shuffled(random, torture.nodes)) {
-			await torture.stop(node);
+	async round({ torture: nemesis, random, wait }) {
+		for (const node of shuffled(random, nemesis.nodes)) {
+			await nemesis.stop(node);
 			await wait(0, 500);
-			await torture.start(node);
-			await torture.healed();
+			await nemesis.start(node);
+			await nemesis.healed();
 		}
 	}
 };
@@ -170,15 +207,15 @@ const strandedLeader = {
 	name: "stranded-leader",
 	words: "all but one leader hang; it goes on alone, and dies as the others wake up",
 	needs: ["kill", "pause"],
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		const others = torture.nodes.filter((node) => node !== leader);
-		for (const node of others) await torture.pause(node);
+	async round({ torture: nemesis, random, partitions, wait }) {
+		const leader = await nemesis.leader(random.between(0, partitions - 1));
+		const others = nemesis.nodes.filter((node) => node !== leader);
+		for (const node of others) await nemesis.pause(node);
 		await wait(200, 800);
-		await torture.kill(leader);
-		for (const node of others) await torture.resume(node);
+		await nemesis.kill(leader);
+		for (const node of others) await nemesis.resume(node);
 		await wait(500, 3e3);
-		await torture.start(leader);
+		await nemesis.start(leader);
 	}
 };
 // packages/chaos/src/scenarios/unclean-election.ts
@@ -190,15 +227,15 @@ const uncleanElection = {
 		"min.insync.replicas": "1",
 		"unclean.leader.election.enable": "true"
 	},
-	async round({ torture, random, partitions, wait }) {
-		const leader = await torture.leader(random.between(0, partitions - 1));
-		const others = torture.nodes.filter((node) => node !== leader);
-		for (const node of others) await torture.stop(node);
+	async round({ torture: nemesis, random, partitions, wait }) {
+		const leader = await nemesis.leader(random.between(0, partitions - 1));
+		const others = nemesis.nodes.filter((node) => node !== leader);
+		for (const node of others) await nemesis.stop(node);
 		await wait(500, 1500);
-		await torture.kill(leader);
-		await Promise.all(others.map((node) => torture.start(node)));
+		await nemesis.kill(leader);
+		await Promise.all(others.map((node) => nemesis.start(node)));
 		await wait(1e3, 3e3);
-		await torture.start(leader);
+		await nemesis.start(leader);
 	}
 };
 // packages/chaos/src/scenarios/index.ts
@@ -223,6 +260,6 @@ const scenarios = [
 	blackout,
 	uncleanElection
 ];
-export { scenarios };
+export { faults, isFault, meansOf, remedyOf, routes, scenarios };
 
 //# sourceMappingURL=scenarios.js.map

@@ -1,8 +1,8 @@
 import { __toESM } from "./rolldown-runtime.js";
-import { AssertionError, ClusterError, Prng, assert, bool, bytes, clusterErrorCodes, emptyBytes, giveBack, hold, int, ints as ints$1, isEveryInterface, isPassing, letGo, list as list$1, message, must, nullable as nullable$1, passOn, randomUuid, shellWord, text, uuidFromBytes, uuidPattern, word as word$1 } from "./common.js";
-import { crc32c, errorCodes } from "./protocol.js";
-import { MetadataLoader, brokerConfigDef, brokerConfigs, controllerCalls, emptyImage, encodeRecords, encodeSnapshot, parseConfigValue, topicConfigs } from "./metadata.js";
-import { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, Histogram, Meter, MetricsRegistry, bean as bean$1, brokerConfig, histogramText, itemMetricsText, itemsText, labelText, partitionBeans, registryBeans, sizeBounds, topicReplicaConfig } from "./broker.js";
+import { AssertionError, ClusterError, Histogram, Meter, MetricsRegistry, Prng, assert, backoffMs, bean as bean$1, bool, bytes, clusterErrorCodes, emptyBytes, errorCodes, giveBack, histogramText, hold, int, ints as ints$1, isEveryInterface, isPassing, labelText, lend, letGo, list as list$1, message, nullable as nullable$1, partitionKey, passOn, randomUuid, shellWord, sizeBounds, text, uuidFromBytes, word as word$1 } from "./common.js";
+import { FrameReader, FramingError, crc32c } from "./protocol.js";
+import { MetadataLoader, Settings, brokerConfigs, controllerCalls, emptyImage, encodeRecords, encodeSnapshot, ownConfigs, parseConfigValue, settingDef, topicConfigs } from "./metadata.js";
+import { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, ImageWaiters, brokerConfig, itemMetricsText, itemsText, partitionBeans, registryBeans, topicReplicaConfig } from "./broker.js";
 import { require_minimal } from "./protobuf.js";
 import { Controller } from "./controller.js";
 import { LogDirectory } from "./log.js";
@@ -11,10 +11,10 @@ import module from "node:module";
 import * as fs from "node:fs";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { statfs } from "node:fs/promises";
+import { access, statfs } from "node:fs/promises";
 import { promisify } from "node:util";
-import { createHash, randomBytes } from "node:crypto";
-import { availableParallelism, freemem, hostname, loadavg, release as release$1, tmpdir, totalmem, type } from "node:os";
+import { createHash, randomBytes, randomUUID } from "node:crypto";
+import { availableParallelism, freemem, hostname, loadavg, release, tmpdir, totalmem, type } from "node:os";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { createServer as createServer$1, isIP } from "node:net";
 import { lookup } from "node:dns/promises";
@@ -34,9 +34,9 @@ function diskError(doing, path, cause) {
 	return new ClusterError(code, `${doing} ${path}: ${error.code ?? ""} ${error.message}`, { cause });
 }
 // packages/server/src/ports/node-disk.ts
-const MAX_PARTS_PER_WRITE = 1024;
-const POOLED_READ_BYTES = 1024;
-const FILE_MODE = 420;
+const partsPerWriteMax = 1024;
+const pooledReadBytes = 1024;
+const fileMode = 420;
 const openFlags = (options) => fs.constants.O_RDWR | (options?.create === true ? fs.constants.O_CREAT : 0);
 const later = {
 	open: promisify(fs.open),
@@ -58,14 +58,14 @@ var NodeDisk = class {
 	open(path, options) {
 		const full = this.#resolve(path);
 		return attempt$1("open", full, () => {
-			const fd = fs.openSync(full, openFlags(options), FILE_MODE);
+			const fd = fs.openSync(full, openFlags(options), fileMode);
 			return new NodeDiskFile(path, full, fd, fs.fstatSync(fd).size);
 		});
 	}
 	openLater(path, options) {
 		const full = this.#resolve(path);
 		return attemptLater("open", full, async () => {
-			const fd = await later.open(full, openFlags(options), FILE_MODE);
+			const fd = await later.open(full, openFlags(options), fileMode);
 			return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size);
 		});
 	}
@@ -87,7 +87,7 @@ var NodeDisk = class {
 		const full = this.#resolve(path);
 		return attemptLater("write", full, async () => {
 			const temporary = `${full}.tmp`;
-			const handle = await fs.promises.open(temporary, "w", FILE_MODE);
+			const handle = await fs.promises.open(temporary, "w", fileMode);
 			try {
 				await handle.writeFile(content);
 				await handle.sync();
@@ -215,7 +215,7 @@ var NodeDiskFile = class {
 	read(position, lengthBytes) {
 		this.#open();
 		const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position));
-		const into = wanted < POOLED_READ_BYTES ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted);
+		const into = wanted < pooledReadBytes ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted);
 		return attempt$1("read", this.#full, () => {
 			let got = 0;
 			while (got < wanted) {
@@ -251,7 +251,7 @@ var NodeDiskFile = class {
 		this.#busy++;
 		return new Promise((resolve, reject) => {
 			const writeOn = (pending) => {
-				const some = pending.length > MAX_PARTS_PER_WRITE ? pending.slice(0, MAX_PARTS_PER_WRITE) : pending;
+				const some = pending.length > partsPerWriteMax ? pending.slice(0, partsPerWriteMax) : pending;
 				fs.writev(this.#fd, some, this.#sizeBytes, (error, written) => {
 					if (error === null) {
 						this.#sizeBytes += written;
@@ -324,7 +324,7 @@ function writeAll(fd, parts, position) {
 	let pending = parts;
 	let written = 0;
 	while (pending.length > 0) {
-		const count = fs.writevSync(fd, pending.slice(0, MAX_PARTS_PER_WRITE), position + written);
+		const count = fs.writevSync(fd, pending.slice(0, partsPerWriteMax), position + written);
 		written += count;
 		pending = after(pending, count);
 	}
@@ -416,10 +416,10 @@ const escapes = {
 };
 const unescape = (text) => text.replaceAll(/\\(?:u(?<hex>[0-9a-fA-F]{4})|(?<other>[\s\S]))/g, (_all, hex, other) => hex === void 0 ? escapes[other ?? ""] ?? other ?? "" : String.fromCharCode(Number.parseInt(hex, 16)));
 // packages/server/src/config/data-directory.ts
-const FILE = "meta.properties";
+const identityFile = "meta.properties";
 function claimDirectory(directory, own, random) {
 	refuseKafkasData(directory);
-	const path = join(directory, FILE);
+	const path = join(directory, identityFile);
 	const stored = readIdentity(path);
 	const newUuid = () => randomUuid(random);
 	if (stored !== null) checkOwner(path, stored, own);
@@ -434,11 +434,11 @@ function claimDirectory(directory, own, random) {
 const signsOfKafka = ["__cluster_metadata-0", "bootstrap.checkpoint"];
 function refuseKafkasData(directory) {
 	const sign = signsOfKafka.find((name) => fs.existsSync(join(directory, name)));
-	const hasBrokerId = sign === void 0 && readIdentity(join(directory, FILE))?.has("broker.id");
+	const hasBrokerId = sign === void 0 && readIdentity(join(directory, identityFile))?.has("broker.id");
 	if (sign === void 0 && hasBrokerId !== true) return;
 	throw new ClusterError("WRONG_DIRECTORY", `${directory} holds data of Apache Kafka, which Trimaran cannot open and leaves untouched; give this node an empty directory, and copy the topics over while both run (docs/operations.md)`);
 }
-const storedClusterId = (directory) => readIdentity(join(directory, FILE))?.get("cluster.id") ?? null;
+const storedClusterId = (directory) => readIdentity(join(directory, identityFile))?.get("cluster.id") ?? null;
 function readIdentity(path) {
 	try {
 		return parseProperties(fs.readFileSync(path, "utf8"));
@@ -467,10 +467,10 @@ function writeIdentity(directory, { clusterId, nodeId, directoryId }) {
 		`directory.id=${directoryId}`,
 		""
 	];
-	new NodeDisk(directory).writeFileAtomic(FILE, Buffer.from(lines.join("\n")));
+	new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join("\n")));
 }
 // packages/server/src/ports/clock.ts
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const longestTimerMs = 2 ** 31 - 1;
 const systemClock = {
 	monotonicMs: () => performance.now(),
 	wallMs: () => Date.now(),
@@ -482,7 +482,7 @@ const systemClock = {
 		let timer;
 		const arm = () => {
 			const leftMs = Math.max(0, deadlineMs - performance.now());
-			timer = setTimeout(ring, Math.min(Math.ceil(leftMs), LONGEST_TIMER_MS));
+			timer = setTimeout(ring, Math.min(Math.ceil(leftMs), longestTimerMs));
 		};
 		const ring = () => {
 			if (performance.now() < deadlineMs) arm();
@@ -513,7 +513,7 @@ const levels$1 = {
 	error: 50,
 	fatal: 60
 };
-const ownKeys$1 = [
+const ownKeys = [
 	"level",
 	"time",
 	"msg"
@@ -521,7 +521,7 @@ const ownKeys$1 = [
 const lastTriesMax = 20;
 function openLogger({ level, base, descriptor = 1 }) {
 	if (level === "silent") return silentLogger;
-	const reserved = new Set([...ownKeys$1, ...Object.keys(base)]);
+	const reserved = new Set([...ownKeys, ...Object.keys(base)]);
 	let early = [];
 	let eventTime = null;
 	let write = (eventLevel, phrase, fields) => {
@@ -775,16 +775,102 @@ function knownLoss(partition) {
 const nodes = (ids) => `${ids.length === 1 ? "node" : "nodes"} ${listed(ids.map(String))}`;
 const listed = (items) => items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items[items.length - 1]}`;
 const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+// packages/server/src/config/inert-keys.ts
+const promised = [
+	"add.partitions.to.txn.",
+	"transaction.abort.timed.out.transaction.cleanup.interval.ms",
+	"transaction.max.timeout.ms",
+	"transaction.partition.verification.enable",
+	"transaction.two.phase.commit.enable",
+	"transactional.id.expiration.ms",
+	"connection.failed.authentication.delay.ms",
+	"connections.max.reauth.ms",
+	"delegation.token.",
+	"early.start.listeners",
+	"principal.builder.class",
+	"sasl.",
+	"security.providers",
+	"ssl.",
+	"cordoned.log.dirs",
+	"follower.fetch.last.tiered.offset.enable",
+	"log.local.retention.bytes",
+	"log.local.retention.ms",
+	"remote.",
+	"group.consumer.",
+	"group.coordinator.rebalance.protocols",
+	"group.share.",
+	"group.streams.",
+	"alter.log.dirs.replication.quota.",
+	"controller.quota.",
+	"log.cleaner.io.max.bytes.per.second",
+	"max.connection.creation.rate",
+	"quota.",
+	"replication.quota.",
+	"compression.lz4.level",
+	"config.providers",
+	"controlled.shutdown.enable",
+	"controller.quorum.auto.join.enable",
+	"log.preallocate",
+	"offsets.topic.compression.codec"
+];
+const tuning = [
+	"background.threads",
+	"controller.quorum.append.linger.ms",
+	"controller.quorum.fetch.max.bytes",
+	"controller.quorum.fetch.snapshot.max.bytes",
+	"controller.quorum.request.timeout.ms",
+	"controller.quorum.retry.backoff.ms",
+	"controller.socket.timeout.ms",
+	"delete.records.purgatory.purge.interval.requests",
+	"fetch.purgatory.purge.interval.requests",
+	"group.coordinator.append.linger.ms",
+	"group.coordinator.background.threads",
+	"group.coordinator.cached.buffer.max.bytes",
+	"group.coordinator.threads",
+	"initial.broker.registration.timeout.ms",
+	"kafka.metrics.",
+	"log.cleaner.dedupe.buffer.size",
+	"log.cleaner.io.buffer.load.factor",
+	"log.cleaner.io.buffer.size",
+	"log.cleaner.threads",
+	"log.dir.failure.timeout.ms",
+	"log.flush.start.offset.checkpoint.interval.ms",
+	"metadata.log.max.snapshot.interval.ms",
+	"metadata.log.segment.bytes",
+	"metadata.log.segment.ms",
+	"metadata.max.",
+	"metric.reporters",
+	"metrics.",
+	"num.io.threads",
+	"num.network.threads",
+	"num.recovery.threads.per.data.dir",
+	"num.replica.alter.log.dirs.threads",
+	"num.replica.fetchers",
+	"producer.purgatory.purge.interval.requests",
+	"queued.max.requests",
+	"replica.socket.receive.buffer.bytes",
+	"replica.socket.timeout.ms",
+	"share.",
+	"socket.connection.setup.timeout.max.ms",
+	"socket.connection.setup.timeout.ms",
+	"socket.listen.backlog.size",
+	"socket.receive.buffer.bytes",
+	"socket.send.buffer.bytes",
+	"telemetry.max.bytes",
+	"transaction.remove.expired.transaction.cleanup.interval.ms",
+	"transaction.state.log."
+];
+const usual = ["inter.broker.listener.name", "security.inter.broker.protocol"];
+function inertKind(key, value = "") {
+	if (key === "replica.selector.class" && value !== "" && value !== "org.apache.kafka.common.replica.RackAwareReplicaSelector") return "promised";
+	const names = (entry) => entry.endsWith(".") ? key.startsWith(entry) : key === entry;
+	if (promised.some(names)) return "promised";
+	if (usual.includes(key)) return "usual";
+	return tuning.some(names) ? "tuning" : null;
+}
+// packages/server/src/config/notices.ts
+const badConfig = (text) => new ClusterError("BAD_CONFIG", text);
 // packages/server/src/config/known-keys.ts
-const ownKeys = new Map([
-	["http.listener", "host:port of /healthz, /metrics and /status; not served unless set"],
-	["node.listener", "host:port where nodes reach this one (gRPC); by default the controller listener, or port 9093"],
-	["node.advertised.listener", "host:port that other nodes are told; by default from the voters or node.listener"],
-	["compressed.batches.inspect", "false: store the compressed batches of clients unseen, unless their topic needs what is in them; by default each is unpacked and checked, as by Kafka"],
-	["test.faults", "true: whoever is on this machine can fail this node by POST /faults/… at its http.listener, for chaos tests; never set it elsewhere"],
-	["test.peer.addresses", "id@host:port,…: where other nodes are dialled, whatever they say, so that a proxy can cut links; needs test.faults"],
-	["log.level", "trace, debug, info, warn, error, fatal or silent"]
-]);
 const olderKeys = new Set([
 	"advertised.host.name",
 	"advertised.port",
@@ -798,16 +884,66 @@ const refusedKeys = [
 	"client.quota.callback.class"
 ];
 function kindOfKey(key) {
-	if (ownKeys.has(key) || olderKeys.has(key) || brokerConfigDef(key) !== void 0) return "known";
+	if (olderKeys.has(key) || settingDef(key) !== void 0) return "known";
 	if (key.startsWith("zookeeper.")) return "zookeeper";
 	if (/^(?:producer|consumer|admin|confluent|log4j)\./.test(key)) return "client";
 	return "unknown";
 }
-const isPublic = (key) => ownKeys.has(key) || olderKeys.has(key) || brokerConfigDef(key)?.sensitive === false;
+const isPublic = (key) => olderKeys.has(key) || settingDef(key)?.sensitive === false;
+const isQuoted = (text) => /^(["']).*\1$/s.test(text) && text.length > 1;
+function checkKeys(given) {
+	const notices = [];
+	const inert = {
+		promised: [],
+		tuning: [],
+		usual: []
+	};
+	for (const [key, text] of given) {
+		if (refusedKeys.includes(key) && text !== "") throw badConfig(`${key}: ${text} is a Java class and cannot run here; remove the key to start without it`);
+		const def = settingDef(key);
+		if (def !== void 0 && text !== "") {
+			const parsed = parseConfigValue(def, text);
+			if (!parsed.ok) {
+				const valid = def.validText === "" ? "" : ` (valid: ${def.validText})`;
+				const quotes = isQuoted(text) ? "; write it without the quotes" : "";
+				throw badConfig(`${parsed.error}${valid}${quotes}`);
+			}
+		}
+		if (isQuoted(text)) notices.push({
+			level: "warn",
+			phrase: "configuration value in quotes, which are taken as a part of it",
+			fields: { key }
+		});
+		const inertAs = def === void 0 || text.trim() === def.defaultValue ? null : inertKind(key, text.trim());
+		if (inertAs !== null && text !== "") inert[inertAs].push(key);
+		if (kindOfKey(key) === "unknown" && key !== "cluster.id") {
+			const nearest = nearestKey(key);
+			notices.push({
+				level: "warn",
+				phrase: "unknown configuration key ignored",
+				fields: nearest === null ? { key } : {
+					key,
+					didYouMean: nearest
+				}
+			});
+		}
+	}
+	if (inert.promised.length > 0) notices.push({
+		level: "warn",
+		phrase: "configuration keys without effect: what they ask for is not supported",
+		fields: { keys: inert.promised }
+	});
+	if (inert.tuning.length > 0) notices.push({
+		level: "info",
+		phrase: "configuration keys without effect: there is nothing to tune by them",
+		fields: { keys: inert.tuning }
+	});
+	return notices;
+}
 function nearestKey(key) {
 	const synonym = topicConfigs.get(key)?.brokerSynonyms.find((name) => brokerConfigs.has(name));
 	if (synonym !== void 0) return synonym;
-	return nearestOf(key, [...brokerConfigs.keys(), ...ownKeys.keys()]);
+	return nearestOf(key, [...brokerConfigs.keys(), ...ownConfigs.keys()]);
 }
 function nearestOf(word, known) {
 	let best = null;
@@ -836,12 +972,12 @@ function editDistance(a, b) {
 }
 // packages/server/src/rpc/proto-writer.ts
 var import_minimal = __toESM(require_minimal(), 1);
-const FIRST_BUFFER_BYTES = 256;
-const OWN_PIECE_BYTES_MIN = 1024;
-const MORE = 128;
-const LOW_RANGE = 2 ** 27;
+const firstBufferBytes = 256;
+const ownPieceBytesMin = 1024;
+const moreBit = 128;
+const lowRange = 2 ** 27;
 var ProtoWriter = class {
-	#buffer = Buffer.allocUnsafe(FIRST_BUFFER_BYTES);
+	#buffer = Buffer.allocUnsafe(firstBufferBytes);
 	#at = 0;
 	#inserted = [];
 	#insertedAt = [];
@@ -857,13 +993,13 @@ var ProtoWriter = class {
 		this.#room(10);
 		const sign = value < 0 ? 1 : 0;
 		const magnitude = value < 0 ? -value - 1 : value;
-		const low = magnitude % LOW_RANGE * 2 + sign;
-		const high = Math.floor(magnitude / LOW_RANGE);
+		const low = magnitude % lowRange * 2 + sign;
+		const high = Math.floor(magnitude / lowRange);
 		if (high === 0) {
 			this.#varint(low);
 			return this;
 		}
-		for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.#at++] = low >>> shift | MORE;
+		for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.#at++] = low >>> shift | moreBit;
 		this.#varint(high);
 		return this;
 	}
@@ -883,7 +1019,7 @@ var ProtoWriter = class {
 		return this.raw(value);
 	}
 	raw(value) {
-		if (value.length >= OWN_PIECE_BYTES_MIN) {
+		if (value.length >= ownPieceBytesMin) {
 			this.#inserted.push(value);
 			this.#insertedAt.push(this.#at);
 			this.#insertedBytes += value.length;
@@ -930,14 +1066,10 @@ var ProtoWriter = class {
 		if (this.#at > from) pieces.push(this.#buffer.subarray(from, this.#at));
 		return pieces;
 	}
-	finish() {
-		const pieces = this.pieces();
-		return pieces.length === 1 ? pieces[0] : Buffer.concat(pieces);
-	}
 	#varint(value) {
 		let rest = value;
-		while (rest >= MORE) {
-			this.#buffer[this.#at++] = rest & 127 | MORE;
+		while (rest >= moreBit) {
+			this.#buffer[this.#at++] = rest & 127 | moreBit;
 			rest >>>= 7;
 		}
 		this.#buffer[this.#at++] = rest;
@@ -952,7 +1084,7 @@ var ProtoWriter = class {
 };
 function varintBytes(value) {
 	let count = 1;
-	for (let rest = value; rest >= MORE; rest >>>= 7) count++;
+	for (let rest = value; rest >= moreBit; rest >>>= 7) count++;
 	return count;
 }
 // packages/server/src/rpc/wire.ts
@@ -973,9 +1105,9 @@ function fieldCodec(name, { number, type, form }) {
 	assert(type !== "bytes", `${name}: bytes are empty, never null`);
 	return nullable(number, codec);
 }
-const KEY = /^[a-z][A-Za-z0-9]*$/;
+const keyPattern = /^[a-z][A-Za-z0-9]*$/;
 function compile(name, entries, constants) {
-	for (const [key] of [...entries, ...constants]) assert(KEY.test(key), `${name} has ${key}`);
+	for (const [key] of [...entries, ...constants]) assert(keyPattern.test(key), `${name} has ${key}`);
 	const lines = (of) => entries.map(([key, field], at) => of(key, field, at)).join("\n");
 	const text = `'use strict'
 ${lines((_, __, at) => `const { encode: encode${at}, decode: decode${at}, absent: absent${at} } = fields[${at}]`)}
@@ -1002,10 +1134,10 @@ ${lines((key, _, at) => `${key}: value${at},`)}
 //# sourceURL=rpc/${name}.js`;
 	return new Function("fields", text)(entries.map(([key, field]) => fieldCodec(`${name}.${key}`, field)));
 }
-const VARINT = 0;
-const DELIMITED = 2;
-const varintTag = (number) => number << 3 | VARINT;
-const delimitedTag = (number) => number << 3 | DELIMITED;
+const varintType = 0;
+const delimitedType = 2;
+const varintTag = (number) => number << 3 | varintType;
+const delimitedTag = (number) => number << 3 | delimitedType;
 function writeInt(writer, value) {
 	if (value >= -0x40000000 && value <= 0x3fffffff) writer.uint32(value << 1 ^ value >> 31);
 	else writer.sint64(value);
@@ -1173,10 +1305,10 @@ function sizeOf(pieces) {
 	return sizeBytes;
 }
 // packages/server/src/config/listeners.ts
-const badConfig = (text) => new ClusterError("BAD_CONFIG", text);
+const itemsOf$1 = (text, separator = ",") => text.split(separator).map((item) => item.trim()).filter((item) => item !== "");
 function parseListeners(key, text) {
 	const names = new Set();
-	return text.split(",").map((item) => item.trim()).filter((item) => item !== "").map((item) => {
+	return itemsOf$1(text).map((item) => {
 		const parts = /^(?<name>[A-Za-z0-9_.-]+):\/\/(?:\[(?<v6>[^\]]*)\]|(?<host>[^:/]*)):(?<port>\d{1,5})$/.exec(item)?.groups;
 		const port = Number(parts?.["port"]);
 		if (parts === void 0 || port > 65535) throw badConfig(`${key}: '${item}' is not a listener; write NAME://host:port, as in PLAINTEXT://:9092`);
@@ -1199,9 +1331,13 @@ function parseHostPort(key, text) {
 		port
 	};
 }
+function optionalAddress(given, key) {
+	const text = given.get(key) ?? "";
+	return text === "" ? null : parseHostPort(key, text);
+}
 const nodeIdMax = 2 ** 31 - 1;
 function parseVoters(text, key = "controller.quorum.voters") {
-	const voters = text.split(",").map((item) => item.trim()).filter((item) => item !== "").map((item) => {
+	const voters = itemsOf$1(text).map((item) => {
 		const at = item.indexOf("@");
 		const id = item.slice(0, at);
 		if (!/^\d{1,10}$/.test(id) || Number(id) > nodeIdMax) throw badConfig(`${key}: '${item}' is not a voter; write id@host:port, as in 1@node1:9093,2@node2:9093`);
@@ -1221,18 +1357,18 @@ const protocols = [
 	"SASL_SSL"
 ];
 function requirePlaintext(name, mapText) {
-	const protocol = new Map((mapText ?? "").split(",").map((item) => {
+	const protocol = new Map(itemsOf$1(mapText?.toUpperCase() ?? "").map((item) => {
 		const at = item.indexOf(":");
-		return [item.slice(0, at).trim().toUpperCase(), item.slice(at + 1).trim().toUpperCase()];
+		return [item.slice(0, at).trim(), item.slice(at + 1).trim()];
 	})).get(name) ?? (protocols.includes(name) ? name : plaintext);
 	if (!protocols.includes(protocol)) throw badConfig(`listener.security.protocol.map: ${protocol} is none of ${protocols.join(", ")}`);
 	if (protocol === plaintext) return;
 	throw badConfig(`listener ${name} wants ${protocol}, which this broker does not speak; map it to PLAINTEXT in listener.security.protocol.map and let a proxy end TLS, or keep the port inside a private network`);
 }
-// packages/server/src/config/quorum.ts
+// packages/server/src/config/quorum-config.ts
 const votersKey = "controller.quorum.voters";
 const serversKey = "controller.quorum.bootstrap.servers";
-const DEFAULT_NODE_PORT = 9093;
+const defaultNodePort = 9093;
 function quorumOf(given, nodeId, formatArguments = "") {
 	const initial = initialControllers(formatArguments);
 	if (initial !== null) return {
@@ -1244,7 +1380,7 @@ function quorumOf(given, nodeId, formatArguments = "") {
 		voters: parseVoters(text),
 		joins: []
 	};
-	const servers = (given.get(serversKey) ?? "").split(",").filter((item) => item.trim() !== "").map((item) => parseHostPort(serversKey, item));
+	const servers = itemsOf$1(given.get(serversKey) ?? "").map((item) => parseHostPort(serversKey, item));
 	const [first] = servers;
 	if (first === void 0) return {
 		voters: null,
@@ -1279,11 +1415,10 @@ const isThisHost = (...hosts) => hosts.every((host) => [
 	hostname()
 ].includes(host));
 function ownAddress(given) {
-	const told = given.get("node.advertised.listener") ?? "";
-	if (told !== "") return parseHostPort("node.advertised.listener", told);
+	const told = optionalAddress(given, "node.advertised.listener");
+	if (told !== null) return told;
 	const advertised = controllerListener(given, "advertised.listeners");
-	const own = given.get("node.listener") ?? "";
-	const listener = own === "" ? controllerListener(given, "listeners") : parseHostPort("node.listener", own);
+	const listener = optionalAddress(given, "node.listener") ?? controllerListener(given, "listeners");
 	const host = advertised?.host ?? listener?.host ?? "";
 	return {
 		host: isEveryInterface(host) ? null : host,
@@ -1301,14 +1436,70 @@ function controllerListener(given, key) {
 	};
 }
 const controllerNames = (given) => (given.get("controller.listener.names") ?? "CONTROLLER").split(",").map((name) => name.trim().toUpperCase());
+// packages/server/src/link-stream.ts
+function joinStreams(outgoing, incoming) {
+	const both = [outgoing, incoming];
+	let closed = () => {};
+	let isDestroyed = false;
+	let isClosed = false;
+	const destroy = (reason) => {
+		if (isDestroyed) return;
+		isDestroyed = true;
+		for (const stream of both) stream.destroy(reason);
+	};
+	for (const stream of both) stream.onClose((reason) => {
+		if (isClosed) return;
+		isClosed = true;
+		destroy();
+		closed(reason);
+	});
+	return {
+		write: (message) => outgoing.write(message),
+		get queuedBytes() {
+			return outgoing.queuedBytes;
+		},
+		destroy,
+		onMessage(receive) {
+			for (const stream of both) stream.onMessage((message) => {
+				if (!isClosed) receive(message);
+			});
+		},
+		onClose(listener) {
+			closed = listener;
+		}
+	};
+}
+const pairWaitMaxMs = 2e3;
+var StreamPairs = class {
+	#waiting = new Map();
+	add(linkId, stream, direction) {
+		const other = this.#waiting.get(linkId);
+		if (other !== void 0) {
+			other.forget();
+			if (direction === "outgoing") return joinStreams(stream, other.stream);
+			return joinStreams(other.stream, stream);
+		}
+		const timer = setTimeout(() => stream.destroy(), pairWaitMaxMs).unref();
+		const forget = () => {
+			clearTimeout(timer);
+			this.#waiting.delete(linkId);
+		};
+		stream.onClose(forget);
+		this.#waiting.set(linkId, {
+			stream,
+			forget
+		});
+		return null;
+	}
+};
 // packages/server/src/ports/addresses.ts
 async function addressesOf$1(host) {
 	if (host === "" || isIP(host) !== 0) return [host];
 	const addresses = (await lookup(host, { all: true }).catch(() => [])).toSorted((a, b) => a.family - b.family).map(({ address }) => address);
 	return addresses.length === 0 ? [host] : [...new Set(addresses)];
 }
-// packages/server/src/tcp-ports.ts
-const BACKLOG = 1024;
+// packages/server/src/listener/tcp-ports.ts
+const acceptBacklog = 1024;
 const absentAddressCodes = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT"]);
 var TcpPorts = class {
 	#logEvent;
@@ -1349,7 +1540,7 @@ var TcpPorts = class {
 			server.listen({
 				...host === "" ? {} : { host },
 				port,
-				backlog: BACKLOG
+				backlog: acceptBacklog
 			}, () => {
 				server.on("error", (err) => this.#logEvent("warn", "accept failed", { err }));
 				resolve(server.address().port);
@@ -1357,10 +1548,10 @@ var TcpPorts = class {
 		});
 	}
 };
-// packages/server/src/node-port.ts
-const HTTP2_BEGINNING = "PRI ";
-const SILENT_MAX_MS = 5e3;
-const SILENT_MAX = 256;
+// packages/server/src/listener/node-port.ts
+const http2Preface = "PRI ";
+const silentMaxMs = 5e3;
+const silentMax = 256;
 var NodePort = class {
 	#options;
 	#ports;
@@ -1390,7 +1581,7 @@ var NodePort = class {
 			const beginning = socket.read(4);
 			if (beginning === null) return;
 			socket.unshift(beginning);
-			if (beginning.toString("latin1") !== HTTP2_BEGINNING) isClient();
+			if (beginning.toString("latin1") !== http2Preface) isClient();
 			else {
 				settled();
 				this.#giveToGrpc(socket);
@@ -1404,9 +1595,9 @@ var NodePort = class {
 		this.#silent.set(socket, isClient);
 		socket.on("error", () => {});
 		socket.on("readable", look).on("timeout", isClient).on("end", leave).on("close", settled);
-		socket.setTimeout(SILENT_MAX_MS);
+		socket.setTimeout(silentMaxMs);
 		const [holdOldest] = this.#silent.values();
-		if (this.#silent.size > SILENT_MAX) holdOldest?.();
+		if (this.#silent.size > silentMax) holdOldest?.();
 	}
 	#giveToGrpc(socket) {
 		socket.allowHalfOpen = false;
@@ -1414,18 +1605,20 @@ var NodePort = class {
 	}
 };
 // packages/server/src/grpc-transport.ts
-const WINDOW_BYTES = 4194304;
-const MAX_MESSAGE_BYTES = 2097152;
-const KEEPALIVE_TIME_MS = 5e3;
-const KEEPALIVE_TIMEOUT_MS = 4e3;
-const MAX_STREAMS_PER_CONNECTION = 16;
-const MAX_SESSION_MEMORY_MB = 64;
-const LINK_PATH = "/trimaran.Peer/Link";
+const windowBytes = 4194304;
+const messageBytesMax = 2097152;
+const keepaliveTimeMs = 5e3;
+const keepaliveTimeoutMs = 4e3;
+const streamsPerConnectionMax = 16;
+const sessionMemoryMbMax = 64;
+const linkPath = "/trimaran.Peer/Link";
+const linkBackPath = "/trimaran.Peer/LinkBack";
+const linkIdKey = "trimaran-link-id";
 const commonOptions = {
-	"grpc.max_receive_message_length": MAX_MESSAGE_BYTES,
-	"grpc.max_send_message_length": MAX_MESSAGE_BYTES,
-	"grpc.keepalive_time_ms": KEEPALIVE_TIME_MS,
-	"grpc.keepalive_timeout_ms": KEEPALIVE_TIMEOUT_MS,
+	"grpc.max_receive_message_length": messageBytesMax,
+	"grpc.max_send_message_length": messageBytesMax,
+	"grpc.keepalive_time_ms": keepaliveTimeMs,
+	"grpc.keepalive_timeout_ms": keepaliveTimeoutMs,
 	"grpc.enable_channelz": 0
 };
 var GrpcTransport = class GrpcTransport {
@@ -1449,18 +1642,23 @@ var GrpcTransport = class GrpcTransport {
 		const grpc = this.#grpc;
 		const server = new grpc.Server({
 			...commonOptions,
-			"grpc.max_concurrent_streams": MAX_STREAMS_PER_CONNECTION,
-			"grpc-node.max_session_memory": MAX_SESSION_MEMORY_MB
+			"grpc.max_concurrent_streams": streamsPerConnectionMax,
+			"grpc-node.max_session_memory": sessionMemoryMbMax
 		});
-		server.addService({ link: {
-			path: LINK_PATH,
-			requestStream: true,
-			responseStream: true,
-			requestSerialize: asBuffer,
-			requestDeserialize: asIs,
-			responseSerialize: asBuffer,
-			responseDeserialize: asIs
-		} }, { link: (call) => accept(serverStream(call)) });
+		const pairs = new StreamPairs();
+		const serve = (direction) => (call) => {
+			const [linkId] = call.metadata.get(linkIdKey);
+			const stream = serverStream(call);
+			const link = typeof linkId === "string" ? pairs.add(linkId, stream, direction) : stream;
+			if (link !== null) accept(link);
+		};
+		server.addService({
+			link: methodAt(linkPath),
+			linkBack: methodAt(linkBackPath)
+		}, {
+			link: serve("incoming"),
+			linkBack: serve("outgoing")
+		});
 		this.#server = server;
 		const injector = server.createConnectionInjector(grpc.ServerCredentials.createInsecure());
 		this.#nodePort = new NodePort({
@@ -1472,21 +1670,34 @@ var GrpcTransport = class GrpcTransport {
 		return this.#port;
 	}
 	dial(host, port) {
-		const client = new this.#grpc.Client(authority(host, port), this.#grpc.credentials.createInsecure(), {
+		const linkId = randomUUID();
+		const address = authority(host, port);
+		return joinStreams(this.#call(address, linkPath, linkId), this.#call(address, linkBackPath, linkId));
+	}
+	#call(address, path, linkId) {
+		const client = new this.#grpc.Client(address, this.#grpc.credentials.createInsecure(), {
 			...commonOptions,
 			"grpc.keepalive_permit_without_calls": 1,
 			"grpc.enable_http_proxy": 0,
 			"grpc.enable_retries": 0,
 			"grpc.use_local_subchannel_pool": 1,
 			"grpc.service_config_disable_resolution": 1,
-			"grpc-node.flow_control_window": WINDOW_BYTES,
-			"grpc-node.max_session_memory": MAX_SESSION_MEMORY_MB
+			"grpc-node.flow_control_window": windowBytes,
+			"grpc-node.max_session_memory": sessionMemoryMbMax
 		});
 		this.#clients.add(client);
-		return clientStream(client.makeBidiStreamRequest(LINK_PATH, asBuffer, asIs), () => {
+		const metadata = new this.#grpc.Metadata();
+		metadata.set(linkIdKey, linkId);
+		const call = client.makeBidiStreamRequest(path, asBuffer, asIs, metadata);
+		const stream = linkStream(call, () => call.cancel(), false);
+		call.on("error", () => {});
+		call.on("status", ({ code, details }) => {
 			client.close();
 			this.#clients.delete(client);
+			const { OK, UNIMPLEMENTED } = this.#grpc.status;
+			if (path !== linkBackPath || code !== UNIMPLEMENTED) stream.finish(code === OK ? null : details);
 		});
+		return stream;
 	}
 	close() {
 		if (this.#closed) return;
@@ -1516,32 +1727,31 @@ var Gathered = class {
 			target.set(piece, at);
 			at += piece.length;
 		}
+		assert(at === targetStart + this.length, "a piece of a message was freed before it was sent");
+		for (const piece of this.#pieces) giveBack(piece);
 		this.#framed = target;
 		return this.length;
 	}
 	sent() {
-		for (const piece of this.#pieces) giveBack(piece);
 		giveBack(passOn(this.#framed));
 	}
 };
 const asBuffer = (message) => message;
 const authority = (host, port) => host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-function clientStream(call, release) {
-	let reason = null;
-	const stream = linkStream(call, () => call.cancel(), false);
-	call.on("error", () => {});
-	call.on("status", ({ code, details }) => {
-		if (code !== 0) reason = details;
-		release();
-		stream.finish(reason);
-	});
-	return stream;
-}
+const methodAt = (path) => ({
+	path,
+	requestStream: true,
+	responseStream: true,
+	requestSerialize: asBuffer,
+	requestDeserialize: asIs,
+	responseSerialize: asBuffer,
+	responseDeserialize: asIs
+});
 function serverStream(call) {
 	const destroy = (reason) => {
 		if (reason === void 0) call.end();
 		else call.emit("error", {
-			code: FAILED_PRECONDITION,
+			code: failedPrecondition,
 			details: reason
 		});
 		stream.finish(null);
@@ -1555,7 +1765,7 @@ function serverStream(call) {
 	});
 	return stream;
 }
-const FAILED_PRECONDITION = 9;
+const failedPrecondition = 9;
 function linkStream(call, destroy, tellsWhenSent) {
 	let closed = () => {};
 	let receive = null;
@@ -1574,7 +1784,9 @@ function linkStream(call, destroy, tellsWhenSent) {
 		get queuedBytes() {
 			return queuedBytes;
 		},
-		destroy,
+		destroy(reason) {
+			if (!finished) destroy(reason);
+		},
 		onMessage(listener) {
 			if (receive === null) call.on("data", (message) => {
 				if (!finished) receive?.(passOn(message));
@@ -1602,12 +1814,12 @@ const raised = new WeakSet();
 function onServerStream(message) {
 	const { stream, headers } = message;
 	const { session } = stream;
-	if (headers[":path"] !== LINK_PATH || session === void 0 || raised.has(session)) return;
+	if (headers[":path"] !== linkPath || session === void 0 || raised.has(session)) return;
 	raised.add(session);
-	session.settings({ initialWindowSize: WINDOW_BYTES });
-	session.setLocalWindowSize(WINDOW_BYTES);
+	session.settings({ initialWindowSize: windowBytes });
+	session.setLocalWindowSize(windowBytes);
 }
-// packages/server/src/rpc/quorum-codec.ts
+// packages/server/src/rpc/quorum-wire-codec.ts
 const snapshotId = {
 	endOffset: int(1),
 	epoch: int(2)
@@ -1830,7 +2042,7 @@ function encodeEnvelope(envelope) {
 			case "response": {
 				const { id, call, body } = envelope;
 				writer.uint32(delimitedTag(numbers[envelope.kind])).fork();
-				writeInt(writer.uint32(ID_TAG), id);
+				writeInt(writer.uint32(idTag), id);
 				const { number } = calls[call];
 				writeMessage(writer, number, callCodecs.get(number)[envelope.kind], body);
 				writer.ldelim();
@@ -1848,7 +2060,7 @@ function encodeChunk(sizeBytes, pieces) {
 		writer.ldelim();
 	});
 }
-const ID_TAG = 8;
+const idTag = 8;
 function decodeEnvelope(frame) {
 	return decodeFrame(frame, (reader) => {
 		const number = reader.uint32() >>> 3;
@@ -1890,7 +2102,7 @@ function decodeCall(reader, end, direction) {
 	while (reader.pos < end) {
 		const tag = reader.uint32();
 		const codecs = callCodecs.get(tag >>> 3);
-		if (tag === ID_TAG) id = readInt(reader);
+		if (tag === idTag) id = readInt(reader);
 		else if (codecs !== void 0) {
 			({call} = codecs);
 			body = readMessage(reader, codecs[direction]);
@@ -1904,24 +2116,25 @@ function decodeCall(reader, end, direction) {
 	};
 }
 // packages/server/src/rpc/frame-assembler.ts
-const MAX_PIECE_BYTES = 1048576;
+const pieceBytesMax = 1048576;
 function cutFrame(frame) {
 	const sizeBytes = sizeOf(frame);
 	if (sizeBytes <= 1048576) return [frame];
 	const messages = [];
 	let chunk = [];
-	let room = MAX_PIECE_BYTES;
+	let room = pieceBytesMax;
 	for (const piece of frame) for (let at = 0; at < piece.length;) {
-		const part = piece.subarray(at, at + room);
+		const part = lend(piece.subarray(at, at + room));
 		chunk.push(part);
 		at += part.length;
 		room -= part.length;
 		if (room > 0) continue;
 		messages.push(encodeChunk(sizeBytes, chunk));
 		chunk = [];
-		room = MAX_PIECE_BYTES;
+		room = pieceBytesMax;
 	}
 	if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk));
+	for (const piece of frame) giveBack(piece);
 	return messages;
 }
 var FrameAssembler = class {
@@ -1951,16 +2164,16 @@ var FrameAssembler = class {
 };
 const invalid = (what) => new ClusterError("RPC_INVALID", what);
 // packages/server/src/grpc-links.ts
-const GONE_AFTER_MS = 200;
-const DIAL_TIMEOUT_MS = 1e3;
-const REDIAL_BACKOFF_MIN_MS = 20;
-const REDIAL_BACKOFF_MAX_MS = 200;
-const REFUSED_BACKOFF_MS = 500;
-const INTEREST_MS = 1e4;
-const HELLO_TIMEOUT_MS = 2e3;
-const SEEK_INTERVAL_MS = 500;
-const ANYBODY = -1;
-const MAX_QUEUED_BYTES = 0x8000000;
+const goneAfterMs = 200;
+const dialTimeoutMs = 1e3;
+const redialBackoffMinMs = 20;
+const redialBackoffMaxMs = 200;
+const refusedBackoffMs = 500;
+const interestMs = 1e4;
+const helloTimeoutMs = 2e3;
+const seekIntervalMs = 500;
+const anyNodeId = -1;
+const queuedBytesMax = 0x8000000;
 var GrpcLinks = class GrpcLinks {
 	#options;
 	#transport;
@@ -2003,7 +2216,7 @@ var GrpcLinks = class GrpcLinks {
 	}
 	start(receiver) {
 		this.#receiver = receiver;
-		const wantedUntilMs = this.#options.clock.monotonicMs() + INTEREST_MS;
+		const wantedUntilMs = this.#options.clock.monotonicMs() + interestMs;
 		for (const peer of this.#peers.values()) {
 			peer.wantedUntilMs = wantedUntilMs;
 			if (peer.links.length > 0) receiver.reachable(peer.nodeId);
@@ -2018,7 +2231,7 @@ var GrpcLinks = class GrpcLinks {
 		const known = peer.address;
 		if (known !== null && known.host === address.host && known.port === address.port) return;
 		peer.address = address;
-		peer.backoffMs = REDIAL_BACKOFF_MIN_MS;
+		peer.backoffMs = redialBackoffMinMs;
 		if (peer.cancelRedial !== null) this.#dial(peer);
 	}
 	seek(servers) {
@@ -2032,13 +2245,13 @@ var GrpcLinks = class GrpcLinks {
 	send(to, frame) {
 		if (this.#closed) return false;
 		const peer = this.#peer(to);
-		peer.wantedUntilMs = this.#options.clock.monotonicMs() + INTEREST_MS;
+		peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs;
 		const link = peer.links[0];
 		if (link === void 0) {
 			if (peer.dialing === null && peer.cancelRedial === null) this.#dial(peer);
 			return false;
 		}
-		if (link.stream.queuedBytes > MAX_QUEUED_BYTES || sizeOf(frame) > 0x7000000) return false;
+		if (link.stream.queuedBytes > queuedBytesMax || sizeOf(frame) > 0x7000000) return false;
 		for (const message of cutFrame(frame)) link.stream.write(message);
 		return true;
 	}
@@ -2063,7 +2276,7 @@ var GrpcLinks = class GrpcLinks {
 				links: [],
 				dialing: null,
 				suspect: false,
-				backoffMs: REDIAL_BACKOFF_MIN_MS,
+				backoffMs: redialBackoffMinMs,
 				wantedUntilMs: 0,
 				cancelRedial: null,
 				refusal: null
@@ -2095,8 +2308,8 @@ var GrpcLinks = class GrpcLinks {
 		const stream = this.#transport.dial(peer.address.host, peer.address.port);
 		peer.dialing = stream;
 		const startMs = clock.monotonicMs();
-		const cancelGone = clock.wakeAt(startMs + GONE_AFTER_MS, () => this.#judge(peer));
-		const cancelTimeout = clock.wakeAt(startMs + DIAL_TIMEOUT_MS, () => stream.destroy());
+		const cancelGone = clock.wakeAt(startMs + goneAfterMs, () => this.#judge(peer));
+		const cancelTimeout = clock.wakeAt(startMs + dialTimeoutMs, () => stream.destroy());
 		const settled = () => {
 			cancelGone();
 			cancelTimeout();
@@ -2123,13 +2336,13 @@ var GrpcLinks = class GrpcLinks {
 			peer: peer.nodeId,
 			reason
 		});
-		if (reason?.startsWith(REFUSED) === true) this.#refused(peer, reason);
+		if (reason?.startsWith(refusalPrefix) === true) this.#refused(peer, reason);
 		this.#judge(peer);
 		const { clock } = this.#options;
 		const nowMs = clock.monotonicMs();
 		if (peer.links.length > 0 || nowMs > peer.wantedUntilMs || peer.cancelRedial !== null) return;
-		const waitMs = peer.refusal === null ? peer.backoffMs : REFUSED_BACKOFF_MS;
-		peer.backoffMs = Math.min(peer.backoffMs * 2, REDIAL_BACKOFF_MAX_MS);
+		const waitMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs;
+		peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs);
 		peer.cancelRedial = clock.wakeAt(nowMs + waitMs, () => this.#dial(peer));
 	}
 	#judge(peer) {
@@ -2151,7 +2364,7 @@ var GrpcLinks = class GrpcLinks {
 		if (this.#closed || this.#cancelSeek !== null || this.#sought.length === 0 || isLinked) return;
 		for (const server of this.#sought) this.#dialServer(server);
 		const { clock } = this.#options;
-		this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + SEEK_INTERVAL_MS, () => {
+		this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => {
 			this.#cancelSeek = null;
 			this.#seekAnybody();
 		});
@@ -2159,10 +2372,10 @@ var GrpcLinks = class GrpcLinks {
 	#dialServer({ host, port }) {
 		const { clock } = this.#options;
 		const stream = this.#transport.dial(host, port);
-		const cancel = clock.wakeAt(clock.monotonicMs() + SEEK_INTERVAL_MS, () => stream.destroy());
+		const cancel = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => stream.destroy());
 		stream.onClose((reason) => {
 			cancel();
-			if (reason?.startsWith(REFUSED) !== true || this.#seekRefusal === reason) return;
+			if (reason?.startsWith(refusalPrefix) !== true || this.#seekRefusal === reason) return;
 			this.#seekRefusal = reason;
 			this.#options.logEvent("warn", "link refused", {
 				server: `${host}:${port}`,
@@ -2185,7 +2398,7 @@ var GrpcLinks = class GrpcLinks {
 			});
 			this.#established(peer, stream, hello);
 		});
-		stream.write(this.#hello(ANYBODY));
+		stream.write(this.#hello(anyNodeId));
 	}
 	#accept(stream) {
 		if (this.#closed) {
@@ -2194,7 +2407,7 @@ var GrpcLinks = class GrpcLinks {
 		}
 		this.#anonymous.add(stream);
 		const { clock } = this.#options;
-		const cancel = clock.wakeAt(clock.monotonicMs() + HELLO_TIMEOUT_MS, () => stream.destroy());
+		const cancel = clock.wakeAt(clock.monotonicMs() + helloTimeoutMs, () => stream.destroy());
 		const settled = () => {
 			cancel();
 			this.#anonymous.delete(stream);
@@ -2214,7 +2427,7 @@ var GrpcLinks = class GrpcLinks {
 				this.#established(peer, stream, hello);
 			} else {
 				this.#refused(peer, objection);
-				stream.destroy(`${REFUSED}${objection}`);
+				stream.destroy(`${refusalPrefix}${objection}`);
 			}
 		});
 	}
@@ -2238,7 +2451,7 @@ var GrpcLinks = class GrpcLinks {
 		if (hello.clusterId !== clusterId) return `cluster id ${hello.clusterId} of node ${hello.nodeId} is not ${clusterId} of node ${nodeId}`;
 		if (hello.nodeId === nodeId) return `node id ${nodeId} is used by another process, too`;
 		if (expected !== null && hello.nodeId !== expected) return `node ${hello.nodeId} answers where node ${expected} should`;
-		if (hello.toNodeId !== nodeId && hello.toNodeId !== ANYBODY) return `node ${nodeId} is not node ${hello.toNodeId}`;
+		if (hello.toNodeId !== nodeId && hello.toNodeId !== anyNodeId) return `node ${nodeId} is not node ${hello.toNodeId}`;
 		const linked = this.#peers.get(hello.nodeId)?.links[0];
 		if (linked !== void 0 && linked.incarnationId !== hello.incarnationId) return `node id ${hello.nodeId} is in use by another process that is linked already`;
 		return null;
@@ -2251,7 +2464,7 @@ var GrpcLinks = class GrpcLinks {
 		});
 		peer.suspect = false;
 		peer.refusal = null;
-		peer.backoffMs = REDIAL_BACKOFF_MIN_MS;
+		peer.backoffMs = redialBackoffMinMs;
 		peer.cancelRedial?.();
 		peer.cancelRedial = null;
 		const assembler = new FrameAssembler();
@@ -2287,21 +2500,21 @@ var GrpcLinks = class GrpcLinks {
 		} else if (at === 0) this.#receiver?.reachable(peer.nodeId);
 	}
 };
-const REFUSED = "refused: ";
-// packages/server/src/backlog-pace.ts
-const BOUNDS_ALONE = {
+const refusalPrefix = "refused: ";
+// packages/server/src/listener/backlog-pace.ts
+const boundsAlone = {
 	busyShare: .5,
 	waitMaxMs: 20
 };
-const BOUNDS_BESIDE_OTHERS = {
+const boundsBesideOthers = {
 	busyShare: .25,
 	waitMaxMs: 50
 };
-const JUDGE_EVERY_MS = 20;
-const FORGOTTEN_AFTER_MS = 250;
-const WAIT_MIN_MS = 1;
-const LONGER = 1.5;
-const SHORTER = .8;
+const judgeEveryMs = 20;
+const forgottenAfterMs = 250;
+const waitMinMs = 1;
+const growthFactor = 1.5;
+const shrinkFactor = .8;
 var BacklogPace = class {
 	#nowMs;
 	#busyShare;
@@ -2321,22 +2534,22 @@ var BacklogPace = class {
 	}
 	waitMs() {
 		const nowMs = this.#nowMs();
-		if (nowMs - this.#judgedMs >= JUDGE_EVERY_MS) {
+		if (nowMs - this.#judgedMs >= judgeEveryMs) {
 			if (this.#isForgotten(nowMs)) this.#waitMs = 0;
 			this.#judgedMs = nowMs;
-			this.#judge(nowMs - this.#othersMs > FORGOTTEN_AFTER_MS ? BOUNDS_ALONE : BOUNDS_BESIDE_OTHERS);
+			this.#judge(nowMs - this.#othersMs > forgottenAfterMs ? boundsAlone : boundsBesideOthers);
 		}
 		return this.#waitMs;
 	}
 	#judge({ busyShare, waitMaxMs }) {
-		if (this.#busyShare() > busyShare) this.#waitMs = Math.min(Math.max(this.#waitMs * LONGER, WAIT_MIN_MS), waitMaxMs);
-		else this.#waitMs = this.#waitMs * SHORTER < WAIT_MIN_MS ? 0 : this.#waitMs * SHORTER;
+		if (this.#busyShare() > busyShare) this.#waitMs = Math.min(Math.max(this.#waitMs * growthFactor, waitMinMs), waitMaxMs);
+		else this.#waitMs = this.#waitMs * shrinkFactor < waitMinMs ? 0 : this.#waitMs * shrinkFactor;
 	}
 	#isForgotten(nowMs) {
-		return nowMs - this.#judgedMs > FORGOTTEN_AFTER_MS;
+		return nowMs - this.#judgedMs > forgottenAfterMs;
 	}
 };
-// packages/server/src/byte-budget.ts
+// packages/server/src/listener/byte-budget.ts
 var ByteBudget = class {
 	#limitBytes;
 	#waiting = new Map();
@@ -2349,11 +2562,11 @@ var ByteBudget = class {
 	get heldBytes() {
 		return this.#heldBytes;
 	}
-	mayRead(who) {
-		return this.#heldBytes < this.#limitBytes || this.#privileged === who;
+	mayRead(client) {
+		return this.#heldBytes < this.#limitBytes || this.#privileged === client;
 	}
-	isPrivileged(who) {
-		return this.#privileged === who;
+	isPrivileged(client) {
+		return this.#privileged === client;
 	}
 	hold(count) {
 		this.#heldBytes += count;
@@ -2362,31 +2575,31 @@ var ByteBudget = class {
 		this.#heldBytes -= count;
 		this.#admit();
 	}
-	handling(who) {
+	handling(client) {
 		this.#handling++;
-		if (this.#privileged === who) this.#privileged = null;
+		if (this.#privileged === client) this.#privileged = null;
 	}
 	handled() {
 		this.#handling--;
 		this.#admit();
 	}
-	wait(who, resume) {
-		this.#waiting.set(who, resume);
+	wait(client, resume) {
+		this.#waiting.set(client, resume);
 		this.#admit();
 	}
-	leave(who) {
-		this.#waiting.delete(who);
-		if (this.#privileged === who) this.#privileged = null;
+	leave(client) {
+		this.#waiting.delete(client);
+		if (this.#privileged === client) this.#privileged = null;
 		this.#admit();
 	}
 	#admit() {
 		while (this.#waiting.size > 0) {
-			const [who, resume] = this.#waiting.entries().next().value;
+			const [client, resume] = this.#waiting.entries().next().value;
 			if (this.#heldBytes >= this.#limitBytes) {
 				if (this.#handling > 0 || this.#privileged !== null) return;
-				this.#privileged = who;
+				this.#privileged = client;
 			}
-			this.#waiting.delete(who);
+			this.#waiting.delete(client);
 			resume();
 		}
 	}
@@ -2410,27 +2623,27 @@ var UnreadBudget = class {
 	release(count) {
 		this.#heldBytes -= count;
 		while (this.hasRoom && this.#waiting.size > 0) {
-			const [who, resume] = this.#waiting.entries().next().value;
-			this.#waiting.delete(who);
+			const [client, resume] = this.#waiting.entries().next().value;
+			this.#waiting.delete(client);
 			resume();
 		}
 	}
-	wait(who, resume) {
-		this.#waiting.set(who, resume);
+	wait(client, resume) {
+		this.#waiting.set(client, resume);
 	}
-	leave(who) {
-		this.#waiting.delete(who);
+	leave(client) {
+		this.#waiting.delete(client);
 	}
 };
-// packages/server/src/admission.ts
-const MAX_IN_FLIGHT = 64;
-const OWN_IN_FLIGHT = 5;
-const PIPELINED_MAX = 16;
-const MAX_UNREAD_BYTES = 1048576;
-const MAX_REQUEST_BYTES = 8388608;
-const BACKLOG_MS = 250;
-const UNREAD_STALL_MS = 1e4;
-const PRODUCE_KEY = 0;
+// packages/server/src/listener/admission.ts
+const inFlightMax = 64;
+const ownInFlight = 5;
+const pipelinedMax = 16;
+const unreadBytesMax = 1048576;
+const requestBytesMax = 8388608;
+const backlogMs = 250;
+const unreadStallMs = 1e4;
+const produceKey = 0;
 var Admission = class {
 	#socket;
 	#shared;
@@ -2458,7 +2671,7 @@ var Admission = class {
 	}
 	isStalled(nowMs) {
 		if (this.#unreadBytes === 0 || this.#shared.unread.hasRoom) return false;
-		return nowMs - this.#readMs > UNREAD_STALL_MS;
+		return nowMs - this.#readMs > unreadStallMs;
 	}
 	received(byteCount) {
 		this.#heldBytes += byteCount;
@@ -2484,12 +2697,12 @@ var Admission = class {
 	mayHandle(apiKey, inFlight) {
 		if (this.#pause !== null) return false;
 		const { unread, pipelinedCount } = this.#shared;
-		if (inFlight.length >= MAX_IN_FLIGHT || inFlight.length >= OWN_IN_FLIGHT && (this.#isPaced || pipelinedCount >= PIPELINED_MAX)) {
+		if (inFlight.length >= inFlightMax || inFlight.length >= ownInFlight && (this.#isPaced || pipelinedCount >= pipelinedMax)) {
 			this.#backlogged();
 			return false;
 		}
-		if (this.#inFlightBytes >= MAX_REQUEST_BYTES || this.#socket.writableLength >= MAX_UNREAD_BYTES) return false;
-		if (apiKey === PRODUCE_KEY) return true;
+		if (this.#inFlightBytes >= requestBytesMax || this.#socket.writableLength >= unreadBytesMax) return false;
+		if (apiKey === produceKey) return true;
 		if (inFlight.some((request) => request.apiKey === apiKey)) return false;
 		if (unread.hasRoom) return true;
 		unread.wait(this, this.#askAgain);
@@ -2498,7 +2711,7 @@ var Admission = class {
 	#backlogged() {
 		const nowMs = this.#nowMs();
 		this.#backlogSinceMs ??= nowMs;
-		if (nowMs - this.#backlogSinceMs < BACKLOG_MS) return;
+		if (nowMs - this.#backlogSinceMs < backlogMs) return;
 		const waitMs = this.#shared.pace.waitMs();
 		this.#isPaced = waitMs > 0;
 		if (!this.#isPaced) return;
@@ -2515,7 +2728,7 @@ var Admission = class {
 		if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs);
 		this.#inFlightBytes += request.heldBytes;
 		this.#shared.requests.handling(this);
-		request.isPipelined = inFlightCount >= OWN_IN_FLIGHT;
+		request.isPipelined = inFlightCount >= ownInFlight;
 		if (request.isPipelined) this.#shared.pipelinedCount++;
 	}
 	end(request) {
@@ -2537,99 +2750,13 @@ var Admission = class {
 		this.#shared.requests.release(released);
 	}
 };
-// packages/server/src/frame-reader.ts
-const SIZE_BYTES$1 = 4;
-var FramingError = class extends Error {
-	name = "FramingError";
-};
-var FrameReader = class {
-	#maxFrameBytes;
-	#chunks = [];
-	#bufferedBytes = 0;
-	#frameBytes = -1;
-	constructor(maxFrameBytes) {
-		this.#maxFrameBytes = maxFrameBytes;
-	}
-	get bufferedBytes() {
-		return this.#bufferedBytes;
-	}
-	add(chunk) {
-		this.#chunks.push(chunk);
-		this.#bufferedBytes += chunk.length;
-	}
-	next() {
-		if (this.#frameBytes < 0) {
-			if (this.#bufferedBytes < SIZE_BYTES$1) return null;
-			const head = this.#take(SIZE_BYTES$1);
-			const size = head.readInt32BE(0);
-			if (size <= 0 || size > this.#maxFrameBytes) throw new FramingError(this.#whatCame(head, size));
-			this.#frameBytes = size;
-		}
-		if (this.#bufferedBytes < this.#frameBytes) return null;
-		const frame = this.#take(this.#frameBytes);
-		this.#frameBytes = -1;
-		return frame;
-	}
-	#take(count) {
-		this.#bufferedBytes -= count;
-		const first = this.#chunks[0];
-		if (first.length > count) {
-			this.#chunks[0] = first.subarray(count);
-			return first.subarray(0, count);
-		}
-		if (first.length === count) {
-			this.#chunks.shift();
-			return first;
-		}
-		const parts = [];
-		let missing = count;
-		let used = 0;
-		while (missing > 0) {
-			const chunk = this.#chunks[used];
-			if (chunk.length > missing) {
-				parts.push(chunk.subarray(0, missing));
-				this.#chunks[used] = chunk.subarray(missing);
-				missing = 0;
-			} else {
-				parts.push(chunk);
-				missing -= chunk.length;
-				used++;
-			}
-		}
-		const whole = this.#chunks.splice(0, used);
-		const frame = Buffer.concat(parts, count);
-		for (const chunk of whole) release(chunk);
-		return passOn(frame);
-	}
-	#whatCame(head, size) {
-		if (head[0] === 22 && head[1] === 3) return "a TLS handshake on a plaintext listener";
-		if (httpMethods.has(head.toString("latin1"))) return "an HTTP request on a Kafka listener";
-		if (size <= 0) return `a request of ${size} bytes`;
-		return `a request of ${size} bytes; socket.request.max.bytes is ${this.#maxFrameBytes}`;
-	}
-};
-function release(chunk) {
-	const { buffer } = chunk;
-	if (buffer instanceof ArrayBuffer && chunk.length === buffer.byteLength) buffer.transfer(0);
-}
-const httpMethods = new Set([
-	"GET ",
-	"POST",
-	"PUT ",
-	"HEAD",
-	"OPTI",
-	"DELE",
-	"PATC",
-	"CONN",
-	"PRI "
-]);
-// packages/server/src/kafka-connection.ts
-const FRAMES_PER_TURN = 64;
-const READ_AHEAD_BYTES = 65536;
-const PRIVILEGED_STALL_MS = 5e3;
-const HALF_CLOSED_MAX_MS = 1e4;
-const SIZE_BYTES = 4;
-const LINGER_MS = 1e3;
+// packages/server/src/listener/kafka-connection.ts
+const framesPerTurn = 64;
+const readAheadBytes = 65536;
+const privilegedStallMs = 5e3;
+const defaultHalfClosedMaxMs = 1e4;
+const sizeFieldBytes = 4;
+const lingerMs = 1e3;
 var KafkaConnection = class {
 	context;
 	#socket;
@@ -2666,7 +2793,7 @@ var KafkaConnection = class {
 		socket.on("close", () => this.#gone());
 	}
 	isStalled() {
-		const { connectionsMaxIdleMs, halfClosedMaxMs = HALF_CLOSED_MAX_MS } = this.#host.limits;
+		const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits;
 		const nowMs = this.#host.nowMs();
 		const isBusy = this.#slots.length > 0;
 		this.#admission.countUnread();
@@ -2677,7 +2804,7 @@ var KafkaConnection = class {
 		if (this.#admission.isStalled(nowMs)) return true;
 		if (isBusy) return false;
 		const idleMs = nowMs - this.#lastActiveMs;
-		if (this.#admission.isPrivileged && idleMs > PRIVILEGED_STALL_MS) return true;
+		if (this.#admission.isPrivileged && idleMs > privilegedStallMs) return true;
 		return connectionsMaxIdleMs >= 0 && idleMs > connectionsMaxIdleMs;
 	}
 	destroy() {
@@ -2698,7 +2825,7 @@ var KafkaConnection = class {
 		if (this.#turnPending || this.#closing) return;
 		let isFull = false;
 		for (let handled = 0; !isFull; handled++) {
-			if (handled === FRAMES_PER_TURN) {
+			if (handled === framesPerTurn) {
 				this.#nextTurn();
 				return;
 			}
@@ -2713,7 +2840,7 @@ var KafkaConnection = class {
 		}
 		if (this.#closing) return;
 		if (!isFull && this.#inputEndedMs !== null) this.finish();
-		else if (isFull && this.#frames.bufferedBytes >= READ_AHEAD_BYTES) this.#socket.pause();
+		else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#socket.pause();
 		else this.#admission.readOn();
 	}
 	#peek() {
@@ -2740,7 +2867,7 @@ var KafkaConnection = class {
 	#handle(frame) {
 		const slot = {
 			apiKey: apiKeyOf(frame),
-			heldBytes: SIZE_BYTES + frame.length,
+			heldBytes: sizeFieldBytes + frame.length,
 			isPipelined: false,
 			answer: void 0,
 			closeReason: null
@@ -2830,7 +2957,7 @@ var KafkaConnection = class {
 		this.#socket.end();
 		this.#socket.resume();
 		if (this.#inputEndedMs !== null) return;
-		const linger = setTimeout(() => this.#socket.destroy(), LINGER_MS);
+		const linger = setTimeout(() => this.#socket.destroy(), lingerMs);
 		this.#socket.once("close", () => clearTimeout(linger));
 	}
 	#gone() {
@@ -2884,10 +3011,10 @@ function eventLoopBusyShare() {
 		return utilization;
 	};
 }
-// packages/server/src/kafka-listener.ts
-const UNREAD_MAX_BYTES = 288358400;
-const SWEEP_INTERVAL_MS = 1e3;
-const REFUSAL_LOG_INTERVAL_MS = 1e4;
+// packages/server/src/listener/kafka-listener.ts
+const defaultUnreadBytesMax = 288358400;
+const sweepIntervalMs = 1e3;
+const refusalLogIntervalMs = 1e4;
 const isNeeded = ({ isSpare }) => isSpare !== true;
 var KafkaListener = class {
 	#options;
@@ -2911,7 +3038,7 @@ var KafkaListener = class {
 			...options,
 			shared: {
 				requests: new ByteBudget(Math.max(limits.queuedMaxBytes, limits.requestMaxBytes)),
-				unread: new UnreadBudget(limits.unreadMaxBytes ?? UNREAD_MAX_BYTES),
+				unread: new UnreadBudget(limits.unreadMaxBytes ?? defaultUnreadBytesMax),
 				pace: new BacklogPace(nowMs, busyShare),
 				pipelinedCount: 0
 			},
@@ -2948,7 +3075,7 @@ var KafkaListener = class {
 				err
 			});
 		});
-		this.#sweep = setInterval(() => this.#closeStalled(), SWEEP_INTERVAL_MS);
+		this.#sweep = setInterval(() => this.#closeStalled(), sweepIntervalMs);
 		this.#sweep.unref();
 		return bound;
 	}
@@ -3005,7 +3132,7 @@ var KafkaListener = class {
 		this.#refused++;
 		this.#refusedTotal++;
 		const nowMs = this.#host.nowMs();
-		if (nowMs - this.#refusedLoggedMs < REFUSAL_LOG_INTERVAL_MS) return;
+		if (nowMs - this.#refusedLoggedMs < refusalLogIntervalMs) return;
 		this.#refusedLoggedMs = nowMs;
 		const { size } = this.#connections;
 		this.#options.logEvent("warn", "too many connections", {
@@ -3019,10 +3146,12 @@ var KafkaListener = class {
 		for (const connection of this.#connections) if (connection.isStalled()) connection.destroy();
 	}
 };
+// packages/server/src/ports/open-file-limit.ts
+const openSegmentFilesMin = 512;
 const openSegmentFilesMax = 4096;
 function openSegmentFiles(limit) {
-	if (limit === null) return 512;
-	return Math.max(512, Math.min(Math.floor(limit / 8), openSegmentFilesMax));
+	if (limit === null) return openSegmentFilesMin;
+	return Math.max(openSegmentFilesMin, Math.min(Math.floor(limit / 8), openSegmentFilesMax));
 }
 function openFileLimit(limitsFile = "/proc/self/limits") {
 	try {
@@ -3058,11 +3187,11 @@ function openFileCount(directory = "/proc/self/fd") {
 	}
 }
 // packages/server/src/metrics.ts
-const MICROSECONDS_PER_SECOND = 1e6;
-const MS_PER_SECOND$1 = 1e3;
-const SAMPLE_INTERVAL_MS = 100;
-const RATES_INTERVAL_MS = 5e3;
-const IDLE_WINDOW_MS = 6e4;
+const microsecondsPerSecond = 1e6;
+const msPerSecond$1 = 1e3;
+const sampleIntervalMs = 100;
+const ratesIntervalMs = 5e3;
+const idleWindowMs = 6e4;
 const delayBounds = {
 	smallest: .001,
 	count: 15
@@ -3079,7 +3208,7 @@ var LoopDelay = class {
 		this.#samples.add(sample);
 		if (this.#timer === void 0) {
 			this.#lastMs = performance$1.now();
-			this.#timer = setInterval(() => this.#look(), SAMPLE_INTERVAL_MS).unref();
+			this.#timer = setInterval(() => this.#look(), sampleIntervalMs).unref();
 		}
 		return () => {
 			this.#samples.delete(sample);
@@ -3091,19 +3220,19 @@ var LoopDelay = class {
 	#look() {
 		const nowMs = performance$1.now();
 		const elapsedMs = nowMs - this.#lastMs;
-		const lateMs = Math.max(0, elapsedMs - SAMPLE_INTERVAL_MS);
+		const lateMs = Math.max(0, elapsedMs - sampleIntervalMs);
 		this.#lastMs = nowMs;
 		const utilization = performance$1.eventLoopUtilization();
 		const busy = performance$1.eventLoopUtilization(utilization, this.#utilization).utilization;
 		this.#utilization = utilization;
-		this.idleShare += (1 - Math.exp(-elapsedMs / IDLE_WINDOW_MS)) * (1 - busy - this.idleShare);
-		this.seconds.record(lateMs / MS_PER_SECOND$1);
-		this.maxSeconds = Math.max(this.maxSeconds, lateMs / MS_PER_SECOND$1);
+		this.idleShare += (1 - Math.exp(-elapsedMs / idleWindowMs)) * (1 - busy - this.idleShare);
+		this.seconds.record(lateMs / msPerSecond$1);
+		this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond$1);
 		for (const sample of this.#samples) sample();
 	}
 };
 const loopDelay = new LoopDelay();
-const startSeconds = performance$1.timeOrigin / MS_PER_SECOND$1;
+const startSeconds = performance$1.timeOrigin / msPerSecond$1;
 function watchNode(registry, listener) {
 	const server = (name, help) => bean$1("kafka.network", "SocketServer", name, help);
 	const held = server("MemoryPoolUsed", "Bytes of requests received or being handled");
@@ -3138,7 +3267,7 @@ function registerProcessGauges(registry) {
 	registry.gauge(bean$1("kafka.server", "KafkaServer", "linux-disk-write-bytes", "Bytes written to disks"), () => diskBytes()?.written ?? NaN);
 }
 const cpuMicroseconds = new Meter(0);
-const cpuLoad = () => cpuMicroseconds.oneMinuteRate / MICROSECONDS_PER_SECOND / availableParallelism();
+const cpuLoad = () => cpuMicroseconds.oneMinuteRate / microsecondsPerSecond / availableParallelism();
 function keepRates(clock, registries) {
 	let cancel = () => {};
 	const look = () => {
@@ -3146,7 +3275,7 @@ function keepRates(clock, registries) {
 		const { user, system } = process.cpuUsage();
 		cpuMicroseconds.look(nowMs, user + system);
 		for (const registry of registries()) registry.look(nowMs);
-		cancel = clock.wakeAt(nowMs + RATES_INTERVAL_MS, look);
+		cancel = clock.wakeAt(nowMs + ratesIntervalMs, look);
 	};
 	look();
 	return () => cancel();
@@ -3209,11 +3338,11 @@ function processMetricsText() {
 	].filter(([, value]) => Number.isFinite(value)).map(([name, value, help]) => `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`);
 	const cpu = "process_cpu_seconds_total";
 	lines.push(`# HELP ${cpu} User and system\n# TYPE ${cpu} counter\n`);
-	lines.push(`${cpu} ${(user + system) / MICROSECONDS_PER_SECOND}\n`);
+	lines.push(`${cpu} ${(user + system) / microsecondsPerSecond}\n`);
 	lines.push(histogramText("nodejs_eventloop_delay_seconds", "How late a timer of 100 ms fires, since the node started", loopDelay.seconds));
 	return lines.join("");
 }
-// packages/server/src/guarded-disk.ts
+// packages/server/src/node/guarded-disk.ts
 var GuardedDisk = class {
 	#disk;
 	#onFailure;
@@ -3661,8 +3790,8 @@ var LateDisk = class {
 	settled(directory) {
 		return this.#lanes.settled(directory);
 	}
-	inOrder(directory) {
-		this.#lanes.waitForAll(directory);
+	inOrder(path) {
+		this.#lanes.waitForAll(path);
 	}
 	open(path, options = {}) {
 		const file = this.#files.get(path) ?? this.#find(path, options);
@@ -3726,7 +3855,7 @@ var LateDisk = class {
 			this.#known.moved(from, to);
 		}
 		this.#files.delete(to);
-		for (const [path, file] of [...this.#files]) {
+		for (const [path, file] of Array.from(this.#files)) {
 			if (path !== from && !isBelow(path, from)) continue;
 			this.#files.delete(path);
 			file.path = to + path.slice(from.length);
@@ -3982,7 +4111,7 @@ function lateDiskFor(disk, options) {
 		watch: new DiskWatch(options)
 	});
 }
-// packages/server/src/node-gauges.ts
+// packages/server/src/node/node-gauges.ts
 const controllerGauges = [
 	[
 		"ActiveControllerCount",
@@ -4032,7 +4161,7 @@ const controllerGauges = [
 	[
 		"ReplicasIneligibleToDeleteCount",
 		"replicasIneligibleToDeleteCount",
-		"Of these, on brokers that cannot be reached"
+		"Replicas being deleted on brokers that cannot be reached"
 	],
 	[
 		"PendingAnswerCount",
@@ -4050,34 +4179,17 @@ const quorumRoles = [
 ];
 function registerNodeGauges(registry, raft, controller) {
 	const quorum = (name, help) => bean$1("kafka.server", "raft-metrics", name, help);
-	registry.gauge(quorum("current-leader", "Node that leads the quorum; -1: none known"), () => raft.status.leaderId ?? -1);
-	registry.gauge(quorum("current-epoch", "Epoch of the quorum"), () => raft.status.epoch);
-	registry.gauge(quorum("high-watermark", "End of what the quorum has committed"), () => raft.status.highWatermark);
-	registry.gauge(quorum("log-end-offset", "End of the quorum log here"), () => raft.status.logEndOffset);
-	registry.gauge(quorum("number-of-voters", "Voters of the quorum"), () => raft.status.voters.length);
-	for (const role of quorumRoles) registry.gauge(quorum("current-state", "Part that this node has in the quorum"), () => raft.status.role === role ? 1 : NaN, { current_state: role });
+	const gauge = (name, help, read) => registry.gauge(quorum(name, help), () => read(raft.status));
+	gauge("current-leader", "Node that leads the quorum; -1: none known", (now) => now.leaderId ?? -1);
+	gauge("current-epoch", "Epoch of the quorum", (now) => now.epoch);
+	gauge("high-watermark", "End of what the quorum has committed", (now) => now.highWatermark);
+	gauge("log-end-offset", "End of the quorum log here", (now) => now.logEndOffset);
+	gauge("number-of-voters", "Voters of the quorum", (now) => now.voters.length);
+	for (const role of quorumRoles) registry.gauge(quorum("current-state", "Role of this node in the quorum"), () => raft.status.role === role ? 1 : NaN, { current_state: role });
 	if (controller === null) return;
 	for (const [name, count, help] of controllerGauges) registry.gauge(bean$1("kafka.controller", "KafkaController", name, help), () => controller.metrics[count]);
 }
-// packages/server/src/node-properties.ts
-var NodeProperties = class {
-	#given;
-	constructor(given) {
-		this.#given = given;
-	}
-	number(key) {
-		return Number(this.#value(key));
-	}
-	boolean(key) {
-		return this.#value(key) === true;
-	}
-	#value(key) {
-		const def = must(brokerConfigDef(key), `${key} is a key of the broker`);
-		const parsed = parseConfigValue(def, this.#given.get(key) ?? must(def.defaultValue, `${key} has a default`));
-		return parsed.ok ? parsed.value : must(null, parsed.error);
-	}
-};
-// packages/server/src/node-status.ts
+// packages/server/src/node/node-status.ts
 const stateNames = {
 	notRunning: "NOT_RUNNING",
 	starting: "STARTING",
@@ -4092,7 +4204,7 @@ function nodeStatus(sources) {
 	return {
 		nodeId: config.nodeId,
 		clusterId: config.clusterId,
-		roles: [...config.roles.broker ? ["broker"] : [], ...config.roles.controller ? ["controller"] : []],
+		roles: ["broker", "controller"].filter((name) => config.roles[name]),
 		controllerId: leaderId ?? -1,
 		metadataOffset: image.endOffset,
 		diskWaitMs: Math.round(sources.diskWaitMs),
@@ -4128,42 +4240,41 @@ function brokerPart(broker) {
 }
 function partitionParts(image, broker) {
 	const hosted = new Map();
-	for (const one of broker?.partitions() ?? []) hosted.set(`${one.topicId}/${one.partition}`, one);
+	for (const one of broker?.partitions() ?? []) hosted.set(partitionKey(one.topicId, one.partition), one);
 	const parts = [];
-	for (const topic of image.topicsById.values()) for (const { partition, leader, leaderEpoch, partitionEpoch, replicas, isr, elr = [], lastKnownElr = [], recovering } of topic.partitions) parts.push({
+	for (const topic of image.topicsById.values()) for (const state of topic.partitions) parts.push({
 		topic: topic.name,
 		topicId: topic.id,
-		partition,
-		leader,
-		leaderEpoch,
-		partitionEpoch,
-		replicas,
-		isr,
-		elr,
-		lastKnownElr,
-		recovering,
-		local: localPart(hosted.get(`${topic.id}/${partition}`))
+		partition: state.partition,
+		leader: state.leader,
+		leaderEpoch: state.leaderEpoch,
+		partitionEpoch: state.partitionEpoch,
+		replicas: state.replicas,
+		isr: state.isr,
+		elr: state.elr ?? [],
+		lastKnownElr: state.lastKnownElr ?? [],
+		recovering: state.recovering,
+		local: localPart(hosted.get(partitionKey(topic.id, state.partition)))
 	});
 	return parts.sort((a, b) => compare(a.topic, b.topic) || a.partition - b.partition);
 }
 const compare = (a, b) => a < b ? -1 : a > b ? 1 : 0;
 function localPart(hosted) {
 	if (hosted === void 0) return null;
-	const { role, isrState, effectiveMinIsr: minInSyncReplicas, highWatermark, lastStableOffset, logStartOffset, logEndOffset, sizeBytes } = hosted;
 	return {
-		role,
-		isrState,
-		minInSyncReplicas,
-		highWatermark,
-		lastStableOffset,
-		logStartOffset,
-		logEndOffset,
-		sizeBytes
+		role: hosted.role,
+		isrState: hosted.isrState,
+		minInSyncReplicas: hosted.effectiveMinIsr,
+		highWatermark: hosted.highWatermark,
+		lastStableOffset: hosted.lastStableOffset,
+		logStartOffset: hosted.logStartOffset,
+		logEndOffset: hosted.logEndOffset,
+		sizeBytes: hosted.sizeBytes
 	};
 }
 function describeQuorum(status, clock, addressOf) {
 	const toWallMs = (monotonicMs) => Number.isFinite(monotonicMs) ? Math.round(clock.wallMs() - (clock.monotonicMs() - monotonicMs)) : -1;
-	const told = status.replicas.map((replica) => {
+	const replicas = status.replicas.map((replica) => {
 		const timeOf = (monotonicMs) => replica.hasFetched ? toWallMs(monotonicMs) : -1;
 		const place = replica.isVoter ? status.voters.find((voter) => voter.nodeId === replica.nodeId) : addressOf(replica.nodeId);
 		return {
@@ -4177,16 +4288,16 @@ function describeQuorum(status, clock, addressOf) {
 			lastCaughtUpTimestampMs: timeOf(replica.lastCaughtUpMs)
 		};
 	});
-	const voters = told.filter(({ isVoter }) => isVoter);
+	const voters = replicas.filter(({ isVoter }) => isVoter);
 	const unheard = status.voters.filter(({ nodeId }) => !voters.some((each) => each.nodeId === nodeId));
 	return {
-		errorCode: 0,
+		errorCode: errorCodes.NONE,
 		errorMessage: null,
 		leaderId: status.leaderId ?? -1,
 		leaderEpoch: status.epoch,
 		highWatermark: status.highWatermark,
 		voters: [...voters, ...unheard.map(toUnheard)],
-		observers: told.filter(({ isVoter }) => !isVoter)
+		observers: replicas.filter(({ isVoter }) => !isVoter)
 	};
 }
 const toUnheard = ({ nodeId, directoryId, host, port }) => ({
@@ -4198,6 +4309,198 @@ const toUnheard = ({ nodeId, directoryId, host, port }) => ({
 	lastFetchTimestampMs: -1,
 	lastCaughtUpTimestampMs: -1
 });
+// packages/server/src/node/activation.ts
+const waitingMax = 1e4;
+var Activation = class {
+	#nodeId;
+	#raft;
+	#controller;
+	#waiting = [];
+	constructor(nodeId, raft, controller) {
+		this.#nodeId = nodeId;
+		this.#raft = raft;
+		this.#controller = controller;
+	}
+	whenActive() {
+		if (this.#controller?.isActive === true) return Promise.resolve(this.#controller);
+		if (!(this.#controller !== null && this.#raft.status.leaderId === this.#nodeId) || this.#waiting.length >= waitingMax) return Promise.reject(this.#notController());
+		return new Promise((resolve, reject) => this.#waiting.push({
+			resolve,
+			reject
+		}));
+	}
+	activate(epoch, image) {
+		if (this.#controller === null) return;
+		this.#controller.activate(epoch, image);
+		for (const { resolve } of this.#waiting.splice(0)) resolve(this.#controller);
+	}
+	refuseWaiting() {
+		const error = this.#notController();
+		for (const { reject } of this.#waiting.splice(0)) reject(error);
+	}
+	halt() {
+		this.#waiting.length = 0;
+	}
+	#notController() {
+		return new ClusterError("NOT_CONTROLLER", `node ${this.#nodeId} is not the active controller`);
+	}
+};
+// packages/server/src/node/address-book.ts
+var AddressBook = class {
+	#config;
+	#links;
+	#brokers = emptyImage.brokers;
+	#voters = [];
+	constructor(config, links) {
+		this.#config = config;
+		this.#links = links;
+	}
+	learnConfigured() {
+		const { nodeId, voters, bootstrapServers = [] } = this.#config;
+		for (const voter of voters) if (voter.nodeId !== nodeId) this.#links.learn(voter);
+		this.#links.seek?.(bootstrapServers);
+	}
+	learnBrokers(delta, { brokers }) {
+		this.#brokers = brokers;
+		for (const nodeId of delta.changedBrokers) {
+			const broker = brokers.get(nodeId);
+			if (broker === void 0 || this.#isConfigured(nodeId)) continue;
+			this.#links.learn({
+				nodeId,
+				host: broker.nodeHost,
+				port: broker.nodePort
+			});
+		}
+	}
+	learnVoters(voters) {
+		const isSame = (a, b) => a.nodeId === b.nodeId && a.host === b.host && a.port === b.port;
+		for (const voter of voters) if (!this.#voters.some((known) => isSame(known, voter))) this.#learnFromQuorum(voter);
+		this.#voters = voters;
+	}
+	learnLeader(message) {
+		if (message.kind !== "fetchResponse") return;
+		const { leaderId: nodeId, leaderAddress: address } = message;
+		if (nodeId !== null && address !== null) this.#learnFromQuorum({
+			nodeId,
+			...address
+		});
+	}
+	addressOf(nodeId) {
+		const broker = this.#brokers.get(nodeId);
+		if (broker !== void 0) return {
+			host: broker.nodeHost,
+			port: broker.nodePort
+		};
+		return this.#links.addressOf?.(nodeId) ?? null;
+	}
+	#learnFromQuorum(peer) {
+		if (!(this.#isConfigured(peer.nodeId) || this.#brokers.has(peer.nodeId)) && peer.nodeId !== this.#config.nodeId) this.#links.learn(peer);
+	}
+	#isConfigured(nodeId) {
+		return this.#config.voters.some((voter) => voter.nodeId === nodeId);
+	}
+};
+// packages/server/src/node/fail-stop.ts
+var FailStop = class {
+	#ports;
+	#haltParts;
+	#wakes = new Set();
+	#isHalted = false;
+	clock = {
+		monotonicMs: () => this.#ports.clock.monotonicMs(),
+		wallMs: () => this.#ports.clock.wallMs(),
+		wakeAt: (deadlineMs, wake) => {
+			if (this.#isHalted) return () => {};
+			const cancelWake = this.#ports.clock.wakeAt(deadlineMs, () => {
+				this.#wakes.delete(cancel);
+				this.guard(wake);
+			});
+			const cancel = () => {
+				this.#wakes.delete(cancel);
+				cancelWake();
+			};
+			this.#wakes.add(cancel);
+			return cancel;
+		}
+	};
+	logEvent = (level, phrase, fields) => {
+		if (!this.#isHalted) this.#ports.logEvent(level, phrase, fields);
+	};
+	constructor(ports, haltParts) {
+		this.#ports = ports;
+		this.#haltParts = haltParts;
+	}
+	get isHalted() {
+		return this.#isHalted;
+	}
+	guard(action) {
+		if (this.#isHalted) return;
+		try {
+			action();
+		} catch (error) {
+			this.fail(error);
+		}
+	}
+	fail(error) {
+		if (this.#isHalted) return;
+		this.halt();
+		const phrase = error instanceof AssertionError ? "invariant broken, node halts" : "node halts";
+		this.#ports.logEvent("fatal", phrase, { err: error });
+		this.#ports.onFatal?.(error);
+	}
+	halt() {
+		if (this.#isHalted) return;
+		this.#isHalted = true;
+		this.#haltParts();
+		for (const cancel of this.#wakes) cancel();
+	}
+};
+// packages/server/src/node/metadata-log.ts
+const snapshotEntryCount = 5e4;
+var QuorumMetadataLog = class {
+	#raft;
+	#loader;
+	#snapshotBytes;
+	#sinceSnapshot = {
+		bytes: 0,
+		entries: 0
+	};
+	constructor(raft, loader, settings) {
+		this.#raft = raft;
+		this.#loader = loader;
+		this.#snapshotBytes = settings.number("metadata.log.max.record.bytes.between.snapshots");
+	}
+	get nextOffset() {
+		return this.#raft.status.logEndOffset;
+	}
+	append(records) {
+		const proposal = this.#raft.propose([encodeRecords(records)]);
+		return proposal && {
+			offset: proposal.baseOffset,
+			endOffset: proposal.endOffset
+		};
+	}
+	committed(entries, endOffset) {
+		this.#loader.committed(entries, endOffset);
+		const since = this.#sinceSnapshot;
+		for (const { payload } of entries) since.bytes += payload.length;
+		since.entries += entries.length;
+		if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return;
+		this.#sinceSnapshot = {
+			bytes: 0,
+			entries: 0
+		};
+		const { image } = this.#loader;
+		this.#raft.saveSnapshot(encodeSnapshot(image), image.endOffset);
+	}
+	snapshotLoaded({ state, id }) {
+		this.#loader.snapshotLoaded(state, id.endOffset);
+		this.#sinceSnapshot = {
+			bytes: 0,
+			entries: 0
+		};
+	}
+};
 // packages/server/src/rpc/check-sender.ts
 function checkSender(from, body) {
 	const request = body;
@@ -4223,9 +4526,9 @@ function answerOfRepeated(kind, response) {
 	} : correct(response);
 }
 // packages/server/src/rpc/controller-channel.ts
-const RETRY_BACKOFF_MS = 20;
-const RETRY_BACKOFF_MAX_MS = 200;
-const DEFAULT_TIMEOUT_MS = 3e4;
+const retryBackoffMs = 20;
+const retryBackoffMaxMs = 200;
+const defaultTimeoutMs = 3e4;
 var PeerControllerChannel = class {
 	#options;
 	#calls = new Set();
@@ -4234,7 +4537,7 @@ var PeerControllerChannel = class {
 	constructor(options) {
 		this.#options = options;
 	}
-	request(kind, request, timeoutMs = DEFAULT_TIMEOUT_MS) {
+	request(kind, request, timeoutMs = defaultTimeoutMs) {
 		if (this.#stopped) return Promise.reject(new ClusterError("STOPPING", "the node is stopping"));
 		return new Promise((resolve, reject) => {
 			const { clock } = this.#options;
@@ -4308,8 +4611,8 @@ var PeerControllerChannel = class {
 		if (error.code === "NOT_CONTROLLER") call.asked--;
 		call.lastError = error;
 		const { clock } = this.#options;
-		const backoffMs = Math.min(RETRY_BACKOFF_MS * 2 ** call.failures++, RETRY_BACKOFF_MAX_MS);
-		call.cancelRetry = clock.wakeAt(clock.monotonicMs() + backoffMs, () => this.#send(call));
+		const delayMs = backoffMs(retryBackoffMs, call.failures++, retryBackoffMaxMs);
+		call.cancelRetry = clock.wakeAt(clock.monotonicMs() + delayMs, () => this.#send(call));
 	}
 	#expire(call) {
 		if (!this.#calls.has(call)) return;
@@ -4324,8 +4627,10 @@ var PeerControllerChannel = class {
 		call.cancelDeadline();
 	}
 };
-const LIVES = 2 ** 31;
-const REQUESTS_PER_LIFE = 2 ** 20;
+// packages/server/src/rpc/peer-rpc.ts
+const pendingPerPeerMax = 4096;
+const idRangeCount = 2 ** 31;
+const idsPerRange = 2 ** 20;
 var PeerRpc = class {
 	#options;
 	#pending = new Map();
@@ -4334,12 +4639,12 @@ var PeerRpc = class {
 	#stopped = false;
 	constructor(options) {
 		this.#options = options;
-		this.#nextId = options.random.between(0, LIVES - 1) * REQUESTS_PER_LIFE;
+		this.#nextId = options.random.between(0, idRangeCount - 1) * idsPerRange;
 	}
 	request(to, call, body, timeoutMs) {
 		if (this.#stopped) return Promise.reject(new ClusterError("STOPPING", "the node is stopping"));
 		const count = this.#countByPeer.get(to) ?? 0;
-		if (count >= 4096) return Promise.reject(new ClusterError("RPC_UNAVAILABLE", `${count} requests to node ${to} wait already`));
+		if (count >= pendingPerPeerMax) return Promise.reject(new ClusterError("RPC_UNAVAILABLE", `${count} requests to node ${to} wait already`));
 		this.#countByPeer.set(to, count + 1);
 		return new Promise((resolve, reject) => {
 			const id = this.#nextId++;
@@ -4453,69 +4758,75 @@ var PeerRpc = class {
 };
 const knownCode = (code) => Object.hasOwn(clusterErrorCodes, code) ? code : "RPC_INVALID";
 // packages/server/src/rpc/replica-channel.ts
-const FETCH_MARGIN_MS = 2e3;
+const fetchMarginMs = 2e3;
 var PeerReplicaChannel = class {
 	#rpc;
 	constructor(rpc) {
 		this.#rpc = rpc;
 	}
 	fetch(leader, request) {
-		return this.#rpc.request(leader, "replicaFetch", request, request.maxWaitMs + FETCH_MARGIN_MS);
+		return this.#rpc.request(leader, "replicaFetch", request, request.maxWaitMs + fetchMarginMs);
 	}
 };
 // packages/server/src/node.ts
-const SNAPSHOT_ENTRY_COUNT = 5e4;
-const HAND_OVER_MAX_MS = 5e3;
-const MAX_WAITING_FOR_ACTIVATION = 1e4;
+const handOverMaxMs = 5e3;
 var ClusterNode = class {
 	raft;
 	controller;
 	broker;
 	metrics;
 	#options;
-	#clock;
+	#failStop;
+	#ports;
 	#disk;
 	#lateDisk;
-	#logEvent = (level, phrase, fields) => {
-		if (!this.#halted) this.#options.logEvent(level, phrase, fields);
-	};
 	#loader;
 	#rpc;
 	#channel;
 	#endpoint;
 	#logs;
-	#snapshotBytes;
-	#waitingForActivation = [];
+	#metadataLog;
+	#imageWaiters;
+	#activation;
+	#addresses;
 	#gone = new Set();
-	#voters = [];
 	#abandonHandOver = () => {};
-	#imageWaiters = [];
-	#bytesSinceSnapshot = 0;
-	#entriesSinceSnapshot = 0;
-	#halted = false;
-	#wakes = new Set();
 	#stopping = null;
 	constructor(options) {
-		const { config, random, simulated = {} } = options;
+		const { config, random } = options;
 		this.#options = options;
 		this.metrics = options.metrics ?? new MetricsRegistry();
-		this.#clock = this.#guardedClock(options.clock);
-		this.#lateDisk = this.#makeLateDisk();
+		this.#failStop = new FailStop(options, () => this.#haltParts());
+		const { clock, logEvent } = this.#failStop;
+		this.#ports = {
+			clock,
+			random,
+			logEvent
+		};
+		this.#lateDisk = lateDiskFor(options.disk, {
+			clock,
+			logEvent,
+			metrics: this.metrics,
+			root: config.logDirectory,
+			failed: this.#diskFailed
+		});
 		this.#disk = new GuardedDisk(this.#lateDisk ?? options.disk, this.#diskFailed);
-		const properties = new NodeProperties(config.properties);
-		this.#snapshotBytes = properties.number("metadata.log.max.record.bytes.between.snapshots");
-		this.raft = this.#makeRaft(properties);
-		this.controller = config.roles.controller ? this.#makeController(properties) : null;
+		const settings = new Settings(config.properties);
+		this.#addresses = new AddressBook(config, options.links);
+		this.raft = this.#makeRaft(settings);
+		this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }] });
+		this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, settings);
+		this.#imageWaiters = new ImageWaiters(clock, () => this.image);
+		this.controller = config.roles.controller ? this.#makeController(settings) : null;
+		this.#activation = new Activation(config.nodeId, this.raft, this.controller);
 		registerNodeGauges(this.metrics, this.raft, this.controller);
 		this.#rpc = new PeerRpc({
-			clock: this.#clock,
-			random,
-			send: (to, frame) => !this.#halted && options.links.send(to, frame),
-			serve: (from, call, request) => this.#serve(from, call, request),
-			logEvent: this.#logEvent
+			...this.#ports,
+			send: (to, frame) => !this.#failStop.isHalted && options.links.send(to, frame),
+			serve: (from, call, request) => this.#serve(from, call, request)
 		});
 		this.#channel = new PeerControllerChannel({
-			clock: this.#clock,
+			clock,
 			nodeId: config.nodeId,
 			rpc: this.#rpc,
 			local: config.roles.controller ? { request: (kind, request) => this.#serve(config.nodeId, kind, request) } : null
@@ -4528,29 +4839,15 @@ var ClusterNode = class {
 			nodeId: config.nodeId,
 			clusterId: config.clusterId,
 			config: own,
-			ports: {
-				clock: this.#clock,
-				random,
-				logEvent: this.#logEvent
-			},
+			ports: this.#ports,
 			logs: this.#logs,
 			controller: this.#channel,
 			peers: new PeerReplicaChannel(this.#rpc),
-			onFatal: (error) => this.#fatal(error),
+			onFatal: (error) => this.#failStop.fail(error),
 			metrics,
-			...simulated.replication && { bugs: simulated.replication },
 			...options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }
 		});
-		this.#endpoint = this.#makeEndpoint(properties, metrics);
-		const addresses = { onMetadata: (delta, image) => this.#learnBrokers(delta, image) };
-		this.#loader = new MetadataLoader({
-			publishers: this.broker === null ? [addresses] : [addresses, this.broker],
-			onImage: (image) => {
-				this.controller?.committed(image);
-				this.#endpoint.onImage(image);
-				this.#settleImageWaiters(image);
-			}
-		});
+		this.#endpoint = this.#makeEndpoint(settings, metrics);
 	}
 	get image() {
 		return this.#loader.image;
@@ -4559,34 +4856,24 @@ var ClusterNode = class {
 		return this.#channel;
 	}
 	whenImage(fulfils) {
-		if (fulfils(this.image)) return Promise.resolve();
-		return new Promise((resolve) => this.#imageWaiters.push({
-			fulfils,
-			resolve
-		}));
+		return this.#imageWaiters.withoutDeadline(fulfils);
 	}
 	start() {
-		const { config, links } = this.#options;
-		for (const voter of config.voters) if (voter.nodeId !== config.nodeId) links.learn(voter);
-		links.seek?.(config.bootstrapServers ?? []);
-		links.start({
-			frame: (from, frame) => this.#guard(() => this.#frame(from, frame)),
-			gone: (nodeId) => this.#guard(() => this.#peerGone(nodeId)),
-			reachable: (nodeId) => this.#guard(() => this.#peerReachable(nodeId))
+		const failStop = this.#failStop;
+		this.#addresses.learnConfigured();
+		this.#options.links.start({
+			frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
+			gone: (nodeId) => failStop.guard(() => this.#peerGone(nodeId)),
+			reachable: (nodeId) => failStop.guard(() => this.#peerReachable(nodeId))
 		});
-		this.#guard(() => this.raft.start());
-		this.#guard(() => this.broker?.start());
+		failStop.guard(() => this.raft.start());
+		failStop.guard(() => this.broker?.start());
 	}
 	handle(connection, frame) {
-		return this.#handleBy(this.broker, connection, frame);
-	}
-	handleAtController(connection, frame) {
-		return this.#handleBy(this.#endpoint, connection, frame);
-	}
-	#handleBy(part, connection, frame) {
-		if (this.#halted || part === null) return Promise.reject(new CloseConnection("the node is stopping"));
+		const part = connection.listenerName === this.#options.config.controllerListenerName ? this.#endpoint : this.broker;
+		if (this.#failStop.isHalted || part === null) return Promise.reject(new CloseConnection("the node is stopping"));
 		return part.handle(connection, frame).then((answer) => {
-			if (this.#halted) throw new CloseConnection("the node is stopping");
+			if (this.#failStop.isHalted) throw new CloseConnection("the node is stopping");
 			return answer;
 		});
 	}
@@ -4598,15 +4885,7 @@ var ClusterNode = class {
 		return this.#disk.settled();
 	}
 	halt() {
-		if (this.#halted) return;
-		this.#halted = true;
-		this.raft.stop();
-		this.#disk.halt();
-		this.#channel.halt();
-		this.#rpc.halt();
-		this.#waitingForActivation = [];
-		for (const cancel of this.#wakes) cancel();
-		this.#abandonHandOver();
+		this.#failStop.halt();
 	}
 	status() {
 		const { config } = this.#options;
@@ -4619,8 +4898,16 @@ var ClusterNode = class {
 			diskWaitMs: this.#lateDisk?.waitMs ?? 0
 		});
 	}
+	#haltParts() {
+		this.raft.stop();
+		this.#disk.halt();
+		this.#channel.halt();
+		this.#rpc.halt();
+		this.#activation.halt();
+		this.#abandonHandOver();
+	}
 	async #shutdown(handOver) {
-		if (this.#halted) return;
+		if (this.#failStop.isHalted) return;
 		if (handOver) await this.#handOver(this.broker?.controlledShutdown());
 		await this.broker?.stop();
 		if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch });
@@ -4635,8 +4922,8 @@ var ClusterNode = class {
 	#handOver(done) {
 		if (done === void 0 || this.#isMajorityGone()) return Promise.resolve();
 		return new Promise((resolve, reject) => {
-			const deadlineMs = this.#clock.monotonicMs() + HAND_OVER_MAX_MS;
-			const cancel = this.#clock.wakeAt(deadlineMs, resolve);
+			const deadlineMs = this.#ports.clock.monotonicMs() + handOverMaxMs;
+			const cancel = this.#ports.clock.wakeAt(deadlineMs, resolve);
 			this.#abandonHandOver = resolve;
 			done.finally(cancel).then(resolve, reject);
 		});
@@ -4649,83 +4936,63 @@ var ClusterNode = class {
 	}
 	#diskFailed = (error) => {
 		this.#logs?.distrustPageCache();
-		this.#fatal(error);
+		this.#failStop.fail(error);
 	};
-	#makeLateDisk() {
-		const ports = {
-			clock: this.#clock,
-			logEvent: this.#logEvent,
-			metrics: this.metrics
-		};
-		const { disk, config } = this.#options;
-		return lateDiskFor(disk, {
-			...ports,
-			root: config.logDirectory,
-			failed: this.#diskFailed
-		});
-	}
-	#makeRaft(properties) {
-		const { config, durable, random, store, links, simulated = {} } = this.#options;
+	#makeRaft(settings) {
+		const { config, durable, store, links } = this.#options;
 		const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId);
 		return new RaftDriver({
 			config: {
 				nodeId: config.nodeId,
 				directoryId: config.directoryId,
-				electionTimeoutMs: properties.number("controller.quorum.election.timeout.ms"),
-				fetchTimeoutMs: properties.number("controller.quorum.fetch.timeout.ms"),
-				electionBackoffMaxMs: properties.number("controller.quorum.election.backoff.max.ms"),
+				electionTimeoutMs: settings.number("controller.quorum.election.timeout.ms"),
+				fetchTimeoutMs: settings.number("controller.quorum.fetch.timeout.ms"),
+				electionBackoffMaxMs: settings.number("controller.quorum.election.backoff.max.ms"),
 				bootstrapVoters: config.roles.controller && isVoter ? config.voters : [],
 				bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId)
 			},
 			durable,
-			clock: this.#clock,
-			random,
+			...this.#ports,
 			network: { send: (to, message) => {
-				if (!this.#halted) links.send(to, encodeEnvelope({
+				if (!this.#failStop.isHalted) links.send(to, encodeEnvelope({
 					kind: "quorum",
 					message
 				}));
 			} },
-			store: { write: (write, done) => store.write(write, () => this.#guard(done)) },
-			listener: this.#raftListener(),
-			logEvent: this.#logEvent,
-			...simulated.quorum && { bugs: simulated.quorum }
+			store: { write: (write, done) => store.write(write, () => this.#failStop.guard(done)) },
+			listener: this.#raftListener()
 		});
 	}
-	#makeController(properties) {
-		const { config, random, simulated = {} } = this.#options;
+	#makeController(settings) {
+		const { config } = this.#options;
 		return new Controller({
-			clock: this.#clock,
-			random,
-			log: this.#metadataLog(),
+			...this.#ports,
+			log: this.#metadataLog,
 			config: {
 				clusterId: config.clusterId,
-				sessionTimeoutMs: properties.number("broker.session.timeout.ms"),
-				defaultPartitionCount: properties.number("num.partitions"),
-				defaultReplicationFactor: properties.number("default.replication.factor"),
-				uncleanLeaderElectionEnable: properties.boolean("unclean.leader.election.enable"),
+				sessionTimeoutMs: settings.number("broker.session.timeout.ms"),
+				defaultPartitionCount: settings.number("num.partitions"),
+				defaultReplicationFactor: settings.number("default.replication.factor"),
 				staticBrokerConfig: config.properties,
-				autoLeaderRebalanceEnable: properties.boolean("auto.leader.rebalance.enable"),
-				leaderImbalanceCheckIntervalMs: properties.number("leader.imbalance.check.interval.seconds") * 1e3,
-				deleteTopicEnable: properties.boolean("delete.topic.enable"),
-				describeQuorum: () => describeQuorum(this.raft.status, this.#clock, (nodeId) => this.#addressOf(nodeId)),
+				autoLeaderRebalanceEnable: settings.boolean("auto.leader.rebalance.enable"),
+				leaderImbalanceCheckIntervalMs: settings.number("leader.imbalance.check.interval.seconds") * 1e3,
+				deleteTopicEnable: settings.boolean("delete.topic.enable"),
+				describeQuorum: () => describeQuorum(this.raft.status, this.#ports.clock, (nodeId) => this.#addresses.addressOf(nodeId)),
 				changeVoters: (change) => this.raft.changeVoters(change)
-			},
-			logEvent: this.#logEvent,
-			...simulated.controller && { bugs: simulated.controller }
+			}
 		});
 	}
-	#makeEndpoint(properties, metrics) {
+	#makeEndpoint(settings, metrics) {
 		const { nodeId, clusterId, properties: given } = this.#options.config;
 		return new ControllerEndpoint({
 			nodeId,
 			clusterId,
 			config: {
 				properties: given,
-				requestTimeoutMs: properties.number("request.timeout.ms")
+				requestTimeoutMs: settings.number("request.timeout.ms")
 			},
-			clock: this.#clock,
-			logEvent: this.#logEvent,
+			clock: this.#ports.clock,
+			logEvent: this.#ports.logEvent,
 			controller: this.#channel,
 			metrics,
 			image: () => this.image,
@@ -4738,111 +5005,38 @@ var ClusterNode = class {
 		return LogDirectory.open({
 			disk: this.#disk,
 			directory: config.logDirectory,
-			clock: this.#clock,
+			clock: this.#ports.clock,
+			logEvent: this.#ports.logEvent,
 			configFor: () => log,
-			logEvent: this.#logEvent,
 			flushed: (elapsedMs) => metrics.flushTime.record(elapsedMs),
 			...warmLogBytes !== void 0 && { warmBytes: warmLogBytes },
-			...birthsPerTurn !== void 0 && { birthsPerTurn },
+			...birthsPerTurn !== void 0 && { newLogsPerTurn: birthsPerTurn },
 			...openFileCountMax !== void 0 && { openFileCountMax }
 		});
 	}
-	#metadataLog() {
-		const endOffset = () => this.raft.status.logEndOffset;
-		return {
-			append: (records) => {
-				const proposal = this.raft.propose([encodeRecords(records)]);
-				return proposal && {
-					offset: proposal.baseOffset,
-					endOffset: proposal.endOffset
-				};
-			},
-			get nextOffset() {
-				return endOffset();
-			}
-		};
-	}
+	#publish = (delta, image) => {
+		this.#addresses.learnBrokers(delta, image);
+		this.broker?.onMetadata(delta, image);
+		this.controller?.committed(image);
+		this.#endpoint.onImage(image);
+		this.#imageWaiters.onImage(image);
+	};
 	#raftListener() {
 		return {
-			committed: (entries, endOffset) => {
-				this.#loader.committed(entries, endOffset);
-				for (const { payload } of entries) this.#bytesSinceSnapshot += payload.length;
-				this.#entriesSinceSnapshot += entries.length;
-				this.#saveSnapshotIfDue();
-			},
-			snapshotLoaded: ({ state, id }) => {
-				this.#loader.snapshotLoaded(state, id.endOffset);
-				this.#bytesSinceSnapshot = 0;
-				this.#entriesSinceSnapshot = 0;
-			},
-			leading: (epoch) => {
-				this.controller?.activate(epoch, this.#loader.image);
-				for (const { go } of this.#waitingForActivation.splice(0)) go();
-			},
+			committed: (entries, endOffset) => this.#metadataLog.committed(entries, endOffset),
+			snapshotLoaded: (snapshot) => this.#metadataLog.snapshotLoaded(snapshot),
+			leading: (epoch) => this.#activation.activate(epoch, this.image),
 			resigned: () => {
 				this.controller?.resign();
-				this.#failWaiting();
+				this.#activation.refuseWaiting();
 			},
 			leaderChanged: (_epoch, leaderId) => {
-				if (leaderId !== this.#options.config.nodeId) this.#failWaiting();
+				if (leaderId !== this.#options.config.nodeId) this.#activation.refuseWaiting();
 				this.#channel.leaderChanged(leaderId);
 				if (leaderId !== null) this.broker?.controllerMoved();
 			},
-			votersChanged: (voters) => this.#learnVoters(voters)
+			votersChanged: (voters) => this.#addresses.learnVoters(voters)
 		};
-	}
-	#saveSnapshotIfDue() {
-		if (this.#bytesSinceSnapshot < this.#snapshotBytes && this.#entriesSinceSnapshot < SNAPSHOT_ENTRY_COUNT) return;
-		this.#bytesSinceSnapshot = 0;
-		this.#entriesSinceSnapshot = 0;
-		const { image } = this.#loader;
-		this.raft.saveSnapshot(encodeSnapshot(image), image.endOffset);
-	}
-	#settleImageWaiters(image) {
-		const fulfilled = this.#imageWaiters.filter(({ fulfils }) => fulfils(image));
-		if (fulfilled.length === 0) return;
-		this.#imageWaiters = this.#imageWaiters.filter((waiter) => !fulfilled.includes(waiter));
-		for (const { resolve } of fulfilled) resolve();
-	}
-	#learnBrokers(delta, image) {
-		for (const brokerId of delta.changedBrokers) {
-			const broker = image.brokers.get(brokerId);
-			const isVoter = this.#options.config.voters.some(({ nodeId }) => nodeId === brokerId);
-			if (broker === void 0 || isVoter) continue;
-			this.#options.links.learn({
-				nodeId: brokerId,
-				host: broker.nodeHost,
-				port: broker.nodePort
-			});
-		}
-	}
-	#learnVoters(voters) {
-		const isSame = (a, b) => a.nodeId === b.nodeId && a.host === b.host && a.port === b.port;
-		for (const voter of voters) if (!this.#voters.some((known) => isSame(known, voter))) this.#learnOther(voter);
-		this.#voters = voters;
-	}
-	#learnOther(peer) {
-		const { config, links } = this.#options;
-		if (config.voters.some(({ nodeId }) => nodeId === peer.nodeId) || peer.nodeId === config.nodeId || this.image.brokers.has(peer.nodeId)) return;
-		links.learn(peer);
-	}
-	#addressOf(nodeId) {
-		const broker = this.image.brokers.get(nodeId);
-		if (broker !== void 0) return {
-			host: broker.nodeHost,
-			port: broker.nodePort
-		};
-		return this.#options.links.addressOf?.(nodeId) ?? null;
-	}
-	#quorumMessage(from, message) {
-		if (message.kind === "fetchResponse" && message.leaderId !== null) {
-			const { leaderId, leaderAddress } = message;
-			if (leaderAddress !== null) this.#learnOther({
-				nodeId: leaderId,
-				...leaderAddress
-			});
-		}
-		this.raft.receive(from, message);
 	}
 	#frame(from, frame) {
 		let envelope;
@@ -4850,14 +5044,16 @@ var ClusterNode = class {
 			envelope = decodeEnvelope(frame);
 		} catch (err) {
 			if (!(err instanceof ClusterError)) throw err;
-			this.#logEvent("warn", "undecodable frame dropped", {
+			this.#ports.logEvent("warn", "undecodable frame dropped", {
 				peer: from,
 				err
 			});
 			return;
 		}
-		if (envelope.kind === "quorum") this.#quorumMessage(from, envelope.message);
-		else this.#rpc.receive(from, envelope);
+		if (envelope.kind === "quorum") {
+			this.#addresses.learnLeader(envelope.message);
+			this.raft.receive(from, envelope.message);
+		} else this.#rpc.receive(from, envelope);
 	}
 	#peerGone(nodeId) {
 		this.#gone.add(nodeId);
@@ -4875,69 +5071,15 @@ var ClusterNode = class {
 	async #serve(from, call, request) {
 		try {
 			checkSender(from, request);
-			if (call !== "replicaFetch") {
-				await this.#whenActive();
-				return await this.#controllerRequest(call, request);
-			}
-			if (this.broker === null) throw new ClusterError("RPC_INVALID", `node ${this.#options.config.nodeId} is no broker`);
+			if (call !== "replicaFetch") return await (await this.#activation.whenActive()).request(call, request);
+			if (this.broker === null) throw new ClusterError("RPC_INVALID", `node ${this.#options.config.nodeId} is not a broker`);
 			return await this.broker.replicaFetch(request);
 		} catch (error) {
-			if (!(error instanceof ClusterError)) this.#fatal(error);
+			if (!(error instanceof ClusterError)) this.#failStop.fail(error);
 			throw error;
 		}
 	}
-	#controllerRequest(kind, request) {
-		return this.controller?.request(kind, request) ?? Promise.reject(notController(this.#options.config.nodeId));
-	}
-	#whenActive() {
-		if (this.controller?.isActive === true) return void 0;
-		const { nodeId } = this.#options.config;
-		if (!(this.controller !== null && this.raft.status.leaderId === nodeId) || this.#waitingForActivation.length >= MAX_WAITING_FOR_ACTIVATION) return Promise.reject(notController(nodeId));
-		return new Promise((go, fail) => this.#waitingForActivation.push({
-			go,
-			fail
-		}));
-	}
-	#failWaiting() {
-		const error = notController(this.#options.config.nodeId);
-		for (const { fail } of this.#waitingForActivation.splice(0)) fail(error);
-	}
-	#guard(action) {
-		if (this.#halted) return;
-		try {
-			action();
-		} catch (error) {
-			this.#fatal(error);
-		}
-	}
-	#guardedClock(clock) {
-		return {
-			monotonicMs: () => clock.monotonicMs(),
-			wallMs: () => clock.wallMs(),
-			wakeAt: (deadlineMs, wake) => {
-				if (this.#halted) return () => {};
-				const cancelWake = clock.wakeAt(deadlineMs, () => {
-					this.#wakes.delete(cancel);
-					this.#guard(wake);
-				});
-				const cancel = () => {
-					this.#wakes.delete(cancel);
-					cancelWake();
-				};
-				this.#wakes.add(cancel);
-				return cancel;
-			}
-		};
-	}
-	#fatal(error) {
-		if (this.#halted) return;
-		this.halt();
-		const phrase = error instanceof AssertionError ? "invariant broken, node halts" : "node halts";
-		this.#options.logEvent("fatal", phrase, { err: error });
-		this.#options.onFatal?.(error);
-	}
 };
-const notController = (nodeId) => new ClusterError("NOT_CONTROLLER", `node ${nodeId} is not the active controller`);
 // packages/server/src/node-host.ts
 var NodeHost = class NodeHost {
 	#options;
@@ -4957,19 +5099,19 @@ var NodeHost = class NodeHost {
 			node = built;
 		});
 		const [controllerName = ""] = controllerNames(config.properties);
-		const handleBy = (built, connection, frame) => connection.listenerName === controllerName ? built.handleAtController(connection, frame) : built.handle(connection, frame);
-		const requests = { handle: (connection, frame) => node === null ? started.promise.then((built) => handleBy(built, connection, frame)) : handleBy(node, connection, frame) };
+		const handle = (connection, frame) => node?.handle(connection, frame) ?? started.promise.then((built) => built.handle(connection, frame));
+		const requests = { handle };
 		const { faults } = options;
 		const listener = new KafkaListener({
 			listeners: config.listeners,
 			limits: config.limits,
 			logEvent,
 			clock: faults?.clock ?? clock,
-			handle: (connection, frame) => faults === void 0 ? requests.handle(connection, frame) : faults.handle(connection, frame, requests),
+			handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
 			failed: (error) => options.onFatal(error)
 		});
-		const opening = {
-			links: GrpcLinks.open({
+		const opening = [
+			GrpcLinks.open({
 				clock,
 				clusterId,
 				nodeId: config.nodeId,
@@ -4980,15 +5122,11 @@ var NodeHost = class NodeHost {
 				detours: config.testPeerAddresses,
 				logEvent
 			}),
-			bound: listener.listen(),
-			storage: options.openStorage()
-		};
+			listener.listen(),
+			options.openStorage()
+		];
 		try {
-			const [links, bound, storage] = await Promise.all([
-				opening.links,
-				opening.bound,
-				opening.storage
-			]);
+			const [links, bound, storage] = await Promise.all(opening);
 			return new NodeHost(options, {
 				links,
 				listener,
@@ -4997,11 +5135,7 @@ var NodeHost = class NodeHost {
 				started
 			});
 		} catch (error) {
-			const [links, , storage] = await Promise.allSettled([
-				opening.links,
-				opening.bound,
-				opening.storage
-			]);
+			const [links, , storage] = await Promise.allSettled(opening);
 			listener.destroy();
 			if (links.status === "fulfilled") links.value.close();
 			if (storage.status === "fulfilled") await storage.value.abandon();
@@ -5039,7 +5173,7 @@ var NodeHost = class NodeHost {
 			return [{
 				listener: name,
 				host,
-				port: port === 0 ? bound.port : port,
+				port: port || bound.port,
 				securityProtocol: "PLAINTEXT"
 			}];
 		});
@@ -5073,6 +5207,7 @@ var NodeHost = class NodeHost {
 				voters,
 				bootstrapServers: config.bootstrapServers,
 				endpoints: this.endpoints,
+				controllerListenerName: controllerNames(config.properties)[0] ?? "",
 				nodeHost: host,
 				nodePort: port,
 				logDirectory,
@@ -5096,7 +5231,7 @@ var NodeHost = class NodeHost {
 	}
 	async shutdown(options = {}) {
 		await this.#node?.shutdown(options);
-		this.#listener.destroyAfter(CLIENT_FAREWELL_MS);
+		this.#listener.destroyAfter(lastResponsesMs);
 		await this.#listener.close();
 		this.#links.close();
 		this.#unwatch();
@@ -5111,8 +5246,8 @@ var NodeHost = class NodeHost {
 		await this.#storage.abandon();
 	}
 };
-const CLIENT_FAREWELL_MS = 250;
-// packages/server/src/ports/quorum-codec.ts
+const lastResponsesMs = 250;
+// packages/server/src/quorum-store/quorum-log-codec.ts
 const emptyStoredState = {
 	sequence: 0,
 	vote: {
@@ -5126,20 +5261,20 @@ const emptyStoredState = {
 	endCrc: 0,
 	snapshot: null
 };
-const ENTRY_OVERHEAD_BYTES = 21;
+const entryOverheadBytes = 21;
 const kinds = [
 	"data",
 	"leaderChange",
 	"voters"
 ];
 function encodeEntry({ offset, previousCrc, entry }) {
-	const bytes = Buffer.allocUnsafeSlow(ENTRY_OVERHEAD_BYTES + entry.payload.length);
+	const bytes = Buffer.allocUnsafeSlow(entryOverheadBytes + entry.payload.length);
 	bytes.writeUInt32BE(previousCrc, 4);
 	bytes.writeUInt32BE(Math.floor(offset / 2 ** 32), 8);
 	bytes.writeUInt32BE(offset % 2 ** 32, 12);
 	bytes.writeUInt32BE(entry.epoch, 16);
 	bytes.writeUInt8(kinds.indexOf(entry.kind), 20);
-	bytes.set(entry.payload, ENTRY_OVERHEAD_BYTES);
+	bytes.set(entry.payload, entryOverheadBytes);
 	const crc = crc32c(bytes, 4, bytes.length);
 	bytes.writeUInt32BE(crc, 0);
 	return {
@@ -5148,7 +5283,7 @@ function encodeEntry({ offset, previousCrc, entry }) {
 	};
 }
 function decodeEntry(bytes, offset, previousCrc) {
-	if (bytes.length < ENTRY_OVERHEAD_BYTES) throw corrupt(`entry ${offset} is cut short`);
+	if (bytes.length < entryOverheadBytes) throw corrupt(`entry ${offset} is cut short`);
 	const crc = bytes.readUInt32BE(0);
 	if (crc !== crc32c(bytes, 4, bytes.length)) throw corrupt(`entry ${offset} has a wrong checksum`);
 	const storedOffset = bytes.readUInt32BE(8) * 2 ** 32 + bytes.readUInt32BE(12);
@@ -5160,7 +5295,7 @@ function decodeEntry(bytes, offset, previousCrc) {
 		entry: {
 			epoch: bytes.readUInt32BE(16),
 			kind,
-			payload: bytes.subarray(ENTRY_OVERHEAD_BYTES)
+			payload: bytes.subarray(entryOverheadBytes)
 		},
 		crc
 	};
@@ -5183,9 +5318,9 @@ function checked(bytes, what) {
 }
 const advice = "the quorum log on this disk cannot be trusted. Do not copy it and do not repair it: stop this node, move its metadata directory aside and start it empty while a majority of the other voters runs; it fetches the log from them";
 const corrupt = (what, cause) => new ClusterError("CORRUPT", `${what}: ${advice}`, { cause });
-// packages/server/src/ports/durable-marker.ts
-const SLOT_BYTES = 512;
-const SLOT_CONTENT_BYTES = 12;
+// packages/server/src/quorum-store/durable-marker.ts
+const slotBytes = 512;
+const slotContentBytes = 12;
 var DurableMarker = class {
 	#fd;
 	#path;
@@ -5201,9 +5336,9 @@ var DurableMarker = class {
 			if (error.code === "ENOENT") return null;
 			throw diskError("read", path, error);
 		}
-		const slots = [0, SLOT_BYTES].flatMap((at) => {
+		const slots = [0, slotBytes].flatMap((at) => {
 			try {
-				const content = checked(bytes.subarray(at, at + SLOT_CONTENT_BYTES), "marker");
+				const content = checked(bytes.subarray(at, at + slotContentBytes), "marker");
 				return [content.readUInt32BE(0) * 2 ** 32 + content.readUInt32BE(4)];
 			} catch {
 				return [];
@@ -5220,7 +5355,7 @@ var DurableMarker = class {
 			const slot = encodeSlot(sequence);
 			const both = Buffer.alloc(524);
 			both.set(slot, 0);
-			both.set(slot, SLOT_BYTES);
+			both.set(slot, slotBytes);
 			const temporary = `${path}.tmp`;
 			this.#fd = fs.openSync(temporary, "w+");
 			fs.writeSync(this.#fd, both, 0, both.length, 0);
@@ -5248,7 +5383,7 @@ var DurableMarker = class {
 		while (this.#written < this.#wanted) {
 			const sequence = this.#wanted;
 			const slot = encodeSlot(sequence);
-			const position = this.#next * SLOT_BYTES;
+			const position = this.#next * slotBytes;
 			this.#next = this.#next === 0 ? 1 : 0;
 			await new Promise((resolve, reject) => {
 				const settle = (error) => {
@@ -5270,12 +5405,12 @@ function encodeSlot(sequence) {
 	content.writeUInt32BE(sequence % 2 ** 32, 4);
 	return withCrc(content);
 }
-// packages/server/src/ports/level-quorum-store.ts
+// packages/server/src/quorum-store/level-quorum-store.ts
 const stateKey = "state";
 const entryKey = (offset) => `e${String(offset).padStart(16, "0")}`;
 const chunkKey = (generation, chunk) => `p${String(generation).padStart(12, "0")}/${String(chunk).padStart(6, "0")}`;
-const SNAPSHOT_CHUNK_BYTES = 1048576;
-const READ_AHEAD = 1e3;
+const snapshotChunkBytes = 1048576;
+const entriesAtOnce$1 = 1e3;
 var LevelQuorumStore = class LevelQuorumStore {
 	durable;
 	#db;
@@ -5419,7 +5554,8 @@ var LevelQuorumStore = class LevelQuorumStore {
 				const batch = this.#queue;
 				this.#queue = [];
 				const { sequence } = this.#state;
-				await this.#db.batch(operationsOf(batch), { sync: true });
+				const operations = batch.flatMap((write) => write.operations);
+				await this.#db.batch(operations, { sync: true });
 				if (this.#dead) return;
 				for (const { done } of batch) done();
 				this.#marker.advance(sequence).catch((error) => this.#fail(error));
@@ -5437,10 +5573,6 @@ var LevelQuorumStore = class LevelQuorumStore {
 		this.#onFailure(error instanceof ClusterError ? error : diskError("write the quorum log to", "level", error));
 	}
 };
-function operationsOf(batch) {
-	const first = batch[0];
-	return batch.length === 1 && first !== void 0 ? [...first.operations] : batch.flatMap(({ operations }) => operations);
-}
 function planSnapshot({ id, voters, state }, before, operations) {
 	for (let chunk = 0; before !== null && chunk < before.chunkCount; chunk++) operations.push({
 		type: "del",
@@ -5449,8 +5581,8 @@ function planSnapshot({ id, voters, state }, before, operations) {
 	const generation = (before?.generation ?? 0) + 1;
 	const content = Buffer.concat([voters, state]);
 	let chunkCount = 0;
-	for (let at = 0; at < content.length; at += SNAPSHOT_CHUNK_BYTES) {
-		const value = content.subarray(at, at + SNAPSHOT_CHUNK_BYTES);
+	for (let at = 0; at < content.length; at += snapshotChunkBytes) {
+		const value = content.subarray(at, at + snapshotChunkBytes);
 		operations.push({
 			type: "put",
 			key: chunkKey(generation, chunkCount++),
@@ -5498,7 +5630,7 @@ async function loadEntries(db, state) {
 	});
 	try {
 		for (;;) {
-			const found = await iterator.nextv(READ_AHEAD);
+			const found = await iterator.nextv(entriesAtOnce$1);
 			if (found.length === 0) break;
 			for (const [key, value] of found) {
 				if (key !== entryKey(offset)) throw corrupt(`entry ${offset} is missing (the next one is ${Number(key.slice(1))})`);
@@ -5542,8 +5674,8 @@ function verifyMarker(state, marked, path) {
 	if (marked !== null && marked > state.sequence) throw corrupt(`the database ends at write ${state.sequence}, but write ${marked} was durable`);
 }
 // packages/server/src/ports/memory-disk.ts
-const SMALLEST_BLOCK_BYTES = 512;
-const LARGEST_BLOCK_BYTES = 1048576;
+const smallestBlockBytes = 512;
+const largestBlockBytes = 1048576;
 var MemoryDisk = class {
 	#files = new Map();
 	#directories = new Map([["", new Set()]]);
@@ -5671,7 +5803,7 @@ var MemoryContent = class {
 			block: last.bytes,
 			at: this.sizeBytes - last.start
 		};
-		const size = Math.min(LARGEST_BLOCK_BYTES, Math.max(SMALLEST_BLOCK_BYTES, this.sizeBytes));
+		const size = Math.min(largestBlockBytes, Math.max(smallestBlockBytes, this.sizeBytes));
 		const block = new Uint8Array(size);
 		this.#blocks.push({
 			start: this.sizeBytes,
@@ -5739,19 +5871,13 @@ function split(name) {
 	return [name.slice(0, Math.max(0, at)), name.slice(at + 1)];
 }
 const missing = (doing, path) => new ClusterError("DISK_FAILED", `${doing} ${path}: ENOENT no such file or directory`);
-// packages/server/src/ports/memory-quorum-store.ts
-const emptyDurableState = {
-	vote: {
+// packages/server/src/quorum-store/memory-quorum-store.ts
+var MemoryQuorumStore = class {
+	#vote = {
 		epoch: 0,
 		votedFor: null,
 		led: false
-	},
-	snapshot: null,
-	logStartOffset: 0,
-	entries: []
-};
-var MemoryQuorumStore = class {
-	#vote = emptyDurableState.vote;
+	};
 	#snapshot = null;
 	#logStartOffset = 0;
 	#entries = [];
@@ -5918,7 +6044,8 @@ function isSetting(rest, value) {
 const keyOf = (name) => name.toLowerCase().replaceAll("___", "-").replaceAll("__", "\0").replaceAll("_", ".").replaceAll("\0", "_").replaceAll(/sasl\.(?=ssl$|plaintext$)/g, "sasl_");
 // packages/server/src/config/initial-topics.ts
 function parseInitialTopics(text, separator = "") {
-	return text.split(separator === "" ? /[,\n]/ : new RegExp(`[${separator.replaceAll(/[\]\\^-]/g, "\\$&")}]`)).map((item) => item.trim()).filter((item) => item !== "").map(parseTopic);
+	const characters = separator === "" ? ",\n" : separator.replaceAll(/[\]\\^-]/g, "\\$&");
+	return itemsOf$1(text, new RegExp(`[${characters}]`)).map(parseTopic);
 }
 function parseTopic(item) {
 	const [, name = "", partitions = "1", replicas = "1", rest = ""] = /^([^:]*)(?::([^:]*))?(?::([^:]*))?(?::(.*))?$/s.exec(item) ?? [];
@@ -5948,99 +6075,6 @@ function configsOf(item, text) {
 		value: policy
 	}, ...configs];
 }
-// packages/server/src/config/inert-keys.ts
-const promised = [
-	"add.partitions.to.txn.",
-	"transaction.abort.timed.out.transaction.cleanup.interval.ms",
-	"transaction.max.timeout.ms",
-	"transaction.partition.verification.enable",
-	"transaction.two.phase.commit.enable",
-	"transactional.id.expiration.ms",
-	"connection.failed.authentication.delay.ms",
-	"connections.max.reauth.ms",
-	"delegation.token.",
-	"early.start.listeners",
-	"principal.builder.class",
-	"sasl.",
-	"security.providers",
-	"ssl.",
-	"cordoned.log.dirs",
-	"follower.fetch.last.tiered.offset.enable",
-	"log.local.retention.bytes",
-	"log.local.retention.ms",
-	"remote.",
-	"group.consumer.",
-	"group.coordinator.rebalance.protocols",
-	"group.share.",
-	"group.streams.",
-	"alter.log.dirs.replication.quota.",
-	"controller.quota.",
-	"log.cleaner.io.max.bytes.per.second",
-	"max.connection.creation.rate",
-	"quota.",
-	"replication.quota.",
-	"compression.lz4.level",
-	"config.providers",
-	"controlled.shutdown.enable",
-	"controller.quorum.auto.join.enable",
-	"log.preallocate",
-	"offsets.topic.compression.codec"
-];
-const tuning = [
-	"background.threads",
-	"controller.quorum.append.linger.ms",
-	"controller.quorum.fetch.max.bytes",
-	"controller.quorum.fetch.snapshot.max.bytes",
-	"controller.quorum.request.timeout.ms",
-	"controller.quorum.retry.backoff.ms",
-	"controller.socket.timeout.ms",
-	"delete.records.purgatory.purge.interval.requests",
-	"fetch.purgatory.purge.interval.requests",
-	"group.coordinator.append.linger.ms",
-	"group.coordinator.background.threads",
-	"group.coordinator.cached.buffer.max.bytes",
-	"group.coordinator.threads",
-	"initial.broker.registration.timeout.ms",
-	"kafka.metrics.",
-	"log.cleaner.dedupe.buffer.size",
-	"log.cleaner.io.buffer.load.factor",
-	"log.cleaner.io.buffer.size",
-	"log.cleaner.threads",
-	"log.dir.failure.timeout.ms",
-	"log.flush.start.offset.checkpoint.interval.ms",
-	"metadata.log.max.snapshot.interval.ms",
-	"metadata.log.segment.bytes",
-	"metadata.log.segment.ms",
-	"metadata.max.",
-	"metric.reporters",
-	"metrics.",
-	"num.io.threads",
-	"num.network.threads",
-	"num.recovery.threads.per.data.dir",
-	"num.replica.alter.log.dirs.threads",
-	"num.replica.fetchers",
-	"producer.purgatory.purge.interval.requests",
-	"queued.max.requests",
-	"replica.socket.receive.buffer.bytes",
-	"replica.socket.timeout.ms",
-	"share.",
-	"socket.connection.setup.timeout.max.ms",
-	"socket.connection.setup.timeout.ms",
-	"socket.listen.backlog.size",
-	"socket.receive.buffer.bytes",
-	"socket.send.buffer.bytes",
-	"telemetry.max.bytes",
-	"transaction.remove.expired.transaction.cleanup.interval.ms",
-	"transaction.state.log."
-];
-const usual = ["inter.broker.listener.name", "security.inter.broker.protocol"];
-function inertKind(key, value = "") {
-	if (key === "replica.selector.class" && value !== "" && value !== "org.apache.kafka.common.replica.RackAwareReplicaSelector") return "promised";
-	const names = (entry) => entry.endsWith(".") ? key.startsWith(entry) : key === entry;
-	if (promised.some(names)) return "promised";
-	if (usual.includes(key)) return "usual";
-	return tuning.some(names) ? "tuning" : null;
-}
 // packages/server/src/config/jmx-notice.ts
 const variables = [
 	"JMX_PORT",
@@ -6066,6 +6100,90 @@ function jmxNotices(environment, httpListener) {
 				jolokia: `${url}/jolokia`
 			}
 		}
+	}];
+}
+// packages/server/src/config/node-addresses.ts
+const defaultBrokerPort = 9092;
+function addressesOf(given, place) {
+	const isBare = !given.has("listeners") && !given.has("advertised.listeners");
+	const all = parseListeners("listeners", given.get("listeners") ?? olderListener(given));
+	const names = controllerNames(given);
+	const protocolMap = given.get("listener.security.protocol.map");
+	for (const { name } of all) requirePlaintext(name, protocolMap);
+	const isClients = ({ name }) => !names.includes(name);
+	const listeners = place.roles.broker ? all.filter(isClients) : [];
+	if (place.roles.broker && listeners.length === 0) throw badConfig("listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092");
+	const ownHost = isBare ? "localhost" : hostname();
+	const advertised = advertisedOf(given, listeners, {
+		ownHost,
+		isClients
+	});
+	const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId);
+	const nodeListener = optionalAddress(given, "node.listener") ?? all.find((listener) => !isClients(listener)) ?? {
+		host: place.isAlone ? commonHost(listeners) : "",
+		port: voter?.port ?? freeNodePort(all)
+	};
+	const nodeAdvertised = optionalAddress(given, "node.advertised.listener") ?? voter ?? withHost(controllerListener(given, "advertised.listeners"), ownHost) ?? {
+		host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
+		port: nodeListener.port
+	};
+	return {
+		listeners,
+		advertised,
+		nodeListener: {
+			host: nodeListener.host,
+			port: nodeListener.port
+		},
+		nodeAdvertised: {
+			host: nodeAdvertised.host,
+			port: nodeAdvertised.port
+		}
+	};
+}
+function freeNodePort(listeners) {
+	let port = defaultNodePort;
+	while (listeners.some((listener) => listener.port === port)) port += 1e3;
+	return port;
+}
+function commonHost(listeners) {
+	const [first] = listeners;
+	return listeners.every(({ host }) => host === first?.host) ? first?.host ?? "" : "";
+}
+const olderListener = (given) => `PLAINTEXT://${given.get("host.name") ?? ""}:${given.get("port") ?? defaultBrokerPort}`;
+function advertisedOf(given, listeners, { ownHost, isClients }) {
+	const text = given.get("advertised.listeners") ?? "";
+	if (text === "") {
+		const host = given.get("advertised.host.name");
+		const port = given.get("advertised.port");
+		return listeners.map((listener) => ({
+			name: listener.name,
+			host: host ?? reachable(listener.host) ?? ownHost,
+			port: port === void 0 ? listener.port : Number(port)
+		}));
+	}
+	const advertised = parseListeners("advertised.listeners", text).filter(isClients);
+	for (const { name, host } of advertised) if (host !== "" && reachable(host) === null) throw badConfig(`advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`);
+	if (!listeners.some(({ name }) => advertised.some((other) => other.name === name))) {
+		const [first] = listeners;
+		throw badConfig(`advertised.listeners names none of the listeners for clients; add ${first?.name}://host:port`);
+	}
+	return advertised.map((address) => withHost(address, ownHost));
+}
+function withHost(address, ownHost) {
+	return address === null || address.host !== "" ? address : {
+		...address,
+		host: ownHost
+	};
+}
+const reachable = (host) => isEveryInterface(host) ? null : host;
+function withReleasedPort(listeners) {
+	const hasPort = listeners.some(({ port }) => port === defaultBrokerPort);
+	const plain = listeners.find(({ name }) => name === "PLAINTEXT");
+	if (hasPort || plain === void 0) return listeners;
+	return [...listeners, {
+		...plain,
+		port: defaultBrokerPort,
+		isSpare: true
 	}];
 }
 // packages/server/src/config/zookeeper.ts
@@ -6127,12 +6245,10 @@ function ownName({ advertised }) {
 	if (!/^[0-9a-f]{12}$/.test(machine)) return machine;
 	return advertised.find(({ host }) => host !== "localhost" && host !== machine && isIP(host) === 0)?.host ?? "HOST";
 }
-// packages/server/src/config/config.ts
-const DEFAULT_BROKER_PORT = 9092;
-const DEFAULT_DATA_DIRECTORY = "data";
-const DEFAULT_QUEUED_MAX_BYTES = 268435456;
-const DEFAULT_HEARTBEAT_INTERVAL_MS = 500;
-const MAX_INT = 2 ** 31 - 1;
+// packages/server/src/config/server-config.ts
+const defaultDataDirectory = "data";
+const defaultQueuedBytesMax = 268435456;
+const defaultHeartbeatIntervalMs = 500;
 function loadConfig(sources) {
 	const { defaults = {}, file, environment, overrides } = sources;
 	const fromEnvironment = readEnvironment(environment ?? {});
@@ -6165,6 +6281,7 @@ function loadConfig(sources) {
 	}] : []);
 	const properties = withOwnDefaults(given, roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId);
 	properties.set("node.id", String(nodeId));
+	const settings = new Settings(properties);
 	const zookeeper = zookeeperNotices(given, {
 		nodeId,
 		isAlone,
@@ -6184,9 +6301,9 @@ function loadConfig(sources) {
 		httpListener,
 		dataDirectory,
 		metadataDirectory: given.get("metadata.log.dir") ?? `${dataDirectory}/quorum`,
-		limits: limitsOf(given),
-		...testSettingsOf(given),
-		logLevel: logLevelOf(given),
+		limits: limitsOf(settings),
+		...testSettingsOf(settings),
+		logLevel: logLevelOf(settings),
 		properties,
 		initialTopics: parseInitialTopics(fromEnvironment.createTopics, fromEnvironment.createTopicsSeparator),
 		notices: [
@@ -6201,72 +6318,12 @@ function setDefaults(given, defaults) {
 	for (const [key, value] of Object.entries(defaults)) if (key === "log.dirs" && isGiven("log.dir")) given.delete(key);
 	else if (!isGiven(key)) given.set(key, value);
 }
-function withReleasedPort(listeners) {
-	const hasPort = listeners.some(({ port }) => port === DEFAULT_BROKER_PORT);
-	const plain = listeners.find(({ name }) => name === "PLAINTEXT");
-	if (hasPort || plain === void 0) return listeners;
-	return [...listeners, {
-		...plain,
-		port: DEFAULT_BROKER_PORT,
-		isSpare: true
-	}];
-}
-const isQuoted = (text) => /^(["']).*\1$/s.test(text) && text.length > 1;
-function checkKeys(given) {
-	const notices = [];
-	const inert = {
-		promised: [],
-		tuning: [],
-		usual: []
-	};
-	for (const [key, text] of given) {
-		if (refusedKeys.includes(key) && text !== "") throw badConfig(`${key}: ${text} is a Java class and cannot run here; remove the key to start without it`);
-		const def = brokerConfigDef(key);
-		if (def !== void 0 && text !== "") {
-			const parsed = parseConfigValue(def, text);
-			if (!parsed.ok) {
-				const valid = def.validText === "" ? "" : ` (valid: ${def.validText})`;
-				const quotes = isQuoted(text) ? "; write it without the quotes" : "";
-				throw badConfig(`${parsed.error}${valid}${quotes}`);
-			}
-		}
-		if (isQuoted(text)) notices.push({
-			level: "warn",
-			phrase: "configuration value in quotes, which are taken as a part of it",
-			fields: { key }
-		});
-		const inertAs = def === void 0 || text.trim() === def.defaultValue ? null : inertKind(key, text.trim());
-		if (inertAs !== null && text !== "") inert[inertAs].push(key);
-		if (kindOfKey(key) === "unknown" && key !== "cluster.id") {
-			const nearest = nearestKey(key);
-			notices.push({
-				level: "warn",
-				phrase: "unknown configuration key ignored",
-				fields: nearest === null ? { key } : {
-					key,
-					didYouMean: nearest
-				}
-			});
-		}
-	}
-	if (inert.promised.length > 0) notices.push({
-		level: "warn",
-		phrase: "configuration keys without effect: what they ask for is not supported",
-		fields: { keys: inert.promised }
-	});
-	if (inert.tuning.length > 0) notices.push({
-		level: "info",
-		phrase: "configuration keys without effect: there is nothing to tune by them",
-		fields: { keys: inert.tuning }
-	});
-	return notices;
-}
 function nodeIdOf(given) {
 	const idOf = (key) => {
 		const text = given.get(key);
 		if (text === void 0 || text === "" || text === "-1") return null;
 		const id = Number(text);
-		if (!Number.isInteger(id) || id < 0 || id > MAX_INT) throw badConfig(`${key}: '${text}' is not an id; use 0 to ${MAX_INT}`);
+		if (!Number.isInteger(id) || id < 0 || id > nodeIdMax) throw badConfig(`${key}: '${text}' is not an id; use 0 to ${nodeIdMax}`);
 		return id;
 	};
 	const [nodeId, brokerId] = [idOf("node.id"), idOf("broker.id")];
@@ -6280,7 +6337,7 @@ function rolesOf(given, nodeId, { voters, joins }) {
 		broker: true,
 		controller: isVoter
 	};
-	const words = text.split(",").map((word) => word.trim());
+	const words = itemsOf$1(text);
 	const roles = {
 		broker: words.includes("broker"),
 		controller: words.includes("controller")
@@ -6288,92 +6345,15 @@ function rolesOf(given, nodeId, { voters, joins }) {
 	if (joins.length > 0) return roles;
 	if (roles.controller && !isVoter) throw badConfig(`node ${nodeId} has the role controller, but controller.quorum.voters does not name it; add ${nodeId}@host:port, or, if it joins a quorum that runs already, give it controller.quorum.bootstrap.servers=host:port,… instead`);
 	if (!roles.controller && voters === null) throw badConfig("process.roles=broker needs controller.quorum.voters=id@host:port,… or controller.quorum.bootstrap.servers=host:port,…: where the controllers are");
-	if (!roles.controller && isVoter) throw badConfig(`controller.quorum.voters names node ${nodeId}, which has not the role controller; add it to process.roles or take the voter out`);
+	if (!roles.controller && isVoter) throw badConfig(`controller.quorum.voters names node ${nodeId}, which does not have the role controller; add it to process.roles or take the voter out`);
 	return roles;
 }
-function addressesOf(given, place) {
-	const isBare = !given.has("listeners") && !given.has("advertised.listeners");
-	const all = parseListeners("listeners", given.get("listeners") ?? olderListener(given));
-	const names = controllerNames(given);
-	const protocolMap = given.get("listener.security.protocol.map");
-	for (const { name } of all) requirePlaintext(name, protocolMap);
-	const isClients = ({ name }) => !names.includes(name);
-	const listeners = place.roles.broker ? all.filter(isClients) : [];
-	if (place.roles.broker && listeners.length === 0) throw badConfig("listeners: there is none for clients; add one beside the controller listener, as in PLAINTEXT://:9092");
-	const ownHost = isBare ? "localhost" : hostname();
-	const advertised = advertisedOf(given, listeners, {
-		ownHost,
-		isClients
-	});
-	const voter = place.voters?.find(({ nodeId }) => nodeId === place.nodeId);
-	const nodeListener = optionalAddress(given, "node.listener") ?? all.find((listener) => !isClients(listener)) ?? {
-		host: place.isAlone ? commonHost(listeners) : "",
-		port: voter?.port ?? freeNodePort(all)
-	};
-	const nodeAdvertised = optionalAddress(given, "node.advertised.listener") ?? voter ?? withHost(controllerListener(given, "advertised.listeners"), ownHost) ?? {
-		host: reachable(nodeListener.host) ?? advertised[0]?.host ?? ownHost,
-		port: nodeListener.port
-	};
-	return {
-		listeners,
-		advertised,
-		nodeListener: {
-			host: nodeListener.host,
-			port: nodeListener.port
-		},
-		nodeAdvertised: {
-			host: nodeAdvertised.host,
-			port: nodeAdvertised.port
-		}
-	};
-}
-function freeNodePort(listeners) {
-	let port = DEFAULT_NODE_PORT;
-	while (listeners.some((listener) => listener.port === port)) port += 1e3;
-	return port;
-}
-function commonHost(listeners) {
-	const [first] = listeners;
-	return listeners.every(({ host }) => host === first?.host) ? first?.host ?? "" : "";
-}
-const olderListener = (given) => `PLAINTEXT://${given.get("host.name") ?? ""}:${given.get("port") ?? DEFAULT_BROKER_PORT}`;
-function advertisedOf(given, listeners, { ownHost, isClients }) {
-	const text = given.get("advertised.listeners") ?? "";
-	if (text === "") {
-		const host = given.get("advertised.host.name");
-		const port = given.get("advertised.port");
-		return listeners.map((listener) => ({
-			name: listener.name,
-			host: host ?? reachable(listener.host) ?? ownHost,
-			port: port === void 0 ? listener.port : Number(port)
-		}));
-	}
-	const advertised = parseListeners("advertised.listeners", text).filter(isClients);
-	for (const { name, host } of advertised) if (host !== "" && reachable(host) === null) throw badConfig(`advertised.listeners: clients cannot connect to '${host}' (${name}); name the host that they reach`);
-	if (!listeners.some(({ name }) => advertised.some((other) => other.name === name))) {
-		const [first] = listeners;
-		throw badConfig(`advertised.listeners names none of the listeners for clients; add ${first?.name}://host:port`);
-	}
-	return advertised.map((address) => withHost(address, ownHost));
-}
-function withHost(address, ownHost) {
-	return address === null || address.host !== "" ? address : {
-		...address,
-		host: ownHost
-	};
-}
-const reachable = (host) => isEveryInterface(host) ? null : host;
-function optionalAddress(given, key) {
-	const text = given.get(key) ?? "";
-	return text === "" ? null : parseHostPort(key, text);
-}
-const isOfBroker = (key) => brokerConfigDef(key) !== void 0 || key === "compressed.batches.inspect";
 function withOwnDefaults(given, isOnly) {
-	const properties = new Map([...given].filter(([key, text]) => isOfBroker(key) && text !== ""));
+	const properties = new Map([...given].filter(([key, text]) => settingDef(key) !== void 0 && text !== ""));
 	const setUnlessGiven = (key, value) => {
 		if (!properties.has(key)) properties.set(key, String(value));
 	};
-	setUnlessGiven("broker.heartbeat.interval.ms", DEFAULT_HEARTBEAT_INTERVAL_MS);
+	setUnlessGiven("broker.heartbeat.interval.ms", defaultHeartbeatIntervalMs);
 	if (isOnly) {
 		setUnlessGiven("offsets.topic.replication.factor", 1);
 		setUnlessGiven("transaction.state.log.replication.factor", 1);
@@ -6382,7 +6362,8 @@ function withOwnDefaults(given, isOnly) {
 	return properties;
 }
 function dataDirectoryOf(given) {
-	const directories = (given.get("log.dirs") ?? given.get("log.dir") ?? DEFAULT_DATA_DIRECTORY).split(",").map((item) => item.trim()).filter((item) => item !== "");
+	const text = given.get("log.dirs") ?? given.get("log.dir") ?? defaultDataDirectory;
+	const directories = itemsOf$1(text);
 	const [first] = directories;
 	if (first === void 0) throw badConfig("log.dirs is empty; name the directory that holds the data");
 	if (directories.length > 1) throw badConfig(`log.dirs names ${directories.length} directories, and this broker keeps its data in one; keep ${first} or join the disks below it`);
@@ -6390,34 +6371,31 @@ function dataDirectoryOf(given) {
 }
 function clusterIdOf(given, voters) {
 	if (given !== null) {
-		if (uuidPattern.test(given)) return given;
 		if (/^[A-Za-z0-9_+/=-]{1,64}$/.test(given)) return given;
-		throw badConfig(`cluster id '${given}' is not one; 'kafka-storage random-uuid' makes one`);
+		throw badConfig(`cluster id '${given}' is not valid; 'kafka-storage random-uuid' makes one`);
 	}
 	if (voters === null) return null;
 	const text = voters.map(({ nodeId, host, port }) => `${nodeId}@${host}:${port}`).join(",");
 	return uuidFromBytes(createHash("sha256").update(text).digest().subarray(0, 16));
 }
-function limitsOf(given) {
-	const number = (key) => Number(given.get(key) ?? brokerConfigDef(key)?.defaultValue);
-	const queued = number("queued.max.request.bytes");
-	if ((given.get("max.connections.per.ip.overrides") ?? "") !== "") throw badConfig("max.connections.per.ip.overrides is not supported; use max.connections.per.ip");
+function limitsOf(settings) {
+	const queued = settings.number("queued.max.request.bytes");
+	if (settings.text("max.connections.per.ip.overrides") !== "") throw badConfig("max.connections.per.ip.overrides is not supported; use max.connections.per.ip");
 	return {
-		requestMaxBytes: number("socket.request.max.bytes"),
-		queuedMaxBytes: queued < 0 ? DEFAULT_QUEUED_MAX_BYTES : queued,
-		connectionsMaxIdleMs: number("connections.max.idle.ms"),
-		maxConnections: number("max.connections"),
-		maxConnectionsPerIp: number("max.connections.per.ip")
+		requestMaxBytes: settings.number("socket.request.max.bytes"),
+		queuedMaxBytes: queued < 0 ? defaultQueuedBytesMax : queued,
+		connectionsMaxIdleMs: settings.number("connections.max.idle.ms"),
+		maxConnections: settings.number("max.connections"),
+		maxConnectionsPerIp: settings.number("max.connections.per.ip")
 	};
 }
-function testSettingsOf(given) {
-	const text = given.get("test.faults") ?? "false";
-	if (text !== "true" && text !== "false") throw badConfig(`test.faults: '${text}' is neither true nor false`);
+function testSettingsOf(settings) {
+	const testFaults = settings.boolean("test.faults");
 	const key = "test.peer.addresses";
-	const peers = given.get(key) ?? "";
-	if (text === "false" && peers !== "") throw badConfig(`${key} is for tests; it needs test.faults=true beside it`);
+	const peers = settings.text(key) ?? "";
+	if (!testFaults && peers !== "") throw badConfig(`${key} is for tests; it needs test.faults=true beside it`);
 	return {
-		testFaults: text === "true",
+		testFaults,
 		testPeerAddresses: parseVoters(peers, key)
 	};
 }
@@ -6430,9 +6408,9 @@ const levels = [
 	"fatal",
 	"silent"
 ];
-function logLevelOf(given) {
-	const text = given.get("log.level") ?? "info";
-	const level = levels.find((known) => known === text.toLowerCase());
+function logLevelOf(settings) {
+	const text = settings.text("log.level");
+	const level = levels.find((known) => known === text?.toLowerCase());
 	if (level === void 0) throw badConfig(`log.level: '${text}' is none of ${levels.join(", ")}`);
 	return level;
 }
@@ -6456,7 +6434,7 @@ function textOfFile(bytes) {
 		return new TextDecoder("windows-1252").decode(bytes);
 	}
 }
-// packages/server/src/quorum-reader.ts
+// packages/server/src/quorum-store/quorum-reader.ts
 const copyAttemptsMax = 10;
 const entriesAtOnce = 1e3;
 async function* readQuorum(directory) {
@@ -6572,7 +6550,7 @@ function attempt(decode) {
 // packages/server/src/disk-space.ts
 const lowBytes = 1024 ** 3;
 const enoughBytes = 2 * lowBytes;
-const lookEveryMs = 3e4;
+const lookEveryMs$1 = 3e4;
 var DiskSpace = class {
 	#options;
 	#size = null;
@@ -6583,10 +6561,10 @@ var DiskSpace = class {
 		const { metrics } = options;
 		const gauge = (name, help, value) => metrics.gauge(bean$1("kafka.log", "LogManager", name, help), () => this.#size?.[value] ?? 0);
 		gauge("VolumeTotalBytes", "Size of the disk that holds the data", "totalBytes");
-		gauge("VolumeUsableBytes", "What is left of it for this node", "usableBytes");
+		gauge("VolumeUsableBytes", "Bytes of the data disk that this node can still use", "usableBytes");
 	}
 	watch() {
-		setInterval(() => void this.look(), lookEveryMs).unref();
+		setInterval(() => void this.look(), lookEveryMs$1).unref();
 		this.look();
 	}
 	async look() {
@@ -6601,16 +6579,16 @@ var DiskSpace = class {
 		} else if (usableBytes >= enoughBytes) this.#isLow = false;
 	}
 };
-// packages/server/src/profile.ts
-const SECONDS_MAX = 120;
-const SECONDS_DEFAULT = 10;
-const CHUNK_ELEMENTS = 2e3;
-const TEXT$2 = "text/plain; charset=utf-8";
+// packages/server/src/http/profile.ts
+const secondsMax = 120;
+const secondsDefault = 10;
+const chunkElements = 2e3;
+const textType$1 = "text/plain; charset=utf-8";
 let isProfiling = false;
 function answerProfile(request, response) {
 	const refuse = (code, text) => {
 		response.writeHead(code, {
-			"content-type": TEXT$2,
+			"content-type": textType$1,
 			"cache-control": "no-store"
 		}).end(`${text}\n`);
 	};
@@ -6624,7 +6602,7 @@ function answerProfile(request, response) {
 	}
 	const seconds = secondsOf(request.url ?? "");
 	if (seconds === null) {
-		refuse(400, `seconds must be a whole number from 1 to ${SECONDS_MAX}`);
+		refuse(400, `seconds must be a whole number from 1 to ${secondsMax}`);
 		return;
 	}
 	if (isProfiling) {
@@ -6640,9 +6618,9 @@ function answerProfile(request, response) {
 const isLoopback = (address) => address !== void 0 && /^(::ffff:)?127\.|^::1$/.test(address);
 function secondsOf(url) {
 	const text = new URLSearchParams(url.split("?", 2)[1] ?? "").get("seconds");
-	if (text === null) return SECONDS_DEFAULT;
+	if (text === null) return secondsDefault;
 	const seconds = /^\d{1,3}$/.test(text) ? Number(text) : 0;
-	return seconds >= 1 && seconds <= SECONDS_MAX ? seconds : null;
+	return seconds >= 1 && seconds <= secondsMax ? seconds : null;
 }
 async function send(response, seconds) {
 	const session = new (process.getBuiltinModule("node:inspector/promises")).Session();
@@ -6690,8 +6668,8 @@ function* chunksOf({ nodes, startTime, endTime, ...rest }) {
 	};
 	for (const [name, list] of Object.entries(lists)) {
 		yield `,"${name}":[`;
-		for (let at = 0; at < list.length; at += CHUNK_ELEMENTS) {
-			const text = JSON.stringify(list.slice(at, at + CHUNK_ELEMENTS));
+		for (let at = 0; at < list.length; at += chunkElements) {
+			const text = JSON.stringify(list.slice(at, at + chunkElements));
 			yield `${at === 0 ? "" : ","}${text.slice(1, -1)}`;
 		}
 		yield "]";
@@ -6846,6 +6824,7 @@ var FaultyDisk = class {
 	unsynced = new UnsyncedWrites();
 	#disk;
 	#root;
+	#nameChanges = new Set();
 	#trouble;
 	constructor(disk, root, trouble) {
 		this.#disk = disk;
@@ -6853,17 +6832,17 @@ var FaultyDisk = class {
 		this.#trouble = trouble;
 	}
 	open(path, options) {
-		const isNew = this.#makes(path, options);
+		const isNew = options?.create === true && !this.#disk.exists(path);
+		if (isNew) this.#trouble.requireRoom("open", path);
 		return this.#opened(path, isNew, this.#disk.open(path, options));
 	}
 	async openLater(path, options) {
-		const isNew = this.#makes(path, options);
+		const isNew = options?.create === true && !await this.#existsLater(path);
+		if (isNew) this.#trouble.requireRoom("open", path);
 		return this.#opened(path, isNew, await this.#disk.openLater(path, options));
 	}
-	#makes(path, options) {
-		const isNew = options?.create === true && !this.#disk.exists(path);
-		if (isNew) this.#trouble.requireRoom("open", path);
-		return isNew;
+	#existsLater(path) {
+		return access(this.#full(path)).then(() => true, () => false);
 	}
 	#opened(path, isNew, file) {
 		const state = this.unsynced.opened(this.#full(path), isNew, file.sizeBytes);
@@ -6871,15 +6850,31 @@ var FaultyDisk = class {
 	}
 	async makeDirectoryLater(directory) {
 		await this.#trouble.delay();
-		this.makeDirectory(directory);
+		const made = [];
+		for (let at = this.#full(directory); !await this.#existsLater(at); at = dirname(at)) made.unshift(at);
+		if (made.length === 0) return;
+		this.#trouble.requireRoom("make directory", directory);
+		await this.#changeName(this.#disk.makeDirectoryLater(directory), () => {
+			for (const path of made) this.unsynced.madeDirectory(path);
+		});
 	}
 	async renameLater(from, to) {
 		await this.#trouble.delay();
-		this.rename(from, to);
+		const replaces = await this.#existsLater(to);
+		await this.#changeName(this.#disk.renameLater(from, to), () => this.unsynced.renamed(this.#full(from), this.#full(to), replaces));
 	}
 	async removeFileLater(path) {
 		await this.#trouble.delay();
-		this.removeFile(path);
+		await this.#changeName(this.#disk.removeFileLater(path), () => this.unsynced.removed(this.#full(path)));
+	}
+	async #changeName(change, note) {
+		const noted = change.then(note).finally(() => this.#nameChanges.delete(noted));
+		this.#nameChanges.add(noted);
+		await noted;
+	}
+	betweenNameChanges(use) {
+		if (this.#nameChanges.size === 0) use();
+		else Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use));
 	}
 	async writeFileAtomicLater(path, content) {
 		this.#trouble.requireRoom("write", path);
@@ -7039,10 +7034,10 @@ var FaultyQuorumStore = class {
 	}
 };
 // packages/server/src/faults/switches.ts
-const SLOW_MAX_MS = 1e4;
-const SLOW_DEFAULT_MS = 300;
-const BYTES_PER_MEGABYTE = 1048576;
-const TEXT$1 = "text/plain; charset=utf-8";
+const delayMaxMs = 1e4;
+const slowDefaultMs = 300;
+const bytesPerMegabyte = 1048576;
+const plainText = "text/plain; charset=utf-8";
 var FaultSwitches = class {
 	#options;
 	#trouble;
@@ -7070,7 +7065,7 @@ var FaultSwitches = class {
 		const { pathname, searchParams } = new URL(url, "http://localhost");
 		const send = (code, text) => {
 			response.writeHead(code, {
-				"content-type": TEXT$1,
+				"content-type": plainText,
 				"cache-control": "no-store"
 			});
 			response.end(`${text}\n`);
@@ -7090,14 +7085,14 @@ var FaultSwitches = class {
 				const rate = parameters.get("mbPerSecond");
 				const megabytes = numberIn(rate);
 				if (rate !== null && megabytes < 1) return "mbPerSecond must be a whole number from 1 on";
-				const slowMs = numberIn(parameters.get("ms") ?? (rate === null ? SLOW_DEFAULT_MS : 0));
-				if (slowMs > SLOW_MAX_MS || slowMs < 1 && rate === null) return `ms must be 1 to ${SLOW_MAX_MS}`;
+				const slowMs = numberIn(parameters.get("ms") ?? (rate === null ? slowDefaultMs : 0));
+				if (slowMs > delayMaxMs || slowMs < 1 && rate === null) return `ms must be 1 to ${delayMaxMs}`;
 				logEvent("warn", "disk is slow, on command", {
 					slowMs,
 					mbPerSecond: rate
 				});
 				this.#trouble.slowMaxMs = slowMs;
-				this.#trouble.bytesPerSecond = rate === null ? 1e400 : megabytes * BYTES_PER_MEGABYTE;
+				this.#trouble.bytesPerSecond = rate === null ? 1e400 : megabytes * bytesPerMegabyte;
 				return null;
 			}
 			case "full-disk":
@@ -7115,42 +7110,45 @@ var FaultSwitches = class {
 		}
 	}
 	#cutPower() {
-		if (this.#disk === null) return "the node has no disk yet";
-		const lost = this.#disk.unsynced.cutPower(this.#options.random);
-		this.#options.logEvent("fatal", "power is cut, on command", { ...lost });
-		this.#options.die();
+		const disk = this.#disk;
+		if (disk === null) return "the node has no disk yet";
+		disk.betweenNameChanges(() => {
+			const lost = disk.unsynced.cutPower(this.#options.random);
+			this.#options.logEvent("fatal", "power is cut, on command", { ...lost });
+			this.#options.die();
+		});
 		return null;
 	}
 };
 const numberIn = (text) => /^\d{1,5}$/.test(String(text)) ? Number(text) : 0;
 // packages/server/src/heap-memory.ts
-const HEAP_GROWTH_PERCENT = 250;
+const heapGrowthPercent = 250;
 function letHeapGrow() {
-	setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+	setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
 	setFlagsFromString("--semi-space-growth-factor=1");
 	setFlagsFromString("--no-parallel-scavenge");
 }
-const LOOK_EVERY_MS = 2e3;
-const LOOK_SPREAD_MS = 1e3;
-const QUIET_LOOKS_MIN = 4;
-const QUIET_SHARE = .03;
-const GROWN_BYTES_MIN = 6291456;
-const THOROUGH_BYTES_MAX = 33554432;
-const HEAP_BYTES_MAX = 67108864;
+const lookEveryMs = 2e3;
+const lookSpreadMs = 1e3;
+const quietLooksMin = 4;
+const quietShare = .03;
+const grownBytesMin = 6291456;
+const thoroughBytesMax = 33554432;
+const heapBytesMax = 67108864;
 function releaseMemoryWhenQuiet(random) {
-	const periodMs = LOOK_EVERY_MS + random.between(0, LOOK_SPREAD_MS);
+	const periodMs = lookEveryMs + random.between(0, lookSpreadMs);
 	let keptBytes = 0;
-	let quietLooks = 3;
-	let cpu = null;
+	let quietLooks = 0;
+	let cpu = process.cpuUsage();
 	setInterval(() => {
-		const spent = cpu === null ? null : process.cpuUsage(cpu);
+		const spent = process.cpuUsage(cpu);
 		cpu = process.cpuUsage();
-		quietLooks = spent === null || (spent.user + spent.system) / 1e3 <= periodMs * QUIET_SHARE ? quietLooks + 1 : 0;
+		quietLooks = (spent.user + spent.system) / 1e3 <= periodMs * quietShare ? quietLooks + 1 : 0;
 		const heap = getHeapStatistics();
 		keptBytes = Math.min(keptBytes, heap.total_physical_size);
-		if (quietLooks < QUIET_LOOKS_MIN || heap.used_heap_size > HEAP_BYTES_MAX) return;
-		if (heap.total_physical_size - keptBytes < GROWN_BYTES_MIN) return;
-		collectGarbage(heap.used_heap_size <= THOROUGH_BYTES_MAX ? "last-resort" : "regular").then(() => {
+		if (!(quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)) || heap.used_heap_size > heapBytesMax) return;
+		if (heap.total_physical_size - keptBytes < grownBytesMin) return;
+		collectGarbage(heap.used_heap_size <= thoroughBytesMax ? "last-resort" : "regular").then(() => {
 			keptBytes = getHeapStatistics().total_physical_size;
 		});
 	}, periodMs).unref();
@@ -7165,7 +7163,7 @@ async function collectGarbage(flavor) {
 		execution: "async"
 	});
 }
-// packages/server/src/cluster-series.ts
+// packages/server/src/http/cluster-series.ts
 const topicFamilies = [{
 	name: "kafka_topic_partitions",
 	help: "Partitions of the topic",
@@ -7188,7 +7186,7 @@ function clusterText(image) {
 	});
 	return itemsText(clusterFamilies, [image], () => "") + itemsText(brokerFamilies, [...image.brokers.values()], addressOf) + itemsText(topicFamilies, [...image.topicsById.values()], ({ name }) => `topic="${name}"`);
 }
-// packages/server/src/jolokia/object-name.ts
+// packages/server/src/http/jolokia/object-name.ts
 const failed = (why) => ({
 	ok: false,
 	why
@@ -7281,7 +7279,7 @@ function isLike(text, pattern) {
 	while (pattern[next] === "*") next++;
 	return next === pattern.length;
 }
-// packages/server/src/jolokia/agent.ts
+// packages/server/src/http/jolokia/agent.ts
 const errors = {
 	noBean: [404, "javax.management.InstanceNotFoundException"],
 	noAttribute: [404, "javax.management.AttributeNotFoundException"],
@@ -7433,7 +7431,7 @@ function javaType(value) {
 	if (typeof value === "object") return "javax.management.openmbean.CompositeData";
 	return Number.isInteger(value) ? "long" : "double";
 }
-// packages/server/src/jolokia/bean-table.ts
+// packages/server/src/http/jolokia/bean-table.ts
 const visitedMax = 3e5;
 const foundMax = 2e4;
 var BeanTable = class {
@@ -7491,20 +7489,20 @@ function mayHave({ domain, common }, wanted) {
 		return own === void 0 || isLike(own[1], value);
 	});
 }
-// packages/server/src/jolokia/java-beans.ts
-const NANOSECONDS_PER_MICROSECOND = 1e3;
-const MS_PER_SECOND = 1e3;
+// packages/server/src/http/jolokia/java-beans.ts
+const nanosecondsPerMicrosecond = 1e3;
+const msPerSecond = 1e3;
 const javaBeans = [
 	bean("OperatingSystem", () => {
 		const { user, system } = process.cpuUsage();
 		return {
 			Name: type(),
 			Arch: process.arch,
-			Version: release$1(),
+			Version: release(),
 			AvailableProcessors: availableParallelism(),
 			SystemLoadAverage: loadavg()[0] ?? 0,
 			ProcessCpuLoad: cpuLoad(),
-			ProcessCpuTime: (user + system) * NANOSECONDS_PER_MICROSECOND,
+			ProcessCpuTime: (user + system) * nanosecondsPerMicrosecond,
 			TotalPhysicalMemorySize: totalmem(),
 			FreePhysicalMemorySize: freemem(),
 			...known("OpenFileDescriptorCount", openFileCount()),
@@ -7531,7 +7529,7 @@ const javaBeans = [
 		VmName: "Node.js",
 		VmVersion: process.version,
 		StartTime: Math.floor(performance.timeOrigin),
-		Uptime: Math.floor(process.uptime() * MS_PER_SECOND)
+		Uptime: Math.floor(process.uptime() * msPerSecond)
 	}))
 ];
 function bean(name, attributes) {
@@ -7542,7 +7540,7 @@ function bean(name, attributes) {
 	};
 }
 const known = (name, value) => value === null || !Number.isFinite(value) ? {} : { [name]: value };
-// packages/server/src/jolokia/requests.ts
+// packages/server/src/http/jolokia/requests.ts
 function requestOfPath(path, query) {
 	const decoded = decodeURIComponent(path);
 	const [type = "version", ...rest] = pathParts(/^\/*$/.test(decoded) ? query.get("p") ?? "" : decoded);
@@ -7616,7 +7614,7 @@ function pathParts(path) {
 	return [...parts, part].filter((text) => text !== "");
 }
 const escaped = (part) => part.replaceAll(/[!/]/g, "!$&");
-// packages/server/src/jolokia/answer.ts
+// packages/server/src/http/jolokia/answer.ts
 const bodyBytesMax = 1048576;
 const bulkCountMax = 1e3;
 function answerJolokia(request, response, node) {
@@ -7692,17 +7690,17 @@ function parsed(body) {
 		return;
 	}
 }
-// packages/server/src/http.ts
+// packages/server/src/http/http-server.ts
 const { createServer } = process.getBuiltinModule("node:http");
-const MAX_CONNECTIONS = 64;
-const REQUEST_TIMEOUT_MS = 5e3;
+const connectionsMax = 64;
+const requestTimeoutMs = 5e3;
 async function serveHttp(address, node, faults = null) {
 	const server = createServer({ connectionsCheckingInterval: 1e3 }, (request, response) => {
 		if (faults?.(request, response) !== true) answer(request, response, node());
 	});
-	server.maxConnections = MAX_CONNECTIONS;
-	server.requestTimeout = REQUEST_TIMEOUT_MS;
-	server.headersTimeout = REQUEST_TIMEOUT_MS;
+	server.maxConnections = connectionsMax;
+	server.requestTimeout = requestTimeoutMs;
+	server.headersTimeout = requestTimeoutMs;
 	await listen(server, address);
 	return {
 		port: server.address().port,
@@ -7725,9 +7723,9 @@ async function listen(server, { host: name, port }) {
 		}, resolve);
 	});
 }
-const TEXT = "text/plain; charset=utf-8";
-const JSON_TYPE = "application/json";
-const PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+const textType = "text/plain; charset=utf-8";
+const jsonType = "application/json";
+const prometheusType = "text/plain; version=0.0.4; charset=utf-8";
 function answer(request, response, node) {
 	const send = (code, type, body) => {
 		response.writeHead(code, {
@@ -7738,19 +7736,19 @@ function answer(request, response, node) {
 	const path = (request.url ?? "/").split("?", 1)[0] ?? "";
 	const isJolokia = /^\/jolokia(?:\/|$)/.test(path);
 	if (!(request.method === "GET" || request.method === "HEAD") && !(isJolokia && request.method === "POST")) {
-		send(405, TEXT, isJolokia ? "only GET and POST\n" : "only GET\n");
+		send(405, textType, isJolokia ? "only GET and POST\n" : "only GET\n");
 		return;
 	}
 	if (path === "/healthz") {
 		const ill = node === null ? "starting" : illness(node);
-		send(ill === null ? 200 : 503, TEXT, `${ill ?? "ok"}\n`);
-	} else if (path === "/livez") send(200, TEXT, "ok\n");
+		send(ill === null ? 200 : 503, textType, `${ill ?? "ok"}\n`);
+	} else if (path === "/livez") send(200, textType, "ok\n");
 	else if (path === "/profile") answerProfile(request, response);
-	else if (node === null) send(503, TEXT, "starting\n");
-	else if (path === "/metrics") send(200, PROMETHEUS, metricsText(node));
+	else if (node === null) send(503, textType, "starting\n");
+	else if (path === "/metrics") send(200, prometheusType, metricsText(node));
 	else if (isJolokia) answerJolokia(request, response, node);
-	else if (path === "/status") send(200, JSON_TYPE, JSON.stringify(node.status()));
-	else send(404, TEXT, "try /healthz, /livez, /metrics, /jolokia, /status or /profile\n");
+	else if (path === "/status") send(200, jsonType, JSON.stringify(node.status()));
+	else send(404, textType, "try /healthz, /livez, /metrics, /jolokia, /status or /profile\n");
 }
 function illness(node) {
 	const { leaderId, role } = node.raft.status;
@@ -7791,11 +7789,11 @@ function endAtOnce(exitCode) {
 	process.exit(exitCode);
 }
 // packages/server/src/run-node.ts
-const SHUTDOWN_DEADLINE_MS = 3e4;
-const OPENING_GRACE_MS = 5e3;
+const shutdownDeadlineMs = 3e4;
+const openingGraceMs = 5e3;
 async function runNode(options) {
 	module.enableCompileCache();
-	const { loadConfig } = await import("./config.js");
+	const { loadConfig } = await import("./server-config.js");
 	await runConfiguredNode(loadConfig({
 		...options.configFile === null ? {} : { file: readConfigFile(options.configFile) },
 		environment: options.environment,
@@ -7815,16 +7813,16 @@ async function runConfiguredNode(config, options) {
 		base,
 		descriptor
 	})));
-	const die = failStop(logger);
+	const die = dieOnUnhandledErrors(logger);
 	const asked = stopSignal(logger);
 	const opening = open(config, logger, {
 		die,
 		...options
 	}).catch((error) => {
-		tellLastWords(logger, error);
+		logFatal(logger, error);
 		process.exit(1);
 	});
-	const host = await Promise.race([opening, asked.then(() => setTimeout$1(OPENING_GRACE_MS, null))]);
+	const host = await Promise.race([opening, asked.then(() => setTimeout$1(openingGraceMs, null))]);
 	if (host === null) {
 		logger.logEvent("info", "node stopped before it had started");
 		logger.flush();
@@ -7836,9 +7834,9 @@ async function runConfiguredNode(config, options) {
 	logger.flush();
 	setImmediate(() => process.exit(0));
 }
-const THREAD_POOL_SIZE = 16;
+const threadPoolSize = 16;
 function widenThreadPool() {
-	process.env["UV_THREADPOOL_SIZE"] ??= String(THREAD_POOL_SIZE);
+	process.env["UV_THREADPOOL_SIZE"] ??= String(threadPoolSize);
 }
 function readConfigFile(path) {
 	try {
@@ -7847,13 +7845,13 @@ function readConfigFile(path) {
 		throw new Error(`cannot read the configuration file ${path}: ${error.message}`, { cause: error });
 	}
 }
-function tellLastWords(logger, error) {
+function logFatal(logger, error) {
 	logger.logEvent("fatal", "node stops at once", { err: error });
 	logger.flush();
 }
-function failStop(logger) {
+function dieOnUnhandledErrors(logger) {
 	const die = (error) => {
-		tellLastWords(logger, error);
+		logFatal(logger, error);
 		return endAtOnce(1);
 	};
 	process.on("uncaughtException", die);
@@ -7904,10 +7902,10 @@ async function open(config, logger, { die, onHttp, onStarted }) {
 		onFatal: die
 	});
 	const node = host.start(config.voters);
-	await settle(host, {
+	await watchMemoryAndDisk(random, {
 		metrics: node.metrics,
-		random,
-		logEvent
+		logEvent,
+		volume: () => host.volume()
 	});
 	logEvent("info", "node started", {
 		clusterId,
@@ -7936,7 +7934,7 @@ async function unfenced(node, nodeId) {
 async function answerHttp({ httpListener }, options) {
 	if (httpListener === null) return;
 	const { faults, node, logEvent, onHttp } = options;
-	const { serveHttp } = await import("./http.js");
+	const { serveHttp } = await import("./http-server.js");
 	const serve = (address) => serveHttp(address, node, faults?.answer.bind(faults));
 	const { port } = await serve(httpListener).catch((error) => {
 		if (httpListener.isSpare !== true) throw error;
@@ -7954,14 +7952,11 @@ async function answerHttp({ httpListener }, options) {
 		port
 	});
 }
-async function settle(host, options) {
+async function watchMemoryAndDisk(random, disk) {
 	const [{ letHeapGrow, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([import("./heap-memory.js"), import("./disk-space.js")]);
 	letHeapGrow();
-	releaseMemoryWhenQuiet(options.random);
-	new DiskSpace({
-		...options,
-		volume: () => host.volume()
-	}).watch();
+	releaseMemoryWhenQuiet(random);
+	new DiskSpace(disk).watch();
 }
 function requireClusterId({ bootstrapServers, clusterId }, stored) {
 	if (bootstrapServers.length === 0 || clusterId !== null || stored !== null) return;
@@ -7970,7 +7965,7 @@ function requireClusterId({ bootstrapServers, clusterId }, stored) {
 async function openFaults(logger, onFailure, random) {
 	const { FaultSwitches: Switches } = await import("./switches.js");
 	const { logEvent } = logger;
-	logEvent("warn", "test.faults is set: whoever is on this machine can make this node lose data");
+	logEvent("warn", "test.faults is set: any process on this machine can make this node lose data");
 	const die = () => {
 		logger.flush();
 		process.kill(process.pid, "SIGKILL");
@@ -7994,8 +7989,8 @@ async function createInitialTopics({ initialTopics }, node, logEvent) {
 		}))
 	}).catch((err) => logEvent("error", "initial topics not created", { err }));
 	for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
-		if (errorCode === TOPIC_ALREADY_EXISTS) continue;
-		if (errorCode === 0) logEvent("info", "initial topic created", { topic: name });
+		if (errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue;
+		if (errorCode === errorCodes.NONE) logEvent("info", "initial topic created", { topic: name });
 		else logEvent("error", "initial topic not created", {
 			topic: name,
 			errorCode,
@@ -8003,7 +7998,6 @@ async function createInitialTopics({ initialTopics }, node, logEvent) {
 		});
 	}
 }
-const TOPIC_ALREADY_EXISTS = 36;
 function stopSignal(logger) {
 	return new Promise((resolve) => {
 		let isAsked = false;
@@ -8016,16 +8010,16 @@ function stopSignal(logger) {
 			isAsked = true;
 			logger.logEvent("info", "node is stopping", { signal });
 			setTimeout(() => {
-				logger.logEvent("error", "stop took too long", { deadlineMs: SHUTDOWN_DEADLINE_MS });
+				logger.logEvent("error", "stop took too long", { deadlineMs: shutdownDeadlineMs });
 				logger.flush();
 				endAtOnce(1);
-			}, SHUTDOWN_DEADLINE_MS).unref();
+			}, shutdownDeadlineMs).unref();
 			resolve();
 		};
 		process.on("SIGTERM", stop);
 		process.on("SIGINT", stop);
 	});
 }
-export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, olderKeys, openDiskStorage, openLogger, ownKeys, parseProperties, readConfigFile, readQuorum, refuseKafkasData, refusedKeys, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, silentLogger, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
+export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, openDiskStorage, openLogger, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
 
 //# sourceMappingURL=server.js.map

@@ -1,9 +1,9 @@
+import { UsageError } from "./tool.js";
 import { clientSettings } from "./cluster2.js";
-import { ScriptUsageError } from "./options.js";
 // packages/cli/src/scripts/data/settings.ts
 function settingOf(text) {
 	const at = text.indexOf("=");
-	if (at === 0) throw new ScriptUsageError(`"${text}" is no property; it is written name=value.`);
+	if (at === 0) throw new UsageError(`"${text}" is not a property; it is written name=value.`);
 	return at < 0 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
 }
 function settingsOf(options, names) {
@@ -16,7 +16,7 @@ function wholeSetting(settings, name) {
 	const text = settings.get(name);
 	if (text === void 0) return void 0;
 	if (/^\d{1,15}$/.test(text.trim())) return Number(text);
-	throw new ScriptUsageError(`${name} is a whole number, and "${text}" is none.`);
+	throw new UsageError(`${name} must be a whole number, not "${text}".`);
 }
 export { isTrue, settingsOf, wholeSetting };
 

@@ -1,5 +1,4 @@
-import { CliError } from "./client2.js";
-import "./output.js";
+import { CliError } from "./tool.js";
 // packages/cli/src/scripts/data/share-consumer.ts
 const shareConsumer = {
 	purpose: "Share groups are not supported.",

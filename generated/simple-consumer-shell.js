@@ -1,6 +1,7 @@
 import { PartitionReader, listOffsets } from "./client2.js";
+import { UsageError } from "./tool.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
-import { ScriptUsageError, flag, many, one } from "./options.js";
+import { flag, many, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";
 import { formatterFor } from "./formatters.js";
 import { settingsOf } from "./settings.js";
@@ -34,7 +35,7 @@ const simpleConsumerShell = {
 		let left = options.limit("max-messages");
 		return withCluster(options, context, async (client) => {
 			const start = options.wholeNumber("offset") ?? -2;
-			if (start < -2) throw new ScriptUsageError(`${start} is no offset.`);
+			if (start < -2) throw new UsageError(`${start} is not an offset.`);
 			const nextOffset = start >= 0 ? start : (await listOffsets(client, topic, [partition], start)).get(partition) ?? 0;
 			const reader = new PartitionReader(client, {
 				readCommitted: false,

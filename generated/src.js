@@ -1,2 +1,1 @@
-import "./protocol.js";
 export { brokerConfigDef } from "./metadata.js";

@@ -2,10 +2,9 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { claimDirectory, parseProperties, systemRandom } from "./server.js";
 import { randomUuid } from "./common.js";
-import { CliError } from "./client2.js";
-import "./output.js";
+import { CliError, UsageError } from "./tool.js";
 import { readText } from "./cluster2.js";
-import { ScriptUsageError, flag, many, one } from "./options.js";
+import { flag, many, one } from "./options.js";
 import { dataDirectoryOf, keepFormatArguments } from "./format-arguments.js";
 // packages/cli/src/scripts/server/storage.ts
 const release = "4.3-IV0";
@@ -51,11 +50,11 @@ const storage = {
 	},
 	run: async (options) => {
 		const [command, ...others] = options.rest;
-		if (others.length > 0) throw new ScriptUsageError(`unrecognized arguments: ${others.join(" ")}`);
+		if (others.length > 0) throw new UsageError(`unrecognized arguments: ${others.join(" ")}`);
 		if (command === "random-uuid") process.stdout.write(`${randomUuid(systemRandom())}\n`);
 		else if (command === "format") format(options);
 		else if (command === "info") return info(options);
-		else throw new ScriptUsageError("The command is one of random-uuid, format and info.");
+		else throw new UsageError("The command is one of random-uuid, format and info.");
 		return 0;
 	}
 };

@@ -1,12 +1,15 @@
-import { apis, errorCodes } from "./protocol.js";
-import { CliError, commitOffsets, deleteTopics, printLine } from "./client2.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { commitOffsets, deleteTopics } from "./client2.js";
+import { CliError } from "./tool.js";
+import { printLine } from "./output2.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
-import { Refusal, refusalOf } from "./errors.js";
+import { Refusal, throwIfRefused } from "./errors.js";
 import { flag, hosts, one, optional } from "./options.js";
 import { atMostOneOf } from "./exclusive.js";
-import { byPartition, describedGroup, partitionsNamed } from "./groups2.js";
+import { describedGroup, partitionsNamed } from "./groups3.js";
 import { newOffsets, scenarios } from "./new-offsets.js";
+import { byPartition } from "./partitions.js";
 // packages/cli/src/scripts/admin/streams-reset.ts
 const streamsReset = {
 	purpose: "Sets an application of Kafka Streams back, and deletes the topics that it made.",
@@ -76,7 +79,7 @@ async function checkStopped(client, groupId, options) {
 			groupInstanceId: instanceId === "" ? null : instanceId
 		}))
 	});
-	if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome);
+	throwIfRefused(outcome);
 }
 async function resetTopics(client, { groupId, scenario, options, known }) {
 	const asked = [{
@@ -127,9 +130,7 @@ async function removeInternal(client, { groupId, options, known }) {
 	if (named.some((topic) => !inferred.includes(topic))) throw new CliError("ERROR: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.");
 	const [how, names] = named.length > 0 ? ["specified", named] : ["inferred", inferred];
 	printLine(`Deleting ${how} internal topics [${names.join(", ")}]`);
-	if (!options.has("dry-run") && names.length > 0) {
-		for (const each of await deleteTopics(client, names)) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each);
-	}
+	if (!options.has("dry-run") && names.length > 0) for (const each of await deleteTopics(client, names)) throwIfRefused(each);
 	printLine("Done.");
 }
 export { streamsReset };

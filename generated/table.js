@@ -6,7 +6,7 @@ const adminScripts = {
 	"kafka-broker-api-versions": async () => (await import("./broker-api-versions.js")).brokerApiVersions,
 	"kafka-client-metrics": async () => (await notSupported()).clientMetrics,
 	"kafka-cluster": async () => (await import("./cluster-tool.js")).clusterTool,
-	"kafka-configs": async () => (await import("./configs2.js")).configs,
+	"kafka-configs": async () => (await import("./configs3.js")).configs,
 	"kafka-consumer-groups": async () => (await import("./consumer-groups.js")).consumerGroups,
 	"kafka-delegation-tokens": async () => (await notSupported()).delegationTokens,
 	"kafka-delete-records": async () => (await import("./delete-records.js")).deleteRecords,
@@ -45,10 +45,10 @@ const dataScripts = {
 const notHere = () => import("./not-here.js");
 const connect = async () => (await notHere()).connect;
 const serverScripts = {
-	"kafka-server-start": async () => (await import("./start4.js")).serverStart,
+	"kafka-server-start": async () => (await import("./start3.js")).serverStart,
 	"kafka-server-stop": async () => (await import("./stop.js")).serverStop,
 	"kafka-storage": async () => (await import("./storage.js")).storage,
-	"kafka-dump-log": async () => (await import("./dump-log.js")).dumpLog,
+	"kafka-dump-log": async () => (await import("./dump-log3.js")).dumpLog,
 	"kafka-run-class": async () => (await import("./run-class.js")).runClass,
 	"zookeeper-shell": async () => (await import("./zookeeper-shell.js")).zookeeperShell,
 	"zookeeper-server-start": async () => (await notHere()).zookeeperStart,

@@ -1,4 +1,5 @@
-import { errorCodes, errorInfo } from "./protocol.js";
+import { errorCodes, errorInfo } from "./common.js";
+import "./protocol.js";
 import { topicPattern } from "./topic-pattern.js";
 import { refusalOf } from "./errors.js";
 import { logLine } from "./log2.js";

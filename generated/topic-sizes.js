@@ -1,6 +1,7 @@
-import { apis, errorCodes } from "./protocol.js";
-import { dim, outcomeText, printJson, printLine, table } from "./client2.js";
-import "./output.js";
+import { errorCodes } from "./common.js";
+import { apis } from "./protocol.js";
+import { outcomeText } from "./client2.js";
+import { dim, printJson, printLine, table } from "./output2.js";
 // packages/cli/src/commands/topic-sizes.ts
 const units = [
 	"B",

@@ -1,23 +1,17 @@
-import { apis, errorCodes } from "./protocol.js";
+import { apis } from "./protocol.js";
 import { deleteTopics, partitionName } from "./client2.js";
-import { ScriptUsageError, flag, many, one } from "./options.js";
+import { UsageError } from "./tool.js";
 import { clusterOptions, withCluster } from "./cluster2.js";
-import { exceptionText, refusalOf } from "./errors.js";
+import { exceptionText, throwIfRefused } from "./errors.js";
+import { flag, many, one } from "./options.js";
 import { atMostOneOf, oneActionOf } from "./exclusive.js";
 import { topicPattern } from "./topic-pattern.js";
-import "./common.js";
-// packages/cli/src/scripts/admin/assignment.ts
-function parseAssignment(text) {
-	if (text === void 0 || text.trim() === "") return [];
-	return text.split(",").map((part, partitionIndex) => {
-		const brokerIds = part.split(":").map((id) => id.trim() === "" ? NaN : Number(id));
-		if (brokerIds.some((id) => !Number.isInteger(id) || id < 0)) throw new ScriptUsageError(`--replica-assignment is written 1:2,2:3, and "${part}" is not.`);
-		return {
-			partitionIndex,
-			brokerIds
-		};
-	});
-}
+import { errorCodes } from "./common.js";
+import { describePartitions } from "./partitions.js";
+import { alterConfigs, configSources, describeConfigs, toDefault, topicResource } from "./configs.js";
+import { listReassignments } from "./reassignments.js";
+import { messageOf } from "./output2.js";
+import { createPartitions, createTopics, parseAssignment } from "./topics.js";
 // packages/cli/src/scripts/admin/java-order.ts
 const loadFactor = .75;
 const smallestCapacity = 16;
@@ -31,52 +25,6 @@ function inJavaOrder(entries) {
 	};
 	return entries.toSorted((a, b) => place(a) - place(b));
 }
-// packages/cli/src/scripts/admin/partition-details.ts
-const requestTimeoutMs$1 = 3e4;
-const pageSize = 2e3;
-async function partitionDetails(client, names) {
-	const [replicas, moves] = await Promise.all([eligibleReplicas(client, names), movesNow(client)]);
-	const places = new Set([...replicas.keys(), ...moves.keys()]);
-	return new Map([...places].map((place) => {
-		return [place, {
-			eligible: null,
-			lastEligible: null,
-			...replicas.get(place),
-			move: moves.get(place) ?? null
-		}];
-	}));
-}
-async function eligibleReplicas(client, names) {
-	const found = new Map();
-	if (!((await client.anyBroker()).versionOf(apis.describeTopicPartitions) !== null) || names.length === 0) return found;
-	let cursor = null;
-	do {
-		const from = cursor?.topicName ?? "";
-		const answer = await client.request(apis.describeTopicPartitions, {
-			topics: names.filter((name) => name >= from).map((name) => ({ name })),
-			responsePartitionLimit: pageSize,
-			cursor
-		});
-		for (const { name, partitions } of answer.topics) for (const each of partitions) found.set(partitionName(name ?? "", each.partitionIndex), {
-			eligible: each.eligibleLeaderReplicas,
-			lastEligible: each.lastKnownElr
-		});
-		cursor = answer.nextCursor;
-	} while (cursor !== null);
-	return found;
-}
-async function movesNow(client) {
-	if (!((await client.anyBroker()).versionOf(apis.listPartitionReassignments) !== null)) return new Map();
-	const answer = await client.request(apis.listPartitionReassignments, {
-		timeoutMs: requestTimeoutMs$1,
-		topics: null
-	});
-	if (answer.errorCode !== errorCodes.NONE) throw refusalOf(answer);
-	return new Map(answer.topics.flatMap(({ name, partitions }) => partitions.map((each) => [partitionName(name, each.partitionIndex), {
-		adding: each.addingReplicas,
-		removing: each.removingReplicas
-	}])));
-}
 // packages/cli/src/scripts/admin/topics-describe.ts
 const filters = [
 	"under-replicated-partitions",
@@ -85,24 +33,15 @@ const filters = [
 	"at-min-isr-partitions"
 ];
 const hasFilter = (options) => filters.some((name) => options.has(name));
-const defaultSource = 5;
 async function configsOf(client, names) {
 	if (names.length === 0) return new Map();
-	const { results } = await client.request(apis.describeConfigs, {
-		resources: names.map((resourceName) => ({
-			resourceType: 2,
-			resourceName,
-			configurationKeys: null
-		})),
-		includeSynonyms: false,
-		includeDocumentation: false
-	});
+	const results = await describeConfigs(client, names.map(topicResource));
 	return new Map(results.map(({ resourceName, configs, ...outcome }) => {
-		if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome);
+		throwIfRefused(outcome);
 		return [resourceName, inJavaOrder(configs.map(({ name, value, configSource }) => ({
 			name,
 			value,
-			isDefault: configSource === defaultSource
+			isDefault: configSource === configSources.default
 		})))];
 	}));
 }
@@ -132,13 +71,22 @@ async function describeTopics(client, found, options) {
 	}
 	if (lines.length > 0) process.stdout.write(`${lines.join("\n")}\n`);
 }
-function rowOf({ name }, partition, details) {
-	const topic = name ?? "";
-	const { eligible, lastEligible, move } = details.get(partitionName(topic, partition.partitionIndex)) ?? {
-		eligible: null,
-		lastEligible: null,
-		move: null
+async function partitionDetails(client, names) {
+	const broker = await client.anyBroker();
+	const canDescribe = names.length > 0 && broker.versionOf(apis.describeTopicPartitions) !== null;
+	const canList = broker.versionOf(apis.listPartitionReassignments) !== null;
+	const [described, moves] = await Promise.all([canDescribe ? describePartitions(client, names) : null, canList ? listReassignments(client, null, throwIfRefused) : null]);
+	return {
+		described,
+		moves
 	};
+}
+function rowOf({ name }, partition, { described, moves }) {
+	const topic = name ?? "";
+	const key = partitionName(topic, partition.partitionIndex);
+	const eligible = described?.get(key)?.eligibleLeaderReplicas ?? null;
+	const lastEligible = described?.get(key)?.lastKnownElr ?? null;
+	const move = moves?.get(key) ?? null;
 	return {
 		topic,
 		partition,
@@ -176,7 +124,6 @@ function isWanted({ partition: { leaderId, isrNodes }, replicationFactor }, abou
 	return options.has("under-replicated-partitions") && isrNodes.length < replicationFactor || options.has("unavailable-partitions") && !live.has(leaderId) || options.has("under-min-isr-partitions") && (leaderId < 0 || isrNodes.length < minInSync) || options.has("at-min-isr-partitions") && isrNodes.length === minInSync;
 }
 // packages/cli/src/scripts/admin/topics.ts
-const requestTimeoutMs = 3e4;
 const actions = [
 	"list",
 	"describe",
@@ -219,8 +166,8 @@ const topics = {
 			await withCluster(options, context, (client) => carryOut(action, client, options));
 			return 0;
 		} catch (error) {
-			if (error instanceof ScriptUsageError) throw error;
-			const { message } = error;
+			if (error instanceof UsageError) throw error;
+			const message = messageOf(error);
 			process.stdout.write(`Error while executing topic command : ${message}\n`);
 			process.stderr.write(`ERROR ${exceptionText(error)}\n`);
 			return 1;
@@ -249,81 +196,58 @@ async function matchingTopics(client, options) {
 }
 async function create(client, options) {
 	const name = options.need("topic");
-	const assignments = parseAssignment(options.one("replica-assignment"));
-	const counts = ["partitions", "replication-factor"].map((each) => countOf(options, each));
+	const assignments = parseAssignment(options.one("replica-assignment")?.trim() || void 0);
+	const partitions = countOf(options, "partitions");
+	const replicationFactor = countOf(options, "replication-factor");
 	atMostOneOf(options, ["replica-assignment", "partitions"]);
 	atMostOneOf(options, ["replica-assignment", "replication-factor"]);
 	if (/[._]/.test(name)) process.stdout.write("WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.\n");
 	await client.metadata([]);
-	const answer = await client.administer(apis.createTopics, {
-		topics: [{
-			name,
-			numPartitions: counts[0] ?? -1,
-			replicationFactor: counts[1] ?? -1,
-			assignments,
-			configs: options.all("config").map(settingOf)
-		}],
-		timeoutMs: requestTimeoutMs,
-		validateOnly: false
-	}, ({ topics: created }) => created.map(({ errorCode }) => errorCode), 35e3);
-	for (const topic of answer.topics) {
+	const wanted = {
+		name,
+		partitions,
+		replicationFactor,
+		assignments,
+		configs: options.all("config").map(settingOf)
+	};
+	for (const topic of await createTopics(client, [wanted])) {
 		if (topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS && options.has("if-not-exists")) continue;
-		if (topic.errorCode !== errorCodes.NONE) throw refusalOf(topic);
+		throwIfRefused(topic);
 		process.stdout.write(`Created topic ${name}.\n`);
 	}
 }
 function countOf(options, name) {
 	const count = options.wholeNumber(name);
-	if (count !== void 0 && count < 1) throw new ScriptUsageError(`--${name} must be greater than 0, and ${count} is not.`);
+	if (count !== void 0 && count < 1) throw new UsageError(`--${name} must be greater than 0, and ${count} is not.`);
 	return count;
 }
 function settingOf(text) {
 	const at = text.indexOf("=");
 	if (at <= 0) throw new Error("requirement failed: Invalid topic config: all configs to be added must be in the format \"key=val\".");
-	return {
-		name: text.slice(0, at).trim(),
-		value: text.slice(at + 1).trim()
-	};
+	return [text.slice(0, at).trim(), text.slice(at + 1).trim()];
 }
 async function alter(client, found, options) {
-	const changes = [...options.all("config").map((text) => ({
-		...settingOf(text),
-		configOperation: 0
-	})), ...options.all("delete-config").map((name) => ({
-		name,
-		value: null,
-		configOperation: 1
-	}))];
+	const changes = [...options.all("config").map(settingOf), ...options.all("delete-config").map(toDefault)];
 	const count = countOf(options, "partitions");
-	if (count === void 0 && changes.length === 0) throw new ScriptUsageError("Missing required argument \"[partitions]\"");
+	if (count === void 0 && changes.length === 0) throw new UsageError("Missing required argument \"[partitions]\"");
 	if (changes.length > 0) {
-		const { responses } = await client.request(apis.incrementalAlterConfigs, {
-			resources: found.map(({ name }) => ({
-				resourceType: 2,
-				resourceName: name ?? "",
-				configs: changes
-			})),
-			validateOnly: false
-		});
-		for (const each of responses) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each);
+		const resources = found.map(({ name }) => topicResource(name ?? ""));
+		const responses = await alterConfigs(client, resources, changes);
+		for (const each of responses) throwIfRefused(each);
 		for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`);
 	}
 	if (count === void 0) return;
-	const added = parseAssignment(options.one("replica-assignment"));
-	const answer = await client.administer(apis.createPartitions, {
-		topics: found.map(({ name, partitions }) => ({
-			name: name ?? "",
-			count,
-			assignments: added.length === 0 ? null : added.slice(partitions.length).map(({ brokerIds }) => ({ brokerIds }))
-		})),
-		timeoutMs: requestTimeoutMs,
-		validateOnly: false
-	}, ({ results }) => results.map(({ errorCode }) => errorCode));
-	for (const each of answer.results) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each);
+	const added = parseAssignment(options.one("replica-assignment")?.trim() || void 0);
+	const wanted = found.map(({ name, partitions }) => ({
+		name: name ?? "",
+		count,
+		assignments: added.length === 0 ? null : added.slice(partitions.length)
+	}));
+	for (const each of await createPartitions(client, wanted)) throwIfRefused(each);
 }
 async function remove(client, found) {
 	const names = found.map(({ name }) => name ?? "");
-	for (const each of await deleteTopics(client, names)) if (each.errorCode !== errorCodes.NONE) throw refusalOf(each);
+	for (const each of await deleteTopics(client, names)) throwIfRefused(each);
 }
 export { topics };
 

@@ -51,10 +51,10 @@ interface Disk {
   /** How large the volume of this disk is, and how full. Null or absent if it cannot be told. */
   volume?(): Promise<VolumeSize | null>;
   /**
-   * For a disk that works off the event loop: calls for `directory` from now on take effect after all earlier calls,
-   * whichever directory those were for. Absent if all calls take effect in their order.
+   * For a disk that works off the event loop: calls for this directory or checkpoint from now on take effect after all
+   * earlier calls, whichever directory those were for. Absent if all calls take effect in their order.
    */
-  inOrder?(directory: string): void;
+  inOrder?(path: string): void;
   /** Resolves when such a disk has done everything that was asked for, in one directory or in all. */
   settled?(directory?: string): Promise<void>;
 }
@@ -183,6 +183,11 @@ declare class ClusterError extends Error {
   });
   get retriable(): boolean;
 }
+/** What a heap can hold. An item is in one heap at most. */
+interface HeapItem {
+  /** The item's position in its heap; −1 if it is in none. Only the heap writes it. */
+  place: number;
+}
 /** sfc32: 32-bit integer arithmetic alone, so one seed gives one sequence on every machine. */
 declare class Prng implements Random {
   #private;
@@ -201,6 +206,27 @@ declare class Slots {
   #private;
   constructor(count: number);
   run<T>(work: () => Promise<T>): Promise<T>;
+}
+/** A deadline. Arming it again moves it. */
+declare class Timer implements HeapItem {
+  readonly fire: () => void;
+  /** The deadline is a time of the monotonic clock. */
+  deadlineMs: number;
+  place: number;
+  constructor(fire: () => void);
+  get isArmed(): boolean;
+}
+/** Many deadlines over one wake-up of the clock. A cancelled timer keeps nothing alive. */
+declare class TimerQueue {
+  #private;
+  constructor(clock: Clock);
+  get size(): number;
+  at(deadlineMs: number, fire: () => void): Timer;
+  arm(timer: Timer, delayMs: number): void;
+  /** Leaves the clock's wake-up as it is: if that comes too early, it finds nothing due. */
+  cancel(timer: Timer): void;
+  /** No timer fires from now on, nor can one be armed. */
+  stop(): void;
 }
 /** The address of a listener. */
 interface HostPort {
@@ -240,4 +266,4 @@ type VoterRefusal =
 'lastVoter' |
 /** Too few of the remaining voters are heard. Nothing would be committed any more, this change included. */
 'noMajority';
-export { LogLevel as C, LogEvent as S, VolumeSize as T, TopicId as _, Slots as a, Disk as b, ClusterErrorCode as c, LeaderEpoch as d, NodeId as f, QuorumEpoch as g, ProducerId as h, VoterRefusal as i, BrokerEpoch as l, PartitionEpoch as m, Voter as n, Prng as o, Offset as p, VoterChange as r, ClusterError as s, HostPort as t, BrokerId as u, Uuid as v, Random as w, DiskFile as x, Clock as y };
+export { DiskFile as C, VolumeSize as D, Random as E, Disk as S, LogLevel as T, ProducerId as _, Timer as a, Uuid as b, Prng as c, BrokerEpoch as d, BrokerId as f, PartitionEpoch as g, Offset as h, VoterRefusal as i, ClusterError as l, NodeId as m, Voter as n, TimerQueue as o, LeaderEpoch as p, VoterChange as r, Slots as s, HostPort as t, ClusterErrorCode as u, QuorumEpoch as v, LogEvent as w, Clock as x, TopicId as y };

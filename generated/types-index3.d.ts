@@ -1,3881 +1,2901 @@
-import { C as LogLevel, S as LogEvent, T as VolumeSize, _ as TopicId, a as Slots, b as Disk, d as LeaderEpoch, f as NodeId, g as QuorumEpoch, h as ProducerId, i as VoterRefusal, l as BrokerEpoch, m as PartitionEpoch, n as Voter, p as Offset, r as VoterChange, s as ClusterError, t as HostPort, u as BrokerId, v as Uuid, w as Random, x as DiskFile, y as Clock } from "./types-index.js";
-import { c as ApiName, h as ResponseOf$1, l as apis, m as RequestOf$1, o as ErrorCode, r as BatchHeader, s as ErrorName, u as Api } from "./types-index2.js";
-/**
- * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
- * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
- * type of a message from its table, and `server/src/rpc/wire.ts` compiles its codec.
- */
-interface Field<T = unknown> {
-  readonly number: number;
-  readonly type: FieldType;
-  readonly form: 'single' | 'nullable' | 'list';
-  /** For the compiler alone: the type of the value. */
-  readonly __value?: T;
-}
-type FieldType = 'int' | 'bool' | 'text' | 'bytes' | {
-  readonly words: readonly string[];
+import { b as Uuid } from "./types-index.js";
+/** `3` is that version, `3+` it and all later ones, `3-5` both ends included. */
+type VersionSpec = `${number}` | `${number}+` | `${number}-${number}`;
+type Scalar = 'boolean' | 'int8' | 'int16' | 'uint16' | 'int32' | 'uint32' | 'int64' | 'saturatedInt64' | 'float64' | 'uuid' | 'string' | 'bytes' | 'records';
+type Wire = Scalar | {
+  readonly array: Field;
 } | {
-  readonly fields: Fields;
-} |
-/** Protobuf has neither lists of lists nor absent lists, so a message with this one field stands for such a list. */
-{
-  readonly items: Field;
+  readonly struct: Struct;
 };
-interface Fields {
+interface Facts {
+  /** Versions that have the field; all if absent. */
+  readonly since?: VersionSpec;
+  /** Versions in which it may be null. */
+  readonly nullable?: VersionSpec;
+  /** Number among the tagged fields of its struct (KIP-482). */
+  readonly tag?: number;
+  /** The value of a field that is not on the wire. Arrays and structs have none here, and are then empty. */
+  readonly fallback?: unknown;
+}
+/** `In` is what decoding yields, `Out` what encoding takes, `Omittable` whether an encoder may leave it out. */
+interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
+  readonly wire: Wire;
+  readonly facts: Facts;
+  readonly __in?: In;
+  readonly __out?: Out;
+  readonly __omittable?: Omittable;
+}
+interface Struct {
   readonly [name: string]: Field;
 }
-type MessageOf<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never; };
-/**
- * What a broker asks of the active controller, in terms of the domain: no request versions, no sockets. The controller
- * answers after the records are committed. Errors of a single item are in the item.
- */
-declare const controllerCalls: {
-  registerBroker: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      clusterId: Field<string>;
-      incarnationId: Field<Uuid>;
-      endpoints: Field<readonly MessageOf<{
-        listener: Field<string>;
-        host: Field<string>;
-        port: Field<number>;
-        securityProtocol: Field<"PLAINTEXT" | "SASL_PLAINTEXT" | "SASL_SSL" | "SSL">;
-      }>[]>;
-      nodeHost: Field<string>;
-      nodePort: Field<number>;
-      rack: Field<string | null>;
-      logDirs: Field<readonly Uuid[]>;
-      /** The epoch of the broker's former incarnation if nothing that it wrote can be lost, else −1. */
-      previousBrokerEpoch: Field<BrokerEpoch>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      brokerEpoch: Field<BrokerEpoch>;
-    };
-  };
-  heartbeat: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      brokerEpoch: Field<BrokerEpoch>;
-      /** End of the metadata that the broker has applied. */
-      metadataOffset: Field<Offset>;
-      wantFence: Field<boolean>;
-      wantShutDown: Field<boolean>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      isCaughtUp: Field<boolean>;
-      isFenced: Field<boolean>;
-      shouldShutDown: Field<boolean>;
-    };
-  };
-  alterPartition: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      brokerEpoch: Field<BrokerEpoch>;
-      partitions: Field<readonly MessageOf<{
-        topicId: Field<TopicId>;
-        partition: Field<number>;
-        leaderEpoch: Field<LeaderEpoch>;
-        partitionEpoch: Field<PartitionEpoch>;
-        /** The members, each with the broker epoch that the leader saw in its fetches; −1 if unknown (KIP-903). */
-        newIsr: Field<readonly MessageOf<{
-          brokerId: Field<NodeId>;
-          brokerEpoch: Field<BrokerEpoch>;
-        }>[]>;
-        recovering: Field<boolean>;
-      }>[]>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      partitions: Field<readonly MessageOf<{
-        topicId: Field<TopicId>;
-        partition: Field<number>;
-        errorCode: Field<number>;
-        leader: Field<NodeId>;
-        leaderEpoch: Field<LeaderEpoch>;
-        isr: Field<readonly NodeId[]>;
-        partitionEpoch: Field<PartitionEpoch>;
-      }>[]>;
-    };
-  };
-  /** The broker has removed its replicas of a removed topic from its disk. */
-  replicasDeleted: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      brokerEpoch: Field<BrokerEpoch>;
-      topicIds: Field<readonly TopicId[]>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-    };
-  };
-  allocateProducerIds: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      brokerEpoch: Field<BrokerEpoch>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      firstProducerId: Field<number>;
-      count: Field<number>;
-    };
-  };
-  createTopics: {
-    number: number;
-    request: {
-      validateOnly: Field<boolean>;
-      topics: Field<readonly MessageOf<{
-        name: Field<string>;
-        /** −1: the cluster's default. */
-        partitionCount: Field<number>;
-        replicationFactor: Field<number>;
-        assignments: Field<readonly MessageOf<{
-          partition: Field<number>;
-          brokerIds: Field<readonly NodeId[]>;
-        }>[]>;
-        configs: Field<readonly MessageOf<{
-          name: Field<string>;
-          value: Field<string | null>;
-        }>[]>;
-      }>[]>;
-    };
-    response: {
-      topics: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        name: Field<string>;
-        topicId: Field<TopicId>;
-        partitionCount: Field<number>;
-        replicationFactor: Field<number>;
-      }>[]>;
-    };
-  };
-  deleteTopics: {
-    number: number;
-    /** Each topic has its name or its id, never both. */
-    request: {
-      topics: Field<readonly MessageOf<{
-        name: Field<string | null>;
-        topicId: Field<TopicId | null>;
-      }>[]>;
-    };
-    response: {
-      topics: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        name: Field<string | null>;
-        topicId: Field<TopicId>;
-      }>[]>;
-    };
-    doneIf: (3 | 100)[];
-  };
-  createPartitions: {
-    number: number;
-    request: {
-      validateOnly: Field<boolean>;
-      topics: Field<readonly MessageOf<{
-        name: Field<string>;
-        /** The new total of partitions. */
-        count: Field<number>;
-        /** Replicas of the new partitions; null if the controller is to place them. */
-        assignments: Field<readonly (readonly NodeId[])[] | null>;
-      }>[]>;
-    };
-    response: {
-      topics: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        name: Field<string>;
-      }>[]>;
-    };
-  };
-  alterConfigs: {
-    number: number;
-    request: {
-      validateOnly: Field<boolean>;
-      resources: Field<readonly MessageOf<{
-        resourceType: Field<"broker" | "topic">;
-        resourceName: Field<string>;
-        changes: Field<readonly MessageOf<{
-          name: Field<string>;
-          operation: Field<"append" | "delete" | "set" | "subtract">;
-          value: Field<string | null>;
-        }>[]>;
-      }>[]>;
-    };
-    response: {
-      resources: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        resourceType: Field<"broker" | "topic">;
-        resourceName: Field<string>;
-      }>[]>;
-    };
-  };
-  electLeaders: {
-    number: number;
-    request: {
-      kind: Field<"preferred" | "unclean">;
-      /** Null for every partition that needs an election. */
-      partitions: Field<readonly MessageOf<{
-        topic: Field<string>;
-        partition: Field<number>;
-      }>[] | null>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      partitions: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        topic: Field<string>;
-        partition: Field<number>;
-      }>[]>;
-    };
-  };
-  unregisterBroker: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-    };
-    doneIf: 102[];
-  };
-  describeQuorum: {
-    number: number;
-    request: {};
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      leaderId: Field<NodeId>;
-      leaderEpoch: Field<number>;
-      highWatermark: Field<Offset>;
-      voters: Field<readonly MessageOf<{
-        nodeId: Field<NodeId>;
-        directoryId: Field<Uuid>;
-        host: Field<string>;
-        port: Field<number>;
-        logEndOffset: Field<Offset>;
-        /** Unix milliseconds; −1: never. */
-        lastFetchTimestampMs: Field<number>;
-        lastCaughtUpTimestampMs: Field<number>;
-      }>[]>;
-      observers: Field<readonly MessageOf<{
-        nodeId: Field<NodeId>;
-        directoryId: Field<Uuid>;
-        host: Field<string>;
-        port: Field<number>;
-        logEndOffset: Field<Offset>;
-        /** Unix milliseconds; −1: never. */
-        lastFetchTimestampMs: Field<number>;
-        lastCaughtUpTimestampMs: Field<number>;
-      }>[]>;
-    };
-  };
-  alterPartitionReassignments: {
-    number: number;
-    request: {
-      /** If false, a target with another number of replicas is refused. */
-      allowReplicationFactorChange: Field<boolean>;
-      partitions: Field<readonly MessageOf<{
-        topic: Field<string>;
-        partition: Field<number>;
-        /** The target, in order of preference. Null cancels the reassignment under way. */
-        replicas: Field<readonly NodeId[] | null>;
-      }>[]>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-      partitions: Field<readonly MessageOf<{
-        errorCode: Field<number>;
-        errorMessage: Field<string | null>;
-        topic: Field<string>;
-        partition: Field<number>;
-      }>[]>;
-    };
-  };
-  /** The response comes when the new set is committed or, without `waitsForCommit`, as soon as it is written. */
-  addRaftVoter: {
-    number: number;
-    request: {
-      /** Null if the cluster id does not matter. */
-      clusterId: Field<string | null>;
-      nodeId: Field<NodeId>;
-      directoryId: Field<Uuid>;
-      /** Where the other voters reach the node. */
-      host: Field<string>;
-      port: Field<number>;
-      waitsForCommit: Field<boolean>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-    };
-    doneIf: 126[];
-  };
-  /** A leader that removes itself from the quorum may be gone before it has answered. */
-  removeRaftVoter: {
-    number: number;
-    request: {
-      /** Null if the cluster id does not matter. */
-      clusterId: Field<string | null>;
-      nodeId: Field<NodeId>;
-      directoryId: Field<Uuid>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-    };
-    doneIf: 127[];
-  };
-  /**
-   * A broker tells what it has of partitions without a leader. Where no replica is known to have every committed
-   * record, the controller finds the best copy this way.
-   */
-  reportReplicas: {
-    number: number;
-    request: {
-      brokerId: Field<NodeId>;
-      brokerEpoch: Field<BrokerEpoch>;
-      partitions: Field<readonly MessageOf<{
-        topicId: Field<TopicId>;
-        partition: Field<number>;
-        /** The partition's leader epoch in the metadata that the broker has. */
-        leaderEpoch: Field<LeaderEpoch>;
-        /** The leader epoch of the last record; −1: there is none. */
-        latestEpoch: Field<LeaderEpoch>;
-        logEndOffset: Field<Offset>;
-        /** The copy is damaged, so nobody knows how many records it had. */
-        isDamaged: Field<boolean>;
-        /** All records below this offset are deleted. */
-        logStartOffset: Field<Offset>;
-      }>[]>;
-    };
-    response: {
-      errorCode: Field<number>;
-      errorMessage: Field<string | null>;
-    };
-  };
-};
-type Calls = typeof controllerCalls;
-type ControllerRequests = { [K in keyof Calls]: {
-  request: MessageOf<Calls[K]['request']>;
-  response: MessageOf<Calls[K]['response']>;
-}; };
-/**
- * The facts that the cluster agrees on; everything else follows from them. One committed entry of the quorum's log is a
- * batch of records, which is applied as a whole.
- */
-type MetadataRecord = RegisterBrokerRecord | {
-  readonly kind: 'unregisterBroker';
-  readonly brokerId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-} | BrokerChangeRecord | {
-  readonly kind: 'topic';
-  readonly topicId: TopicId;
+type OmittableKeys<S extends Struct> = { [K in keyof S]: S[K] extends Field<unknown, unknown, true> ? K : never; }[keyof S];
+/** What a decoder yields: every field is there. */
+type Decoded<S extends Struct> = { -readonly [K in keyof S]: S[K] extends Field<infer In> ? In : never; };
+/** What an encoder takes: what not every version carries may be left out. */
+type Encodable<S extends Struct> = { readonly [K in Exclude<keyof S, OmittableKeys<S>>]: S[K] extends Field<unknown, infer Out> ? Out : never; } & { readonly [K in OmittableKeys<S>]?: S[K] extends Field<unknown, infer Out> ? Out | undefined : never; };
+/** One api key: both directions, all versions. */
+interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
+  readonly key: number;
+  /** Kafka's name, e.g. `OffsetForLeaderEpoch`. */
   readonly name: string;
-} | {
-  readonly kind: 'removeTopic';
-  readonly topicId: TopicId;
-} | PartitionRecord | PartitionChangeRecord | ConfigRecord | {
-  readonly kind: 'producerIds';
-  readonly brokerId: BrokerId;
-  readonly nextProducerId: number;
-} | ReplicaDeletionRecord | {
-  readonly kind: 'noOp';
-};
-interface Endpoint {
-  readonly listener: string;
-  readonly host: string;
-  readonly port: number;
-  readonly securityProtocol: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
+  /** What can be decoded and encoded: what Kafka 4.3 accepts. */
+  readonly versions: VersionSpec;
+  /** Versions with compact lengths and tagged fields, in body and headers. */
+  readonly flexible: VersionSpec | 'none';
+  readonly request: Q;
+  readonly response: R;
 }
-interface RegisterBrokerRecord {
-  readonly kind: 'registerBroker';
-  readonly brokerId: BrokerId;
-  /** The offset of the entry that holds this record. */
-  readonly brokerEpoch: BrokerEpoch;
-  /** New with every start of the process. */
-  readonly incarnationId: Uuid;
-  /** Where clients reach the broker. */
-  readonly endpoints: readonly Endpoint[];
-  /** Where other nodes reach it (gRPC). */
-  readonly nodeHost: string;
-  readonly nodePort: number;
-  readonly rack: string | null;
-  readonly logDirs: readonly Uuid[];
-}
-/** A field that is null does not change. A registered broker starts fenced. */
-interface BrokerChangeRecord {
-  readonly kind: 'brokerChange';
-  readonly brokerId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  readonly fenced: boolean | null;
-  readonly inControlledShutdown: boolean | null;
-}
-interface PartitionRecord {
-  readonly kind: 'partition';
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly replicas: readonly BrokerId[];
-  readonly isr: readonly BrokerId[];
-  readonly addingReplicas: readonly BrokerId[];
-  readonly removingReplicas: readonly BrokerId[];
-  /** −1: none. */
-  readonly leader: BrokerId;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly partitionEpoch: PartitionEpoch;
-  /** True after an unclean election until the leader has recovered. */
-  readonly recovering: boolean;
-  /** Eligible leader replicas (KIP-966). Absent: none. */
-  readonly elr?: readonly BrokerId[];
-  /** The last known ELR, as in `PartitionImage`. Absent: none. */
-  readonly lastKnownElr?: readonly BrokerId[];
-}
-/**
- * A field that is absent does not change. A record that names a leader raises `leaderEpoch` by one; every record raises
- * `partitionEpoch` by one.
- */
-interface PartitionChangeRecord {
-  readonly kind: 'partitionChange';
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly leader?: BrokerId;
-  readonly isr?: readonly BrokerId[];
-  readonly replicas?: readonly BrokerId[];
-  readonly addingReplicas?: readonly BrokerId[];
-  readonly removingReplicas?: readonly BrokerId[];
-  readonly recovering?: boolean;
-  readonly elr?: readonly BrokerId[];
-  readonly lastKnownElr?: readonly BrokerId[];
-}
-interface ConfigRecord {
-  readonly kind: 'config';
-  readonly resourceType: 'topic' | 'broker';
-  /** Topic name or broker id; empty for the default of all brokers. */
-  readonly resourceName: string;
-  readonly key: string;
-  /** Null removes the override. */
-  readonly value: string | null;
-}
-/**
- * Stored replica states of a removed topic (docs/decisions.md, 5): one record per topic and broker. The state
- * `nonExistent` ends the deletion.
- */
-interface ReplicaDeletionRecord {
-  readonly kind: 'replicaDeletion';
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly brokerId: BrokerId;
-  readonly partitions: readonly number[];
-  readonly state: 'started' | 'ineligible' | 'successful' | 'nonExistent';
-}
-/** Read side of a map that shares structure between versions. Iterates in an order that depends on its content alone. */
-interface ImageMap<K, V> {
-  readonly size: number;
-  get(key: K): V | undefined;
-  has(key: K): boolean;
-  keys(): IterableIterator<K>;
-  values(): IterableIterator<V>;
-  entries(): IterableIterator<[K, V]>;
-  [Symbol.iterator](): IterableIterator<[K, V]>;
-}
-interface BrokerImage {
-  readonly id: BrokerId;
-  readonly epoch: BrokerEpoch;
-  readonly incarnationId: Uuid;
-  readonly endpoints: readonly Endpoint[];
-  readonly nodeHost: string;
-  readonly nodePort: number;
-  readonly rack: string | null;
-  readonly logDirs: readonly Uuid[];
-  readonly fenced: boolean;
-  readonly inControlledShutdown: boolean;
-}
-interface PartitionImage {
-  readonly partition: number;
-  readonly replicas: readonly BrokerId[];
-  readonly isr: readonly BrokerId[];
-  readonly addingReplicas: readonly BrokerId[];
-  readonly removingReplicas: readonly BrokerId[];
-  /** −1: none (offline). */
-  readonly leader: BrokerId;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly partitionEpoch: PartitionEpoch;
-  /**
-   * With a leader: it was elected uncleanly, and is alone in the ISR until it has recovered. Without a leader: the last
-   * replica that had all committed records has lost its disk.
-   */
-  readonly recovering: boolean;
-  /**
-   * Eligible leader replicas (KIP-966): they have left the ISR, but the high watermark cannot have passed what they
-   * hold. Absent if there are none. Invariant: disjoint from the ISR, and empty while the ISR has min.insync.replicas
-   * members.
-   */
-  readonly elr?: readonly BrokerId[];
-  /**
-   * The last known ELR: replicas that had every committed record, and may have lost the last ones because their brokers
-   * stopped uncleanly while no other replica led. A replica that is listed here may lack committed records even if it
-   * is in the ISR. Absent if there are none: a leader had every committed record, or several replicas are in sync.
-   */
-  readonly lastKnownElr?: readonly BrokerId[];
-}
-interface TopicImage {
-  readonly id: TopicId;
-  readonly name: string;
-  /** The index is the partition number, without gaps. */
-  readonly partitions: readonly PartitionImage[];
-}
-interface ReplicaDeletionImage {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly brokerId: BrokerId;
-  readonly partitions: readonly number[];
-  readonly state: 'started' | 'ineligible' | 'successful';
-}
-/** The metadata of the cluster after all entries below `endOffset`. Immutable. */
-interface Image {
-  readonly endOffset: Offset;
-  readonly brokers: ImageMap<BrokerId, BrokerImage>;
-  readonly topicsById: ImageMap<TopicId, TopicImage>;
-  readonly topicsByName: ImageMap<string, TopicImage>;
-  /** Overrides only. The key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all brokers. */
-  readonly configs: ImageMap<string, ReadonlyMap<string, string>>;
-  readonly nextProducerId: number;
-  /** The key is `${topicId}/${brokerId}`. */
-  readonly deletions: ImageMap<string, ReplicaDeletionImage>;
-}
-/** What one broker has to do because of a delta. */
-interface LocalChanges {
-  /** Partitions that the broker leads, for the first time or in a new leader or partition epoch. */
-  readonly leaders: readonly LocalPartition[];
-  /**
-   * Partitions that the broker follows, for the first time or with another leader or epoch. The leader is −1 if there
-   * is none to follow.
-   */
-  readonly followers: readonly LocalPartition[];
-  /** Partitions of which the broker is no replica any more, and partitions of removed topics. */
-  readonly deletes: readonly {
-    readonly topicId: TopicId;
-    readonly topicName: string;
-    readonly partition: number;
-  }[];
-  /**
-   * Replicas of removed topics that this broker must delete from its disk and acknowledge with `replicasDeleted`,
-   * whether or not it hosts them at the moment. They come again if the broker leaves and returns before it has
-   * acknowledged.
-   */
-  readonly deletions: readonly ReplicaDeletionImage[];
-}
-interface LocalPartition {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly image: PartitionImage;
-  /** False if the broker knew this leader epoch already, and only the ISR or the replicas have changed. */
-  readonly newLeaderEpoch: boolean;
-}
-type PartitionState = 'nonExistent' |
-/** Assigned, but never had a leader: no in-sync replica yet. */
-'new' |
-/** Has a leader. */
-'online' |
-/** Had a leader; none of the replicas that may lead is up. */
-'offline';
-/**
- * What a replica (one broker's copy of one partition) can be. The first four states follow from the partition and the
- * broker; the deletion states are records of their own, since the topic that they belong to is gone.
- */
-type ReplicaState = 'nonExistent' |
-/** Assigned, and the partition has no in-sync replica yet. */
-'new' |
-/** On a broker that is registered, unfenced and not shutting down. */
-'online' | 'offline' | 'deletionStarted' | 'deletionSuccessful' |
-/** Its broker is away; deletion starts again when it returns. */
-'deletionIneligible';
-/** One hop of a state machine, as Kafka's state-change.log tells it. */
-type Transition = {
-  readonly kind: 'partition';
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  readonly from: PartitionState;
-  readonly to: PartitionState;
-  readonly leader: BrokerId;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly isr: readonly BrokerId[];
-} | {
-  readonly kind: 'replica';
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  readonly brokerId: BrokerId;
-  readonly from: ReplicaState;
-  readonly to: ReplicaState;
-} |
-/** Every replica on the broker at once: a broker that comes or goes is one fact, however many partitions it hosts. */
-{
-  readonly kind: 'replicasOfBroker';
-  readonly brokerId: BrokerId;
-  readonly from: 'online' | 'offline';
-  readonly to: 'online' | 'offline';
-};
-type TransitionListener = (transition: Transition) => void;
-/** What has changed, found by replaying records or by comparing two images. */
-interface Changes {
-  readonly topics: ReadonlySet<TopicId>;
-  readonly partitions: ReadonlyMap<TopicId, ReadonlySet<number>>;
-  readonly removedTopics: ReadonlyMap<TopicId, TopicImage>;
-  readonly brokers: ReadonlySet<BrokerId>;
-  readonly configs: ReadonlySet<string>;
-  readonly deletions: ReadonlySet<string>;
-}
-/**
- * The changes from one image to the next. Records are facts: a record that does not fit the image is a bug of the
- * controller that wrote it, and every node finds it alike, so `replay` throws AssertionError.
- */
-declare class Delta {
-  #private;
-  readonly base: Image;
-  constructor(base: Image, listener?: TransitionListener);
-  /** Topics created or changed, and still there. */
-  get changedTopics(): ReadonlySet<TopicId>;
-  /** The partitions of these topics that were created or changed. */
-  get changedPartitions(): ReadonlyMap<TopicId, ReadonlySet<number>>;
-  /** Removed topics as the base had them. */
-  get removedTopics(): ReadonlyMap<TopicId, TopicImage>;
-  get changedBrokers(): ReadonlySet<BrokerId>;
-  /** Keys of `Image.configs`. */
-  get changedConfigs(): ReadonlySet<string>;
-  /** Keys of `Image.deletions`. */
-  get changedDeletions(): ReadonlySet<string>;
-  /** The base with everything replayed so far; changes as replay goes on. */
-  get view(): Image;
-  replay(record: MetadataRecord): void;
-  /** Completes the delta and returns the image at `endOffset`. */
-  apply(endOffset: Offset): Image;
-  localChanges(brokerId: BrokerId): LocalChanges;
-  /** Makes a delta that was found by comparing two images, and is complete from the start. */
-  static of(base: Image, image: Image, changes: Changes): Delta;
-}
-/** Follows the metadata. It is called in order, once per delta, and cannot tell log entries from a snapshot. */
-interface MetadataPublisher {
-  onMetadata(delta: Delta, image: Image): void;
-}
-/** The broker's configuration for groups. Each value names its key in Kafka, with the default. */
-interface GroupConfig {
-  /** The id of the topic that has this name at the moment; undefined if there is none. */
-  readonly topicIdOf: (topic: string) => TopicId | undefined;
-  /** offsets.topic.num.partitions: as the topic was created, since the owner of a group depends on it. */
-  readonly offsetsPartitionCount: () => number;
-  /** group.min.session.timeout.ms (6000) */
-  readonly minSessionTimeoutMs: number;
-  /** group.max.session.timeout.ms (1800000) */
-  readonly maxSessionTimeoutMs: number;
-  /** group.max.size (2147483647) */
-  readonly maxSize: number;
-  /** group.initial.rebalance.delay.ms (3000) */
-  readonly initialRebalanceDelayMs: number;
-  /** offset.metadata.max.bytes (4096) */
-  readonly offsetMetadataMaxBytes: number;
-  /** offsets.retention.minutes (10080), in milliseconds */
-  readonly offsetsRetentionMs: number;
-  /** offsets.retention.check.interval.ms (600000) */
-  readonly offsetsRetentionCheckIntervalMs: number;
-  /** offsets.commit.timeout.ms (5000): how long an answer may wait for the log. */
-  readonly offsetsCommitTimeoutMs: number;
-  /** offsets.load.buffer.size (5242880): bytes replayed in one go. */
-  readonly offsetsLoadBufferBytes: number;
-}
-/** The states of a classic group, with the names that tools print. */
-type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
-interface GroupMetadata {
-  readonly protocolType: string;
-  readonly generation: number;
-  /** Null if the group is empty. */
-  readonly protocolName: string | null;
-  readonly leader: string | null;
-  readonly currentStateTimestampMs: number;
-  /** If no member has an assignment, the generation has begun and no partition has an owner yet. */
-  readonly members: readonly MemberRecord[];
-}
-interface MemberRecord {
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  readonly clientId: string;
-  readonly clientHost: string;
-  /** −1 in old records, which stands for the session timeout. */
-  readonly rebalanceTimeoutMs: number;
-  readonly sessionTimeoutMs: number;
-  /** Metadata of the selected protocol. */
-  readonly subscription: Uint8Array;
-  readonly assignment: Uint8Array;
-}
-interface CommittedOffset {
-  readonly offset: Offset;
-  /** −1: not known. */
-  readonly leaderEpoch: LeaderEpoch;
-  readonly metadata: string;
-  readonly commitTimestampMs: number;
-  /** −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
-  readonly expireTimestampMs: number;
-  /**
-   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Absent in old
-   * records.
-   */
-  readonly topicId?: TopicId;
-}
-interface StoredGroup {
-  readonly metadata: GroupMetadata | null;
-  /** Topic → partition → offset; no empty maps. */
-  readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>;
-}
-/**
- * The partitions of `__consumer_offsets` that this broker leads: the only thing a coordinator knows of logs and
- * replication. Implemented by the broker on top of its replica manager.
- */
-interface OffsetsLog {
-  /**
-   * Appends one batch with acks=all, synchronously and in call order. Resolves
-   * - `committed` when the high watermark passed it;
-   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code;
-   * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
-   * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
-   */
-  append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array): Promise<AppendOutcome>;
-  /**
-   * Whole committed batches from `fromOffset` on, at least one if there is one. Null if they cannot be read at the
-   * moment.
-   */
-  read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>;
-  /** Null if this broker does not lead the partition in that epoch. */
-  bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null;
-}
-type AppendOutcome = {
-  readonly kind: 'committed';
-  readonly baseOffset: Offset;
-} | {
-  readonly kind: 'refused';
-  readonly errorCode: number;
-} | {
-  readonly kind: 'lost';
-};
-interface LogBounds {
-  readonly logStartOffset: Offset;
-  readonly highWatermark: Offset;
-  readonly logEndOffset: Offset;
-}
-/**
- * Requests to a group's coordinator, in the terms of their newest versions. A field that older versions lack has a
- * value here, and behaviour that depends on the version is a named flag.
- */
-interface GroupProtocol {
-  readonly name: string;
-  /** Opaque to the coordinator, except for the topics of the `consumer` type. */
-  readonly metadata: Uint8Array;
-}
-interface JoinGroupRequest {
-  readonly groupId: string;
-  /** Empty if the client has none yet. */
-  readonly memberId: string;
-  /** Static membership (KIP-345). */
-  readonly groupInstanceId: string | null;
-  readonly clientId: string;
-  readonly clientHost: string;
-  readonly sessionTimeoutMs: number;
-  /** −1 stands for the session timeout (v0). */
-  readonly rebalanceTimeoutMs: number;
-  readonly protocolType: string;
-  /** In the order of the member's preference. */
-  readonly protocols: readonly GroupProtocol[];
-  readonly reason: string | null;
-  /** v4 and later (KIP-394): a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
-  readonly requireKnownMemberId: boolean;
-  /** v9 and later (KIP-814): a static leader that came back leads on without computing an assignment. */
-  readonly supportsSkippingAssignment: boolean;
-}
-interface JoinGroupResponse {
-  readonly errorCode: number;
-  /** −1 with an error. */
-  readonly generationId: number;
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  readonly leader: string;
-  readonly skipAssignment: boolean;
-  readonly memberId: string;
-  /** All members if this member leads, else empty. */
-  readonly members: readonly {
-    readonly memberId: string;
-    readonly groupInstanceId: string | null;
-    readonly metadata: Uint8Array;
-  }[];
-}
-interface SyncGroupRequest {
-  readonly groupId: string;
-  readonly generationId: number;
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  /** Null before v5; then it is not checked. */
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  /** Only those of the leader count. */
-  readonly assignments: readonly {
-    readonly memberId: string;
-    readonly assignment: Uint8Array;
-  }[];
-}
-interface SyncGroupResponse {
-  readonly errorCode: number;
-  readonly protocolType: string | null;
-  readonly protocolName: string | null;
-  readonly assignment: Uint8Array;
-}
-interface HeartbeatRequest {
-  readonly groupId: string;
-  readonly generationId: number;
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-}
-interface LeaveGroupRequest {
-  readonly groupId: string;
-  readonly members: readonly {
-    /** Empty if an administrator removes a static member by its instance id. */
-    readonly memberId: string;
-    readonly groupInstanceId: string | null;
-    readonly reason: string | null;
-  }[];
-}
-interface LeaveGroupResponse {
-  readonly errorCode: number;
-  readonly members: readonly {
-    readonly memberId: string;
-    readonly groupInstanceId: string | null;
-    readonly errorCode: number;
-  }[];
-}
-interface CommitOffsetsRequest {
-  readonly groupId: string;
-  /** −1 together with an empty member id: a consumer that uses no group management, or an administrator. */
-  readonly generationId: number;
-  readonly memberId: string;
-  readonly groupInstanceId: string | null;
-  /** Only v2 to v4 have it. −1 stands for the broker's retention. */
-  readonly retentionTimeMs: number;
-  /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION. */
-  readonly knowsGroupIdNotFound: boolean;
-  /** The caller has checked that these topics exist. */
-  readonly topics: readonly {
-    readonly name: string;
-    readonly partitions: readonly {
-      readonly partition: number;
-      readonly offset: Offset;
-      readonly leaderEpoch: LeaderEpoch;
-      readonly metadata: string | null;
-    }[];
-  }[];
-}
-interface TopicErrors {
-  readonly name: string;
-  readonly partitions: readonly {
-    readonly partition: number;
-    readonly errorCode: number;
-  }[];
-}
-interface CommitOffsetsResponse {
-  readonly topics: readonly TopicErrors[];
-}
-interface FetchOffsetsRequest {
-  readonly groupId: string;
-  /** Null for all offsets that the group has. */
-  readonly topics: readonly {
-    readonly name: string;
-    readonly partitions: readonly number[];
-  }[] | null;
-  /** Answer UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
-  readonly requireStable: boolean;
-}
-interface FetchOffsetsResponse {
-  readonly errorCode: number;
-  readonly topics: readonly {
-    readonly name: string;
-    readonly partitions: readonly {
-      readonly partition: number;
-      /** −1: none. */
-      readonly offset: Offset;
-      readonly leaderEpoch: LeaderEpoch;
-      readonly metadata: string;
-      readonly errorCode: number;
-    }[];
-  }[];
-}
-interface DescribeGroupResponse {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  readonly groupId: string;
-  readonly groupState: string;
-  readonly protocolType: string;
-  /** The protocol that was selected, once the group is stable. */
-  readonly protocolData: string;
-  readonly members: readonly {
-    readonly memberId: string;
-    readonly groupInstanceId: string | null;
-    readonly clientId: string;
-    readonly clientHost: string;
-    readonly memberMetadata: Uint8Array;
-    readonly memberAssignment: Uint8Array;
-  }[];
-}
-interface ListGroupsRequest {
-  /** Empty for all. The comparison ignores case. */
-  readonly statesFilter: readonly string[];
-  readonly typesFilter: readonly string[];
-}
-interface ListGroupsResponse {
-  readonly errorCode: number;
-  readonly groups: readonly {
-    readonly groupId: string;
-    readonly protocolType: string;
-    readonly groupState: string;
-    readonly groupType: string;
-  }[];
-}
-interface DeleteOffsetsRequest {
-  readonly groupId: string;
-  readonly topics: readonly {
-    readonly name: string;
-    readonly partitions: readonly number[];
-  }[];
-}
-interface DeleteOffsetsResponse {
-  readonly errorCode: number;
-  readonly topics: readonly TopicErrors[];
-}
-interface GroupCoordinatorOptions {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly config: GroupConfig;
-  readonly log: OffsetsLog;
-  readonly logEvent: LogEvent;
-}
-interface GroupOffsets {
-  readonly groupId: string;
-  readonly memberCount: number;
-  /** By topic and partition. */
-  readonly offsets: StoredGroup['offsets'];
-}
-/**
- * Coordinates all groups whose partition of `__consumer_offsets` this broker leads: finds the shard, checks what needs
- * no group, and passes the request on. Every promise resolves; errors are in the responses. Offset commits reach the
- * log in the order of the calls.
- */
-declare class GroupCoordinator {
-  #private;
-  constructor(options: GroupCoordinatorOptions);
-  partitionFor(groupId: string): number;
-  /**
-   * This broker leads the partition from now on, and loads its groups. A leader epoch that is not newer than the known
-   * one is ignored.
-   */
-  elected(partition: number, leaderEpoch: LeaderEpoch): void;
-  /** This broker does not lead the partition any more. All waiting requests are answered with NOT_COORDINATOR. */
-  resigned(partition: number): void;
-  stop(): void;
-  joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse>;
-  syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse>;
-  heartbeat(request: HeartbeatRequest): Promise<{
-    readonly errorCode: number;
+/** For servers: a request as it was decoded. */
+type RequestOf<A> = A extends Api<infer Q, Struct> ? Decoded<Q> : never;
+/** For servers: a response to encode. */
+type ResponseOf<A> = A extends Api<Struct, infer R> ? Encodable<R> : never;
+/** For clients: a response as it was decoded. */
+type IncomingResponseOf<A> = A extends Api<Struct, infer R> ? Decoded<R> : never;
+declare const apis: {
+  readonly produce: Api<{
+    readonly transactionalId: Field<string | null, string | null, false>;
+    readonly acks: Field<number, number, false>;
+    readonly timeoutMs: Field<number, number, false>;
+    readonly topicData: Field<Decoded<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitionData: Field<Decoded<{
+        readonly index: Field<number, number, false>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], readonly Encodable<{
+        readonly index: Field<number, number, false>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitionData: Field<Decoded<{
+        readonly index: Field<number, number, false>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], readonly Encodable<{
+        readonly index: Field<number, number, false>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly responses: Field<Decoded<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitionResponses: Field<Decoded<{
+        readonly index: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly baseOffset: Field<number, number, false>;
+        readonly logAppendTimeMs: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly recordErrors: Field<Decoded<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], readonly Encodable<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], true>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+      }>[], readonly Encodable<{
+        readonly index: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly baseOffset: Field<number, number, false>;
+        readonly logAppendTimeMs: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly recordErrors: Field<Decoded<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], readonly Encodable<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], true>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitionResponses: Field<Decoded<{
+        readonly index: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly baseOffset: Field<number, number, false>;
+        readonly logAppendTimeMs: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly recordErrors: Field<Decoded<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], readonly Encodable<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], true>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+      }>[], readonly Encodable<{
+        readonly index: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly baseOffset: Field<number, number, false>;
+        readonly logAppendTimeMs: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly recordErrors: Field<Decoded<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], readonly Encodable<{
+          readonly batchIndex: Field<number, number, false>;
+          readonly batchIndexErrorMessage: Field<string | null, string | null, false>;
+        }>[], true>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+      }>[], false>;
+    }>[], false>;
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly nodeEndpoints: Field<Decoded<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+    }>[], readonly Encodable<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+    }>[], true>;
   }>;
-  leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse>;
-  commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse>;
-  fetchOffsets(request: FetchOffsetsRequest): FetchOffsetsResponse;
-  describeGroup(groupId: string): DescribeGroupResponse;
-  /** The topics that a group has offsets for, and those that its members subscribe to. */
-  topicsOf(groupId: string): ReadonlySet<string>;
-  /** The groups of this broker. A tool asks all brokers. */
-  listGroups(request: ListGroupsRequest): ListGroupsResponse;
-  deleteGroup(groupId: string): Promise<{
-    readonly errorCode: number;
+  readonly fetch: Api<{
+    readonly clusterId: Field<string | null, string | null, true>;
+    readonly replicaId: Field<number, number, true>;
+    readonly replicaState: Field<Decoded<{
+      readonly replicaId: Field<number, number, false>;
+      readonly replicaEpoch: Field<number, number, false>;
+    }>, Encodable<{
+      readonly replicaId: Field<number, number, false>;
+      readonly replicaEpoch: Field<number, number, false>;
+    }>, true>;
+    readonly maxWaitMs: Field<number, number, false>;
+    readonly minBytes: Field<number, number, false>;
+    readonly maxBytes: Field<number, number, false>;
+    readonly isolationLevel: Field<number, number, false>;
+    readonly sessionId: Field<number, number, true>;
+    readonly sessionEpoch: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly fetchOffset: Field<number, number, false>;
+        readonly lastFetchedEpoch: Field<number, number, true>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly partitionMaxBytes: Field<number, number, false>;
+        readonly replicaDirectoryId: Field<Uuid, string, true>;
+        readonly highWatermark: Field<number, number, true>;
+      }>[], readonly Encodable<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly fetchOffset: Field<number, number, false>;
+        readonly lastFetchedEpoch: Field<number, number, true>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly partitionMaxBytes: Field<number, number, false>;
+        readonly replicaDirectoryId: Field<Uuid, string, true>;
+        readonly highWatermark: Field<number, number, true>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly fetchOffset: Field<number, number, false>;
+        readonly lastFetchedEpoch: Field<number, number, true>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly partitionMaxBytes: Field<number, number, false>;
+        readonly replicaDirectoryId: Field<Uuid, string, true>;
+        readonly highWatermark: Field<number, number, true>;
+      }>[], readonly Encodable<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly fetchOffset: Field<number, number, false>;
+        readonly lastFetchedEpoch: Field<number, number, true>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly partitionMaxBytes: Field<number, number, false>;
+        readonly replicaDirectoryId: Field<Uuid, string, true>;
+        readonly highWatermark: Field<number, number, true>;
+      }>[], false>;
+    }>[], false>;
+    readonly forgottenTopicsData: Field<Decoded<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[], true>;
+    readonly rackId: Field<string, string, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, true>;
+    readonly sessionId: Field<number, number, true>;
+    readonly responses: Field<Decoded<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly lastStableOffset: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly divergingEpoch: Field<Decoded<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, Encodable<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+        readonly snapshotId: Field<Decoded<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, true>;
+        readonly abortedTransactions: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, false>;
+        readonly preferredReadReplica: Field<number, number, true>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly lastStableOffset: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly divergingEpoch: Field<Decoded<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, Encodable<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+        readonly snapshotId: Field<Decoded<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, true>;
+        readonly abortedTransactions: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, false>;
+        readonly preferredReadReplica: Field<number, number, true>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly lastStableOffset: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly divergingEpoch: Field<Decoded<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, Encodable<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+        readonly snapshotId: Field<Decoded<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, true>;
+        readonly abortedTransactions: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, false>;
+        readonly preferredReadReplica: Field<number, number, true>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly lastStableOffset: Field<number, number, false>;
+        readonly logStartOffset: Field<number, number, true>;
+        readonly divergingEpoch: Field<Decoded<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, Encodable<{
+          readonly epoch: Field<number, number, false>;
+          readonly endOffset: Field<number, number, false>;
+        }>, true>;
+        readonly currentLeader: Field<Decoded<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly leaderId: Field<number, number, false>;
+          readonly leaderEpoch: Field<number, number, false>;
+        }>, true>;
+        readonly snapshotId: Field<Decoded<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, Encodable<{
+          readonly endOffset: Field<number, number, false>;
+          readonly epoch: Field<number, number, false>;
+        }>, true>;
+        readonly abortedTransactions: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly firstOffset: Field<number, number, false>;
+        }>[] | null, false>;
+        readonly preferredReadReplica: Field<number, number, true>;
+        readonly records: Field<Uint8Array<ArrayBufferLike> | null, Uint8Array<ArrayBufferLike> | null, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly nodeEndpoints: Field<Decoded<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+    }>[], readonly Encodable<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+    }>[], true>;
   }>;
-  deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse>;
-  /** Deletes the offsets that groups have for the topic, since another topic may get its name. */
-  topicDeleted(topic: string): void;
-  /** The committed offsets of all groups here. The caller must read them at once. */
-  committed(): Generator<GroupOffsets>;
-  /** Gauges for metrics and for people. */
-  status(): {
-    readonly groupsByState: Readonly<Record<GroupState, number>>;
-    readonly loadingPartitions: number;
-    readonly partitions: number;
+  readonly listOffsets: Api<{
+    readonly replicaId: Field<number, number, false>;
+    readonly isolationLevel: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly timestamp: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly timestamp: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly timestamp: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, true>;
+        readonly timestamp: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly timeoutMs: Field<number, number, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly timestamp: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly timestamp: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly timestamp: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly timestamp: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly metadata: Api<{
+    readonly topics: Field<Decoded<{
+      readonly topicId: Field<Uuid, string, true>;
+      readonly name: Field<string | null, string | null, false>;
+    }>[] | null, readonly Encodable<{
+      readonly topicId: Field<Uuid, string, true>;
+      readonly name: Field<string | null, string | null, false>;
+    }>[] | null, false>;
+    readonly allowAutoTopicCreation: Field<boolean, boolean, true>;
+    readonly includeClusterAuthorizedOperations: Field<boolean, boolean, true>;
+    readonly includeTopicAuthorizedOperations: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly brokers: Field<Decoded<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, true>;
+    }>[], readonly Encodable<{
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, true>;
+    }>[], false>;
+    readonly clusterId: Field<string | null, string | null, true>;
+    readonly controllerId: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly isInternal: Field<boolean, boolean, true>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly offlineReplicas: Field<number[], readonly number[], true>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly offlineReplicas: Field<number[], readonly number[], true>;
+      }>[], false>;
+      readonly topicAuthorizedOperations: Field<number, number, true>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly isInternal: Field<boolean, boolean, true>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly offlineReplicas: Field<number[], readonly number[], true>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, true>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly offlineReplicas: Field<number[], readonly number[], true>;
+      }>[], false>;
+      readonly topicAuthorizedOperations: Field<number, number, true>;
+    }>[], false>;
+    readonly clusterAuthorizedOperations: Field<number, number, true>;
+    readonly errorCode: Field<number, number, true>;
+  }>;
+  readonly offsetCommit: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly generationIdOrMemberEpoch: Field<number, number, false>;
+    readonly memberId: Field<string, string, false>;
+    readonly groupInstanceId: Field<string | null, string | null, true>;
+    readonly retentionTimeMs: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, true>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly offsetFetch: Api<{
+    readonly groupId: Field<string, string, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[] | null, readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[] | null, true>;
+    readonly groups: Field<Decoded<{
+      readonly groupId: Field<string, string, false>;
+      readonly memberId: Field<string | null, string | null, true>;
+      readonly memberEpoch: Field<number, number, true>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[] | null, readonly Encodable<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[] | null, false>;
+    }>[], readonly Encodable<{
+      readonly groupId: Field<string, string, false>;
+      readonly memberId: Field<string | null, string | null, true>;
+      readonly memberEpoch: Field<number, number, true>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[] | null, readonly Encodable<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[] | null, false>;
+    }>[], true>;
+    readonly requireStable: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly metadata: Field<string | null, string | null, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly metadata: Field<string | null, string | null, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly metadata: Field<string | null, string | null, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly metadata: Field<string | null, string | null, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], true>;
+    readonly errorCode: Field<number, number, true>;
+    readonly groups: Field<Decoded<{
+      readonly groupId: Field<string, string, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly groupId: Field<string, string, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, true>;
+        readonly topicId: Field<Uuid, string, true>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly committedOffset: Field<number, number, false>;
+          readonly committedLeaderEpoch: Field<number, number, false>;
+          readonly metadata: Field<string | null, string | null, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], true>;
+  }>;
+  readonly findCoordinator: Api<{
+    readonly key: Field<string, string, true>;
+    readonly keyType: Field<number, number, true>;
+    readonly coordinatorKeys: Field<string[], readonly string[], true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, true>;
+    readonly errorMessage: Field<string | null, string | null, true>;
+    readonly nodeId: Field<number, number, true>;
+    readonly host: Field<string, string, true>;
+    readonly port: Field<number, number, true>;
+    readonly coordinators: Field<Decoded<{
+      readonly key: Field<string, string, false>;
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+    }>[], readonly Encodable<{
+      readonly key: Field<string, string, false>;
+      readonly nodeId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+    }>[], true>;
+  }>;
+  readonly joinGroup: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly sessionTimeoutMs: Field<number, number, false>;
+    readonly rebalanceTimeoutMs: Field<number, number, true>;
+    readonly memberId: Field<string, string, false>;
+    readonly groupInstanceId: Field<string | null, string | null, true>;
+    readonly protocolType: Field<string, string, false>;
+    readonly protocols: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly metadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly metadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], false>;
+    readonly reason: Field<string | null, string | null, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, false>;
+    readonly generationId: Field<number, number, false>;
+    readonly protocolType: Field<string | null, string | null, true>;
+    readonly protocolName: Field<string | null, string | null, false>;
+    readonly leader: Field<string, string, false>;
+    readonly skipAssignment: Field<boolean, boolean, true>;
+    readonly memberId: Field<string, string, false>;
+    readonly members: Field<Decoded<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, true>;
+      readonly metadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], readonly Encodable<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, true>;
+      readonly metadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], false>;
+  }>;
+  readonly heartbeat: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly generationId: Field<number, number, false>;
+    readonly memberId: Field<string, string, false>;
+    readonly groupInstanceId: Field<string | null, string | null, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, false>;
+  }>;
+  readonly leaveGroup: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly memberId: Field<string, string, true>;
+    readonly members: Field<Decoded<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, false>;
+      readonly reason: Field<string | null, string | null, true>;
+    }>[], readonly Encodable<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, false>;
+      readonly reason: Field<string | null, string | null, true>;
+    }>[], true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, false>;
+    readonly members: Field<Decoded<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly memberId: Field<string, string, false>;
+      readonly groupInstanceId: Field<string | null, string | null, false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], true>;
+  }>;
+  readonly syncGroup: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly generationId: Field<number, number, false>;
+    readonly memberId: Field<string, string, false>;
+    readonly groupInstanceId: Field<string | null, string | null, true>;
+    readonly protocolType: Field<string | null, string | null, true>;
+    readonly protocolName: Field<string | null, string | null, true>;
+    readonly assignments: Field<Decoded<{
+      readonly memberId: Field<string, string, false>;
+      readonly assignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], readonly Encodable<{
+      readonly memberId: Field<string, string, false>;
+      readonly assignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, false>;
+    readonly protocolType: Field<string | null, string | null, true>;
+    readonly protocolName: Field<string | null, string | null, true>;
+    readonly assignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+  }>;
+  readonly describeGroups: Api<{
+    readonly groups: Field<string[], readonly string[], false>;
+    readonly includeAuthorizedOperations: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly groups: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, true>;
+      readonly groupId: Field<string, string, false>;
+      readonly groupState: Field<string, string, false>;
+      readonly protocolType: Field<string, string, false>;
+      readonly protocolData: Field<string, string, false>;
+      readonly members: Field<Decoded<{
+        readonly memberId: Field<string, string, false>;
+        readonly groupInstanceId: Field<string | null, string | null, true>;
+        readonly clientId: Field<string, string, false>;
+        readonly clientHost: Field<string, string, false>;
+        readonly memberMetadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+        readonly memberAssignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+      }>[], readonly Encodable<{
+        readonly memberId: Field<string, string, false>;
+        readonly groupInstanceId: Field<string | null, string | null, true>;
+        readonly clientId: Field<string, string, false>;
+        readonly clientHost: Field<string, string, false>;
+        readonly memberMetadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+        readonly memberAssignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+      }>[], false>;
+      readonly authorizedOperations: Field<number, number, true>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, true>;
+      readonly groupId: Field<string, string, false>;
+      readonly groupState: Field<string, string, false>;
+      readonly protocolType: Field<string, string, false>;
+      readonly protocolData: Field<string, string, false>;
+      readonly members: Field<Decoded<{
+        readonly memberId: Field<string, string, false>;
+        readonly groupInstanceId: Field<string | null, string | null, true>;
+        readonly clientId: Field<string, string, false>;
+        readonly clientHost: Field<string, string, false>;
+        readonly memberMetadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+        readonly memberAssignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+      }>[], readonly Encodable<{
+        readonly memberId: Field<string, string, false>;
+        readonly groupInstanceId: Field<string | null, string | null, true>;
+        readonly clientId: Field<string, string, false>;
+        readonly clientHost: Field<string, string, false>;
+        readonly memberMetadata: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+        readonly memberAssignment: Field<Uint8Array<ArrayBufferLike>, Uint8Array<ArrayBufferLike>, false>;
+      }>[], false>;
+      readonly authorizedOperations: Field<number, number, true>;
+    }>[], false>;
+  }>;
+  readonly listGroups: Api<{
+    readonly statesFilter: Field<string[], readonly string[], true>;
+    readonly typesFilter: Field<string[], readonly string[], true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly errorCode: Field<number, number, false>;
+    readonly groups: Field<Decoded<{
+      readonly groupId: Field<string, string, false>;
+      readonly protocolType: Field<string, string, false>;
+      readonly groupState: Field<string, string, true>;
+      readonly groupType: Field<string, string, true>;
+    }>[], readonly Encodable<{
+      readonly groupId: Field<string, string, false>;
+      readonly protocolType: Field<string, string, false>;
+      readonly groupState: Field<string, string, true>;
+      readonly groupType: Field<string, string, true>;
+    }>[], false>;
+  }>;
+  readonly saslHandshake: Api<{
+    readonly mechanism: Field<string, string, false>;
+  }, {
+    readonly errorCode: Field<number, number, false>;
+    readonly mechanisms: Field<string[], readonly string[], false>;
+  }>;
+  readonly apiVersions: Api<{
+    readonly clientSoftwareName: Field<string, string, true>;
+    readonly clientSoftwareVersion: Field<string, string, true>;
+  }, {
+    readonly errorCode: Field<number, number, false>;
+    readonly apiKeys: Field<Decoded<{
+      readonly apiKey: Field<number, number, false>;
+      readonly minVersion: Field<number, number, false>;
+      readonly maxVersion: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly apiKey: Field<number, number, false>;
+      readonly minVersion: Field<number, number, false>;
+      readonly maxVersion: Field<number, number, false>;
+    }>[], false>;
+    readonly throttleTimeMs: Field<number, number, true>;
+    readonly supportedFeatures: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly minVersion: Field<number, number, false>;
+      readonly maxVersion: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly minVersion: Field<number, number, false>;
+      readonly maxVersion: Field<number, number, false>;
+    }>[], true>;
+    readonly finalizedFeaturesEpoch: Field<number, number, true>;
+    readonly finalizedFeatures: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly maxVersionLevel: Field<number, number, false>;
+      readonly minVersionLevel: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly maxVersionLevel: Field<number, number, false>;
+      readonly minVersionLevel: Field<number, number, false>;
+    }>[], true>;
+    readonly zkMigrationReady: Field<boolean, boolean, true>;
+  }>;
+  readonly createTopics: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly numPartitions: Field<number, number, false>;
+      readonly replicationFactor: Field<number, number, false>;
+      readonly assignments: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly numPartitions: Field<number, number, false>;
+      readonly replicationFactor: Field<number, number, false>;
+      readonly assignments: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly timeoutMs: Field<number, number, false>;
+    readonly validateOnly: Field<boolean, boolean, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly topicConfigErrorCode: Field<number, number, true>;
+      readonly numPartitions: Field<number, number, true>;
+      readonly replicationFactor: Field<number, number, true>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+      }>[] | null, readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+      }>[] | null, true>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly topicConfigErrorCode: Field<number, number, true>;
+      readonly numPartitions: Field<number, number, true>;
+      readonly replicationFactor: Field<number, number, true>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+      }>[] | null, readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+      }>[] | null, true>;
+    }>[], false>;
+  }>;
+  readonly deleteTopics: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, false>;
+    }>[], true>;
+    readonly topicNames: Field<string[], readonly string[], true>;
+    readonly timeoutMs: Field<number, number, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly responses: Field<Decoded<{
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, true>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, true>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, true>;
+    }>[], false>;
+  }>;
+  readonly deleteRecords: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly offset: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly timeoutMs: Field<number, number, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly lowWatermark: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly lowWatermark: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly lowWatermark: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly lowWatermark: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly initProducerId: Api<{
+    readonly transactionalId: Field<string | null, string | null, false>;
+    readonly transactionTimeoutMs: Field<number, number, false>;
+    readonly producerId: Field<number, number, true>;
+    readonly producerEpoch: Field<number, number, true>;
+    readonly enable2Pc: Field<boolean, boolean, true>;
+    readonly keepPreparedTxn: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly producerId: Field<number, number, false>;
+    readonly producerEpoch: Field<number, number, false>;
+    readonly ongoingTxnProducerId: Field<number, number, true>;
+    readonly ongoingTxnProducerEpoch: Field<number, number, true>;
+  }>;
+  readonly offsetForLeaderEpoch: Api<{
+    readonly replicaId: Field<number, number, true>;
+    readonly topics: Field<Decoded<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partition: Field<number, number, false>;
+        readonly currentLeaderEpoch: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partition: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly endOffset: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partition: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly endOffset: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partition: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly endOffset: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partition: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly endOffset: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly describeAcls: Api<{
+    readonly resourceTypeFilter: Field<number, number, false>;
+    readonly resourceNameFilter: Field<string | null, string | null, false>;
+    readonly patternTypeFilter: Field<number, number, false>;
+    readonly principalFilter: Field<string | null, string | null, false>;
+    readonly hostFilter: Field<string | null, string | null, false>;
+    readonly operation: Field<number, number, false>;
+    readonly permissionType: Field<number, number, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+    readonly resources: Field<Decoded<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly patternType: Field<number, number, false>;
+      readonly acls: Field<Decoded<{
+        readonly principal: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly operation: Field<number, number, false>;
+        readonly permissionType: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly principal: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly operation: Field<number, number, false>;
+        readonly permissionType: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly patternType: Field<number, number, false>;
+      readonly acls: Field<Decoded<{
+        readonly principal: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly operation: Field<number, number, false>;
+        readonly permissionType: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly principal: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly operation: Field<number, number, false>;
+        readonly permissionType: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly describeConfigs: Api<{
+    readonly resources: Field<Decoded<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configurationKeys: Field<string[] | null, readonly string[] | null, false>;
+    }>[], readonly Encodable<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configurationKeys: Field<string[] | null, readonly string[] | null, false>;
+    }>[], false>;
+    readonly includeSynonyms: Field<boolean, boolean, false>;
+    readonly includeDocumentation: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly results: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+        readonly synonyms: Field<Decoded<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], false>;
+        readonly configType: Field<number, number, true>;
+        readonly documentation: Field<string | null, string | null, true>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+        readonly synonyms: Field<Decoded<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], false>;
+        readonly configType: Field<number, number, true>;
+        readonly documentation: Field<string | null, string | null, true>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+        readonly synonyms: Field<Decoded<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], false>;
+        readonly configType: Field<number, number, true>;
+        readonly documentation: Field<string | null, string | null, true>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+        readonly readOnly: Field<boolean, boolean, false>;
+        readonly configSource: Field<number, number, false>;
+        readonly isSensitive: Field<boolean, boolean, false>;
+        readonly synonyms: Field<Decoded<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly name: Field<string, string, false>;
+          readonly value: Field<string | null, string | null, false>;
+          readonly source: Field<number, number, false>;
+        }>[], false>;
+        readonly configType: Field<number, number, true>;
+        readonly documentation: Field<string | null, string | null, true>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly alterConfigs: Api<{
+    readonly resources: Field<Decoded<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly validateOnly: Field<boolean, boolean, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly responses: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+    }>[], false>;
+  }>;
+  readonly describeLogDirs: Api<{
+    readonly topics: Field<Decoded<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[] | null, readonly Encodable<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[] | null, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, true>;
+    readonly results: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly logDir: Field<string, string, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], false>;
+      }>[], false>;
+      readonly totalBytes: Field<number, number, true>;
+      readonly usableBytes: Field<number, number, true>;
+      readonly isCordoned: Field<boolean, boolean, true>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly logDir: Field<string, string, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionSize: Field<number, number, false>;
+          readonly offsetLag: Field<number, number, false>;
+          readonly isFutureKey: Field<boolean, boolean, false>;
+        }>[], false>;
+      }>[], false>;
+      readonly totalBytes: Field<number, number, true>;
+      readonly usableBytes: Field<number, number, true>;
+      readonly isCordoned: Field<boolean, boolean, true>;
+    }>[], false>;
+  }>;
+  readonly createPartitions: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly count: Field<number, number, false>;
+      readonly assignments: Field<Decoded<{
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[] | null, readonly Encodable<{
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[] | null, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly count: Field<number, number, false>;
+      readonly assignments: Field<Decoded<{
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[] | null, readonly Encodable<{
+        readonly brokerIds: Field<number[], readonly number[], false>;
+      }>[] | null, false>;
+    }>[], false>;
+    readonly timeoutMs: Field<number, number, false>;
+    readonly validateOnly: Field<boolean, boolean, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly results: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+    }>[], false>;
+  }>;
+  readonly deleteGroups: Api<{
+    readonly groupsNames: Field<string[], readonly string[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly results: Field<Decoded<{
+      readonly groupId: Field<string, string, false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly groupId: Field<string, string, false>;
+      readonly errorCode: Field<number, number, false>;
+    }>[], false>;
+  }>;
+  readonly electLeaders: Api<{
+    readonly electionType: Field<number, number, true>;
+    readonly topicPartitions: Field<Decoded<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[] | null, readonly Encodable<{
+      readonly topic: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[] | null, false>;
+    readonly timeoutMs: Field<number, number, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, true>;
+    readonly replicaElectionResults: Field<Decoded<{
+      readonly topic: Field<string, string, false>;
+      readonly partitionResult: Field<Decoded<{
+        readonly partitionId: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionId: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topic: Field<string, string, false>;
+      readonly partitionResult: Field<Decoded<{
+        readonly partitionId: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionId: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly incrementalAlterConfigs: Api<{
+    readonly resources: Field<Decoded<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly configOperation: Field<number, number, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly configOperation: Field<number, number, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+      readonly configs: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly configOperation: Field<number, number, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly configOperation: Field<number, number, false>;
+        readonly value: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+    readonly validateOnly: Field<boolean, boolean, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly responses: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly errorMessage: Field<string | null, string | null, false>;
+      readonly resourceType: Field<number, number, false>;
+      readonly resourceName: Field<string, string, false>;
+    }>[], false>;
+  }>;
+  readonly alterPartitionReassignments: Api<{
+    readonly timeoutMs: Field<number, number, false>;
+    readonly allowReplicationFactorChange: Field<boolean, boolean, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[] | null, readonly number[] | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[] | null, readonly number[] | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[] | null, readonly number[] | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[] | null, readonly number[] | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly allowReplicationFactorChange: Field<boolean, boolean, true>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+    readonly responses: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly listPartitionReassignments: Api<{
+    readonly timeoutMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[] | null, readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[] | null, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[], readonly number[], false>;
+        readonly addingReplicas: Field<number[], readonly number[], false>;
+        readonly removingReplicas: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[], readonly number[], false>;
+        readonly addingReplicas: Field<number[], readonly number[], false>;
+        readonly removingReplicas: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[], readonly number[], false>;
+        readonly addingReplicas: Field<number[], readonly number[], false>;
+        readonly removingReplicas: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly replicas: Field<number[], readonly number[], false>;
+        readonly addingReplicas: Field<number[], readonly number[], false>;
+        readonly removingReplicas: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly offsetDelete: Api<{
+    readonly groupId: Field<string, string, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly errorCode: Field<number, number, false>;
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly describeQuorum: Api<{
+    readonly topics: Field<Decoded<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, true>;
+    readonly topics: Field<Decoded<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly currentVoters: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+        readonly observers: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly currentVoters: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+        readonly observers: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly currentVoters: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+        readonly observers: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, true>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly highWatermark: Field<number, number, false>;
+        readonly currentVoters: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+        readonly observers: Field<Decoded<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], readonly Encodable<{
+          readonly replicaId: Field<number, number, false>;
+          readonly replicaDirectoryId: Field<Uuid, string, true>;
+          readonly logEndOffset: Field<number, number, false>;
+          readonly lastFetchTimestamp: Field<number, number, true>;
+          readonly lastCaughtUpTimestamp: Field<number, number, true>;
+        }>[], false>;
+      }>[], false>;
+    }>[], false>;
+    readonly nodes: Field<Decoded<{
+      readonly nodeId: Field<number, number, false>;
+      readonly listeners: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly port: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly port: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly nodeId: Field<number, number, false>;
+      readonly listeners: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly port: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly host: Field<string, string, false>;
+        readonly port: Field<number, number, false>;
+      }>[], false>;
+    }>[], true>;
+  }>;
+  readonly describeCluster: Api<{
+    readonly includeClusterAuthorizedOperations: Field<boolean, boolean, false>;
+    readonly endpointType: Field<number, number, true>;
+    readonly includeFencedBrokers: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+    readonly endpointType: Field<number, number, true>;
+    readonly clusterId: Field<string, string, false>;
+    readonly controllerId: Field<number, number, false>;
+    readonly brokers: Field<Decoded<{
+      readonly brokerId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+      readonly isFenced: Field<boolean, boolean, true>;
+    }>[], readonly Encodable<{
+      readonly brokerId: Field<number, number, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+      readonly rack: Field<string | null, string | null, false>;
+      readonly isFenced: Field<boolean, boolean, true>;
+    }>[], false>;
+    readonly clusterAuthorizedOperations: Field<number, number, false>;
+  }>;
+  readonly describeProducers: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitionIndexes: Field<number[], readonly number[], false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+        readonly activeProducers: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+        readonly activeProducers: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+        readonly activeProducers: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+        readonly errorMessage: Field<string | null, string | null, false>;
+        readonly activeProducers: Field<Decoded<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly producerId: Field<number, number, false>;
+          readonly producerEpoch: Field<number, number, false>;
+          readonly lastSequence: Field<number, number, false>;
+          readonly lastTimestamp: Field<number, number, false>;
+          readonly coordinatorEpoch: Field<number, number, false>;
+          readonly currentTxnStartOffset: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly unregisterBroker: Api<{
+    readonly brokerId: Field<number, number, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+  }>;
+  readonly listConfigResources: Api<{
+    readonly resourceTypes: Field<number[], readonly number[], true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly configResources: Field<Decoded<{
+      readonly resourceName: Field<string, string, false>;
+      readonly resourceType: Field<number, number, true>;
+    }>[], readonly Encodable<{
+      readonly resourceName: Field<string, string, false>;
+      readonly resourceType: Field<number, number, true>;
+    }>[], false>;
+  }>;
+  readonly describeTopicPartitions: Api<{
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+    }>[], false>;
+    readonly responsePartitionLimit: Field<number, number, false>;
+    readonly cursor: Field<Decoded<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitionIndex: Field<number, number, false>;
+    }> | null, Encodable<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitionIndex: Field<number, number, false>;
+    }> | null, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, false>;
+      readonly isInternal: Field<boolean, boolean, false>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly eligibleLeaderReplicas: Field<number[] | null, readonly number[] | null, false>;
+        readonly lastKnownElr: Field<number[] | null, readonly number[] | null, false>;
+        readonly offlineReplicas: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly eligibleLeaderReplicas: Field<number[] | null, readonly number[] | null, false>;
+        readonly lastKnownElr: Field<number[] | null, readonly number[] | null, false>;
+        readonly offlineReplicas: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly topicAuthorizedOperations: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly name: Field<string | null, string | null, false>;
+      readonly topicId: Field<Uuid, string, false>;
+      readonly isInternal: Field<boolean, boolean, false>;
+      readonly partitions: Field<Decoded<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly eligibleLeaderReplicas: Field<number[] | null, readonly number[] | null, false>;
+        readonly lastKnownElr: Field<number[] | null, readonly number[] | null, false>;
+        readonly offlineReplicas: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly errorCode: Field<number, number, false>;
+        readonly partitionIndex: Field<number, number, false>;
+        readonly leaderId: Field<number, number, false>;
+        readonly leaderEpoch: Field<number, number, false>;
+        readonly replicaNodes: Field<number[], readonly number[], false>;
+        readonly isrNodes: Field<number[], readonly number[], false>;
+        readonly eligibleLeaderReplicas: Field<number[] | null, readonly number[] | null, false>;
+        readonly lastKnownElr: Field<number[] | null, readonly number[] | null, false>;
+        readonly offlineReplicas: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly topicAuthorizedOperations: Field<number, number, false>;
+    }>[], false>;
+    readonly nextCursor: Field<Decoded<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitionIndex: Field<number, number, false>;
+    }> | null, Encodable<{
+      readonly topicName: Field<string, string, false>;
+      readonly partitionIndex: Field<number, number, false>;
+    }> | null, false>;
+  }>;
+  readonly addRaftVoter: Api<{
+    readonly clusterId: Field<string | null, string | null, false>;
+    readonly timeoutMs: Field<number, number, false>;
+    readonly voterId: Field<number, number, false>;
+    readonly voterDirectoryId: Field<Uuid, string, false>;
+    readonly listeners: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly host: Field<string, string, false>;
+      readonly port: Field<number, number, false>;
+    }>[], false>;
+    readonly ackWhenCommitted: Field<boolean, boolean, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+  }>;
+  readonly removeRaftVoter: Api<{
+    readonly clusterId: Field<string | null, string | null, false>;
+    readonly voterId: Field<number, number, false>;
+    readonly voterDirectoryId: Field<Uuid, string, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly errorMessage: Field<string | null, string | null, false>;
+  }>;
+};
+type Apis = typeof apis;
+type ApiName = keyof Apis;
+/**
+ * Kafka's error codes: what a response says went wrong. Outcomes of the protocol are these values, never exceptions.
+ * `retriable` is what Kafka's own clients do: the same request may succeed later, perhaps after a metadata refresh.
+ */
+declare const table: {
+  readonly UNKNOWN_SERVER_ERROR: {
+    readonly code: -1;
+    readonly retriable: false;
+    readonly text: string;
   };
-}
-/** The way to the active controller, wherever it is; finds it again after it moved. */
-interface ControllerChannel {
-  /**
-   * Resolves with the controller's answer. Rejects with ClusterError NOT_CONTROLLER, RPC_UNAVAILABLE or RPC_TIMEOUT when
-   * there was none within `timeoutMs`; the outcome is then unknown.
-   */
-  request<K extends keyof ControllerRequests>(kind: K, request: ControllerRequests[K]['request'], timeoutMs?: number): Promise<ControllerRequests[K]['response']>;
-}
-/** Followers fetch from a leader broker: many partitions in one request, long-polled. */
-interface ReplicaFetchChannel {
-  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT after maxWaitMs and a margin. */
-  fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
-}
-/** Incremental (after KIP-227): a request names only the partitions that changed since the last one of the session. */
-interface ReplicaFetchRequest {
-  readonly replicaId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  /** Chosen by the follower; a new one starts an empty session. */
-  readonly sessionId: number;
-  /** 0 starts the session, then 1, 2, …; any other number: the leader answers `sessionUnknown`. */
-  readonly sessionEpoch: number;
-  readonly maxWaitMs: number;
-  readonly minBytes: number;
-  readonly maxBytes: number;
-  readonly partitions: readonly ReplicaFetchPartition[];
-  readonly forgotten: readonly {
-    readonly topicId: TopicId;
-    readonly partition: number;
-  }[];
-}
-interface ReplicaFetchPartition {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly currentLeaderEpoch: LeaderEpoch;
-  /** The partition epoch that the follower knows. A claim from before it left the ISR does not bring it back. */
-  readonly partitionEpoch: PartitionEpoch;
-  /** The follower's log end offset: everything below is replicated to it. */
-  readonly fetchOffset: Offset;
-  readonly lastFetchedEpoch: LeaderEpoch;
-  readonly logStartOffset: Offset;
-  readonly maxBytes: number;
-}
-interface ReplicaFetchResponse {
-  readonly sessionUnknown: boolean;
-  /** Only those with records, an error, a divergence, or another high watermark or log start than told before. */
-  readonly partitions: readonly ReplicaFetchResult[];
-}
-interface ReplicaFetchResult {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_OUT_OF_RANGE, … */
-  readonly errorCode: number;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly highWatermark: Offset;
-  readonly logStartOffset: Offset;
-  /** Largest epoch of the leader not above the follower's last one, and where it ends: truncate there. */
-  readonly diverging: {
-    readonly epoch: LeaderEpoch;
-    readonly endOffset: Offset;
-  } | null;
-  /** Whole batches, as on disk. */
-  readonly records: Uint8Array;
-}
-interface EpochStart {
-  readonly epoch: LeaderEpoch;
-  readonly startOffset: Offset;
-}
-/**
- * Which leader epoch began at which offset. Invariant: both strictly ascending. What the file holds is a cache of what
- * the batches say, written when the log is flushed, rolled or closed; what came later is found again by recovery.
- */
-declare class LeaderEpochs {
-  #private;
-  constructor(starts: readonly EpochStart[], isDirty: boolean);
-  get starts(): readonly EpochStart[];
-  get isDirty(): boolean;
-  get latestEpoch(): LeaderEpoch;
-  /** Does nothing for a known epoch. An epoch that began where the new one begins had no records, and is dropped. */
-  assign(epoch: LeaderEpoch, startOffset: Offset): void;
-  /**
-   * KIP-101 with KIP-279: the largest known epoch not above `epoch`, and where it ends. An epoch older than all known
-   * ones ends where the first known one begins, since its records are gone; one from the future is −1 and −1.
-   */
-  endOffset(epoch: LeaderEpoch, logEndOffset: Offset): {
-    epoch: LeaderEpoch;
-    endOffset: Offset;
+  readonly NONE: {
+    readonly code: 0;
+    readonly retriable: false;
+    readonly text: string;
   };
-  /** Epoch of the record at `offset`; −1 if that is not known. */
-  epochAt(offset: Offset): LeaderEpoch;
-  /** Forgets epochs that begin at or after the new end of the log. */
-  truncateFromEnd(endOffset: Offset): void;
-  /** The epoch that holds the new start is kept, and now begins there. */
-  truncateFromStart(startOffset: Offset): void;
-  clear(): void;
-  written(): void;
-}
-/**
- * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,
- * through `writeFileAtomic`, and a damaged one is not believed at all.
- */
-interface CheckpointEntry {
-  readonly topicName: string;
-  readonly partition: number;
-  readonly offset: Offset;
-}
-/** What a topic's configuration means to its partition logs. −1 is "no limit" where a limit may be absent. */
-interface LogConfig {
-  /** `segment.bytes`: a segment is rolled before it would grow past this. */
-  readonly segmentBytes: number;
-  /** `segment.ms`: a segment is rolled this long after its first batch's timestamp. */
-  readonly segmentMs: number;
-  /** `segment.jitter.ms`: up to this much is taken off `segmentMs`, differently for each segment. */
-  readonly segmentJitterMs: number;
-  /** `index.interval.bytes`: log bytes between two index entries. */
-  readonly indexIntervalBytes: number;
-  /** `segment.index.bytes`: a segment is rolled when an index would grow past this. */
-  readonly segmentIndexBytes: number;
-  /** `retention.ms`; −1 keeps for ever. */
-  readonly retentionMs: number;
-  /** `retention.bytes`; −1 keeps everything. */
-  readonly retentionBytes: number;
-  /** `cleanup.policy` as its two halves; both may be set, or neither. */
-  readonly cleanupDelete: boolean;
-  readonly cleanupCompact: boolean;
-  /** `flush.messages`: offsets appended before `flushDue` says so; 1 is fsync before acknowledgement. */
-  readonly flushMessages: number;
-  /** `flush.ms`: age of the oldest unflushed append at which `flushDue` says so. */
-  readonly flushMs: number;
-  /** `message.timestamp.type`. */
-  readonly timestampType: 'CreateTime' | 'LogAppendTime';
-  /** `file.delete.delay.ms`: renamed files stay this long, so that reads under way can end. */
-  readonly fileDeleteDelayMs: number;
-  /** `producer.id.expiration.ms`: idle producers are forgotten after this. */
-  readonly producerIdExpirationMs: number;
-  /** `min.cleanable.dirty.ratio`: share of the log not yet compacted that makes a pass worth its reads. */
-  readonly minCleanableDirtyRatio: number;
-  /** `delete.retention.ms`: how long a tombstone outlives the compaction that first met it. */
-  readonly deleteRetentionMs: number;
-  /** `min.compaction.lag.ms`: younger records are not compacted. */
-  readonly minCompactionLagMs: number;
-  /** `max.compaction.lag.ms`: an older record is compacted however little there is to gain. */
-  readonly maxCompactionLagMs: number;
-}
-/**
- * Spreads the creation of files over turns of the event loop, because thousands of partitions may get their first
- * records at the same moment. A few files are made at once, the others in later turns, in their order.
- */
-declare class Births {
-  #private;
-  constructor(clock: Clock, perTurn: number);
-  /** Whether a new file must wait for a later turn: this turn has no room for it, but memory has some for its bytes. */
-  mustWait(sizeBytes: number): boolean;
-  /** Queues a file, or adds `sizeBytes` to one that waits. Unless it is forgotten, `make` is called in a later turn. */
-  wait(file: object, sizeBytes: number, make: () => void): void;
-  /** The file is made or not wanted any more. `sizeBytes` is everything that waited for it. */
-  forget(file: object, sizeBytes: number): void;
-  now(make: () => void): void;
-  stop(): void;
-}
-interface ScannedBatch {
-  readonly header: BatchHeader;
-  readonly position: number;
-  /** The batch's bytes; loaded only if they were not read anyway. */
-  bytes(): Uint8Array;
-}
-/**
- * Fixed-size entries of an index, in memory in their disk format; appended to their file when the segment is sealed,
- * closed or unloaded. Between those moments the file is behind: an index is a cache, rebuilt after an unclean stop, and
- * a write per entry would double the system calls of a produce.
- */
-declare class IndexEntries {
-  #private;
-  readonly entryBytes: number;
-  readonly path: string;
-  private constructor();
-  static empty(path: string, entryBytes: number, options: {
-    readonly isWrittenEmpty: boolean;
-  }): IndexEntries;
-  /** null: the bytes are no whole number of entries. */
-  static fromFile(path: string, entryBytes: number, bytes: Uint8Array): IndexEntries | null;
-  get count(): number;
-  get capacityBytes(): number;
-  get bytes(): Uint8Array;
-  /** All entries in disk format, as a view that the next `push` may leave behind. */
-  get content(): Uint8Array;
-  get isDirty(): boolean;
-  /** Makes room for one entry and returns where in `bytes` it is to be written. */
-  push(): number;
-  truncateTo(count: number): void;
-  /** The number of leading entries for which `holds` is true. It is false for all entries after them. */
-  countWhile(holds: (at: number) => boolean): number;
-  /** Brings the file up to date, without a sync. */
-  write(disk: Disk): void;
-}
-/** The three indexes of one segment, in memory. */
-interface SegmentIndexes {
-  readonly offsets: IndexEntries;
-  readonly times: IndexEntries;
-  readonly aborted: IndexEntries;
-}
-/**
- * What a segment and its indexes were when it was sealed or closed. The producer snapshot at the segment's end holds
- * it. An index file that does not match is rebuilt, so that no damage to one changes a response.
- */
-interface SegmentSummary {
-  readonly baseOffset: Offset;
+  readonly OFFSET_OUT_OF_RANGE: {
+    readonly code: 1;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly CORRUPT_MESSAGE: {
+    readonly code: 2;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly UNKNOWN_TOPIC_OR_PARTITION: {
+    readonly code: 3;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_FETCH_SIZE: {
+    readonly code: 4;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly LEADER_NOT_AVAILABLE: {
+    readonly code: 5;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly NOT_LEADER_OR_FOLLOWER: {
+    readonly code: 6;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly REQUEST_TIMED_OUT: {
+    readonly code: 7;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly BROKER_NOT_AVAILABLE: {
+    readonly code: 8;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly REPLICA_NOT_AVAILABLE: {
+    readonly code: 9;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly MESSAGE_TOO_LARGE: {
+    readonly code: 10;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STALE_CONTROLLER_EPOCH: {
+    readonly code: 11;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly OFFSET_METADATA_TOO_LARGE: {
+    readonly code: 12;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly NETWORK_EXCEPTION: {
+    readonly code: 13;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly COORDINATOR_LOAD_IN_PROGRESS: {
+    readonly code: 14;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly COORDINATOR_NOT_AVAILABLE: {
+    readonly code: 15;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly NOT_COORDINATOR: {
+    readonly code: 16;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_TOPIC_EXCEPTION: {
+    readonly code: 17;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly RECORD_LIST_TOO_LARGE: {
+    readonly code: 18;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly NOT_ENOUGH_REPLICAS: {
+    readonly code: 19;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly NOT_ENOUGH_REPLICAS_AFTER_APPEND: {
+    readonly code: 20;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_REQUIRED_ACKS: {
+    readonly code: 21;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly ILLEGAL_GENERATION: {
+    readonly code: 22;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INCONSISTENT_GROUP_PROTOCOL: {
+    readonly code: 23;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_GROUP_ID: {
+    readonly code: 24;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNKNOWN_MEMBER_ID: {
+    readonly code: 25;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_SESSION_TIMEOUT: {
+    readonly code: 26;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly REBALANCE_IN_PROGRESS: {
+    readonly code: 27;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_COMMIT_OFFSET_SIZE: {
+    readonly code: 28;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TOPIC_AUTHORIZATION_FAILED: {
+    readonly code: 29;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly GROUP_AUTHORIZATION_FAILED: {
+    readonly code: 30;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly CLUSTER_AUTHORIZATION_FAILED: {
+    readonly code: 31;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_TIMESTAMP: {
+    readonly code: 32;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_SASL_MECHANISM: {
+    readonly code: 33;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly ILLEGAL_SASL_STATE: {
+    readonly code: 34;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_VERSION: {
+    readonly code: 35;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TOPIC_ALREADY_EXISTS: {
+    readonly code: 36;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_PARTITIONS: {
+    readonly code: 37;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_REPLICATION_FACTOR: {
+    readonly code: 38;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_REPLICA_ASSIGNMENT: {
+    readonly code: 39;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_CONFIG: {
+    readonly code: 40;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly NOT_CONTROLLER: {
+    readonly code: 41;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_REQUEST: {
+    readonly code: 42;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_FOR_MESSAGE_FORMAT: {
+    readonly code: 43;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly POLICY_VIOLATION: {
+    readonly code: 44;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly OUT_OF_ORDER_SEQUENCE_NUMBER: {
+    readonly code: 45;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DUPLICATE_SEQUENCE_NUMBER: {
+    readonly code: 46;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_PRODUCER_EPOCH: {
+    readonly code: 47;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_TXN_STATE: {
+    readonly code: 48;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_PRODUCER_ID_MAPPING: {
+    readonly code: 49;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_TRANSACTION_TIMEOUT: {
+    readonly code: 50;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly CONCURRENT_TRANSACTIONS: {
+    readonly code: 51;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly TRANSACTION_COORDINATOR_FENCED: {
+    readonly code: 52;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TRANSACTIONAL_ID_AUTHORIZATION_FAILED: {
+    readonly code: 53;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly SECURITY_DISABLED: {
+    readonly code: 54;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly OPERATION_NOT_ATTEMPTED: {
+    readonly code: 55;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly KAFKA_STORAGE_ERROR: {
+    readonly code: 56;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly LOG_DIR_NOT_FOUND: {
+    readonly code: 57;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly SASL_AUTHENTICATION_FAILED: {
+    readonly code: 58;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNKNOWN_PRODUCER_ID: {
+    readonly code: 59;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly REASSIGNMENT_IN_PROGRESS: {
+    readonly code: 60;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_AUTH_DISABLED: {
+    readonly code: 61;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_NOT_FOUND: {
+    readonly code: 62;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_OWNER_MISMATCH: {
+    readonly code: 63;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: {
+    readonly code: 64;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_AUTHORIZATION_FAILED: {
+    readonly code: 65;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DELEGATION_TOKEN_EXPIRED: {
+    readonly code: 66;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_PRINCIPAL_TYPE: {
+    readonly code: 67;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly NON_EMPTY_GROUP: {
+    readonly code: 68;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly GROUP_ID_NOT_FOUND: {
+    readonly code: 69;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FETCH_SESSION_ID_NOT_FOUND: {
+    readonly code: 70;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_FETCH_SESSION_EPOCH: {
+    readonly code: 71;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly LISTENER_NOT_FOUND: {
+    readonly code: 72;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly TOPIC_DELETION_DISABLED: {
+    readonly code: 73;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FENCED_LEADER_EPOCH: {
+    readonly code: 74;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly UNKNOWN_LEADER_EPOCH: {
+    readonly code: 75;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_COMPRESSION_TYPE: {
+    readonly code: 76;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STALE_BROKER_EPOCH: {
+    readonly code: 77;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly OFFSET_NOT_AVAILABLE: {
+    readonly code: 78;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly MEMBER_ID_REQUIRED: {
+    readonly code: 79;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly PREFERRED_LEADER_NOT_AVAILABLE: {
+    readonly code: 80;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly GROUP_MAX_SIZE_REACHED: {
+    readonly code: 81;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FENCED_INSTANCE_ID: {
+    readonly code: 82;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly ELIGIBLE_LEADERS_NOT_AVAILABLE: {
+    readonly code: 83;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly ELECTION_NOT_NEEDED: {
+    readonly code: 84;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly NO_REASSIGNMENT_IN_PROGRESS: {
+    readonly code: 85;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly GROUP_SUBSCRIBED_TO_TOPIC: {
+    readonly code: 86;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_RECORD: {
+    readonly code: 87;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSTABLE_OFFSET_COMMIT: {
+    readonly code: 88;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly THROTTLING_QUOTA_EXCEEDED: {
+    readonly code: 89;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly PRODUCER_FENCED: {
+    readonly code: 90;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly RESOURCE_NOT_FOUND: {
+    readonly code: 91;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DUPLICATE_RESOURCE: {
+    readonly code: 92;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNACCEPTABLE_CREDENTIAL: {
+    readonly code: 93;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INCONSISTENT_VOTER_SET: {
+    readonly code: 94;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_UPDATE_VERSION: {
+    readonly code: 95;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FEATURE_UPDATE_FAILED: {
+    readonly code: 96;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly PRINCIPAL_DESERIALIZATION_FAILURE: {
+    readonly code: 97;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly SNAPSHOT_NOT_FOUND: {
+    readonly code: 98;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly POSITION_OUT_OF_RANGE: {
+    readonly code: 99;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNKNOWN_TOPIC_ID: {
+    readonly code: 100;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly DUPLICATE_BROKER_REGISTRATION: {
+    readonly code: 101;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly BROKER_ID_NOT_REGISTERED: {
+    readonly code: 102;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INCONSISTENT_TOPIC_ID: {
+    readonly code: 103;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INCONSISTENT_CLUSTER_ID: {
+    readonly code: 104;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TRANSACTIONAL_ID_NOT_FOUND: {
+    readonly code: 105;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FETCH_SESSION_TOPIC_ID_ERROR: {
+    readonly code: 106;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INELIGIBLE_REPLICA: {
+    readonly code: 107;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly NEW_LEADER_ELECTED: {
+    readonly code: 108;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly OFFSET_MOVED_TO_TIERED_STORAGE: {
+    readonly code: 109;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly FENCED_MEMBER_EPOCH: {
+    readonly code: 110;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNRELEASED_INSTANCE_ID: {
+    readonly code: 111;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_ASSIGNOR: {
+    readonly code: 112;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STALE_MEMBER_EPOCH: {
+    readonly code: 113;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly MISMATCHED_ENDPOINT_TYPE: {
+    readonly code: 114;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNSUPPORTED_ENDPOINT_TYPE: {
+    readonly code: 115;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNKNOWN_CONTROLLER_ID: {
+    readonly code: 116;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly UNKNOWN_SUBSCRIPTION_ID: {
+    readonly code: 117;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TELEMETRY_TOO_LARGE: {
+    readonly code: 118;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_REGISTRATION: {
+    readonly code: 119;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly TRANSACTION_ABORTABLE: {
+    readonly code: 120;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_RECORD_STATE: {
+    readonly code: 121;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly SHARE_SESSION_NOT_FOUND: {
+    readonly code: 122;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly INVALID_SHARE_SESSION_EPOCH: {
+    readonly code: 123;
+    readonly retriable: true;
+    readonly text: string;
+  };
+  readonly FENCED_STATE_EPOCH: {
+    readonly code: 124;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_VOTER_KEY: {
+    readonly code: 125;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly DUPLICATE_VOTER: {
+    readonly code: 126;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly VOTER_NOT_FOUND: {
+    readonly code: 127;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly INVALID_REGULAR_EXPRESSION: {
+    readonly code: 128;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly REBOOTSTRAP_REQUIRED: {
+    readonly code: 129;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STREAMS_INVALID_TOPOLOGY: {
+    readonly code: 130;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STREAMS_INVALID_TOPOLOGY_EPOCH: {
+    readonly code: 131;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly STREAMS_TOPOLOGY_FENCED: {
+    readonly code: 132;
+    readonly retriable: false;
+    readonly text: string;
+  };
+  readonly SHARE_SESSION_LIMIT_REACHED: {
+    readonly code: 133;
+    readonly retriable: true;
+    readonly text: string;
+  };
+};
+type ErrorName = keyof typeof table;
+/** A code of the table above, as a response carries it. */
+type ErrorCode = number & {
+  readonly __flavour?: 'ErrorCode';
+};
+/** Attribute bits 0–2 hold the number of the codec; 5 to 7 have no meaning. */
+declare const compressions: readonly ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
+type Compression = (typeof compressions)[number];
+/** Whether the producer set the timestamps, or the broker gave the whole batch the time when it appended it. */
+type TimestampType = 'createTime' | 'logAppendTime';
+interface BatchHeader {
+  readonly baseOffset: number;
+  /** As on the wire: bytes after the length field. */
+  readonly batchLength: number;
+  /** The whole batch, header included. */
   readonly sizeBytes: number;
+  readonly partitionLeaderEpoch: number;
+  readonly magic: number;
+  /** Unsigned. */
+  readonly crc: number;
+  readonly attributes: number;
+  readonly compression: Compression | 'unknown';
+  readonly timestampType: TimestampType;
+  readonly isTransactional: boolean;
+  /** Transaction markers and the like: never shown to consumers. */
+  readonly isControl: boolean;
+  /** Set by compaction: `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
+  readonly hasDeleteHorizon: boolean;
+  readonly lastOffsetDelta: number;
+  readonly lastOffset: number;
+  readonly baseTimestampMs: number;
+  /** The largest timestamp of the records, or the append time if the broker set that. */
   readonly maxTimestampMs: number;
-  readonly offsetOfMaxTimestamp: Offset;
-  readonly bytesSinceIndexEntry: number;
-  /** A rebuild must space its entries as the first build did, or the checksums would never match again. */
-  readonly indexIntervalBytes: number;
-  readonly offsetsCrc: number;
-  readonly timesCrc: number;
-  readonly abortedCrc: number;
-}
-/**
- * The loaded indexes of one data directory. When they take too much, the least recently used ones are unloaded, which
- * writes what their files do not hold yet.
- */
-declare class LoadedIndexes<Owner extends object> {
-  #private;
-  constructor(bytesMax: number, unload: (owner: Owner) => void);
-  used(owner: Owner, sizeBytes: number): void;
-  forget(owner: Owner): void;
-}
-interface ReadLimits {
-  readonly maxBytes: number;
-  /** Only batches that end before this offset are returned. */
-  readonly endOffset: Offset;
-  /** The first batch is returned even if it is larger than `maxBytes`. */
-  readonly minOneBatch: boolean;
-}
-/** `load` reads the bytes off the event loop, so that the next `read` need not wait. `release` frees them. */
-interface ColdRead {
-  readonly sizeBytes: number;
-  readonly load: () => Promise<void>;
-  readonly release: () => void;
-}
-/** The log's list of segments, which knows how to load, rebuild and write indexes. */
-interface SegmentOwner {
-  indexesOf(segment: Segment): SegmentIndexes;
-  settle(segment: Segment): SegmentSummary;
-}
-/** One `.log` file. Invariant: its batches are whole, and their offsets ascend from `baseOffset` on. */
-declare class Segment {
-  #private;
-  readonly baseOffset: Offset;
-  readonly file: PooledFile;
-  /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
-  maxTimestampMs: number;
-  offsetOfMaxTimestamp: Offset;
-  readonly openedAtWallMs: number;
-  /** True if an earlier process began the segment. */
-  readonly wasThere: boolean;
-  /** When records were last appended; null if that is not known yet. */
-  writtenAtWallMs: number | null;
-  /** null: not in memory. */
-  indexes: SegmentIndexes | null;
-  /** What the index files must match; null if that is not known or out of date. */
-  summary: SegmentSummary | null;
-  /** True while compaction writes the segment. Its indexes stay in memory, because a source still has their names. */
-  isDetached: boolean;
-  constructor(options: {
-    readonly baseOffset: Offset;
-    readonly file: PooledFile;
-    readonly owner: SegmentOwner;
-    readonly openedAtWallMs: number;
-  });
-  static path(directory: string, baseOffset: Offset): string;
-  get sizeBytes(): number;
-  /** False until a scan or `restoreNotes` has told what is in the file. */
-  get notesKnown(): boolean;
-  get isEmpty(): boolean;
-  /** −1 if the first batch has no timestamp or is damaged; damage there must not keep the log from taking appends. */
-  firstTimestampMs(): number | null;
-  /** Why a batch cannot go into this segment any more, apart from time; null if it can. */
-  fullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): string | null;
-  /** Indexes a batch that has been written. This changes memory only, so it cannot fail once the data is in place. */
-  note(header: BatchHeader, indexIntervalBytes: number): void;
-  /** Enters the largest timestamp so far into the time index. A sealed or closed segment ends with such an entry. */
-  noteTime(): void;
-  /** Begins anew with empty indexes. A scan of the whole file then fills them through `note`. */
-  forgetNotes(): void;
-  /** Takes over what a verified summary says, so that the segment need not be scanned. */
-  restoreNotes(notes: {
-    readonly maxTimestampMs: number;
-    readonly offsetOfMaxTimestamp: Offset;
-    readonly bytesSinceIndexEntry: number;
-  }): void;
-  get bytesSinceIndexEntry(): number;
-  /** Writes the indexes to their files and frees them. */
-  unload(): void;
-  /**
-   * Whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch; null if
-   * no batch of this segment reaches `offset`.
-   */
-  read(offset: Offset, limits: ReadLimits): Uint8Array | null;
-  /** The bytes that a read at `offset` reads first. They nearly always suffice. */
-  firstRange(offset: Offset, maxBytes: number): {
-    readonly start: number;
-    readonly lengthBytes: number;
-  };
-  /** Position of the first batch that reaches `offset`; the file's end if there is none. */
-  positionOf(offset: Offset): number;
-  /** The first batch whose largest timestamp is at or after `timestampMs`. */
-  firstBatchAtOrAfter(timestampMs: number): ScannedBatch | null;
-  /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
-  scan(range: {
-    readonly from: number;
-  }, visit: (batch: ScannedBatch) => boolean): number;
-  /** Cuts the segment at a batch boundary: first the file, durably, then the indexes. */
-  truncateTo(position: number): void;
-}
-/**
- * The open files of one data directory. When there are too many, the least recently used one is closed, so that
- * thousands of idle partitions hold no descriptors.
- */
-declare class FilePool {
-  #private;
-  constructor(disk: Disk, openCountMax: number);
-  handle(file: PooledFile): DiskFile;
-  adopt(file: PooledFile, handle: DiskFile): void;
-  close(file: PooledFile): void;
-}
-/** A file that is yet to be created, under a name that is free. */
-interface UnbornFile {
-  readonly path: string;
-  readonly births: Births;
-  make(): DiskFile;
-  /** See LogContext. */
-  fail(error: unknown): ClusterError;
-}
-/** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
-declare class PooledFile {
-  #private;
-  /** Syncs and reads off the event loop that have not ended. */
-  callsUnderWay: number;
-  private constructor();
-  static openExisting(pool: FilePool, disk: Disk, path: string): PooledFile;
-  static create(pool: FilePool, disk: Disk, path: string): PooledFile;
-  static unborn(pool: FilePool, unborn: UnbornFile): PooledFile;
-  /** Resolves when everything appended is in the file, or the file is closed. Null if it is in the file already. */
-  get unwritten(): Promise<void> | null;
-  /** Creates an unborn file, with everything that was appended to it. */
-  ensureMade(): void;
-  get isUnborn(): boolean;
-  get path(): string;
-  get sizeBytes(): number;
-  append(parts: readonly Uint8Array[], sizeBytes: number): void;
-  read(position: number, lengthBytes: number): Uint8Array;
-  /** A read whose bytes are loaded before, so that it need not wait for the device. Each reader has its own. */
-  coldRead(position: number, lengthBytes: number): ColdRead;
-  /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
-  truncate(sizeBytes: number): void;
-  sync(): Promise<void>;
-  syncNow(): void;
-  renamed(path: string): void;
-  close(): void;
-}
-/**
- * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
- * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
- * whole requests, are given back at once.
- *
- * Invariant: contiguous, and the last one ends at the log's end.
- */
-declare class TailCache {
-  #private;
-  constructor(budget: TailBudget);
-  /** Bytes of the blocks, unused room included. */
-  get sizeBytes(): number;
-  append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void;
-  /** Null if the tail does not reach back to `offset`. The result is a view, unless it lies in several blocks. */
-  read(offset: Offset, limits: {
-    readonly maxBytes: number;
-    readonly endOffset: Offset;
-    readonly minOneBatch: boolean;
-  }): Uint8Array | null;
-  clear(): void;
-}
-/** Bounds the tails of all logs of a directory together. The one that has been idle longest is cleared first. */
-declare class TailBudget {
-  #private;
-  readonly later: (delayMs: number, work: () => void) => void;
-  constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void);
-  grew(tail: TailCache): void;
-  /** The tail holds less. It keeps its place in the order of use. */
-  changed(tail: TailCache): void;
-  cleared(tail: TailCache): void;
-}
-/** Recovery trusts the checkpoints of both offsets, so neither may stay ahead of a log that was truncated. */
-interface RecoveryPointOf {
-  readonly topicName: string;
-  readonly partition: number;
-  readonly recoveryPoint: Offset;
-  readonly firstDirtyOffset: Offset;
-}
-/** What all logs of one data directory share: its ports, its budgets and its health. */
-interface LogContext {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly logEvent: LogEvent;
-  readonly files: FilePool;
-  readonly births: Births;
-  readonly tails: TailBudget;
-  readonly indexes: LoadedIndexes<Segment>;
-  /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
-  readonly warmBytes: number;
-  /** Set by the first failed write or fsync; no log of the directory takes an append after that. */
-  readonly failed: ClusterError | null;
-  fail(error: unknown, path: string): ClusterError;
-  /** Reports that a read has met damaged bytes in the log. */
-  damaged(log: {
-    readonly topicId: TopicId;
-    readonly partition: number;
-  }, error: ClusterError): void;
-  /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
-  recoveryPointFell(log: RecoveryPointOf): void;
-  /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
-  startMoved(): void;
-  /** Reports how long an fsync of a segment took. */
-  flushed(elapsedMs: number): void;
-  /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
-  readonly nameSyncs: Slots;
-  /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
-  syncNamesOfLogs(): Promise<void>;
-  /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
-  removeLater(paths: readonly string[], delayMs: number): void;
-}
-/** What a log that has no directory yet needs of the data directory. */
-interface LogHome {
-  directoryOf(log: LogIdentity): string;
-  makeDirectory(path: string, log: LogIdentity): void;
-}
-interface LogIdentity {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-}
-/** The segments of one log, oldest first. Invariant: never empty once opened; the last one is the active one. */
-declare class Segments implements SegmentOwner, UnbornFile {
-  #private;
-  readonly directory: string;
-  readonly context: LogContext;
-  /** `settings`: shared with the log, which may change its config. */
-  constructor(options: {
-    readonly context: LogContext;
-    readonly directory: string;
-    readonly log: LogIdentity;
-    readonly settings: {
-      readonly config: LogConfig;
-    };
-  });
-  get isOnDisk(): boolean;
-  get unwritten(): Promise<void> | null;
-  get all(): readonly Segment[];
-  get first(): Segment;
-  get active(): Segment;
-  get sizeBytes(): number;
-  /** Adds a segment that is on the disk. */
-  adopt(baseOffset: Offset): Segment;
-  create(baseOffset: Offset): Segment;
-  /** Adds the first segment of a new log. Its directory and file are made when it is used. */
-  createUnborn(home: LogHome): Segment;
-  get births(): Births;
-  get path(): string;
-  make(): DiskFile;
-  fail(error: unknown): ClusterError;
-  /** Number of the segment that holds `offset`, if any does; −1 below the first. */
-  floor(offset: Offset): number;
-  at(number: number): Segment;
-  /** Where the next segment begins; for the active one, the log's end. */
-  endOffset(number: number, logEndOffset: Offset): Offset;
-  indexesOf(segment: Segment): SegmentIndexes;
-  /** The summary in memory, or else the one in the snapshot at the segment's end. */
-  summaryOf(segment: Segment): SegmentSummary | null;
-  /** Reads the headers in the log file. Aborted transactions also need the producer state at the segment's start. */
-  rebuild(segment: Segment): SegmentIndexes;
-  reset(segment: Segment): SegmentIndexes;
-  /** The largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
-  largestTimestampMs(segment: Segment): number;
-  /** The age of a segment whose records have no timestamp counts from here. */
-  writtenAtMs(segment: Segment): number;
-  knowNotes(segment: Segment): void;
-  /** Brings the index files up to date and returns the summary that they match. */
-  settle(segment: Segment): SegmentSummary;
-  /** Creates the segment that compaction makes of neighbours, beside the first. It counts as old as the youngest. */
-  detached(sources: readonly Segment[]): Segment;
-  discard(segment: Segment): void;
-  /**
-   * Puts a compacted segment in the place of its sources, which are durable. A crash before the name `.swap` is durable
-   * leaves the sources; after a later one, `completeSwap` finishes the replacement. The snapshot at the end must stop
-   * vouching for the last source first. The one at the start stays, because it vouches for the segment before.
-   */
-  replace(sources: readonly Segment[], cleaned: Segment, delayMs: number): void;
-  /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
-  removeOldest(count: number, delayMs: number): void;
-  /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Durable when it returns. */
-  removeFrom(number: number, delayMs: number): void;
-  /** See PartitionLog.read. Damage is reported here, because the reader gets no more than an error code. */
-  read(offset: Offset, limits: ReadLimits): Uint8Array;
-  /** See PartitionLog.coldRead. */
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null;
-  close(): void;
-}
-interface RecordPosition {
-  readonly offset: Offset;
-  readonly timestampMs: number;
-  readonly leaderEpoch: LeaderEpoch;
-}
-interface ProducedBatch {
+  /** -1: not idempotent. */
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly baseSequence: number;
+  /** Wraps after 2^31 - 1; -1 without a base sequence. */
   readonly lastSequence: number;
-  readonly lastOffset: Offset;
-  /** Offsets of the batch less one. */
-  readonly offsetDelta: number;
+  readonly recordCount: number;
+}
+interface RecordHeader {
+  readonly key: string;
+  readonly value: Uint8Array | null;
+}
+interface DecodedRecord {
+  readonly offset: number;
   readonly timestampMs: number;
-}
-interface ProducerEntry {
-  readonly producerId: ProducerId;
-  producerEpoch: number;
-  /** Epoch of the coordinator that wrote the last marker; −1 if there was none. */
-  coordinatorEpoch: number;
-  /** Where the open transaction begins; −1 if none is open. */
-  currentTransactionFirstOffset: Offset;
-  lastTimestampMs: number;
-  /** True if no batch has come since `expire` last looked. */
-  isSilent: boolean;
-  /** Oldest first, all of `producerEpoch`. */
-  batches: ProducedBatch[];
-}
-/** What an end-transaction marker says (KIP-98); null in `MarkedBatch` for data. */
-interface TransactionMarker {
-  readonly committed: boolean;
-  readonly coordinatorEpoch: number;
-}
-/** A transaction whose marker is in the log, but perhaps not yet replicated. */
-interface DecidedTransaction {
-  readonly producerId: ProducerId;
-  readonly firstOffset: Offset;
-  /** Offset of the marker. */
-  readonly lastOffset: Offset;
-  readonly committed: boolean;
-}
-type ProducerVerdict = {
-  readonly kind: 'next';
-} | {
-  readonly kind: 'duplicate';
-  readonly batch: ProducedBatch;
-} | {
-  readonly kind: 'rejected';
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-};
-/**
- * What a partition remembers of its producers: the last five batches of each, and where open transactions begin. It is
- * a fold over the batches of the log; nothing here decides what is in the log except through `check`.
- */
-declare class ProducerStates {
-  #private;
-  get count(): number;
-  get changedAt(): Offset;
-  get(producerId: ProducerId): ProducerEntry | undefined;
-  entries(): Iterable<ProducerEntry>;
-  get undetermined(): readonly {
-    readonly firstOffset: Offset;
-    readonly lastOffset: Offset;
-  }[];
-  /** The leader's check before it writes a batch. It changes nothing. */
-  check(header: BatchHeader, marker: TransactionMarker | null): ProducerVerdict;
-  /** Takes in a batch of the log, after its write or in a replay. Returns the transaction that a marker ended. */
-  apply(header: BatchHeader, marker: TransactionMarker | null): DecidedTransaction | null;
-  /**
-   * The first offset of a transaction that is open, or whose marker is not below the high watermark; null if there is
-   * none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
-   */
-  firstUnstableOffset(highWatermark: Offset): Offset | null;
-  firstOpenOffset(): Offset | null;
-  /**
-   * Forgets producers whose last record is older than `expirationMs`, but none with an open transaction, and none that
-   * has appended since the last look: its records may carry timestamps of years ago, and its last batch may be sent
-   * again. It looks only every few minutes, which leaves the time for that.
-   */
-  expire(nowWallMs: number, expirationMs: number): number;
-  /** Puts back what a snapshot as of `offset` holds, into an empty state. */
-  restore(entries: readonly ProducerEntry[], undetermined: readonly {
-    readonly firstOffset: Offset;
-    readonly lastOffset: Offset;
-  }[], offset: Offset): void;
-}
-/** What opening a log after an unclean stop found and did. */
-interface RecoveryReport {
-  readonly scannedBytes: number;
-  /** Bytes of the torn tail that were cut off. */
-  readonly truncatedBytes: number;
-  /** What was wrong with them; null if nothing was. */
-  readonly problem: string | null;
-  readonly logEndOffset: Offset;
-  /** True if the log ends below its checkpointed high watermark, so that this replica has lost replicated records. */
-  readonly lostBelowHighWatermark: boolean;
-}
-/** What became of a batch that was to be appended. */
-type AppendResult$1 = {
-  readonly kind: 'appended' | 'duplicate';
-  readonly baseOffset: Offset;
-  readonly lastOffset: Offset;
-  /** −1 unless `message.timestamp.type` is LogAppendTime. */
-  readonly logAppendTimeMs: number;
-} | {
-  readonly kind: 'rejected';
-  readonly errorCode: ErrorCode;
-  readonly errorMessage: string;
-};
-/** One pass of compaction. */
-interface CompactionPass {
-  /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
-  step(): boolean;
-}
-/** What opening found on the disk, or what a new log begins with. */
-interface StoredLogParts {
-  readonly context: LogContext;
-  readonly topicName: string;
-  readonly partition: number;
-  /** Shared with the segments. */
-  readonly settings: {
-    config: LogConfig;
-  };
-  readonly segments: Segments;
-  readonly epochs: LeaderEpochs;
-  readonly producers: ProducerStates;
-  readonly logStartOffset: Offset;
-  readonly logEndOffset: Offset;
-  readonly recoveryPoint: Offset;
-  readonly firstDirtyOffset: Offset;
-  readonly recovery: RecoveryReport | null;
-  /** True if the log's directory and the identity in it may not be durable yet. */
-  readonly isNew: boolean;
-}
-/**
- * A log with segments, on the disk or about to be: what a PartitionLog is from its first record on. PartitionLog
- * describes the members that both have.
- *
- * Invariant: `logStartOffset` ≤ `logEndOffset`, `recoveryPoint` ≤ `logEndOffset`; the end grows by what is appended and
- * shrinks only through `truncateTo` and `truncateFullyAndStartAt`.
- */
-declare class StoredLog {
-  #private;
-  readonly topicName: string;
-  readonly partition: number;
-  readonly recovery: RecoveryReport | null;
-  constructor(parts: StoredLogParts);
-  get config(): LogConfig;
-  set config(config: LogConfig);
-  get directory(): string;
-  get isOnDisk(): boolean;
-  get unwritten(): Promise<void> | null;
-  get writtenEndOffset(): Offset;
-  get isClosed(): boolean;
-  get logStartOffset(): Offset;
-  get logEndOffset(): Offset;
-  get recoveryPoint(): Offset;
-  get latestEpoch(): LeaderEpoch;
-  get sizeBytes(): number;
-  get segmentCount(): number;
-  get producerCount(): number;
-  producers(): Iterable<Readonly<ProducerEntry>>;
-  get startsInsideSegment(): boolean;
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch): AppendResult$1;
-  appendAsFollower(records: Uint8Array): {
-    firstOffset: Offset;
-    endOffset: Offset;
-  };
-  read(offset: Offset, limits: ReadLimits): Uint8Array;
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null;
-  endOffsetForEpoch(epoch: LeaderEpoch): {
-    epoch: LeaderEpoch;
-    endOffset: Offset;
-  };
-  leaderEpochAt(offset: Offset): LeaderEpoch;
-  truncateTo(offset: Offset): void;
-  truncateFullyAndStartAt(offset: Offset): void;
-  offsetForTimestamp(timestampMs: number): RecordPosition | null;
-  maxTimestamp(): RecordPosition | null;
-  lastStableOffset(highWatermark: Offset): Offset;
-  abortedTransactions(from: Offset, to: Offset): {
-    producerId: number;
-    firstOffset: Offset;
-  }[];
-  incrementLogStartOffset(to: Offset): void;
-  enforceRetention(highWatermark: Offset, nowWallMs: number): number;
-  startCompaction(highWatermark: Offset, nowWallMs: number, deletionsMayGo: boolean, config: LogConfig): CompactionPass | null;
-  get firstDirtyOffset(): Offset;
-  rollIfDue(nowWallMs: number): void;
-  roll(): void;
-  flushDue(nowMonotonicMs: number): boolean;
-  flush(): Promise<void>;
-  close(): Promise<void>;
-  abandon(): void;
-}
-/**
- * One replica of a partition: an append-only sequence of batches in segments. Synchronous, with a single owner; only
- * `flush` waits for the device. It knows neither which replica leads nor how far replication is.
- *
- * Most partitions are idle, so a log that never had a record is this object alone: it is empty, begins and ends at 0,
- * and has no directory, no file and no segment. The first record creates the StoredLog, which has all the rules.
- */
-declare class PartitionLog implements LogIdentity {
-  #private;
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  constructor(options: {
-    readonly context: LogContext;
-    readonly home: LogHome;
-    readonly log: LogIdentity;
-    readonly config: LogConfig;
-    /** Null if the log is not on the disk. */
-    readonly stored: StoredLog | null;
-  });
-  /** What opening had to repair; null after a clean stop. */
-  get recovery(): RecoveryReport | null;
-  get config(): LogConfig;
-  set config(config: LogConfig);
-  get directory(): string;
-  /** False until the log's directory is made, with the first record or a little later. */
-  get isOnDisk(): boolean;
-  /**
-   * Everything below this offset is in the log's files and survives the process. Later records are in memory only, for
-   * a moment: they can be read, but must not be acknowledged.
-   */
-  get writtenEndOffset(): Offset;
-  /** Resolves when everything appended so far is in the files; null if it already is. */
-  get unwritten(): Promise<void> | null;
-  /** True once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
-  get isClosed(): boolean;
-  get logStartOffset(): Offset;
-  get logEndOffset(): Offset;
-  /** Everything below this offset is durable. */
-  get recoveryPoint(): Offset;
-  /** −1: no epoch known. */
-  get latestEpoch(): LeaderEpoch;
-  get sizeBytes(): number;
-  get segmentCount(): number;
-  get producerCount(): number;
-  /** What the log remembers of each producer, the longest silent one first. */
-  producers(): Iterable<Readonly<ProducerEntry>>;
-  /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
-  get startsInsideSegment(): boolean;
-  /** Everything below this offset has been compacted. */
-  get firstDirtyOffset(): Offset;
-  /**
-   * Appends one batch that `validateProduceBatch` has accepted, or a control batch of a coordinator. Its bytes are
-   * stamped in place and must not change afterwards, because the disk may write them later.
-   * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log takes no more appends.
-   */
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch): AppendResult$1;
-  /**
-   * Appends whole batches as the leader has them. A log that was emptied to start inside a batch takes all of that one.
-   * @throws ClusterError CORRUPT if a checksum, an offset or an epoch is wrong; nothing was appended
-   */
-  appendAsFollower(records: Uint8Array): {
-    firstOffset: Offset;
-    endOffset: Offset;
-  };
-  /**
-   * Whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one that holds
-   * `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not change it.
-   * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
-   */
-  read(offset: Offset, limits: ReadLimits): Uint8Array;
-  /** For a reader so far behind that its bytes may have left the page cache; null if they are taken to be in memory. */
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null;
-  /** See LeaderEpochs. */
-  endOffsetForEpoch(epoch: LeaderEpoch): {
-    epoch: LeaderEpoch;
-    endOffset: Offset;
-  };
-  leaderEpochAt(offset: Offset): LeaderEpoch;
-  /**
-   * Drops everything at or after `offset`, and all of a batch that holds `offset`. The caller must have found by leader
-   * epochs that the logs diverge there.
-   */
-  truncateTo(offset: Offset): void;
-  /** Drops everything, because the leader's log begins after this one ends. */
-  truncateFullyAndStartAt(offset: Offset): void;
-  /** First record at or after the timestamp; null if there is none. One batch is decoded. */
-  offsetForTimestamp(timestampMs: number): RecordPosition | null;
-  /** The record with the largest timestamp (KIP-734); null if there is none. */
-  maxTimestamp(): RecordPosition | null;
-  /** Consumers with read_committed may read the records below this offset. */
-  lastStableOffset(highWatermark: Offset): Offset;
-  /** Aborted transactions that overlap [from, to). */
-  abortedTransactions(from: Offset, to: Offset): {
-    producerId: number;
-    firstOffset: Offset;
-  }[];
-  /** For DeleteRecords, or if the leader's log begins later. The caller keeps `to` at or below the high watermark. */
-  incrementLogStartOffset(to: Offset): void;
-  /**
-   * Removes whole segments that are expired by time, by size or by the log's start, all below the high watermark; an
-   * expired active segment is rolled first. Also forgets expired producers. Returns the number of segments removed.
-   */
-  enforceRetention(highWatermark: Offset, nowWallMs: number): number;
-  /**
-   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Null if
-   * the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and transaction
-   * markers stay, whatever their age: a replica that has not copied them yet would keep the deleted records, or an open
-   * transaction, for ever. `config` replaces the log's own for this pass.
-   */
-  startCompaction(highWatermark: Offset, nowWallMs: number, deletionsMayGo?: boolean, config?: LogConfig): CompactionPass | null;
-  rollIfDue(nowWallMs: number): void;
-  /** Seals the active segment and begins a new one at the log's end. Does nothing if the active one is empty. */
-  roll(): void;
-  /** True when `flush.messages` or `flush.ms` ask for a flush. */
-  flushDue(nowMonotonicMs: number): boolean;
-  /** Resolves when everything appended before the call is durable. Calls during a flush share the next one. */
-  flush(): Promise<void>;
-  /** Makes everything durable and writes the caches, so that the next opening reads next to nothing. */
-  close(): Promise<void>;
-  /** Ends the use of the log and leaves its files as they are. */
-  abandon(): void;
-}
-interface LogDirectoryOptions {
-  readonly disk: Disk;
-  readonly directory: string;
-  readonly clock: Clock;
-  readonly logEvent: LogEvent;
-  readonly configFor: (topicName: string) => LogConfig;
-  readonly openFileCountMax?: number;
-  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
-  readonly birthsPerTurn?: number;
-  /** See LogContext. A simulation sets it low in order to meet cold reads. */
-  readonly warmBytes?: number;
-  /** Told how long each fsync of a segment took. */
-  readonly flushed?: (elapsedMs: number) => void;
-}
-interface NewLog {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  readonly config: LogConfig;
-}
-/** Called when a read of an open log has met damage. */
-type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void;
-/** A log that could not be opened, because its stored bytes are damaged. `setAside` makes room for a new copy. */
-interface DamagedLog {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  readonly directory: string;
-  readonly error: ClusterError;
-}
-/** One data directory of a broker: its partition logs, checkpoints and the marker of a clean stop. */
-declare class LogDirectory {
-  #private;
-  readonly directory: string;
-  /** True if the last process left the marker of a clean stop. */
-  readonly wasCleanShutdown: boolean;
-  /**
-   * The broker epoch of the last process that wrote here, if nothing of what it wrote can be lost: it stopped cleanly
-   * (KIP-966), or was killed while its machine ran on. −1 if something may be lost.
-   */
-  get previousBrokerEpoch(): BrokerEpoch;
-  private constructor();
-  /** The volume that holds this directory; null: its size cannot be told. */
-  volume(): Promise<VolumeSize | null>;
-  /**
-   * Opens every log in the directory, and recovers them after an unclean stop. The marker of a clean stop is removed
-   * first, so that a crash from here on counts as an unclean stop.
-   * @throws ClusterError DISK_FAILED or DISK_FULL. A log that is damaged does not keep the others from opening.
-   */
-  static open(options: LogDirectoryOptions): LogDirectory;
-  /** The first failed write or fsync; no log here takes an append any more. */
-  get failed(): ClusterError | null;
-  /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
-  beginLife(brokerEpoch: BrokerEpoch): void;
-  /** Call it after a failed write, because the page cache may then differ from the device. */
-  distrustPageCache(): void;
-  log(topicId: TopicId, partition: number): PartitionLog | undefined;
-  logs(): Iterable<PartitionLog>;
-  damaged(): Iterable<DamagedLog>;
-  /** `listener` is called each time a read of an open log meets damage. It must not change logs before it returns. */
-  onDamage(listener: DamageListener): void;
-  /** @throws ClusterError CORRUPT if this partition's log is here and damaged */
-  create(log: NewLog): PartitionLog;
-  /** Frees the name at once. The files are removed after `file.delete.delay.ms`, off the event loop. */
-  delete(topicId: TopicId, partition: number): void;
-  /** Logs that the metadata does not know are renamed aside and never served. Returns where they are now. */
-  strays(known: (topicId: TopicId, partition: number) => boolean): string[];
-  /** Renames a damaged log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */
-  setAside(topicId: TopicId, partition: number): void;
-  /** The last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
-  highWatermark(topicName: string, partition: number): Offset;
-  /** Partitions that `entries` does not name keep their checkpoints. */
-  checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void;
-  /** Writes the checkpoints of recovery points, log start offsets and compaction, if any of them has changed. */
-  checkpointRecoveryPoints(): void;
-  /**
-   * Makes everything durable, then the checkpoints, then the marker. A directory that failed gets no marker: the next
-   * start will recover it.
-   */
-  close({ brokerEpoch }: {
-    readonly brokerEpoch: BrokerEpoch;
-  }): Promise<void>;
-}
-/** Upper ends of the buckets: `smallest`, then each twice the one before, `count` of them. */
-interface Bounds {
-  readonly smallest: number;
-  readonly count: number;
-}
-/** Counts values by size. Recording is two additions and a bucket that is computed, not looked for. */
-declare class Histogram {
-  #private;
-  count: number;
-  sum: number;
-  readonly bounds: Bounds;
-  /** Values per bucket, not cumulative. The last bucket has those above every end. */
-  readonly counts: number[];
-  constructor(bounds: Bounds);
-  record(value: number): void;
-  endOf(bucket: number): number;
-  /** End of the bucket that holds the percentile, so up to twice its value; infinite above every end, 0 if empty. */
-  percentile(percent: number): number;
-}
-/**
- * How fast a counter grows, in events per second, with the moving averages of Kafka's meters. Each look moves an
- * average towards the rate since the last look, and moves it further the longer ago that was.
- */
-declare class Meter {
-  #private;
-  oneMinuteRate: number;
-  fiveMinuteRate: number;
-  fifteenMinuteRate: number;
-  constructor(startMs: number);
-  /** The average rate from the counter's beginning to the last look. */
-  get meanRate(): number;
-  look(nowMs: number, count: number): void;
-}
-/**
- * The recent values of a histogram. They lose weight only when new ones come: without new ones, the last ones are still
- * the best that is known.
- */
-declare class RecentValues {
-  #private;
-  constructor(histogram: Histogram, startMs: number);
-  look(nowMs: number): void;
-  /** Interpolates within the bucket, as PromQL's histogram_quantile does. 0: there is no value yet. */
-  quantile(share: number): number;
-}
-type MetricKind = 'counter' | 'gauge' | 'histogram';
-type MetricLabels = Readonly<Record<string, string>>;
-interface MetricName {
-  /** `kafka.server`, `kafka.network`, `kafka.controller`, … */
-  readonly domain: string;
-  readonly type: string;
-  /** As the bean's `name`; a counter's ends in `PerSec`. */
-  readonly name: string;
-  /** What is counted, with the unit. The text of the family's first series is shown. */
-  readonly help: string;
-}
-declare class Counter {
-  value: number;
-  add(count?: number): void;
-}
-/** All series of one bean. */
-interface Family {
-  readonly name: MetricName;
-  readonly kind: MetricKind;
-  readonly series: Map<string, Series>;
-}
-interface Series {
-  readonly labels: MetricLabels;
-  readonly metric: Counter | Histogram | (() => number);
-  /** Null until the first look after the counter began to count. */
-  meter: Meter | null;
-  recent: RecentValues | null;
-}
-declare class MetricsRegistry {
-  #private;
-  counter(name: MetricName, labels?: MetricLabels): Counter;
-  /** All series of a family must be given the same `bounds`. */
-  histogram(name: MetricName, bounds: Bounds, labels?: MetricLabels): Histogram;
-  /** `read` is called when somebody looks. */
-  gauge(name: MetricName, read: () => number, labels?: MetricLabels): void;
-  /** Registers a counter whose value is kept elsewhere. */
-  counted(name: MetricName, read: () => number, labels?: MetricLabels): void;
-  /** Removes every series whose label has this value, because the topic is gone. */
-  forget(label: string, value: string): void;
-  /** The rates of a counter without labels; null: nothing was counted yet. */
-  meterOf({ domain, type, name }: MetricName): Meter | null;
-  get families(): Iterable<Family>;
-  /**
-   * Updates the rates and recent values. The node calls this every few seconds, so that counting itself stays cheap.
-   */
-  look(nowMs: number): void;
-  /** Prometheus text exposition format, families and series in the order of their creation. */
-  prometheusText(): string;
-}
-/** What is counted per api key. */
-interface RequestMetrics {
-  readonly requests: Counter;
-  readonly requestBytes: Counter;
-  readonly responseBytes: Counter;
-  readonly queueTime: Histogram;
-  readonly totalTime: Histogram;
-}
-/** What is counted per topic, and once more over all topics. */
-interface TopicMetrics {
-  readonly messagesIn: Counter;
-  readonly bytesIn: Counter;
-  readonly bytesOut: Counter;
-  /** Bytes of batches that were refused for being over max.message.bytes. */
-  readonly bytesRejected: Counter;
-  readonly produceRequests: Counter;
-  readonly fetchRequests: Counter;
-  readonly failedProduceRequests: Counter;
-  readonly failedFetchRequests: Counter;
-}
-/** What moves between replicas, over all partitions. */
-interface ReplicationMetrics {
-  readonly batchBytes: Histogram;
-  readonly batchRecords: Histogram;
-  readonly appendTime: Histogram;
-  /** Time from the append on the leader until the high watermark has passed the batch: what acks=all waits for. */
-  readonly replicationTime: Histogram;
-  readonly followerFetchBytes: Histogram;
-  readonly bytesOut: Counter;
-}
-declare class BrokerMetrics {
-  #private;
-  readonly registry: MetricsRegistry;
-  readonly allTopics: TopicMetrics;
-  readonly replication: ReplicationMetrics;
-  readonly consumerFetchBytes: Histogram;
-  /** Time of one fsync of a segment. */
-  readonly flushTime: Histogram;
-  /** Requests that closed their connection: unknown key or version, bytes that do not decode. */
-  readonly rejectedRequests: Counter;
-  constructor(registry?: MetricsRegistry);
-  ofApi(apiKey: number, apiName: string): RequestMetrics;
-  countError(apiName: string, error: string): void;
-  /** Call this only for topics that exist, so that a client cannot make up labels. */
-  ofTopic(topic: string): TopicMetrics;
-  topicDeleted(topic: string): void;
-}
-interface ReplicaManagerOptions {
-  readonly brokerId: BrokerId;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logs: LogDirectory;
-  readonly controller: ControllerChannel;
-  readonly peers: ReplicaFetchChannel;
-  readonly config: ReplicaConfig;
-  readonly logEvent: LogEvent;
-  readonly metrics?: ReplicationMetrics;
-  /** The incarnation this broker is registered as; −1 before the first registration. */
-  readonly epochs: {
-    brokerEpoch(): BrokerEpoch;
-  };
-  /** Known mistakes to make on purpose, so that the simulator can prove that it finds them. Never set in production. */
-  readonly bugs?: ReadonlySet<ReplicationBug>;
-  /** Replicas that metadata may change in one turn of the event loop. Simulations set few, to reach the limit. */
-  readonly replicasPerTurn?: number;
-}
-/** Rules that the bug bank breaks (docs/invariants.md, B). `committedIsr` ignores pending ISR changes for the HW. */
-type ReplicationBug = 'B01' | 'B04' | 'B05' | 'B06' | 'committedIsr';
-/** The broker configuration that replication reads. Each comment names Kafka's key and its default. */
-interface ReplicaConfig {
-  /** The topic's configuration with its overrides applied. It is read again when a configuration changes. */
-  topic(image: Image, topicName: string): TopicReplicaConfig;
-  /** replica.lag.time.max.ms (30000) */
-  readonly replicaLagTimeMaxMs: number;
-  /** replica.fetch.wait.max.ms (500) */
-  readonly replicaFetchWaitMaxMs: number;
-  /** replica.fetch.min.bytes (1) */
-  readonly replicaFetchMinBytes: number;
-  /** replica.fetch.max.bytes (1048576): of one partition */
-  readonly replicaFetchMaxBytes: number;
-  /** replica.fetch.response.max.bytes (10485760) */
-  readonly replicaFetchResponseMaxBytes: number;
-  /** replica.fetch.backoff.ms (1000) */
-  readonly replicaFetchBackoffMs: number;
-  /** replica.high.watermark.checkpoint.interval.ms (5000) */
-  readonly highWatermarkCheckpointIntervalMs: number;
-  /** log.flush.offset.checkpoint.interval.ms (60000) */
-  readonly recoveryPointCheckpointIntervalMs: number;
-  /** log.retention.check.interval.ms (300000) */
-  readonly retentionCheckIntervalMs: number;
-  /** log.cleaner.backoff.ms (15000); null: log.cleaner.enable is false */
-  readonly cleanerBackoffMs: number | null;
-}
-interface TopicReplicaConfig {
-  readonly log: LogConfig;
-  /** min.insync.replicas as configured; what holds is min(this, replication factor). */
-  readonly minInsyncReplicas: number;
-}
-/** A replica of a partition on this broker, to be read and never kept past the current call. */
-interface HostedPartition {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-  /** Offline: its log failed, or there is no leader to follow. */
-  readonly role: 'leader' | 'follower' | 'offline';
-  /** −1: none known. */
-  readonly leader: BrokerId;
-  readonly leaderEpoch: LeaderEpoch;
-  /** Committed by the controller. */
-  readonly isr: readonly BrokerId[];
-  readonly isrState: 'committed' | 'pendingShrink' | 'pendingExpand';
-  readonly replicas: readonly BrokerId[];
-  /** min(min.insync.replicas, replication factor) */
-  readonly effectiveMinIsr: number;
-  readonly highWatermark: Offset;
-  readonly lastStableOffset: Offset;
-  readonly logStartOffset: Offset;
-  readonly logEndOffset: Offset;
-  readonly sizeBytes: number;
-}
-/** The partition's leader as known here. Sent with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
-interface CurrentLeader {
-  readonly leaderId: BrokerId;
-  readonly leaderEpoch: LeaderEpoch;
-}
-interface AppendRequest {
-  /** 0 and 1 wait for the leader's own log (`Partition.claimableEndOffset`), −1 for the high watermark. */
-  readonly acks: number;
-  readonly timeoutMs: number;
-  readonly partitions: readonly AppendPartition[];
-}
-interface AppendPartition {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** Exactly one v2 batch that validateProduceBatch accepted; offset and epoch are stamped into it in place. */
-  readonly batch: Uint8Array;
-  readonly header: BatchHeader;
-  /** Given by the group coordinator. The append is refused unless this is the current leader epoch. */
-  readonly leaderEpoch?: LeaderEpoch;
-}
-/** One per partition of the request, in its order. */
-interface AppendResult {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  /** −1 if the batch was refused before it was appended. */
-  readonly baseOffset: Offset;
-  /** Offset of the last record of the batch; −1 as above. */
-  readonly lastOffset: Offset;
-  /** Unix milliseconds; −1 unless the topic stamps the append time. */
-  readonly logAppendTimeMs: number;
-  readonly logStartOffset: Offset;
-  readonly currentLeader?: CurrentLeader;
-}
-type Isolation = 'readUncommitted' | 'readCommitted';
-interface FetchRequest {
-  readonly maxWaitMs: number;
-  readonly minBytes: number;
-  readonly maxBytes: number;
-  readonly isolation: Isolation;
-  /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
-  readonly allowFollower: boolean;
-  /** Served in this order until maxBytes is used up. */
-  readonly partitions: readonly FetchPartition[];
-}
-interface FetchPartition {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly fetchOffset: Offset;
-  /** −1: not checked. */
-  readonly currentLeaderEpoch: LeaderEpoch;
-  /** −1: not checked for divergence. */
-  readonly lastFetchedEpoch: LeaderEpoch;
-  readonly maxBytes: number;
-}
-/** One per partition of the request, in its order. */
-interface FetchResult {
-  readonly errorCode: number;
-  readonly highWatermark: Offset;
-  readonly lastStableOffset: Offset;
-  readonly logStartOffset: Offset;
-  /** Null unless read_committed. Sorted by first offset. */
-  readonly abortedTransactions: readonly {
-    readonly producerId: number;
-    readonly firstOffset: Offset;
-  }[] | null;
-  /** Whole batches, perhaps a view on the log's bytes: never change them. The first may begin before fetchOffset. */
-  readonly records: Uint8Array;
-  readonly diverging: {
-    readonly epoch: LeaderEpoch;
-    readonly endOffset: Offset;
-  } | null;
-  readonly currentLeader?: CurrentLeader;
-}
-/** A requester that may go away while its request is parked. A `ConnectionContext` is one. */
-interface Waiting {
-  readonly closed: boolean;
-  /** Returns a function that removes the listener. */
-  onClose(listener: () => void): () => void;
-}
-interface ListOffsetRequest {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** Unix milliseconds, or one of `listOffsetTimestamps`. */
-  readonly timestamp: number;
-  readonly isolation: Isolation;
-  /** −1: not checked. */
-  readonly currentLeaderEpoch: LeaderEpoch;
-}
-interface ListOffsetResult {
-  readonly errorCode: number;
-  /** −1: no such record, or an error. */
-  readonly offset: Offset;
-  readonly timestampMs: number;
-  readonly leaderEpoch: LeaderEpoch;
-}
-interface OffsetForLeaderEpochRequest {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** −1: not checked. */
-  readonly currentLeaderEpoch: LeaderEpoch;
-  readonly leaderEpoch: LeaderEpoch;
-}
-/** Both are −1 if the epoch is not known. */
-interface OffsetForLeaderEpochResult {
-  readonly errorCode: number;
-  readonly leaderEpoch: LeaderEpoch;
-  readonly endOffset: Offset;
-}
-interface ProducersResult {
-  readonly errorCode: number;
-  readonly producers: Iterable<Readonly<ProducerEntry>>;
-}
-interface DeleteRecordsRequest {
-  readonly topicId: TopicId;
-  readonly partition: number;
-  /** New log start; −1: the high watermark. */
-  readonly offset: Offset;
-  readonly timeoutMs: number;
-}
-interface DeleteRecordsResult {
-  readonly errorCode: number;
-  /** The lowest log start among the live replicas; −1 with an error. */
-  readonly lowWatermark: Offset;
-}
-interface LogDirDescription {
-  /** 0 or KAFKA_STORAGE_ERROR. */
-  readonly errorCode: number;
-  readonly replicas: readonly {
-    readonly topicId: TopicId;
-    readonly topicName: string;
-    readonly partition: number;
-    readonly sizeBytes: number;
-    /** By how much a follower's log end is behind its leader's high watermark; 0 on the leader. */
-    readonly offsetLag: Offset;
-  }[];
-  /** The volume that holds the directory; null: its size cannot be told. */
-  readonly volume: VolumeSize | null;
-}
-/** Called synchronously at the moment at which this broker gains or loses a leadership. Must not throw. */
-interface LeadershipListener {
-  elected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void;
-  resigned(topicName: string, partition: number): void;
-}
-/** Gauges and counters under the names of Kafka's beans in camelCase. */
-interface ReplicationStatus {
-  readonly partitionCount: number;
-  readonly leaderCount: number;
-  readonly offlineReplicaCount: number;
-  readonly underReplicatedPartitions: number;
-  readonly underMinIsrPartitionCount: number;
-  readonly atMinIsrPartitionCount: number;
-  readonly isrShrinks: number;
-  readonly isrExpands: number;
-  readonly failedIsrUpdates: number;
-  readonly parkedProduces: number;
-  readonly parkedFetches: number;
-  readonly fetchSessions: number;
-  /** The largest number of records that a local follower is behind its leader's high watermark. */
-  readonly maxLag: number;
-}
-/** What the rest of the broker sees of replication. `ReplicaManager` implements it. */
-interface Replicas {
-  partition(topicId: TopicId, partition: number): HostedPartition | undefined;
-  partitions(): Iterable<HostedPartition>;
-  /** In-sync followers from which a consumer can read on at `offset`, the furthest first; none if not led here. */
-  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[];
-  /** Appends synchronously and in order; only the answer waits. Never rejects. */
-  append(request: AppendRequest): Promise<readonly AppendResult[]>;
-  /** Waits for minBytes or an error. At maxWaitMs, or if the connection closes, it has what there is. Never rejects. */
-  fetch(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]>;
-  /** The leader's side of followers' fetches. Never rejects. */
-  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
-  listOffset(request: ListOffsetRequest): ListOffsetResult;
-  offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult;
-  producers(topicId: TopicId, partition: number): ProducersResult;
-  deleteRecords(request: DeleteRecordsRequest): Promise<DeleteRecordsResult>;
-  describeLogDirs(): Promise<LogDirDescription>;
-  /** Returns a function that removes the listener. */
-  onLeadership(listener: LeadershipListener): () => void;
-  status(): ReplicationStatus;
-}
-/** What the node knows of itself, apart from its properties. */
-interface BrokerIdentity {
-  /** Advertised, ports as they were bound. */
-  readonly endpoints: readonly Endpoint[];
-  /** Where nodes reach it (gRPC). */
-  readonly nodeHost: string;
-  readonly nodePort: number;
-  /** `directory.id` of the data directory. */
-  readonly directoryId: Uuid;
-}
-/** The broker's configuration as numbers and booleans. Each comment names Kafka's key, whose table has the defaults. */
-interface BrokerConfig extends BrokerIdentity {
-  /** The properties as given, without defaults. The configurations of topics and brokers are derived from them. */
-  readonly properties: ReadonlyMap<string, string>;
-  /** broker.rack */
-  readonly rack: string | null;
-  /** log.dirs, the first: shown by DescribeLogDirs */
-  readonly logDir: string;
-  /** auto.create.topics.enable */
-  readonly autoCreateTopicsEnable: boolean;
-  /** num.partitions and default.replication.factor, for automatically created topics; −1: the cluster's default. */
-  readonly autoCreated: {
-    readonly partitionCount: number;
-    readonly replicationFactor: number;
-  };
-  /** compressed.batches.inspect: Kafka has no such key and always inspects them */
-  readonly inspectCompressed: boolean;
-  /** max.incremental.fetch.session.cache.slots */
-  readonly fetchSessionSlots: number;
-  /** replica.selector.class: consumers are sent to a replica in their own rack. */
-  readonly readsByRack: boolean;
-  /** fetch.max.bytes */
-  readonly fetchMaxBytes: number;
-  /** request.timeout.ms, for requests to the controller that have no timeout of their own */
-  readonly requestTimeoutMs: number;
-  /** max.request.partition.size.limit */
-  readonly maxRequestPartitionSizeLimit: number;
-  /** broker.heartbeat.interval.ms */
-  readonly heartbeatIntervalMs: number;
-  /** broker.session.timeout.ms */
-  readonly sessionTimeoutMs: number;
-  /** producer.id.expiration.ms */
-  readonly producerIdExpirationMs: number;
-  /** offsets.topic.num.partitions, .replication.factor, .segment.bytes */
-  readonly consumerOffsetsTopic: TopicToCreate;
-  readonly replication: Omit<ReplicaConfig, 'topic'>;
-  readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>;
-}
-interface TopicToCreate {
-  readonly name: string;
-  /** −1: the cluster's default. */
-  readonly partitionCount: number;
-  readonly replicationFactor: number;
-  readonly configs: readonly {
-    readonly name: string;
-    readonly value: string | null;
-  }[];
-}
-/**
- * Creates topics that clients name before they exist (`auto.create.topics.enable`) and the internal ones. A name is asked
- * for once at a time, however many clients ask; they learn of the topic from the metadata, as with Kafka.
- */
-declare class TopicAutoCreator {
-  #private;
-  constructor(options: {
-    readonly clock: Clock;
-    readonly controller: ControllerChannel;
-    readonly config: BrokerConfig;
-    readonly logEvent: LogEvent;
-  });
-  /** Returns the error for a topic that does not exist, and begins to create the topic if it may exist. */
-  requested(name: string): number;
-  /** Joins a creation of the same name that is under way. Resolves with false if the topic was not created. */
-  create(topic: TopicToCreate): Promise<boolean>;
-}
-/** What the listener knows of one client connection. Handlers may keep state by `id` until `onClose`. */
-interface ConnectionContext {
-  readonly id: number;
-  /** The listener it came in on: Metadata answers with the endpoints of the same one. */
-  readonly listenerName: string;
-  readonly remoteAddress: string;
-  readonly closed: boolean;
-  /** When the request that is being handled arrived, on the node's monotonic clock. */
-  readonly requestSinceMs?: number;
-  /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
-  onClose(gone: () => void): () => void;
-  /** From ApiVersions v3+ (KIP-511). */
-  clientSoftware?: {
-    readonly name: string;
-    readonly version: string;
-  };
-}
-type Request = RequestOf$1<typeof apis.fetch>;
-type TopicRequest = Request['topics'][number];
-type TopicAnswer = ResponseOf$1<typeof apis.fetch>['responses'][number];
-/** How a fetch is to be answered: about everything that it names, or about what its session remembers. */
-type SessionFetch = {
-  readonly kind: 'refused';
-  readonly errorCode: number;
-} | {
-  readonly kind: 'full';
-  readonly session: ConsumerSession | null;
-} | {
-  readonly kind: 'incremental';
-  readonly session: ConsumerSession;
-};
-/** What one consumer reads here. */
-declare class ConsumerSession {
-  #private;
-  readonly sessionId: number;
-  /** True from request version 13 on, where topics are named by id. A session never changes over. */
-  readonly usesTopicIds: boolean;
-  /** The next request must have this epoch. */
-  nextEpoch: number;
-  lastUsedMs: number;
-  constructor(sessionId: number, usesTopicIds: boolean, nowMs: number);
-  get size(): number;
-  update({ topics, forgottenTopicsData }: Pick<Request, 'topics' | 'forgottenTopicsData'>): void;
-  /** All partitions of the session, as a request would name them. */
-  topics(): TopicRequest[];
-  /** Takes out of an answer what the consumer knows already, and remembers what it learns from the rest. */
-  news(responses: readonly TopicAnswer[]): TopicAnswer[];
-}
-interface ConsumerSessionsOptions {
-  readonly clock: Clock;
-  readonly random: Random;
-  /** max.incremental.fetch.session.cache.slots */
-  readonly slots: number;
-}
-/** The sessions of all consumers of this broker. */
-declare class ConsumerSessions {
-  #private;
-  constructor(options: ConsumerSessionsOptions);
-  get size(): number;
-  get partitionCount(): number;
-  fetch(request: Request, usesTopicIds: boolean, connection: object): SessionFetch;
-}
-/** Waits for a moment until this broker's metadata has a change that the controller has confirmed. */
-declare class ImageWaiters {
-  #private;
-  constructor(clock: Clock, image: () => Image);
-  until(isMet: (image: Image) => boolean): Promise<void>;
-  onImage(image: Image): void;
-  stop(): void;
-}
-type NextProducerId = {
-  readonly kind: 'assigned';
-  readonly producerId: ProducerId;
-} | {
-  readonly kind: 'unavailable';
-  readonly errorCode: number;
-};
-/**
- * Hands out producer ids from blocks that the controller has committed to this incarnation of the broker (KIP-730). No
- * id is given twice, because no block is. What is left of a block when the broker stops is lost, which does no harm.
- */
-declare class ProducerIds {
-  #private;
-  constructor(options: {
-    readonly controller: ControllerChannel;
-    readonly brokerId: BrokerId;
-    readonly brokerEpoch: () => BrokerEpoch;
-  });
-  next(): Promise<NextProducerId>;
-}
-/** What the handlers of admin requests need. Every node has it, with and without the broker role. */
-interface AdminServices {
-  readonly nodeId: BrokerId;
-  readonly clusterId: string;
-  readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>;
-  readonly clock: Clock;
-  readonly logEvent: LogEvent;
-  /** The newest metadata that this node has applied. */
-  image(): Image;
-  readonly controller: ControllerChannel;
-  readonly imageWaiters: ImageWaiters;
-  readonly metrics: BrokerMetrics;
-}
-/** What every handler of a broker may use, whatever the request. One object per broker. */
-interface BrokerServices extends AdminServices {
-  readonly config: BrokerConfig;
-  readonly random: Random;
-  /** −1 before the registration is answered. */
-  brokerEpoch(): BrokerEpoch;
-  readonly replicas: Replicas;
-  readonly groups: GroupCoordinator;
-  readonly consumerSessions: ConsumerSessions;
-  readonly topicCreator: TopicAutoCreator;
-  readonly producerIds: ProducerIds;
-}
-interface RequestHeader {
-  readonly apiKey: number;
-  readonly apiVersion: number;
-  readonly correlationId: number;
-  readonly clientId: string | null;
-}
-/** Where one request came from. */
-interface RequestOrigin {
-  readonly connection: ConnectionContext;
-  readonly header: RequestHeader;
-}
-type HandlerContext = BrokerServices & RequestOrigin;
-/** First and last version served, both included: what ApiVersions advertises. */
-interface VersionRange {
-  readonly min: number;
-  readonly max: number;
-}
-/** A handler without its request type, as tables have it. `C` is the context that it needs. */
-interface Handler<C = HandlerContext> {
-  readonly api: Api;
-  readonly versions: VersionRange;
-  /** Returns null for no answer (acks 0). May throw CloseConnection. */
-  readonly handle: (request: unknown, context: C) => unknown;
-  readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown;
-}
-interface AdvertisedApi {
-  readonly apiKey: number;
-  readonly minVersion: number;
-  readonly maxVersion: number;
-}
-/** `S`: what its handlers may use. */
-declare class Dispatcher<S extends AdminServices> {
-  #private;
-  constructor(services: S, handlers: readonly Handler<S & RequestOrigin>[]);
-  /** What ApiVersions answers: all of it works. */
-  get advertised(): readonly AdvertisedApi[];
-  /**
-   * `frame` is a request without its size; the result is the answer with it, or null for none. Rejects with
-   * CloseConnection when the connection must be closed, with AssertionError when the node is broken.
-   */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>;
-}
-/**
- * The broker's side of its membership: it registers, sends heartbeats, learns whether it is fenced, leaves in order.
- *
- *   starting ──registered, caught up──▶ recovery ──unfenced──▶ running
- *       └────────────────────────────────────┴───────────────────┴──▶ pendingControlledShutdown ──▶ shuttingDown
- *
- * Every step is driven by an event (an answer, a newer image), the interval only keeps the session alive: a broker serves
- * as soon as the controller can know that it may.
- */
-type LifecycleState = 'notRunning' | 'starting' | 'recovery' | 'running' | 'pendingControlledShutdown' | 'shuttingDown';
-/** The part of a metadata delta that concerns replicas. */
-interface ReplicaDelta {
-  readonly changedBrokers: ReadonlySet<BrokerId>;
-  readonly changedConfigs: ReadonlySet<string>;
-  localChanges(brokerId: BrokerId): LocalChanges;
-}
-/**
- * The replicas of this broker. The metadata says which ones there are and which broker leads each. This class carries
- * that out, and passes requests to the side that serves them.
- *
- * The broker leads and follows nothing before the metadata has its present incarnation. A leadership from before a
- * restart belongs to a log that may have been longer, so it must not continue in the same epoch.
- */
-declare class ReplicaManager implements Replicas {
-  #private;
-  constructor(options: ReplicaManagerOptions);
-  onMetadata(delta: ReplicaDelta, image: Image): void;
-  partition(topicId: TopicId, partition: number): HostedPartition | undefined;
-  partitions(): Iterable<HostedPartition>;
-  followersWith(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[];
-  append(request: AppendRequest): Promise<readonly AppendResult[]>;
-  fetch(request: FetchRequest, waiting: Waiting): Promise<readonly FetchResult[]>;
-  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
-  listOffset(request: ListOffsetRequest): ListOffsetResult;
-  offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult;
-  producers(topicId: TopicId, partition: number): ProducersResult;
-  deleteRecords(request: DeleteRecordsRequest): Promise<DeleteRecordsResult>;
-  /** Applies retention as the next periodic check would. */
-  retain(): void;
-  /** Applies retention to single records instead of whole segments. The leader deletes them on all replicas. */
-  expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult>;
-  /** Compacts this broker's replica at least up to `upTo`, even if by the topic's settings it is not worth it yet. */
-  compact(topicId: TopicId, number: number, upTo: Offset): Promise<void>;
-  describeLogDirs(): Promise<LogDirDescription>;
-  onLeadership(listener: LeadershipListener): () => void;
-  status(): ReplicationStatus;
-  /** Answers everything parked, stops fetching and writes the high watermarks down. The logs stay open. */
-  shutdown(): Promise<void>;
-}
-interface BrokerOptions {
-  readonly nodeId: BrokerId;
-  readonly clusterId: string;
-  readonly config: BrokerConfig;
-  readonly ports: {
-    readonly clock: Clock;
-    readonly random: Random;
-    readonly logEvent: LogEvent;
-  };
-  readonly logs: LogDirectory;
-  readonly controller: ControllerChannel;
-  readonly peers: ReplicaFetchChannel;
-  /** This broker does not belong to the cluster: the node must stop. */
-  readonly onFatal: (error: ClusterError) => void;
-  readonly metrics?: BrokerMetrics;
-  /** Mistakes to make on purpose, for tests of the simulator only. */
-  readonly bugs?: ReadonlySet<ReplicationBug>;
-  /** See ReplicaManagerOptions. */
-  readonly replicasPerTurn?: number;
-}
-/** For /status, the CLI and tests. */
-interface BrokerStatus {
-  readonly brokerId: BrokerId;
-  readonly brokerEpoch: BrokerEpoch;
-  readonly state: LifecycleState;
-  readonly fenced: boolean;
-  /** End of the metadata that are applied here. */
-  readonly metadataOffset: Offset;
-  readonly replication: ReplicationStatus;
-}
-/**
- * The data plane of one node: takes requests of clients and peers, follows the metadata, holds its place in the
- * cluster. Composition only; the rules are in what it composes.
- */
-declare class Broker implements MetadataPublisher {
-  #private;
-  readonly metrics: BrokerMetrics;
-  constructor(options: BrokerOptions);
-  get image(): Image;
-  get brokerEpoch(): BrokerEpoch;
-  /**
-   * The broker epoch for the marker of a clean stop. A process that was never registered has led and followed nothing,
-   * so the logs are as the process before left them. The marker then takes over what is known of that one.
-   */
-  get cleanStopEpoch(): BrokerEpoch;
-  get state(): LifecycleState;
-  /** What ApiVersions answers. */
-  get advertised(): Dispatcher<BrokerServices>['advertised'];
-  /** Registers the broker and begins to send heartbeats. Metadata may come before and after. */
-  start(): void;
-  /** Another node is the active controller. */
-  controllerMoved(): void;
-  onMetadata(delta: Delta, image: Image): void;
-  /**
-   * `frame` is a request without its size; the result is the answer with it, null for none. Rejects with
-   * CloseConnection when the connection must be closed.
-   */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>;
-  /** The leader's side of other brokers' fetches. */
-  replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
-  /** Hands its leaderships over while it still serves; resolves when it may stop. */
-  controlledShutdown(): Promise<void>;
-  /** Serves no more and closes its logs cleanly. */
-  stop(): Promise<void>;
-  status(): BrokerStatus;
-  /** The groups that this broker coordinates. */
-  get groups(): GroupCoordinator;
-  /** The replicas of this broker, for the program that runs it. Clients use `handle`. */
-  get replicas(): ReplicaManager;
-  /** Replicas on this broker, to be read at once. */
-  partitions(): Iterable<HostedPartition>;
-}
-/**
- * An operator adds and removes voters of the quorum (KIP-853). The quorum decides, and this file says it in Kafka's
- * words.
- */
-/** The change is appended and its entry ends there, or it was refused. */
-type VoterChangeBegun = {
-  readonly endOffset: Offset;
-} | VoterRefusal;
-interface ControllerConfig {
-  readonly clusterId: string;
-  /** Silence after which a broker is fenced. */
-  readonly sessionTimeoutMs: number;
-  readonly defaultPartitionCount: number;
-  readonly defaultReplicationFactor: number;
-  readonly uncleanLeaderElectionEnable: boolean;
-  /** The configuration in the node's own file, which is in force where nothing is set dynamically. */
-  readonly staticBrokerConfig: ReadonlyMap<string, string>;
-  readonly autoLeaderRebalanceEnable: boolean;
-  readonly leaderImbalanceCheckIntervalMs: number;
-  readonly deleteTopicEnable: boolean;
-  readonly describeQuorum: () => ControllerRequests['describeQuorum']['response'];
-  /** Changes the voters of the quorum that this controller leads. */
-  readonly changeVoters: (change: VoterChange) => VoterChangeBegun;
-}
-/**
- * Checks that a test may switch off, to see that it finds the bug (docs/invariants.md, B): B08 lets fenced and shutting-down
- * brokers into an ISR, `reassignsUnsynced` takes the target of a reassignment for in sync. The image's own checks stay on.
- */
-type ControllerBug = 'B08' | 'reassignsUnsynced';
-/** Named after Kafka's `kafka.controller:type=KafkaController` metrics. */
-interface ControllerMetrics {
-  /** 1 on the active controller, 0 elsewhere; the rest is 0 there. */
-  readonly activeControllerCount: number;
-  /** Unfenced brokers, those in controlled shutdown included. */
-  readonly activeBrokerCount: number;
-  readonly fencedBrokerCount: number;
-  readonly globalTopicCount: number;
-  readonly globalPartitionCount: number;
-  /** Partitions without a leader. */
-  readonly offlinePartitionsCount: number;
-  /** Partitions that their first replica does not lead. */
-  readonly preferredReplicaImbalanceCount: number;
-  readonly topicsToDeleteCount: number;
-  readonly replicasToDeleteCount: number;
-  readonly replicasIneligibleToDeleteCount: number;
-  /** Answers that wait for the quorum. */
-  readonly pendingAnswerCount: number;
-}
-/** The quorum's log, seen from its leader. */
-interface MetadataLog {
-  /** Appends one entry, all or nothing. Returns null if this node does not lead. */
-  append(records: readonly MetadataRecord[]): {
-    readonly offset: Offset;
-    readonly endOffset: Offset;
-  } | null;
-  /** Offset of the next entry. */
-  readonly nextOffset: Offset;
-}
-type Kind = keyof ControllerRequests;
-type RequestOf<K extends Kind> = ControllerRequests[K]['request'];
-type ResponseOf<K extends Kind> = ControllerRequests[K]['response'];
-/**
- * The loop of the control plane: decide on the view → replay into the view → append → park the response → respond when
- * committed. A decision is synchronous, so commands never interleave. Losing leadership drops the view and fails the
- * parked responses; nothing is ever undone.
- */
-declare class Controller {
-  #private;
-  constructor(options: {
-    readonly clock: Clock;
-    readonly random: Random;
-    readonly log: MetadataLog;
-    readonly config: ControllerConfig;
-    readonly logEvent: LogEvent;
-    /** Only set to see whether the tests notice. */
-    readonly bugs?: ReadonlySet<ControllerBug>;
-  });
-  get isActive(): boolean;
-  get metrics(): ControllerMetrics;
-  /** This node leads the quorum in `epoch`, and `image` has everything that was committed before. */
-  activate(epoch: QuorumEpoch, image: Image): void;
-  /** Another node leads, or none. What this one has appended may or may not be committed there. */
-  resign(): void;
-  stop(): void;
-  /** Entries were committed and applied. */
-  committed(image: Image): void;
-  /**
-   * Resolves when everything that the request wrote, or that its response is based on, is committed. Rejects with
-   * ClusterError NOT_CONTROLLER if this node is not active, and with RPC_UNAVAILABLE if it stops being active
-   * meanwhile: then the outcome is unknown. Throws AssertionError if a decision does not fit the metadata: nothing was
-   * written, and the node must stop.
-   */
-  request<K extends Kind>(kind: K, request: RequestOf<K>): Promise<ResponseOf<K>>;
-  /**
-   * The node's streams broke, and a new connection was refused or not answered. If the node is an unfenced broker, it
-   * is fenced at once.
-   */
-  peerGone(nodeId: NodeId): void;
-  peerReachable(nodeId: NodeId): void;
-}
-/**
- * Rules of the quorum that a test can break, to see whether the simulator notices: a simulator that finds no seeded
- * bug is presumed broken. Never set outside tests; each is one boolean read where its rule is applied.
- */
-interface Bugs {
-  /** Votes again in an epoch in which it has voted. */
-  readonly doubleVote: boolean;
-  /** Votes for any log. */
-  readonly noUpToDateCheck: boolean;
-  /** A vote leaves before it is durable. */
-  readonly voteBeforeDurable: boolean;
-  /** A fetch acknowledges entries before they are durable. */
-  readonly ackBeforeDurable: boolean;
-  /** The leader counts its own entries before they are durable. */
-  readonly leaderCountsUnsynced: boolean;
-  /** Entries of older epochs commit by counting (Raft, figure 8). */
-  readonly commitOlderEpochs: boolean;
-  /** A restarted leader leads its epoch again. */
-  readonly resumeLeadership: boolean;
-  /** Half of the voters are taken for a majority. */
-  readonly halfIsMajority: boolean;
-  /** The leader takes a fetch offset as an acknowledgement without comparing epochs. */
-  readonly noDivergenceCheck: boolean;
-  /** A follower that diverges drops its whole log. */
-  readonly truncateAll: boolean;
-  /** A leader without a majority leads on. */
-  readonly noCheckQuorum: boolean;
-  /** A snapshot claims one entry more than it holds. */
-  readonly snapshotEndOffByOne: boolean;
-  /** An answer to an older fetch is taken for the awaited one. */
-  readonly acceptOldAnswers: boolean;
-  /** The vote is forgotten when the node restarts. */
-  readonly forgetVote: boolean;
-  /** A voter counts by its id, whatever disk it has. */
-  readonly countLostDisks: boolean;
-  /** The voters change again before the last change is committed. */
-  readonly manyChangesAtOnce: boolean;
-  /** A voter that was removed on purpose comes back by itself. */
-  readonly removedReturns: boolean;
-}
-/** Every bound and pace of the quorum that is not configuration. */
-/** Bounds that a simulation lowers, so that its runs reach them. */
-interface Limits {
-  readonly fetchResponseBytesMax: number;
-  readonly snapshotChunkBytesMax: number;
-  readonly replicasMax: number;
-  readonly committedBytesPerTurn: number;
-}
-/**
- * An entry of the quorum's log. The quorum writes `voters` and `leaderChange` for itself, and never looks into `data`.
- */
-interface Entry {
-  readonly epoch: QuorumEpoch;
-  readonly kind: 'data' | 'leaderChange' | 'voters';
-  readonly payload: Uint8Array;
-}
-/** The voters, as one entry of the log names them. */
-interface VoterSet {
-  readonly voters: readonly Voter[];
-  /**
-   * Voters that were taken out because their disk is lost; each may come back by itself. A voter that an operator has
-   * removed is not among them.
-   */
-  readonly lost: readonly Voter[];
-}
-interface SnapshotId {
-  /** The snapshot holds what the entries below this offset have made. */
-  readonly endOffset: Offset;
-  /** Epoch of the last entry that the snapshot covers. */
-  readonly epoch: QuorumEpoch;
-}
-/**
- * Raft in the dialect of KRaft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853, KIP-996,
- * KIP-1166).
- */
-type Message = {
-  readonly kind: 'voteRequest';
-  readonly epoch: QuorumEpoch;
-  readonly preVote: boolean;
-  readonly candidateDirectoryId: Uuid | null;
-  readonly lastEpoch: QuorumEpoch;
-  readonly endOffset: Offset;
-} | {
-  readonly kind: 'voteResponse';
-  readonly epoch: QuorumEpoch;
-  readonly preVote: boolean;
-  readonly granted: boolean;
-  readonly leaderId: NodeId | null;
-  /** The voter's disk. The vote does not count if the log names another disk for this voter. */
-  readonly voterDirectoryId: Uuid | null;
-} | {
-  readonly kind: 'beginQuorumEpoch';
-  readonly epoch: QuorumEpoch;
-} | {
-  readonly kind: 'endQuorumEpoch';
-  readonly epoch: QuorumEpoch;
-  readonly preferredSuccessors: readonly NodeId[];
-} | {
-  readonly kind: 'fetchRequest';
-  /** Grows with each request of a follower; an answer to an older one is ignored. */
-  readonly fetchId: number;
-  readonly epoch: QuorumEpoch;
-  readonly replicaDirectoryId: Uuid | null;
-  /** The follower's durable end offset: everything below is acknowledged. */
-  readonly fetchOffset: Offset;
-  readonly lastFetchedEpoch: QuorumEpoch;
-  /** The follower's own high watermark. The leader answers at once if it knows a higher one (KIP-1166). */
-  readonly highWatermark: Offset;
-} | {
-  readonly kind: 'fetchResponse';
-  readonly fetchId: number;
-  readonly epoch: QuorumEpoch;
-  /** The leader of `epoch` as far as the sender knows: the sender itself, unless `outcome` is `notLeader`. */
-  readonly leaderId: NodeId | null;
-  /** With `notLeader`: the leader's address, for a node that knows only a few addresses of the cluster. */
-  readonly leaderAddress: HostPort | null;
-  readonly outcome: 'entries' | 'diverging' | 'snapshot' | 'notLeader';
-  readonly highWatermark: Offset;
-  readonly logStartOffset: Offset;
-  /** Offset of the first entry, which is the request's `fetchOffset`. */
-  readonly baseOffset: Offset;
-  readonly entries: readonly Entry[];
-  /**
-   * With `diverging`: the leader's latest epoch up to the follower's last one, and where it ends. With `snapshot`:
-   * the snapshot to fetch instead of entries.
-   */
-  readonly hint: SnapshotId | null;
-} | {
-  readonly kind: 'fetchSnapshotRequest';
-  readonly fetchId: number;
-  readonly epoch: QuorumEpoch;
-  readonly snapshotId: SnapshotId;
-  readonly position: number;
-} | {
-  readonly kind: 'fetchSnapshotResponse';
-  readonly fetchId: number;
-  readonly epoch: QuorumEpoch;
-  readonly leaderId: NodeId | null;
-  /** False if the node has replaced this snapshot by a newer one, or does not lead. */
-  readonly found: boolean;
-  readonly snapshotId: SnapshotId;
-  readonly position: number;
-  readonly sizeBytes: number;
-  readonly chunk: Uint8Array;
-};
-/** What a voter must not forget. It is durable before any response that relies on it leaves the node. */
-interface DurableVote {
-  readonly epoch: QuorumEpoch;
-  readonly votedFor: NodeId | null;
-  /** True once this node led `epoch`: a restarted leader never leads again in the same epoch. */
-  readonly led: boolean;
-}
-interface Snapshot {
-  readonly id: SnapshotId;
-  /** Encoded voter set as of the snapshot. */
-  readonly voters: Uint8Array;
-  /** The state machine's own bytes. */
-  readonly state: Uint8Array;
-}
-interface DurableState {
-  readonly vote: DurableVote;
-  readonly snapshot: Snapshot | null;
-  /** Offset of the first entry: the end of the snapshot, or 0 without one. */
-  readonly logStartOffset: Offset;
-  readonly entries: readonly Entry[];
-}
-/** One atomic, durable write. Each part may be absent; those that are present happen together or not at all. */
-interface QuorumWrite {
-  readonly vote?: DurableVote;
-  /** The entries at and above this offset are removed before `append`. */
-  readonly truncateTo?: Offset;
-  readonly append?: {
-    readonly baseOffset: Offset;
-    readonly entries: readonly Entry[];
-  };
-  /**
-   * Replaces the snapshot and removes the entries below its end. With `truncateTo` at its end it replaces the whole
-   * log.
-   */
-  readonly snapshot?: Snapshot;
-}
-/** LevelDB in production, a simulated disk in simulations. Both pass `quorumStoreSuite`. */
-interface QuorumStore {
-  /** Calls `done` when the write survives a loss of power, in the order of the writes. A failed write is fatal. */
-  write(write: QuorumWrite, done: () => void): void;
-}
-/** May lose, delay, repeat and reorder messages. */
-interface RaftNetwork {
-  send(to: NodeId, message: Message): void;
-}
-/** The state machine above the quorum. It gets committed entries only, each once and in order. */
-interface RaftListener {
-  /** `entries` are of kind `data`; `endOffset` is the offset after the last committed entry of any kind. */
-  committed(entries: readonly CommittedEntry[], endOffset: Offset): void;
-  /** The snapshot replaces all state; the next entries begin at `id.endOffset`. */
-  snapshotLoaded(snapshot: Snapshot): void;
-  /** This node leads `epoch` and has committed and applied everything before its first entry. */
-  leading(epoch: QuorumEpoch): void;
-  /**
-   * This node has stopped leading `epoch`. Its proposals that are not committed yet may be committed later or be lost.
-   */
-  resigned(epoch: QuorumEpoch): void;
-  leaderChanged(epoch: QuorumEpoch, leaderId: NodeId | null): void;
-  /** The log names other voters, committed or not. Their addresses tell how to reach the new ones. */
-  votersChanged?(voters: readonly Voter[]): void;
-}
-interface CommittedEntry {
-  readonly offset: Offset;
-  readonly epoch: QuorumEpoch;
-  readonly payload: Uint8Array;
-}
-interface RaftConfig {
-  readonly nodeId: NodeId;
-  readonly directoryId: Uuid;
-  readonly electionTimeoutMs: number;
-  readonly fetchTimeoutMs: number;
-  readonly electionBackoffMaxMs: number;
-  /** Voters to write as entry 0 of an empty log; the same on every voter. Empty on a node that only observes. */
-  readonly bootstrapVoters: readonly {
-    readonly nodeId: NodeId;
-    readonly host: string;
-    readonly port: number;
-    /** Without it, the first directory that the voter shows counts as its own. */
-    readonly directoryId?: Uuid;
-  }[];
-  /** Nodes that an observer with an empty log asks for the leader. */
-  readonly bootstrapNodeIds: readonly NodeId[];
-}
-type Input = {
-  readonly kind: 'start';
-} | {
-  readonly kind: 'message';
-  readonly from: NodeId;
-  readonly message: Message;
-} | {
-  readonly kind: 'propose';
-  readonly payloads: readonly Uint8Array[];
-} | {
-  readonly kind: 'changeVoters';
-  readonly change: VoterChange;
-} |
-/** The write of this id, and every earlier one, survives power loss. */
-{
-  readonly kind: 'persisted';
-  readonly writeId: number;
-} | {
-  readonly kind: 'peerGone';
-  readonly nodeId: NodeId;
-} | {
-  readonly kind: 'peerReachable';
-  readonly nodeId: NodeId;
-} | {
-  readonly kind: 'saveSnapshot';
-  readonly state: Uint8Array;
-  readonly endOffset: Offset;
-} | {
-  readonly kind: 'resign';
-} | {
-  readonly kind: 'deadline';
-};
-interface Envelope {
-  readonly to: NodeId;
-  readonly message: Message;
-}
-/** What the listener is told, in order. */
-type Notice = {
-  readonly kind: 'committed';
-  readonly entries: readonly CommittedEntry[];
-  readonly endOffset: Offset;
-} | {
-  readonly kind: 'snapshotLoaded';
-  readonly snapshot: Snapshot;
-} | {
-  readonly kind: 'leading';
-  readonly epoch: QuorumEpoch;
-} | {
-  readonly kind: 'resigned';
-  readonly epoch: QuorumEpoch;
-} | {
-  readonly kind: 'leaderChanged';
-  readonly epoch: QuorumEpoch;
-  readonly leaderId: NodeId | null;
-};
-/** What the driver must do after one step. */
-interface Effects {
-  /** Messages that may leave at once. */
-  readonly send: readonly Envelope[];
-  readonly write: {
-    readonly id: number;
-    readonly content: QuorumWrite;
-  } | null;
-  /** Messages that may leave only when `write` and every earlier write are durable. */
-  readonly sendAfterWrite: readonly Envelope[];
-  readonly notices: readonly Notice[];
-}
-/** Collects the effects of one step. All durable changes of a step become one write. */
-declare class Outbox {
-  #private;
-  send(to: NodeId, message: Message): void;
-  sendAfterWrite(to: NodeId, message: Message): void;
-  notice(notice: Notice): void;
-  persistVote(vote: DurableVote): void;
-  append(offset: Offset, entry: Entry): void;
-  truncate(offset: Offset): void;
-  saveSnapshot(snapshot: Snapshot): void;
-  /** Returns the effects of the step and empties the outbox. `write` is null if nothing durable has changed. */
-  take(writeId: number): Effects;
-}
-/**
- * The log's entries after the snapshot, in memory. Knows where each epoch starts, which is all that divergence needs.
- *
- * Invariant: epochs never decrease along the log; `startOffset` is the snapshot's end, or 0.
- */
-declare class LogView {
-  #private;
-  constructor(snapshot: SnapshotId | null, entries: readonly Entry[]);
-  get startOffset(): Offset;
-  /** Offset of the next entry. */
-  get endOffset(): Offset;
-  get lastEpoch(): QuorumEpoch;
-  append(entry: Entry): void;
-  /** Removes the entries at and above `offset`. */
-  truncate(offset: Offset): void;
-  /** Removes the entries below a snapshot's end, which lies in the log. */
-  dropPrefix(snapshot: SnapshotId): void;
-  /** Forgets all entries. The log goes on after a snapshot that came from the leader. */
-  restartAfter(snapshot: SnapshotId): void;
-  entryAt(offset: Offset): Entry;
-  /** Epoch of the last entry below `endOffset`. */
-  epochBefore(endOffset: Offset): QuorumEpoch;
-  /**
-   * Finds where the entries of the largest known epoch up to `epoch` end. Returns null if `epoch` is older than all
-   * epochs that this log knows: then only a snapshot can tell.
-   */
-  endOffsetForEpoch(epoch: QuorumEpoch): SnapshotId | null;
-  /**
-   * For the leader: finds where a follower's log, which ends at `fetchOffset` with an entry of `lastFetchedEpoch`,
-   * leaves this one. Returns null if it is a prefix of this one, or too old to tell.
-   */
-  divergenceOf(fetchOffset: Offset, lastFetchedEpoch: QuorumEpoch): SnapshotId | null;
-  /** For the follower: the end of what this log can share with the leader's, which leaves it at `divergence`. */
-  sharedEnd(divergence: SnapshotId): Offset;
-  slice(from: Offset, to: Offset): readonly Entry[];
-  /** Entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
-  read(from: Offset, to: Offset, bytesMax: number): readonly Entry[];
-}
-/**
- * What a node is in its epoch. Each variant carries only what that role may know; times are monotonic milliseconds.
- *
- * ```
- *              stands            majority              majority
- * unattached ─────────▶ prospective ────────▶ candidate ────────▶ leader ──▶ resigned
- *     ▲  │                ▲    │                  │                              │
- *     │  └──▶ follower ───┘    └──▶ follower      └──▶ prospective (lost)        │
- *     └────────────────── any higher epoch ◀─────────────────────────────────────┘
- * ```
- * Observers are only ever unattached or followers.
- */
-type Role = Unattached | Follower | Prospective | Candidate | Leader | Resigned;
-interface Unattached {
-  readonly kind: 'unattached';
-  /** When a voter stands for election; Infinity for an observer. */
-  standsAtMs: number;
-  /** When an observer next asks who leads; Infinity for a voter, whose pre-vote asks the same. */
-  asksAtMs: number;
-  asked: number;
-}
-interface Follower {
-  readonly kind: 'follower';
-  readonly leaderId: NodeId;
-  /** The leader has answered a fetch in this epoch: it is alive and known to lead. */
-  hasFetched: boolean;
-  /**
-   * After this much silence the leader counts as lost. The time is a little random, so that followers do not stand
-   * together.
-   */
-  readonly patienceMs: number;
-  /** When the leader counts as lost. */
-  timesOutAtMs: number;
-  /** When to send the next fetch. */
-  fetchesAtMs: number;
-  /** Id of the fetch whose response is awaited. */
-  fetchId: number;
-  download: SnapshotDownload | null;
-}
-/** The node asks for pre-votes, so that it disturbs others with a higher epoch only if it can win (KIP-996). */
-interface Prospective {
-  readonly kind: 'prospective';
-  /** The leader of this epoch, if the node knows one. It may still be alive. */
-  readonly leaderId: NodeId | null;
-  readonly granted: Set<NodeId>;
-  readonly refused: Set<NodeId>;
-  roundEndsAtMs: number;
-}
-interface Candidate {
-  readonly kind: 'candidate';
-  readonly granted: Set<NodeId>;
-  readonly refused: Set<NodeId>;
-  roundEndsAtMs: number;
-}
-interface Leader {
-  readonly kind: 'leader';
-  readonly epoch: QuorumEpoch;
-  /** Offset of the first entry of this epoch. */
-  readonly epochStartOffset: Offset;
-  /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
-  announced: boolean;
-  readonly replicas: Map<NodeId, ReplicaProgress>;
-  /** Fetches that wait for news: at most one per replica, in the order of their deadlines. */
-  readonly parked: Map<NodeId, ParkedFetch>;
-  checksQuorumAtMs: number;
-  remindsVotersAtMs: number;
-}
-interface Resigned {
-  readonly kind: 'resigned';
-  standsAtMs: number;
-}
-interface ReplicaProgress {
-  readonly nodeId: NodeId;
-  readonly directoryId: Uuid | null;
-  /** The replica has all entries below this offset on disk, as its fetches say. */
-  endOffset: Offset;
-  lastFetchMs: number;
-  lastCaughtUpMs: number;
-  /**
-   * The end that the replica could reach at its last fetch, which came at `lastProgressMs`. When the replica reaches
-   * that end, it counts as caught up at that time.
-   */
-  leaderEndOffsetAtLastFetch: Offset;
-  lastProgressMs: number;
-  /** When the replica began to fetch the snapshot; null while it fetches entries. */
-  downloadingSinceMs: number | null;
-  /** The replica has fetched in this epoch, so it knows the leader. */
-  hasFetched: boolean;
-}
-interface ParkedFetch {
-  readonly fetchId: number;
-  readonly fetchOffset: Offset;
-  readonly highWatermark: Offset;
-  readonly deadlineMs: number;
-}
-interface SnapshotDownload {
-  readonly id: SnapshotId;
-  readonly chunks: Uint8Array[];
-  position: number;
-}
-/**
- * The voters, as the log names them: a `voters` entry takes effect when it is appended, and loses it when it is
- * truncated (KIP-853). A voter is a node id with a directory id; while its directory id is unknown, any directory
- * matches.
- */
-declare class VoterHistory {
-  #private;
-  constructor(base: VoterSet, anyDisk?: boolean);
-  get current(): readonly Voter[];
-  get currentSet(): VoterSet;
-  /** The set that the last change replaced. */
-  get formerSet(): VoterSet;
-  /** −1 if the voters have not changed since the snapshot. */
-  get lastChangeOffset(): Offset;
-  /** The set that was in force after the last entry below `endOffset`. */
-  asOf(endOffset: Offset): VoterSet;
-  append(offset: Offset, set: VoterSet): void;
-  truncate(offset: Offset): void;
-  dropPrefix(endOffset: Offset): void;
-  restart(base: VoterSet): void;
-  /** `directoryId` is null if the caller does not know it; then any directory matches. */
-  has(nodeId: NodeId, directoryId: Uuid | null): boolean;
-  /** Like `has`, for the set before the last change. */
-  had(nodeId: NodeId, directoryId: Uuid | null): boolean;
-}
-/**
- * The state of a node of the quorum, and the few ways to change it. Every durable change goes through here, and so do
- * the assertions that stay on in production: R2 one vote per epoch, R4 a leader never truncates, R9 the high watermark
- * never goes back and nothing below it is truncated.
- */
-declare class Quorum {
-  #private;
-  readonly config: RaftConfig;
-  readonly random: Random;
-  readonly bugs: Bugs;
-  readonly limits: Limits;
-  readonly out: Outbox;
-  readonly log: LogView;
-  readonly voters: VoterHistory;
-  /** Peers whose link is known to be broken. That is evidence, while silence is none (docs/decisions.md, 15). */
-  readonly unreachable: Set<NodeId>;
-  /** Peers whose link is known to be up. A node that knows nothing else of the cluster asks them who leads. */
-  readonly linked: Set<NodeId>;
-  nowMs: number;
-  role: Role;
-  epoch: QuorumEpoch;
-  votedFor: NodeId | null;
-  /** This node leads or has led `epoch`, perhaps before a restart. */
-  led: boolean;
-  /** The leader of `epoch`, once this node knows it. An epoch never has another. */
-  leaderOfEpoch: NodeId | null;
-  snapshot: Snapshot | null;
-  highWatermark: Offset;
-  /** All entries below this offset survive a loss of power here. */
-  durableEndOffset: Offset;
-  /** Election rounds lost since this node last heard a leader. */
-  losses: number;
-  /** A clean stop is under way, so this node never stands again. */
-  leaving: boolean;
-  constructor(options: {
-    readonly config: RaftConfig;
-    readonly durable: DurableState;
-    readonly random: Random;
-    readonly limits: Limits;
-    readonly bugs: Bugs;
-  });
-  get nodeId(): NodeId;
-  get isVoter(): boolean;
-  /**
-   * True for a voter, and for a voter that was removed as long as the removal is not committed: its log may be the
-   * longest of all, and then no other node can be elected (Raft §4.2.2). Such a node does not count its own vote.
-   */
-  get mayStand(): boolean;
-  /** Voters other than this node. */
-  get peers(): readonly NodeId[];
-  get majority(): number;
-  get leaderId(): NodeId | null;
-  /** The leader that this node names to others: one that it has no reason to think gone. */
-  get vouchedLeaderId(): NodeId | null;
-  /** For messages that claim nothing but their epoch. */
-  send(to: NodeId, message: Message): void;
-  /** For messages that claim a vote or entries to be durable. */
-  sendWhenDurable(to: NodeId, message: Message): void;
-  setEpoch(epoch: QuorumEpoch): void;
-  voteFor(nodeId: NodeId): void;
-  /** Notes that this node leads the epoch, so that it never leads it again after a restart. */
-  markLed(): void;
-  /** A node that stops leading answers all waiting fetches, so that the followers learn it at once. */
-  become(role: Role): void;
-  notLeader(fetchId: number): Message;
-  append(entry: Entry): void;
-  truncate(offset: Offset): void;
-  /** Everything below `endOffset` must be committed and applied. */
-  saveSnapshot(state: Uint8Array, endOffset: Offset): void;
-  /** Takes a leader's snapshot in place of the whole log. */
-  installSnapshot(snapshot: Snapshot): void;
-  setHighWatermark(offset: Offset): void;
-  nextFetchId(): number;
-  /** Pause after a lost round: random, and longer with each loss. */
-  backoffMs(): number;
-  /** How long a round lasts, and how long an unattached voter waits. Random, so that voters do not stand together. */
-  electionTimeoutMs(): number;
-  /** An id that was reported before changes nothing. */
-  notePersisted(writeId: number): void;
-  /** This node's vote in this epoch survives power loss. */
-  get epochIsDurable(): boolean;
-  takeEffects(): Effects;
-}
-/**
- * The quorum as a pure core: `step` takes one input and returns all that is to be done. It sees no clock, disk or
- * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts` and
- * `snapshot.ts`.
- */
-declare class Raft {
-  #private;
-  constructor(options: {
-    readonly config: RaftConfig;
-    readonly durable: DurableState;
-    readonly random: Random;
-    readonly limits?: Limits;
-    readonly bugs?: Bugs;
-  });
-  /** True if this node takes proposals: it leads, and its listener has been told. */
-  get leads(): boolean;
-  /** Returns why this change of the voters cannot begin now, or null if it can. */
-  refusalOf(change: VoterChange, nowMs: number): VoterRefusal | null;
-  /** Only the core may change it. */
-  get state(): Quorum;
-  step(input: Input, nowMs: number): Effects;
-  /** When the next `step` is due at the latest, in monotonic time; Infinity if nothing is due without an input. */
-  get deadlineMs(): number;
-  /** One line for people: the node, its role, its epoch and its offsets. */
-  describe(): string;
-}
-interface RaftDriverOptions {
-  readonly config: RaftConfig;
-  readonly durable: DurableState;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly network: RaftNetwork;
-  readonly store: QuorumStore;
-  readonly listener: RaftListener;
-  readonly logEvent?: LogEvent;
-  /** Simulations set lower ones. */
-  readonly limits?: Limits;
-  /** Only set to see whether the tests notice. */
-  readonly bugs?: Bugs;
-}
-interface Proposal {
-  readonly epoch: QuorumEpoch;
-  readonly baseOffset: Offset;
-  /** The proposal is committed once the high watermark has reached this offset while this node still leads `epoch`. */
-  readonly endOffset: Offset;
-}
-interface RaftStatus {
-  readonly epoch: QuorumEpoch;
-  readonly leaderId: NodeId | null;
-  readonly role: Role['kind'];
-  readonly highWatermark: Offset;
-  readonly logEndOffset: Offset;
-  readonly logStartOffset: Offset;
-  readonly snapshot: SnapshotId | null;
-  readonly voters: readonly Voter[];
-  /** All replicas on the leader, itself included; empty on other nodes. Times are monotonic. */
-  readonly replicas: readonly ReplicaStatus[];
-}
-interface ReplicaStatus {
-  readonly nodeId: NodeId;
-  readonly directoryId: Uuid | null;
-  readonly isVoter: boolean;
-  readonly endOffset: Offset;
-  /** False until the replica has fetched from this leader; its end offset and its times are guesses until then. */
-  readonly hasFetched: boolean;
-  readonly lastFetchMs: number;
-  readonly lastCaughtUpMs: number;
-}
-/**
- * The only impure part of the quorum: it turns effects into calls of the ports, and their completions into inputs.
- *
- * The ports and the listener may call the driver back while it calls them. A step is over before any of its effects is
- * performed, and notices wait in a queue, so the listener gets each notice once and in order.
- */
-declare class RaftDriver {
-  #private;
-  constructor(options: RaftDriverOptions);
-  start(): void;
-  receive(from: NodeId, message: Message): void;
-  peerGone(nodeId: NodeId): void;
-  peerReachable(nodeId: NodeId): void;
-  /** Returns null if this node does not lead, or has not applied everything before its epoch yet. */
-  propose(payloads: readonly Uint8Array[]): Proposal | null;
-  /** Adds or removes one voter. The change is committed like any proposal; after a refusal nothing has changed. */
-  changeVoters(change: VoterChange): Proposal | VoterRefusal;
-  /**
-   * `state` is the listener's state after everything below `endOffset`. It is ignored if the present snapshot is newer.
-   */
-  saveSnapshot(state: Uint8Array, endOffset: Offset): void;
-  /** Hands leadership over before a stop. Resolves when another node leads, or after the election timeout. */
-  resign(): Promise<void>;
-  /** Like `kill -9`: nothing is sent, written or told afterwards. */
-  stop(): void;
-  get status(): RaftStatus;
-  /** For tests and tools, which must not change its state. */
-  get core(): Raft;
-  describe(): string;
-}
-/** What one node is. All of it is settled before the node runs, with the ports that were bound. */
-interface NodeConfig {
-  readonly nodeId: NodeId;
-  readonly clusterId: string;
-  /** The id of the data directory. A wiped disk gets a new one, and so is another voter (KIP-853). */
-  readonly directoryId: Uuid;
-  readonly roles: {
-    readonly broker: boolean;
-    readonly controller: boolean;
-  };
-  /** The voters that the quorum begins with, the same on every voter. A node with a log takes the voters from there. */
-  readonly voters: readonly {
-    readonly nodeId: NodeId;
-    readonly host: string;
-    readonly port: number;
-  }[];
-  /** Where a node that joins finds the quorum. */
-  readonly bootstrapServers?: readonly HostPort[];
-  /** Where clients reach its broker. */
-  readonly endpoints: readonly Endpoint[];
-  /** Where other nodes reach it. */
-  readonly nodeHost: string;
-  readonly nodePort: number;
-  /** The directory of the partition logs, on the Disk port. */
-  readonly logDirectory: string;
-  /** Kafka's keys as given. A key that is missing here has its default. */
-  readonly properties: ReadonlyMap<string, string>;
-}
-/** Where other nodes reach a node. */
-interface PeerAddress extends HostPort {
-  readonly nodeId: NodeId;
-}
-/** Receives what other nodes send, and learns which of them are gone or reachable. */
-interface PeerReceiver {
-  frame(from: NodeId, frame: Uint8Array): void;
-  /**
-   * The last stream to the node broke, and one dial was refused or unanswered within 200 ms (docs/decisions.md, 15).
-   */
-  gone(nodeId: NodeId): void;
-  /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
-  reachable(nodeId: NodeId): void;
-}
-/** Ordered, at-most-once byte frames between nodes; over gRPC streams in production, simulated in the simulator. */
-interface PeerLinks {
-  /**
-   * Sends a frame, whose pieces must stay unchanged from then on. Returns false if there is no link at the moment: the
-   * frame is dropped, and the peer is dialled.
-   */
-  send(to: NodeId, frame: readonly Uint8Array[]): boolean;
-  /** Tells where to dial a peer. */
-  learn(peer: PeerAddress): void;
-  /** Addresses of nodes that are not known yet. They are dialled as long as there is no link at all. */
-  seek?(servers: readonly HostPort[]): void;
-  /** Null: not known. */
-  addressOf?(nodeId: NodeId): HostPort | null;
-  start(receiver: PeerReceiver): void;
-}
-/** What a node is built of: its settings and the ports to the world outside. */
-interface ClusterNodeOptions {
-  readonly config: NodeConfig;
-  readonly clock: Clock;
-  readonly random: Random;
-  /** The disk of the partition logs; never used without the broker role. */
-  readonly disk: Disk;
-  /** What the quorum store held when it was opened. */
-  readonly durable: DurableState;
-  readonly store: QuorumStore;
-  readonly links: PeerLinks;
-  readonly logEvent: LogEvent;
-  /** A broken invariant or a refused membership: the node has halted itself, the process should end. */
-  readonly onFatal?: (error: unknown) => void;
-  readonly simulated?: SimulatedMistakes;
-  /** Receives the node's metrics, beside those of its host. */
-  readonly metrics?: MetricsRegistry;
-  /** Replicas that new metadata may change in one turn of the event loop. Simulations set less, as they have few. */
-  readonly replicasPerTurn?: number;
-  /** See LogDirectoryOptions. */
-  readonly warmLogBytes?: number;
-  readonly birthsPerTurn?: number;
-  /** Segment files that may be open at a time. */
-  readonly openFileCountMax?: number;
-}
-/** Rules to break on purpose, so that the simulator can prove that it notices. Never set in production. */
-interface SimulatedMistakes {
-  readonly quorum?: NonNullable<RaftDriverOptions['bugs']>;
-  readonly replication?: ReadonlySet<ReplicationBug>;
-  readonly controller?: ReadonlySet<ControllerBug>;
-}
-/** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */
-interface NodeStatus {
-  readonly nodeId: NodeId;
-  readonly clusterId: string;
-  readonly roles: readonly ('broker' | 'controller')[];
-  /** The active controller, as far as this node knows. */
-  readonly controllerId: NodeId;
-  /** End of the metadata applied here. */
-  readonly metadataOffset: Offset;
-  /** Age of the oldest change that the disk has not finished; 0 if there is none. */
-  readonly diskWaitMs: number;
-  readonly quorum: {
-    readonly epoch: number;
-    readonly leaderId: NodeId;
-    readonly role: string;
-    readonly highWatermark: Offset;
-    readonly logStartOffset: Offset;
-    readonly logEndOffset: Offset;
-    readonly voters: readonly NodeId[];
-  };
-  readonly broker: {
-    readonly state: BrokerStateName;
-    readonly epoch: number;
-    readonly fenced: boolean;
-    readonly replication: ReplicationStatus;
-  } | null;
-  readonly brokers: readonly {
-    readonly id: BrokerId;
-    readonly epoch: number;
-    readonly fenced: boolean;
-    readonly inControlledShutdown: boolean;
-    readonly rack: string | null;
-    readonly endpoints: readonly string[];
-  }[];
-  readonly partitions: readonly PartitionStatus[];
-}
-/** One partition as a node knows it: leader, epochs and replicas, and its own replica if it has one. */
-interface PartitionStatus {
-  readonly topic: string;
-  readonly topicId: TopicId;
-  readonly partition: number;
-  readonly leader: BrokerId;
-  readonly leaderEpoch: number;
-  readonly partitionEpoch: number;
-  readonly replicas: readonly BrokerId[];
-  readonly isr: readonly BrokerId[];
-  /** Eligible leader replicas: they are not in sync, but have every committed record (KIP-966). */
-  readonly elr: readonly BrokerId[];
-  /** Replicas that had every committed record, and may have lost what they wrote last. */
-  readonly lastKnownElr: readonly BrokerId[];
-  /**
-   * The leader may lack records. Without a leader: the last replica that had all of them came back with an empty disk.
-   */
-  readonly recovering: boolean;
-  /** The replica on this node; null where there is none. */
-  readonly local: {
-    readonly role: HostedPartition['role'];
-    readonly isrState: HostedPartition['isrState'];
-    /** With fewer replicas in sync, the leader refuses records with `acks=all`. */
-    readonly minInSyncReplicas: number;
-    readonly highWatermark: Offset;
-    readonly lastStableOffset: Offset;
-    readonly logStartOffset: Offset;
-    readonly logEndOffset: Offset;
-    readonly sizeBytes: number;
-  } | null;
-}
-/** Kafka's names of a broker's states. */
-type BrokerStateName = 'NOT_RUNNING' | 'STARTING' | 'RECOVERY' | 'RUNNING' | 'PENDING_CONTROLLED_SHUTDOWN' | 'SHUTTING_DOWN';
-/**
- * One node: quorum, controller and broker, wired over the ports. It has no sockets and no rules. Production and the
- * simulator build this same class.
- *
- *   links ──▶ raft ──committed──▶ loader ──▶ broker ──▶ logs
- *     │        ▲                    └──────▶ controller
- *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch)
- */
-declare class ClusterNode {
-  #private;
-  readonly raft: RaftDriver;
-  readonly controller: Controller | null;
-  readonly broker: Broker | null;
-  /** Metrics of the quorum, the controller and the node's sockets; the broker has its own. */
-  readonly metrics: MetricsRegistry;
-  constructor(options: ClusterNodeOptions);
-  get image(): Image;
-  /** The way to the active controller, for what is not a client's request. */
-  get controllerChannel(): ControllerChannel;
-  /** Resolves as soon as the metadata that this node has applied fulfil the condition; never after a halt. */
-  whenImage(fulfils: (image: Image) => boolean): Promise<void>;
-  start(): void;
-  /** Handles a client's request, without its size field. An async function would keep the frame until the response. */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>;
-  /** Handles the request of a client that has connected to the port of the nodes. */
-  handleAtController(connection: ConnectionContext, frame: Uint8Array): ReturnType<Broker['handle']>;
-  /**
-   * Hands over its leaderships, closes its logs cleanly and leaves the quorum. It takes requests until the hand-over is
-   * done. Without `handOver` it only closes: if all nodes stop at once, none can take over.
-   */
-  shutdown({ handOver }?: {
-    readonly handOver?: boolean;
-  }): Promise<void>;
-  /** Resolves when the disk has done all changes. The last ones of a halted node may still be under way. */
-  diskSettled(): Promise<void>;
-  /** Drops everything, as kill -9 does: nothing runs, is sent or is written afterwards. */
-  halt(): void;
-  status(): NodeStatus;
-}
-/** Why a partition has no leader. */
-type LeaderlessState =
-/** The cluster has no active controller. */
-'noController' |
-/** A replica that has all committed records is up, and leads in a moment. */
-'electing' |
-/** All replicas that have all committed records are down. The first one that is back leads. */
-'waitsForWhole' |
-/** Every replica that had all committed records may have lost some. They are compared when all are back. */
-'waitsForAll' |
-/** No replica leads before an operator has chosen one. */
-'needsChoice';
-/** A partition without a leader: why, and what an operator may choose. */
-interface LeaderlessAccount {
-  readonly topic: string;
-  readonly partition: number;
-  readonly state: LeaderlessState;
-  /** In sentences. */
-  readonly why: string;
-  /** Null while no replica is up that could be chosen. */
-  readonly choice: {
-    /** What is kept, and what is lost. */
-    readonly means: string;
-    readonly command: string;
-  } | null;
-}
-/** One direction between two nodes that delivers nothing. */
-interface Cut {
-  readonly from: NodeId;
-  readonly to: NodeId;
-}
-/** Kafka's keys with their values, which may be strings, numbers or booleans. */
-type ConfigValues = Readonly<Record<string, string | number | boolean>>;
-/** The options of `startCluster`, each with a default. */
-interface StartClusterOptions {
-  /** Number of nodes, each broker and controller; 3 by default. */
-  readonly nodes?: number;
-  /** True by default: nothing is written to a disk, and everything is gone after `stop`. */
-  readonly inMemory?: boolean;
-  /** Where the data are with `inMemory: false`. Each node has a directory of its own in it. */
-  readonly directory?: string;
-  /** Ports for clients, one per node; by default any free ones. */
-  readonly ports?: readonly number[];
-  /** Kafka's broker keys, for every node. */
-  readonly config?: ConfigValues;
-  readonly logLevel?: LogLevel | 'silent';
-}
-/** The options of `createTopic`. */
-interface NewTopicOptions {
-  readonly name: string;
-  /** By default the cluster's `num.partitions`, which is 1 if it is not configured. */
-  readonly partitions?: number;
-  /** By default 3, or the number of nodes if that is less. */
-  readonly replicationFactor?: number;
-  /** Kafka's topic keys, such as `retention.ms`. */
-  readonly configs?: ConfigValues;
-}
-/** One direction to cut: what `from` sends does not arrive at `to`. */
-interface OneWayCut {
-  readonly from: readonly NodeId[];
-  readonly to: readonly NodeId[];
-}
-/**
- * What `failNext` does to requests: answer with an `error`, lose the response `after` they were carried out, delay it
- * by `delayMs`, or several of these.
- */
-interface FailNextOptions {
-  /** The name of the api, e.g. `produce`, or its key. */
-  readonly api: ApiName | number;
-  /** Kafka's error, e.g. `NOT_LEADER_OR_FOLLOWER`, or its number. The request is carried out only with `after`. */
-  readonly error?: ErrorName | number;
-  /** The request is carried out, and the connection closes without a response. With `error`, that is the response. */
-  readonly after?: 'stored';
-  /** The response comes that much later, by the cluster's clock. */
-  readonly delayMs?: number;
-  /** How many requests fail; 1 by default. */
-  readonly times?: number;
-  /** Only requests to this node. */
-  readonly nodeId?: NodeId;
-  /** Fails only this topic. The rest of a request is carried out. */
-  readonly topic?: string;
-}
-/** A `failNext` that is under way. */
-interface Failure {
-  readonly left: number;
-  /** Resolves when the last of its requests has been answered; rejects if it is cancelled before. */
-  readonly happened: Promise<void>;
-  /** Ends it: no further request fails. */
-  cancel(): void;
-}
-type MemberState = 'running' | 'paused' | 'stopped' | 'killed';
-/** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
-interface ClusterAccount {
-  readonly clusterId: string;
-  readonly controller: NodeId | null;
-  readonly nodes: readonly NodeAccount[];
-  /** As the most up-to-date node knows them. */
-  readonly partitions: readonly PartitionAccount[];
-  readonly cuts: readonly Cut[];
-  /** Requests that `failNext` will still fail. */
-  readonly failing: readonly FailingAccount[];
-  /** How far the wall clock is ahead of the machine's; negative: behind. */
-  readonly clockAheadMs: number;
-  toString(): string;
-}
-/** One node in `explain()`: its state, its address and what it says of itself. */
-interface NodeAccount {
-  readonly nodeId: NodeId;
-  readonly state: MemberState;
-  readonly address: string;
-  /** Connections of clients. */
-  readonly clients: number;
-  /** Null while the node is down. Of a paused node, the state in which it was paused. */
-  readonly status: NodeStatus | null;
-}
-/** One partition in `explain()`: its leader, its epoch, and how far each replica is. */
-interface PartitionAccount {
-  readonly topic: string;
-  readonly partition: number;
-  readonly leader: NodeId;
-  readonly leaderEpoch: number;
-  readonly replicas: readonly NodeId[];
-  readonly isr: readonly NodeId[];
-  /** The leader's high watermark; null while no leader runs. */
-  readonly highWatermark: Offset | null;
-  /** The log end offset of every replica that runs. */
-  readonly logEndOffsets: readonly {
-    readonly nodeId: NodeId;
-    readonly logEndOffset: Offset;
-  }[];
-  /** Nodes that believe they lead this partition. There may be several during a network partition. */
-  readonly leading: readonly NodeId[];
-  /** Why the partition has no leader, and what can be done; null if it has one. */
-  readonly leaderless: LeaderlessAccount | null;
-}
-/** Requests that `failNext` will still fail, in `explain()`. */
-interface FailingAccount {
-  readonly api: string;
-  /** Kafka's name of the error, and what else happens to the request. */
-  readonly error: string;
-  readonly left: number;
-  readonly nodeId: NodeId | null;
-  readonly topic: string | null;
-}
-/** A running cluster for tests: it can be used, made to fail, and examined. */
-declare class Cluster implements AsyncDisposable {
-  #private;
-  constructor(options: StartClusterOptions);
-  get nodeIds(): readonly NodeId[];
-  get clusterId(): string;
-  /** The client id of the cluster's own clients, whose requests `failNext` lets pass. */
-  protected get ownClientId(): string;
-  /** Client addresses of all nodes, dead ones included, as kafkajs and others want them: `['127.0.0.1:9092', …]`. */
-  get brokers(): string[];
-  /** The same addresses in one string, as Kafka's own tools want them. */
-  get bootstrapServers(): string;
-  /** Opens the ports of all nodes before it starts them, since each node must know all ports. */
-  start(): Promise<void>;
-  /** The running node. Throws if it is down or does not exist. */
-  node(nodeId: NodeId): ClusterNode;
-  /** Kills a node as `kill -9` does: it says and flushes nothing, and the others notice their broken connections. */
-  kill(nodeId: NodeId): Promise<void>;
-  /**
-   * Starts a killed or stopped node again, on the same ports and with what its disk kept. A running node is stopped in
-   * order first. Resolves when the cluster has taken the node back. A node with a cut link may not get there, so the
-   * wait ends when it runs.
-   */
-  restart(nodeId: NodeId): Promise<void>;
-  /**
-   * Adds a node: a broker like the others, and an observer of the quorum. It is given the addresses of `contacts` and
-   * finds the rest by itself. Resolves with its id when it serves.
-   */
-  addNode(contacts?: readonly NodeId[]): Promise<NodeId>;
-  /** Makes a node a voter of the quorum (KIP-853). Resolves when that is committed. */
-  addVoter(nodeId: NodeId): Promise<void>;
-  /** Takes a voter out of the quorum, dead or alive; a running one goes on as an observer. */
-  removeVoter(nodeId: NodeId): Promise<void>;
-  /** Pauses a node as SIGSTOP does: its sockets stay open and silent, and its timers do not fire. Time goes on. */
-  pause(nodeId: NodeId): void;
-  /** Resumes a node as SIGCONT does: it goes on where it was, with everything that was sent to it meanwhile. */
-  resume(nodeId: NodeId): void;
-  /** Stops a node as SIGTERM does: it hands over its leaderships and leaves. Without an id, stops the whole cluster. */
-  stop(nodeId?: NodeId): Promise<void>;
-  /**
-   * Makes the cluster as new for the next test. It heals links, resumes paused nodes, starts those that are down,
-   * undoes `failNext`, `clock.jump` and changed settings, and removes all topics and groups. If nothing was broken it
-   * takes a few milliseconds.
-   */
-  reset(): Promise<void>;
-  [Symbol.asyncDispose](): Promise<void>;
-  /**
-   * Cuts the links between nodes of different groups, or between a single group and all other nodes. What is sent there
-   * is lost silently. Clients reach every node as before. Earlier cuts stay until `heal`.
-   */
-  partition(...groups: readonly (readonly NodeId[])[]): void;
-  /** Cuts one direction: what `from` sends does not arrive at `to`. The other direction still works. */
-  partitionOneWay(cut: OneWayCut): void;
-  /** Makes every link work again. Nodes repeat lost requests at once. */
-  heal(): void;
-  /**
-   * Answers the next requests of an api with an error, and does not carry them out. The response is the one that Kafka
-   * would give, with an error per topic and partition if the api has it there. With `after: 'stored'` the requests are
-   * carried out and their responses are lost. With `delayMs` the responses come late.
-   */
-  failNext(options: FailNextOptions): Failure;
-  /**
-   * The time of all nodes. It moves in small steps, between which the nodes exchange messages. So the sessions of
-   * silent nodes expire, and those of the others do not.
-   */
-  readonly clock: {
-    advance: (byMs: number) => Promise<void>;
-    /**
-     * Sets the date of all nodes, forward or back by any distance. Retention sees it at once. Sessions and timeouts do
-     * not, since they measure elapsed time: use `advance` for them. Producers keep their own date, and as with Kafka,
-     * records that are an hour ahead of the cluster's date are refused.
-     */
-    jump: (to: Date | number) => Promise<void>;
-    nowMs: () => number;
-  };
-  /** The leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down. */
-  leaderOf(topic: string, partition: number): NodeId | null;
-  /** The active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
-  controller(): NodeId | null;
-  /**
-   * Describes the cluster: which nodes lead, are down, paused or cut off, and which replicas are in sync. The result is
-   * an object for tests, and a text for people.
-   */
-  explain(): ClusterAccount;
-  /** Creates a topic. Resolves when every node that is connected to the controller knows it. */
-  createTopic(options: NewTopicOptions): Promise<void>;
-  /** Deletes a topic. Resolves when every node that is connected to the controller has forgotten it. */
-  deleteTopic(name: string): Promise<void>;
-  /**
-   * Compacts every replica of a topic now, its newest records included. Resolves when consumers read only the last
-   * value of each key in it.
-   */
-  compact(topic: string): Promise<void>;
-  /** Removes every single record that `retention.ms` and `retention.bytes` do not keep, by the cluster's clock. */
-  expire(topic: string): Promise<void>;
-  /** All topics but Kafka's internal ones, in order. */
-  topicNames(): string[];
-  /** All groups that have members or committed offsets, in order. */
-  groupIds(): string[];
-  /** The node that coordinates a group, or would do so. Null while it is down, and before the first group exists. */
-  coordinatorOf(group: string): NodeId | null;
-  /** How many members the group's coordinator reports. */
-  membersOf(group: string): number;
-  /**
-   * How many records the group has not committed yet, in one topic or in all that it reads. `Infinity` while that is
-   * unknown: the group's coordinator or a leader is down, the topic does not exist, or the group has neither offsets
-   * nor subscriptions yet.
-   */
-  lagOf(group: string, topic?: string): number;
-  /** Removes a group with its offsets. Its members are removed first. */
-  deleteGroup(group: string): Promise<void>;
-}
-export { NodeConfig as S, PartitionStatus as _, PartitionAccount as a, PeerLinks as b, ConfigValues as c, StartClusterOptions as d, LeaderlessAccount as f, NodeStatus as g, BrokerStateName as h, NodeAccount as i, NewTopicOptions as l, ClusterNode as m, ClusterAccount as n, Failure as o, LeaderlessState as p, FailingAccount as r, FailNextOptions as s, Cluster as t, OneWayCut as u, ClusterNodeOptions as v, PeerReceiver as x, PeerAddress as y };
+  /** Key, value and header values are views on the batch, or on what it unpacked to. */
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly RecordHeader[];
+}
+export { TimestampType as a, ApiName as c, Decoded as d, Encodable as f, Struct as g, ResponseOf as h, Compression as i, apis as l, RequestOf as m, RecordHeader as n, ErrorCode as o, IncomingResponseOf as p, BatchHeader as r, ErrorName as s, DecodedRecord as t, Api as u };

@@ -1,5 +1,20 @@
 import { t as HostPort } from "./types-index.js";
-import { a as TimestampType, d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, t as DecodedRecord, u as Api } from "./types-index2.js";
+import { a as TimestampType, d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, t as DecodedRecord, u as Api } from "./types-index3.js";
+/** 0 done · 1 refused or failed · 2 wrong usage · 3 no cluster reached · 4 done in part (some items failed). */
+declare const exitCodes: {
+  readonly done: 0;
+  readonly failed: 1;
+  readonly usage: 2;
+  readonly unreachable: 3;
+  readonly partly: 4;
+};
+type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
+/** An expected failure, which the command line prints without a stack. Programs rely on its name and exit code. */
+declare class CliError extends Error {
+  readonly name = "CliError";
+  readonly exitCode: ExitCode;
+  constructor(message: string, exitCode?: ExitCode);
+}
 /** The broker could not be reached, or the connection broke before the answer. */
 declare class ConnectionError extends Error {
   readonly name = "ConnectionError";
@@ -90,6 +105,18 @@ declare class ClusterClient {
   retry<T>(attempt: () => Promise<T>): Promise<T>;
   close(): Promise<void>;
 }
+/** Says why an operation has failed, so that the caller can add advice of its own. */
+type ClientProblem = {
+  readonly kind: 'refused' | 'badOption' | 'unreachable' | 'notABroker' | 'offsetOutOfRange';
+} | {
+  readonly kind: 'noTopic';
+  readonly topic: string;
+};
+/** An operation of a client or of a load has failed. */
+declare class ClientError extends CliError {
+  readonly problem: ClientProblem;
+  constructor(message: string, problem?: ClientProblem);
+}
 /** An error code of the cluster; `retriable` says whether asking again may help. */
 declare class RetriableError extends Error {
   readonly name = "RetriableError";
@@ -99,7 +126,7 @@ declare class RetriableError extends Error {
 /** Runs `work` with a client that is closed afterwards. */
 declare function withClient<T>(options: {
   readonly bootstrapServer: string;
-} & Pick<ClientOptions, 'retryTimeoutMs'>, work: (client: ClusterClient) => Promise<T>): Promise<T>;
+} & Pick<ClientOptions, 'retryTimeoutMs' | 'onSilence'>, work: (client: ClusterClient) => Promise<T>): Promise<T>;
 /** A partition that a member of a group has, or may have. */
 interface AssignedPartition {
   readonly topic: string;
@@ -192,7 +219,7 @@ declare class Producer {
   /** Resolves when everything given so far is delivered or has failed. */
   flush(): Promise<void>;
 }
-/** A record, and whose clock its timestamp is from. */
+/** A record, with the type of its timestamp. */
 interface FetchedRecord extends DecodedRecord {
   readonly timestampType: TimestampType;
 }
@@ -238,4 +265,4 @@ declare class PartitionReader {
   /** One round of fetches to every leader; waits for data half a second at most, unless told otherwise. */
   poll(waitMs?: number): Promise<ConsumedRecord[]>;
 }
-export { withClient as A, ClientOptions as C, TopicMetadata as D, RetriableError as E, ConnectionError as M, KafkaConnection as N, outcomeText as O, softwareOf as P, partitionName as S, Metadata as T, CommittedOffset as _, byLeader as a, fetchCommitted as b, listOffsets as c, OutgoingRecord as d, Producer as f, AssignedPartition as g, partitionForKey as h, ReaderOptions as i, ConnectOptions as j, parseBootstrap as k, Delay as l, murmur2 as m, PartitionReader as n, earliest as o, ProducerOptions as p, Position as r, latest as s, ConsumedRecord as t, Delivery as u, GroupMember as v, ClusterClient as w, fetchCommittedOffsets as x, commitOffsets as y };
+export { outcomeText as A, ClientError as C, Metadata as D, ClusterClient as E, KafkaConnection as F, softwareOf as I, withClient as M, ConnectOptions as N, RetriableError as O, ConnectionError as P, partitionName as S, ClientProblem as T, CommittedOffset as _, byLeader as a, fetchCommitted as b, listOffsets as c, OutgoingRecord as d, Producer as f, AssignedPartition as g, partitionForKey as h, ReaderOptions as i, parseBootstrap as j, TopicMetadata as k, Delay as l, murmur2 as m, PartitionReader as n, earliest as o, ProducerOptions as p, Position as r, latest as s, ConsumedRecord as t, Delivery as u, GroupMember as v, ClientOptions as w, fetchCommittedOffsets as x, commitOffsets as y };

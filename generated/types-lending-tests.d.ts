@@ -1,6 +1,6 @@
-import { d as StartClusterOptions } from "./types-index3.js";
+import { d as StartClusterOptions } from "./types-index2.js";
 import { r as TestCluster } from "./types-local-cluster.js";
-/** What the function of a test gets. */
+/** The function of a test gets these. */
 interface Fixtures {
   /** A cluster as good as new, for this test alone. */
   readonly cluster: TestCluster;

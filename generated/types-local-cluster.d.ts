@@ -1,8 +1,8 @@
-import { d as StartClusterOptions, l as NewTopicOptions, t as Cluster } from "./types-index3.js";
+import { d as StartClusterOptions, l as NewTopicOptions, t as Cluster } from "./types-index2.js";
 import { Buffer } from "node:buffer";
 import "./types-index4.js";
-import { f as NodeId } from "./types-index.js";
-/** What every client is given, under the names that its class uses. */
+import { m as NodeId } from "./types-index.js";
+/** Every client gets these options, under the names that its class uses. */
 interface Given {
   readonly clientId: string;
   readonly bootstrapBrokers: string[];
@@ -22,7 +22,7 @@ interface Seed {
   /** A record without a value is a tombstone, too. */
   readonly value?: Content;
   readonly headers?: Readonly<Record<string, Content>>;
-  /** Chosen by the key unless told otherwise, as every Kafka client does. */
+  /** By default the key chooses the partition, as in every Kafka client. */
   readonly partition?: number;
   /** The cluster's time (`clock.nowMs()`) unless told otherwise. */
   readonly timestamp?: number | Date;
@@ -39,17 +39,17 @@ interface StoredRecord<Value = unknown> {
   readonly timestamp: number;
   readonly bytes: RecordBytes;
 }
-/** Exactly what is stored. */
+/** Holds the bytes of a record exactly as they are stored. */
 interface RecordBytes {
   readonly key: Buffer | null;
   readonly value: Buffer | null;
-  /** In their order; a name may occur more than once. */
+  /** The headers keep their order, and a name may occur more than once. */
   readonly headers: readonly {
     readonly key: string;
     readonly value: Buffer | null;
   }[];
 }
-/** What every cluster can do, in this process or in another one. */
+/** Every cluster has these members, in this process or in another one. */
 type Shared = Pick<Cluster, 'brokers' | 'bootstrapServers' | 'clusterId' | 'nodeIds' | 'kill' | 'restart' | 'stop' | 'pause' | 'resume' | 'addNode' | 'addVoter' | 'removeVoter' | 'partition' | 'partitionOneWay' | 'heal' | 'failNext' | 'clock' | 'leaderOf' | 'controller' | 'coordinatorOf' | 'explain' | 'deleteTopic' | 'compact' | 'expire' | 'topicNames' | 'deleteGroup' | 'groupIds' | 'membersOf' | 'lagOf' | 'reset'>;
 /** A running cluster as tests see it: start, fail, fill, look and wait. */
 interface TestCluster extends Shared, AsyncDisposable {
@@ -78,10 +78,10 @@ interface TestCluster extends Shared, AsyncDisposable {
 }
 /** A topic for `createTopic`. */
 interface TopicOptions extends NewTopicOptions {
-  /** What is in it from the beginning. */
+  /** The topic has these records from the beginning. */
   readonly records?: readonly Seed[];
 }
-/** For a single wait. */
+/** These options apply to a single wait. */
 interface WaitOptions {
   /** Replaces `waitMs` of the cluster. */
   readonly timeoutMs?: number;

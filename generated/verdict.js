@@ -32,23 +32,7 @@ var KeyedLog = class {
 		return (this.#goneAt.get(value) ?? 1e400) <= at;
 	}
 };
-// packages/chaos/src/history/history.ts
-var History = class {
-	sends = [];
-	polls = [];
-	endOffsets = [];
-	deletions = [];
-	logStarts = [];
-	assignments = [];
-	commits = [];
-	offsetFetches = [];
-	transactions = [];
-	faults = [];
-	compacted = new Map();
-	deleted = new Set();
-	finallyRead = new Set();
-	finalStreams = new Map();
-};
+// packages/chaos/src/history/seen-log.ts
 var SeenLog = class {
 	#valueByOffset = new Map();
 	#offsetByValue = new Map();
@@ -810,6 +794,23 @@ function withFaults({ faults }, operations) {
 	const kept = between.length <= operationsMax ? between : [...between.slice(0, half), ...between.slice(-7)];
 	return [...shown, ...kept].toSorted((a, b) => a.at - b.at);
 }
+// packages/chaos/src/history/history.ts
+var History = class {
+	sends = [];
+	polls = [];
+	endOffsets = [];
+	deletions = [];
+	logStarts = [];
+	assignments = [];
+	commits = [];
+	offsetFetches = [];
+	transactions = [];
+	faults = [];
+	compacted = new Map();
+	deleted = new Set();
+	finallyRead = new Set();
+	finalStreams = new Map();
+};
 // packages/chaos/src/history/json-lines.ts
 var HistoryFormatError = class extends Error {
 	name = "HistoryFormatError";
@@ -1022,7 +1023,7 @@ const faultOf = (line) => ({
 	harms: line["harms"] === true
 });
 // packages/chaos/src/history/progress.ts
-const sameBlowMs = 100;
+const simultaneousMs = 100;
 function faultCosts({ sends, faults }) {
 	const harms = faults.filter((fault) => fault.harms).toSorted((a, b) => a.at - b.at);
 	let lastAt = 0;
@@ -1039,7 +1040,7 @@ function faultCosts({ sends, faults }) {
 		acks: Float64Array.from(acks).sort()
 	}));
 	return harms.map((fault, at) => {
-		const next = harms.find((other, later) => later > at && other.at - fault.at > sameBlowMs);
+		const next = harms.find((other, later) => later > at && other.at - fault.at > simultaneousMs);
 		const until = Math.min(next?.at ?? lastAt, lastAt);
 		let worst = {
 			fault,

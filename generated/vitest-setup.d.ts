@@ -4,6 +4,6 @@ import { t as HostOptions } from "./types-host-process.js";
  * cluster and wait for each other.
  */
 export declare const setupWith: (options: HostOptions) => (() => Promise<() => Promise<void>>);
-/** What vitest calls before a run; the result ends the process. */
+/** vitest calls this before a run. The function that it returns ends the process. */
 declare const _default: () => Promise<() => Promise<void>>;
 export { _default as default };

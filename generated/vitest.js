@@ -1,9 +1,9 @@
 import "./supported.js";
 import { beforeAll, expect, test as test$1 } from "vitest";
-import { LOAD_MAX_MS, openLender, waitWithin } from "./lending-tests.js";
+import { loadMsMax, openLender, waitWithin } from "./lending-tests.js";
 // packages/cluster/src/testkit/vitest.ts
 const lender = openLender(() => import("./pool.js"));
-beforeAll(() => lender.load(), LOAD_MAX_MS);
+beforeAll(() => lender.load(), loadMsMax);
 const lending = test$1.extend({ lender: [async ({}, use) => {
 	await use(lender);
 	await lender.close();

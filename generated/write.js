@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { shellWord } from "./common.js";
-import { CliError, count, printLine } from "./client2.js";
-import "./output.js";
+import { CliError, count } from "./tool.js";
+import { printLine } from "./output2.js";
 import { sampleFiles } from "./samples.js";
 import { scripts } from "./table.js";
 // packages/cli/src/scripts/write.ts

@@ -1,7 +1,8 @@
-import { CliError, bold, count, dim, exitCodes, green, red, yellow } from "./client2.js";
+import { CliError, UsageError, count } from "./tool.js";
 import { History, HistoryFormatError, HistoryReader, losses, median, reorderings } from "./verdict.js";
 import { closeSync, createReadStream, openSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { bold, dim, green, red, yellow } from "./output2.js";
 // packages/chaos/src/history-file.ts
 const bufferBytesMax = 65536;
 var HistoryFile = class {
@@ -16,7 +17,7 @@ var HistoryFile = class {
 		try {
 			this.#file = openSync(path, "w");
 		} catch (error) {
-			throw new CliError(`The history cannot be written: ${error.message}`, exitCodes.usage);
+			throw new UsageError(`The history cannot be written: ${error.message}`);
 		}
 	}
 	get now() {
@@ -127,25 +128,25 @@ async function readHistory(path) {
 	let broken = null;
 	try {
 		for await (const line of createInterface({ input: createReadStream(path) })) {
-			if (broken !== null) throw new CliError(broken, exitCodes.usage);
+			if (broken !== null) throw new UsageError(broken);
 			number++;
 			try {
 				reader.take(line);
 			} catch (error) {
 				if (!(error instanceof HistoryFormatError)) throw error;
 				broken = `${path}:${number}: ${error.message}. docs/history-format.md has the format.`;
-				if (line.endsWith("}")) throw new CliError(broken, exitCodes.usage);
+				if (line.endsWith("}")) throw new UsageError(broken);
 			}
 		}
 	} catch (error) {
 		if (error instanceof CliError) throw error;
-		throw new CliError(`The history cannot be read: ${error.message}`, exitCodes.usage);
+		throw new UsageError(`The history cannot be read: ${error.message}`);
 	}
 	return history;
 }
-// packages/chaos/src/report.ts
-const secondsText = (ms) => `${(ms / 1e3).toFixed(ms < 1e4 ? 2 : 1)} s`;
 const clock = (ms) => `${(ms / 1e3).toFixed(3)} s`.padStart(11);
+// packages/cli/src/commands/chaos-report.ts
+const secondsText = (ms) => `${(ms / 1e3).toFixed(ms < 1e4 ? 2 : 1)} s`;
 function verdictLines(verdict, file, { countLeaderAcks }) {
 	const { records, lost, duplicated, reordered } = verdict;
 	const bad = (amount) => amount === 0 ? "0" : red(String(amount));
@@ -215,4 +216,4 @@ function evidenceLines({ id, what, operations }) {
 }
 export { HistoryFile, clock, readHistory, verdictLines };
 
-//# sourceMappingURL=report.js.map
+//# sourceMappingURL=chaos-report.js.map

@@ -1,0 +1,1 @@
+export { dumpLog } from "./dump-log.js";
