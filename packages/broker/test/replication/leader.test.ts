@@ -169,6 +169,18 @@ test('a replica that is always a little behind stays in the ISR', () => {
   expect(leader.isrState.kind).toBe('committed')
 })
 
+test('under a load without a rest, a replica that is some fetches behind stays, and one that falls behind leaves', () => {
+  const leader = leaderOf()
+  for (let second = 0; second < 300 && leader.isrState.kind === 'committed'; second++) {
+    const nowMs = second * 1_000
+    leader.onAppend(40 + second * 10, 40 + second * 10, nowMs)
+    fetched(leader, 2, 10 + second * 10, nowMs)
+    fetched(leader, 3, 10 + second * 5, nowMs)
+    leader.tick(nowMs)
+  }
+  expect(leader.isrState).toHaveProperty('removing', new Set([3]))
+})
+
 test('a replica that had everything before a long silence is not late the moment something is appended', () => {
   const leader = leaderOf()
   fetched(leader, 2, 10)

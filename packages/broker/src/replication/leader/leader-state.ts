@@ -25,9 +25,12 @@ export interface ReplicaProgress {
   leftInPartitionEpoch: PartitionEpoch
   /** When the replica last had all of the leader's log. It is −∞ if never in this epoch, or after a lost log. */
   lastCaughtUpMs: number
-  lastFetchMs: number
-  /** The leader's log end at `lastFetchMs`. If the next fetch reaches it, the replica was caught up at that time. */
-  leaderEndAtLastFetch: Offset
+  /**
+   * The leader's log ended here at `targetMs`, so the replica counts as caught up at that time once it gets here. The
+   * target stays until it is reached: under a load without a rest, a healthy replica is always some fetches behind.
+   */
+  targetOffset: Offset
+  targetMs: number
 }
 
 /** An ISR change for the controller, which grants it only if the partition is still at these epochs. */
@@ -194,19 +197,18 @@ export class LeaderState {
     // Within an epoch a log does not shrink unless it is lost. The replica is then not caught up until it is whole.
     const isLost = fetch.fetchOffset < replica.logEndOffset
     if (isLost) replica.lastCaughtUpMs = -Infinity
+    const hasTarget = replica.logEndOffset >= 0 && replica.brokerEpoch === fetch.brokerEpoch
+    const isAtTarget = hasTarget && fetch.fetchOffset >= replica.targetOffset
     if (fetch.fetchOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
-    else if (
-      replica.brokerEpoch === fetch.brokerEpoch &&
-      fetch.fetchOffset >= replica.leaderEndAtLastFetch
-    ) {
-      replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.lastFetchMs)
+    else if (isAtTarget) replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.targetMs)
+    if (isAtTarget || !hasTarget) {
+      replica.targetOffset = this.#logEndOffset
+      replica.targetMs = nowMs
     }
     replica.brokerEpoch = fetch.brokerEpoch
     replica.partitionEpoch = fetch.partitionEpoch
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
-    replica.lastFetchMs = nowMs
-    replica.leaderEndAtLastFetch = this.#logEndOffset
     if (isLost && this.#state.kind === 'committed') this.#removeLost()
     this.#expand(replica)
     this.#advanceHighWatermark(nowMs)
@@ -420,6 +422,6 @@ const newProgress = (
   leftInPartitionEpoch: -1,
   // Members of the ISR get the whole lag time to find their new leader.
   lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -Infinity,
-  lastFetchMs: nowMs,
-  leaderEndAtLastFetch: Infinity,
+  targetOffset: Infinity,
+  targetMs: nowMs,
 })
