@@ -21,6 +21,8 @@ const stepBytesMax = 1024 * 1024
 export interface CompactionPass {
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean
+  /** Resolves when the disk has done what the steps so far have asked of it. */
+  written(): Promise<void>
 }
 
 interface CompactionLimits {
@@ -100,6 +102,10 @@ class Compaction implements CompactionPass {
       this.#steps.return()
       return false
     })
+  }
+
+  async written(): Promise<void> {
+    await this.#state.context.disk.settled?.(this.#state.segments.directory)
   }
 
   *#run(count: number, dirtyFrom: Offset, bytesBefore: number): Generator<void, void> {

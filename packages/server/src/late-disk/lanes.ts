@@ -6,7 +6,8 @@
 export class Lanes {
   readonly #last = new Map<string, Promise<void>>()
   readonly #failed: (error: unknown) => void
-  readonly #failure = Promise.withResolvers<void>()
+  /** A failure wakes these callers of `settled`. A race against a promise of it would leak with each call. */
+  readonly #waiters = new Set<() => void>()
   #hasFailed = false
 
   constructor(failed: (error: unknown) => void) {
@@ -34,12 +35,17 @@ export class Lanes {
 
   /** Resolves when all lanes are empty, or when the earlier work of one lane is done. Also resolves after a failure. */
   async settled(lane?: string): Promise<void> {
-    if (lane !== undefined) {
-      await Promise.race([this.#failure.promise, this.#last.get(lane)])
-      return
-    }
+    if (lane !== undefined) return this.#untilDoneOrFailed(this.#last.get(lane))
     while (this.#last.size > 0 && !this.#hasFailed)
-      await Promise.race([this.#failure.promise, ...this.#last.values()])
+      await this.#untilDoneOrFailed(Promise.all(this.#last.values()))
+  }
+
+  async #untilDoneOrFailed(done: Promise<unknown> | undefined): Promise<void> {
+    if (done === undefined || this.#hasFailed) return
+    const { promise: failure, resolve: wake } = Promise.withResolvers<void>()
+    this.#waiters.add(wake)
+    await Promise.race([done, failure])
+    this.#waiters.delete(wake)
   }
 
   #add(
@@ -67,7 +73,7 @@ export class Lanes {
         return
       } catch (error) {
         this.#hasFailed = true
-        this.#failure.resolve()
+        for (const wake of this.#waiters) wake()
         this.#failed(error)
       }
     }

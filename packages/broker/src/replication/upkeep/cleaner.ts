@@ -48,8 +48,9 @@ export class Cleaner {
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
     const hasMore = this.#guarded(partition, () => pass.step()) ?? false
-    if (hasMore) this.#after(0, () => this.#step(pass, partition, next))
-    else next()
+    const goOn = hasMore ? () => this.#step(pass, partition, next) : next
+    // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
+    void pass.written().then(() => this.#after(0, goOn))
   }
 
   /**
