@@ -30,7 +30,7 @@ export class HistoryFile {
     }
   }
 
-  /** Milliseconds since the history began. */
+  /** Returns the milliseconds since the history began. */
   get now(): number {
     return Math.round((performance.now() - this.#startedMs) * 1000) / 1000
   }
@@ -141,5 +141,4 @@ export async function readHistory(path: string): Promise<History> {
   return history
 }
 
-/** Formats a time of the history for a column of text. */
 export const clock = (ms: number): string => `${(ms / 1000).toFixed(3)} s`.padStart(11)

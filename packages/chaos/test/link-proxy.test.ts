@@ -21,7 +21,6 @@ interface Ends {
   dial(): Promise<Heard>
 }
 
-/** A socket, and the bytes and events that it has received. */
 interface Heard {
   readonly socket: Socket
   readonly bytes: () => number

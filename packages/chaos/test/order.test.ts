@@ -10,7 +10,7 @@ import { brokenTransactions } from '../src/history/transactions.ts'
 import type { Finder } from '../src/history/anomaly.ts'
 import { historyOf } from './history-lines.ts'
 
-/** Tests each anomaly with a history that has it and one that just misses it. */
+/** This file tests each anomaly with a history that has it and one that just misses it. */
 
 const names = (finder: Finder, history: History): string[] =>
   [...finder(history)].map(({ name }) => name)

@@ -1,4 +1,4 @@
-/** What a test or a program takes from `trimaran`: a real cluster in its own process, and the types that go with it. */
+/** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
 export { Cluster } from '@trimaran/cluster'
 export type {
   ClusterAccount,

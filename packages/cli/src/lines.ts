@@ -5,7 +5,7 @@ const CR = 13
 const byteOrderMark = Buffer.from('\uFEFF')
 
 /**
- * The lines of a stream as bytes, however they were saved: they end with LF, CR LF or CR, as for Kafka's console
+ * Yields the lines of a stream as bytes, however they were saved: they end with LF, CR LF or CR, as for Kafka's console
  * producer, and only UTF-16 is converted. Everything else stays as it is, whatever its encoding.
  */
 export async function* linesOf(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
@@ -58,7 +58,7 @@ async function* unicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer
   if (decoder !== null) yield Buffer.from(decoder.decode())
 }
 
-/** Whether so few bytes may be the beginning of a mark. */
+/** Tells whether so few bytes may be the beginning of a mark. */
 const couldBeMarked = (chunk: Buffer): boolean =>
   chunk.length === 0 ||
   byteOrderMark.subarray(0, chunk.length).equals(chunk) ||

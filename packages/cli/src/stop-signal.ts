@@ -3,7 +3,7 @@ export interface StopSignal {
   /** 128 plus the number of the signal, as in a shell; 0 without a signal, or if the reader of the output is gone. */
   readonly exitCode: number
   readonly isStopped: boolean
-  /** The outcome of the work, or `stopped` if the signal comes first. */
+  /** Resolves with the outcome of the work, or `stopped` if the signal comes first. */
   orDone<T>(work: Promise<T>): Promise<T | 'stopped'>
 }
 
@@ -40,7 +40,7 @@ export function stopSignal(): StopSignal {
   }
 }
 
-/** The chunks of a stream until the signal comes. */
+/** Yields the chunks of a stream until the signal comes. */
 export async function* untilStopped(
   input: AsyncIterable<Uint8Array>,
   stop: StopSignal,

@@ -6,8 +6,6 @@ import { sizeText } from '../src/commands/topic-sizes.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 import { sharedCluster } from './support/fixtures.ts'
 
-/** What commands tell a user who changes a cluster. */
-
 const { cluster } = await sharedCluster(3)
 
 const trimaran = (line: string, input = ''): Promise<Outcome> =>

@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { startTrimaran, trimaran, type Outcome } from './support/local-cli.ts'
 
-/** What an operator does with a local cluster, and what it says while not all of it works. */
+/** These tests cover what an operator does with a local cluster, and what it says while parts of it are down. */
 
 const port = 26_600
 const server = `127.0.0.1:${port + 2}`

@@ -32,7 +32,6 @@ async function items(paths: string | readonly string[], options: DumpLogOptions 
   return { items: lines.filter(line => line !== '').map(line => JSON.parse(line) as Item), error }
 }
 
-/** A segment with these bytes, alone in a partition's directory. */
 function stored(bytes: Uint8Array): string {
   const directory = join(scratch, 'damaged-0')
   mkdirSync(directory, { recursive: true })

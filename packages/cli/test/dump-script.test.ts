@@ -5,7 +5,7 @@ import { dumpLogScript, type DumpLogScriptOptions } from '../src/dump/index.ts'
 import { readAnswers, testdata } from './support/apache-dumps.ts'
 import { Kept } from './support/dump-streams.ts'
 
-/** `--max-bytes 600 --deep-iteration` as the script hands it over. */
+/** Turns `--max-bytes 600 --deep-iteration` into the options that the script hands over. */
 function optionsOf(command: string): DumpLogScriptOptions {
   const options: Record<string, unknown> = {}
   for (const [, name, value] of command.matchAll(/--(\S+)(?: (?!--)(\S+))?/g)) {

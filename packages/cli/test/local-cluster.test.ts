@@ -28,7 +28,6 @@ const up = async (...args: readonly string[]): Promise<Outcome> => {
   return outcome
 }
 
-/** A setting that a node was started with last. */
 const settingOf = (key: string, node = 1): string | undefined =>
   readFileSync(join(directory, `node-${node}/server.properties`), 'utf8')
     .split('\n')

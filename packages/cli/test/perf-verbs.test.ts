@@ -122,7 +122,7 @@ test("producer properties have Kafka's names", () => {
   expect(() => producerProperties(['nothing'])).toThrow('key=value')
 })
 
-/** The first of three free ports for a node, which are a thousand apart. */
+/** Returns the first of three free ports for a node, which are a thousand apart. */
 async function freePort(): Promise<number> {
   for (let port = 21_000; port < 22_000; port += 7) {
     const taken = await Promise.all([port, port + 1000, port + 2000].map(isTaken))

@@ -25,7 +25,6 @@ const start = (name: string, args: readonly string[], input?: string): Running =
 const script = (name: string, ...args: readonly string[]): Promise<Outcome> =>
   start(name, args).ended
 
-/** Lines of JSON without their times. */
 const events = (stdout: string): object[] =>
   stdout
     .trimEnd()

@@ -8,7 +8,7 @@ import { table } from '../src/output.ts'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 test("a key goes to the partition where Kafka's own producer puts it", () => {
-  // Values of org.apache.kafka.common.utils.Utils.murmur2.
+  // These are values of org.apache.kafka.common.utils.Utils.murmur2.
   expect(murmur2(bytes('21'))).toBe(-973932308)
   expect(murmur2(bytes('foobar'))).toBe(-790332482)
   expect(murmur2(bytes('a-little-bit-long-string'))).toBe(-985981536)

@@ -18,7 +18,7 @@ export type Metadata = IncomingResponseOf<typeof apis.metadata>
 /** One topic with its partitions, their leaders and replicas. */
 export type TopicMetadata = Metadata['topics'][number]
 
-/** How a client finds its cluster, and how long it tries. */
+/** Says how a client finds its cluster, and how long it tries. */
 export interface ClientOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
@@ -28,7 +28,7 @@ export interface ClientOptions {
   readonly queryTimeoutMs?: number
   /** How long a broker may take for any other request that has no limit of its own, such as a fetch. */
   readonly requestTimeoutMs?: number
-  /** Called once, with Kafka's name of a request that has had no answer for three seconds. */
+  /** This is called once, with Kafka's name of a request that has had no answer for three seconds. */
   readonly onSilence?: (request: string) => void
 }
 
@@ -54,7 +54,7 @@ export function parseBootstrap(text: string): HostPort[] {
   })
 }
 
-/** What went wrong with one item of a request, in words. */
+/** Returns what went wrong with one item of a request, in words. */
 export function outcomeText(errorCode: number, errorMessage?: string | null): string {
   const info = errorInfo(errorCode)
   return errorMessage === null || errorMessage === undefined || errorMessage === ''
@@ -122,7 +122,7 @@ export class ClusterClient {
     return opening
   }
 
-  /** Any broker that answers: the known ones first, then the bootstrap list. */
+  /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   async anyBroker(): Promise<KafkaConnection> {
     const bootstrap = parseBootstrap(this.#options.bootstrapServers)
     const failures: string[] = []
@@ -231,7 +231,7 @@ export class ClusterClient {
     return this.#options.queryTimeoutMs ?? queryTimeoutMs
   }
 
-  /** Null: all topics. */
+  /** Asks for the metadata of the topics, or of all topics if `topics` is null. */
   async metadata(
     topics: readonly string[] | null,
     allowAutoTopicCreation = false,

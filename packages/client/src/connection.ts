@@ -20,14 +20,14 @@ export class ConnectionError extends Error {
   override readonly name = 'ConnectionError'
 }
 
-/** Which broker a connection leads to, and how long it waits. */
+/** Says which broker a connection leads to, and how long it waits. */
 export interface ConnectOptions {
   readonly host: string
   readonly port: number
   readonly clientId: string
-  /** Limit for the connection, and again for the broker's first answer on it. */
+  /** The time limit for the connection, and again for the broker's first answer on it. */
   readonly connectTimeoutMs?: number
-  /** Limit for an answer, unless the request has its own. */
+  /** The time limit for an answer, unless the request has its own. */
   readonly requestTimeoutMs?: number
 }
 
@@ -40,7 +40,7 @@ interface Waiting {
 const connectTimeoutMs = 3000
 const requestTimeoutMs = 30_000
 
-/** How a client introduces itself (KIP-511). */
+/** Returns the fields with which a client introduces itself (KIP-511). */
 export const softwareOf = (name: string) => ({
   clientSoftwareName: name,
   clientSoftwareVersion: productVersion,
@@ -117,7 +117,7 @@ export class KafkaConnection {
       this.#versions.set(api.apiKey, { min: api.minVersion, max: api.maxVersion })
   }
 
-  /** The highest version that both sides speak; null if there is none. */
+  /** Returns the highest version that both sides speak; null if there is none. */
   versionOf(definition: Api): number | null {
     const theirs = this.#versions.get(definition.key)
     const ours = versionRange(definition.versions)

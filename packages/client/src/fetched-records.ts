@@ -22,9 +22,9 @@ const markerTypeAt = 2
 const abortMarker = 0
 
 /**
- * The records of one partition in a Fetch answer from `nextOffset` on, and the offset after them. Brokers send whole
- * batches, so records before that offset are skipped, and so are control batches. Brokers also send aborted records,
- * which are skipped if the list of aborted transactions is given.
+ * Returns the records of one partition in a Fetch answer from `nextOffset` on, and the offset after them. Brokers send
+ * whole batches, so records before that offset are skipped, and so are control batches. Brokers also send aborted
+ * records, which are skipped if the list of aborted transactions is given.
  */
 export function fetchedRecords(
   records: Uint8Array,

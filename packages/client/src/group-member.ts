@@ -41,7 +41,7 @@ export class GroupMember {
     return this.#needsRejoin
   }
 
-  /** −1 before the first join. */
+  /** The generation is −1 before the first join. */
   get generationId(): number {
     return this.#generationId
   }
@@ -108,7 +108,7 @@ export class GroupMember {
     return answer
   }
 
-  /** Range: each topic's partitions in contiguous shares, members in the order of their ids. */
+  /** Assigns by range: members get contiguous shares of each topic's partitions, in the order of their ids. */
   async #assign(
     members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
   ): Promise<{ memberId: string; assignment: Uint8Array }[]> {
@@ -183,7 +183,7 @@ export class GroupMember {
     if (answer.errorCode !== errorCodes.NONE) this.#check(answer.errorCode)
   }
 
-  /** Committed offsets of partitions; those without one are missing. */
+  /** Returns the committed offsets of partitions; those without one are missing. */
   async committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>> {
     return fetchCommitted(this.#client, this.#groupId, partitions)
   }
@@ -218,17 +218,17 @@ export class GroupMember {
   }
 }
 
-/** `topic-partition`, as Kafka writes it. */
+/** Returns `topic-partition`, as Kafka writes it. */
 export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
 
-/** How far a group is in a partition. */
+/** Says how far a group is in a partition. */
 export interface CommittedOffset extends AssignedPartition {
   readonly offset: number
-  /** The epoch in which the last record before it was written; −1: the consumer did not say. */
+  /** The epoch of the last record before the offset, or −1 if the consumer did not name it. */
   readonly leaderEpoch: number
 }
 
-/** Committed offsets by `topic-partition`. Null partitions: everything the group has committed. */
+/** Returns committed offsets by `topic-partition`. With null for the partitions it returns all of the group's. */
 export async function fetchCommitted(
   client: ClusterClient,
   groupId: string,
@@ -240,7 +240,7 @@ export async function fetchCommitted(
   )
 }
 
-/** Like `fetchCommitted`, with the leader epochs. */
+/** Works like `fetchCommitted`, and also returns the leader epochs. */
 export async function fetchCommittedOffsets(
   client: ClusterClient,
   groupId: string,

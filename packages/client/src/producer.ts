@@ -12,7 +12,7 @@ import { ConnectionError } from './connection.ts'
 import { outcomeText, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
 import { partitionForKey } from './partitioner.ts'
 
-/** What a producer writes to, and what counts as written. */
+/** Says what a producer writes to, and what counts as written. */
 export interface ProducerOptions {
   readonly topic: string
   readonly acks: -1 | 0 | 1
@@ -24,11 +24,11 @@ export interface ProducerOptions {
   /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
   readonly requestTimeoutMs?: number
   readonly onDelivery?: (delivery: Delivery) => void
-  /** Called now and then while a batch has been tried for long. */
+  /** This is called now and then while a batch has been tried for long. */
   readonly onDelay?: (delay: Delay) => void
 }
 
-/** Why a batch is not stored yet. */
+/** Says why a batch is not stored yet. */
 export interface Delay {
   readonly partition: number
   readonly error: string
@@ -49,7 +49,7 @@ export interface OutgoingRecord {
 export interface Delivery {
   readonly partition: number
   readonly records: readonly OutgoingRecord[]
-  /** −1 if the batch has failed, and with acks=0. */
+  /** The offset is −1 if the batch has failed, and with acks=0. */
   readonly baseOffset: number
   readonly error: string | null
 }
@@ -183,7 +183,7 @@ export class Producer {
   #choosePartition(record: OutgoingRecord): number {
     const partitionCount = this.#topic?.partitions.length ?? 1
     if (record.key !== null) return partitionForKey(record.key, partitionCount)
-    // Sticky (KIP-480): records without a key fill one batch before they go to the next partition.
+    // The partition is sticky (KIP-480): records without a key fill one batch before they go to the next partition.
     if (this.#stickyPartition < 0)
       this.#stickyPartition = Math.floor(Math.random() * partitionCount)
     return this.#stickyPartition
@@ -290,7 +290,7 @@ export class Producer {
     })
   }
 
-  /** −1: none is known. */
+  /** Returns −1 if no leader is known. */
   #leaderOf(partition: number): number {
     const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
     return known?.leaderId ?? -1

@@ -20,7 +20,7 @@ export interface Position {
   readonly topic: string
   readonly partition: number
   nextOffset: number
-  /** −1: not seen yet. */
+  /** The high watermark is −1 until a fetch has reported it. */
   highWatermark: number
 }
 
@@ -34,7 +34,7 @@ const maxBytes = 8 * 1024 * 1024
 const partitionMaxBytes = 1024 * 1024
 const retryPauseMs = 50
 
-/** Offsets of a timestamp (`earliest` and `latest` included), asked of the partitions' leaders. */
+/** Asks the partitions' leaders for the offsets of a timestamp, which may be `earliest` or `latest`. */
 export async function listOffsets(
   client: ClusterClient,
   topic: string,
@@ -73,7 +73,7 @@ export async function listOffsets(
   return found
 }
 
-/** Partitions by their leader; those without one are left out. */
+/** Returns partitions by their leader; those without one are left out. */
 export function byLeader(
   metadata: TopicMetadata,
   partitions: readonly number[],
@@ -88,11 +88,11 @@ export function byLeader(
   return groups
 }
 
-/** How a reader reads its partitions. */
+/** Says how a reader reads its partitions. */
 export interface ReaderOptions {
   readonly readCommitted: boolean
   readonly maxWaitMs?: number
-  /** Where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
+  /** Says where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
   readonly whenGone?: {
     readonly to: typeof earliest | typeof latest
     readonly tell: (position: Readonly<Position>, nextOffset: number) => void
@@ -128,14 +128,14 @@ export class PartitionReader {
     return this.#positions
   }
 
-  /** True if every assigned partition was read up to where its log ended when last seen. */
+  /** Returns true if every assigned partition was read up to where its log ended when last seen. */
   get isAtEnd(): boolean {
     return this.#positions.every(
       position => position.highWatermark >= 0 && position.nextOffset >= position.highWatermark,
     )
   }
 
-  /** One round of fetches to every leader; waits for data half a second at most, unless told otherwise. */
+  /** Fetches once from every leader. By default it waits half a second at most for data. */
   async poll(waitMs: number = this.#maxWaitMs): Promise<ConsumedRecord[]> {
     for (const position of this.#gone) await this.#goOn(position)
     const groups = new Map<number, Position[]>()

@@ -12,16 +12,16 @@ import {
 } from './reader.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 
-/** What a subscription reads, in which group, and from where. */
+/** Says what a subscription reads, in which group, and from where. */
 export interface SubscriptionOptions {
-  /** Asked again every few seconds, so that topics and partitions that are added later are read as well. */
+  /** This function is called every few seconds, so that topics and partitions that are added later are read as well. */
   readonly findTopics: () => Promise<readonly TopicMetadata[]>
-  /** Null: every partition is read here, and nothing is committed. */
+  /** With null for the group, the subscription reads every partition and commits nothing. */
   readonly groupId: string | null
   readonly readCommitted: boolean
   /** Where reading begins in a partition without a committed offset. */
   readonly startAt: typeof earliest | typeof latest
-  /** Null: offsets are committed only when `commit` is called, and at a rebalance. */
+  /** With null, offsets are committed only when `commit` is called, and at a rebalance. */
   readonly autoCommitMs: number | null
   readonly tellGone: NonNullable<ReaderOptions['whenGone']>['tell']
   readonly onAssigned?: (partitions: readonly AssignedPartition[]) => void
@@ -61,12 +61,12 @@ export class Subscription {
     this.#reader = new PartitionReader(client, { readCommitted, whenGone })
   }
 
-  /** True if everything that was there has been read; never true during a rebalance. */
+  /** Returns true if everything that was there has been read; never true during a rebalance. */
   get isAtEnd(): boolean {
     return this.#member?.needsRejoin !== true && this.#shape !== '' && this.#reader.isAtEnd
   }
 
-  /** Joins the group if it has to; then one round of fetches, which wait for records no longer than `waitMs`. */
+  /** Joins the group if it has to, then fetches once. It waits for records no longer than `waitMs`. */
   async poll(waitMs?: number): Promise<readonly ConsumedRecord[]> {
     if (performance.now() >= this.#lookAtMs) await this.#look()
     const { autoCommitMs } = this.#options
@@ -132,7 +132,7 @@ export class Subscription {
       await this.commit()
       this.#options.onRevoked?.(positions)
     }
-    // Stays set until the reader has its positions, so that a failure in between is tried again.
+    // The flag stays set until the reader has its positions, so that a failure in between is tried again.
     this.#mustAssign = true
     const owned = this.#member === null ? partitionsOf(this.#topics) : await this.#member.join()
     this.#reader.assign(await this.#positionsFor(owned))

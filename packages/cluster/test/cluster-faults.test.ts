@@ -11,7 +11,7 @@ import {
   within,
 } from './support/clusters.ts'
 
-/** Short timeouts, so that a test of silent nodes takes a second. */
+/** The timeouts are short, so that a test of silent nodes takes a second. */
 const hasty = {
   'min.insync.replicas': '2',
   'broker.session.timeout.ms': '1000',

@@ -84,7 +84,6 @@ test('a wrong argument of any verb is answered at once, with the right name', as
     const { code, message } = await refusal(call)
     expect([code, message]).toEqual(['BAD_CONFIG', expect.stringContaining(text)])
   }
-  // No node was harmed.
   expect(cluster.explain().nodes.map(({ state }) => state)).toEqual([
     'running',
     'running',

@@ -9,7 +9,6 @@ const metadataLog = {
 }
 const controllers = { includeClusterAuthorizedOperations: false, endpointType: 2 }
 
-/** Returns the ports on which nodes connect to each other, by node id. */
 async function nodePorts(cluster: Cluster): Promise<ReadonlyMap<number, number>> {
   const { nodes = [] } = await clientOf(cluster, 1).request(apis.describeQuorum, 2, metadataLog)
   return new Map(nodes.map(({ nodeId, listeners }) => [nodeId, listeners[0]?.port ?? 0]))

@@ -2,12 +2,11 @@ import { encodeBatch, type Compression } from '@trimaran/protocol'
 import { recordOverheadBytes } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
 
-/** What a partition of one producer has to send next. */
 export interface LoadBatch {
   readonly recordCount: number
   readonly payloadBytes: number
   readonly sizeBytes: number
-  /** Null: `body` is the whole batch, encoded for this one sequence. */
+  /** If this is null, `body` is the whole batch, encoded for this one sequence. */
   readonly prepared: PreparedBatch | null
   readonly body: Buffer
   /** When each of its records was due; null without a schedule. */
@@ -15,9 +14,8 @@ export interface LoadBatch {
 }
 
 export interface BatchSource {
-  /** Null: nothing to send now. `at`: position in the producer's list of partitions. */
+  /** Returns null if there is nothing to send now. `at` is the position in the producer's list of partitions. */
   take(at: number, sequence: number, nowMs: number): LoadBatch | null
-  /** True if no batch will follow. */
   readonly isDone: boolean
   stop(): void
 }
@@ -83,7 +81,7 @@ export interface ScheduleOptions {
   readonly partitioner: 'sticky' | 'round-robin'
 }
 
-/** Kafka's buffer.memory: with more waiting, the schedule stands still; its records' latency goes on counting. */
+/** As with Kafka's buffer.memory, the schedule stands still while more bytes wait. Latencies go on counting. */
 const waitingBytesMax = 32 * 1024 * 1024
 
 /** If there is no room for what is due, the schedule looks again after this time. */

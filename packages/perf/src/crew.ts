@@ -24,7 +24,7 @@ interface Thread {
   readonly done: PromiseWithResolvers<void>
   readonly exited: Promise<void>
   beat: Beat | null
-  /** True if the thread has been asked for a beat and has not answered. */
+  /** This is true if the thread has been asked for a beat and has not answered. */
   owesBeat: boolean
   isDone: boolean
 }

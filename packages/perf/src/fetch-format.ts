@@ -12,7 +12,7 @@ import {
 } from '@trimaran/protocol'
 import { ConnectionError } from '@trimaran/client'
 
-/** Kafka 2.7 and later; earlier brokers have other headers. */
+/** Kafka serves this version since 2.7; earlier brokers have other headers. */
 export const fetchVersionMin = 12
 const topicIdVersion = 13
 /** The replica's id is a tag from here on, which a consumer leaves out. */
@@ -29,7 +29,7 @@ export interface FetchPosition {
   readonly topic: FetchTopic
   readonly partition: number
   nextOffset: number
-  /** −1: not seen yet. */
+  /** The high watermark is −1 until a fetch has reported it. */
   highWatermark: number
 }
 
@@ -63,7 +63,7 @@ export class FetchRequest {
     writer.int32(settings.minBytes)
     writer.int32(settings.maxBytes)
     writer.int8(0)
-    // No session: id 0, epoch −1.
+    // Id 0 and epoch −1 ask for no fetch session.
     writer.int32(0)
     writer.int32(-1)
     const topics = [...Map.groupBy(positions, position => position.topic)]
@@ -117,10 +117,10 @@ export const topicKey = (version: number, { topic, topicId }: FetchTopic): strin
   version >= topicIdVersion ? topicId : topic
 
 export interface FetchEvents {
-  /** Called for each partition of an answer, before its batches. */
+  /** This is called for each partition of an answer, before its batches. */
   readonly onPartition: (topic: string, partition: number, highWatermark: number) => void
   readonly onError: (topic: string, partition: number, errorCode: number) => void
-  /** A batch of which every byte is there; returns the first offset in it that is new. */
+  /** Takes a batch that has arrived in full, and returns the first offset in it that is new. */
   readonly onBatch: (batch: FetchedBatch) => number
   readonly onEnd: (correlationId: number, errorCode: number, throttleMs: number) => void
 }
@@ -141,7 +141,6 @@ export class FetchParser {
   readonly #version: number
   readonly #events: FetchEvents
   #step: () => void = this.#beginAnswer
-  /** The bytes that are being read. */
   #bytes: Buffer = Buffer.alloc(0)
   #at = 0
   #end = 0
@@ -168,7 +167,7 @@ export class FetchParser {
   push(bytes: Buffer, end: number): void {
     let at = 0
     while (this.#restBytes > 0) {
-      // Fields that began in an earlier piece: read them from a copy with a little of this one.
+      // Read fields that began in an earlier piece from a copy, together with a little of this piece.
       const kept = this.#restBytes
       const added = Math.min(end - at, pieceBytes, fieldsBytesMax - kept)
       if (added === 0 && at < end) throw new ConnectionError('an answer to a fetch has no end')

@@ -40,7 +40,7 @@ export class GroupReader {
     this.#member = new GroupMember(this.#client, group, topics)
   }
 
-  /** Null while the member does not read yet. */
+  /** Returns null while the member does not read yet. */
   get positions(): readonly FetchPosition[] | null {
     return this.#consumer?.positions ?? null
   }
@@ -58,7 +58,7 @@ export class GroupReader {
     this.#consumer?.checkTimeouts(nowMs)
   }
 
-  /** One step at a time: join again if the group wants it, read if it has formed. */
+  /** Takes one step at a time: joins again if the group wants it, and reads if the group has formed. */
   #look(): void {
     if (this.#isClosed || this.#working !== null) return
     if (this.#check !== null) clearTimeout(this.#check)

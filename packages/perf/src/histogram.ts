@@ -3,7 +3,7 @@ const subBuckets = 128
 const subBits = 7
 /** Below this, every microsecond has a bucket of its own. */
 const exactMicros = 2 * subBuckets
-/** Above it, values share the last bucket: 35 minutes. */
+/** Values above this limit of 35 minutes share the last bucket. */
 const microsMax = 2 ** 31 - 1
 const bucketCount = exactMicros + (31 - (subBits + 1)) * subBuckets
 
@@ -32,7 +32,7 @@ function bucketOf(micros: number): number {
   return exactMicros + (shift - 1) * subBuckets + (micros >>> shift) - subBuckets
 }
 
-/** The middle of a bucket: half its width off at most. */
+/** Returns the middle of a bucket: half its width off at most. */
 function microsOf(bucket: number): number {
   if (bucket < exactMicros) return bucket
   const shift = Math.floor((bucket - exactMicros) / subBuckets) + 1
@@ -40,7 +40,7 @@ function microsOf(bucket: number): number {
   return low + (2 ** shift - 1) / 2
 }
 
-/** Latencies in 25 KiB, however many: log-linear buckets, percentiles at most 0.4 % off. */
+/** Holds any number of latencies in 25 KiB. The buckets are log-linear, and percentiles are at most 0.4 % off. */
 export class LatencyHistogram {
   readonly #buckets = new Float64Array(bucketCount)
   #count = 0
@@ -82,7 +82,7 @@ export class LatencyHistogram {
     }
   }
 
-  /** 0 without values. */
+  /** Returns 0 if the histogram is empty. */
   percentileMs(percent: number): number {
     const rank = Math.ceil((percent / 100) * this.#count)
     let seen = 0

@@ -1,4 +1,4 @@
-/** The load generator: any Kafka cluster, raw connections, batches made beforehand, threads. */
+/** The load generator works with any Kafka cluster. It uses raw connections, prepared batches and threads. */
 export { LatencyHistogram } from './histogram.ts'
 export type { HistogramData, LatencySummary } from './histogram.ts'
 export type {

@@ -1,6 +1,5 @@
 export interface LeaderSearchOptions {
   readonly backoffMs: number
-  /** Asks the cluster for the current leaders. */
   readonly refresh: () => Promise<void>
   /** Connects to the current leaders, and goes on. */
   readonly refreshed: () => Promise<void>
@@ -18,7 +17,7 @@ export class LeaderSearch {
     this.#options = options
   }
 
-  /** True during the pause, before the cluster is asked. */
+  /** Returns true during the pause, before the cluster is asked. */
   get isPausing(): boolean {
     return this.#pause !== null
   }

@@ -58,7 +58,7 @@ export class LoadCluster {
     }
   }
 
-  /** The highest version that both sides speak. */
+  /** Returns the highest version that both sides speak. */
   async version(definition: Api, min: number): Promise<number> {
     const broker = await this.client.anyBroker()
     const version = broker.versionOf(definition)

@@ -12,14 +12,13 @@ import { LeaderSearch } from './leader-search.ts'
 import type { Layout } from './load-producer.ts'
 import { RawSocket } from './raw-socket.ts'
 
-/** What a consumer needs of its thread. */
 export interface ConsumerHost {
   readonly layout: (topic: string) => Layout
   readonly refresh: () => Promise<void>
-  /** Where to go on when the next record has been deleted (auto.offset.reset). Without this, the load fails. */
+  /** Returns where to go on when the next record has been deleted (auto.offset.reset). Without this, the load fails. */
   readonly resetOffset?: (position: FetchPosition) => Promise<number>
   readonly onFatal: (error: Error) => void
-  /** Called at the end of every answer with what was new in it. */
+  /** This is called at the end of every answer with what was new in it. */
   readonly onRead: (records: number, bytes: number) => void
   readonly onThrottled: (ms: number) => void
   readonly onTrouble: (name: string) => void
@@ -33,7 +32,7 @@ interface Link {
   request: FetchRequest | null
   socket: RawSocket | null
   isOpening: boolean
-  /** When the fetch under way was sent; null: there is none. */
+  /** When the fetch under way was sent, or null if there is none. */
   sentMs: number | null
   /** Counts of the answer that is arriving, which `onRead` has not been told yet. */
   records: number

@@ -7,7 +7,6 @@ import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, RawSocket } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 
-/** The leader of each partition, and the addresses of the brokers. */
 export interface Layout {
   readonly leaders: ReadonlyMap<number, number>
   readonly addresses: ReadonlyMap<number, HostPort>
@@ -25,11 +24,9 @@ export interface LoadProducerOptions {
   readonly batchBytes: number
 }
 
-/** What a producer needs of its thread. */
 export interface ProducerHost {
   readonly tally: Tally
   readonly layout: () => Layout
-  /** Asks the cluster for the current leaders. */
   readonly refresh: () => Promise<void>
   readonly onDone: () => void
   readonly onFatal: (error: Error) => void
@@ -51,7 +48,7 @@ interface Sending {
   readonly lane: Lane
   readonly batch: LoadBatch
   readonly sequence: number
-  /** When it was first sent. */
+  /** When the batch was first sent. */
   readonly sinceMs: number
 }
 
@@ -74,7 +71,7 @@ interface Link {
   readonly underWay: Slot[]
 }
 
-/** Kafka's max.request.size. */
+/** This limit is Kafka's max.request.size. */
 const requestBytesMax = 1024 * 1024
 
 /** One producer with a connection per leader and several requests under way on each. Partitions stay in order. */
@@ -219,7 +216,7 @@ export class LoadProducer {
     }
   }
 
-  /** At most one batch of each partition, beginning after the last one that was served. */
+  /** Collects at most one batch of each partition, beginning after the last one that was served. */
   #collect(link: Link, nowMs: number): Sending[] {
     const { lanes } = link
     const sendings: Sending[] = []

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { compressions, type Compression } from '@trimaran/protocol'
 import { parseBootstrap, ClientError } from '@trimaran/client'
 
-/** What every load needs: the cluster, the threads, the duration. */
+/** Says what every load needs: the cluster, the threads, the duration. */
 export interface LoadOptions {
   readonly bootstrapServers: string
   readonly clientId?: string
@@ -10,18 +10,18 @@ export interface LoadOptions {
   readonly workers?: number
   /** Ends the load early; the report then says `aborted`. */
   readonly signal?: AbortSignal
-  /** Called once a second. */
+  /** This is called once a second. */
   readonly onProgress?: (progress: Progress) => void
 }
 
-/** What has moved since the last report. */
+/** Says what has moved since the last report. */
 export interface Progress {
   readonly elapsedMs: number
   /** Records and bytes since the last report. */
   readonly records: number
   readonly bytes: number
   readonly recordsPerSecond: number
-  /** MB of 1024 × 1024 bytes, as Kafka's own tools count. */
+  /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
   readonly megabytesPerSecond: number
   readonly averageMs: number
   readonly maxMs: number
@@ -30,22 +30,22 @@ export interface Progress {
 /** A load of producers: what is written, how fast, and for how long. */
 export interface ProduceOptions extends LoadOptions {
   readonly topic: string
-  /** All partitions of the topic unless named. */
+  /** By default the load writes to all partitions of the topic. */
   readonly partitions?: readonly number[]
   /** Length of values that are random letters. The other choice is `payloadFile`. */
   readonly recordSizeBytes?: number
-  /** One value per line, taken in turn. */
+  /** This file has one value per line. Records take the values in turn. */
   readonly payloadFile?: string
   /** What stands between the values in the file, if not the end of a line. */
   readonly payloadDelimiter?: string
-  /** Records per second by a schedule; −1: as fast as they are acknowledged. */
+  /** The schedule sends this many records per second. With −1 they go as fast as they are acknowledged. */
   readonly throughput?: number
   readonly numRecords?: number
-  /** Counted after the warm-up. */
+  /** The duration counts from the end of the warm-up. */
   readonly durationMs?: number
   readonly warmUpMs?: number
   readonly acks?: -1 | 0 | 1
-  /** By default on with acks −1. */
+  /** Idempotence is on by default with acks −1. */
   readonly idempotence?: boolean
   readonly compression?: Compression
   readonly batchBytes?: number
@@ -56,7 +56,7 @@ export interface ProduceOptions extends LoadOptions {
   readonly partitionsPerRequest?: number
   /** Number of producers, each with its own connections and producer id. */
   readonly producers?: number
-  /** With a throughput: fill a batch for one partition, then for the next (KIP-794); or one record to each in turn. */
+  /** With a throughput, `sticky` fills one batch at a time (KIP-794); `round-robin` changes partition per record. */
   readonly partitioner?: 'sticky' | 'round-robin'
   readonly requestTimeoutMs?: number
   /** A batch that is not acknowledged by then ends the load. */
@@ -74,7 +74,7 @@ export interface ConsumeOptions extends LoadOptions {
   readonly fromBeginning?: boolean
   readonly numRecords?: number
   readonly durationMs?: number
-  /** Up to the end of every partition as it was when reading began. */
+  /** Reads up to the end of every partition as it was when reading began. */
   readonly untilEnd?: boolean
   readonly fetchMaxBytes?: number
   readonly partitionMaxBytes?: number

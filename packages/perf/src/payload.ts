@@ -7,7 +7,7 @@ import { PreparedBatch } from './prepared-batch.ts'
 const payloadBytesMax = 16 * 1024 * 1024
 /** Random values are repeated after so many bytes. No codec sees more of them in a batch of the usual size. */
 const randomValuesBytes = 1024 * 1024
-/** Length, attributes, timestamp and offset delta, no key, length of the value, no headers. */
+/** A record has a length, attributes, timestamp and offset deltas, no key, the value's length and no headers. */
 export const recordOverheadBytes = 14
 /** Kafka's own allowance when it guesses how a batch will be compressed. */
 const ratioAllowance = 1.05
@@ -18,7 +18,6 @@ export interface PayloadOptions {
   readonly payloadDelimiter?: string
 }
 
-/** The values that records take in turn. */
 export function payloads(options: PayloadOptions): readonly Buffer[] {
   const { recordSizeBytes, payloadFile, payloadDelimiter = '\n' } = options
   if (payloadFile !== undefined) return valuesOf(payloadFile, Buffer.from(payloadDelimiter))
@@ -56,7 +55,7 @@ function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer
   }
 }
 
-/** Batches of `batchBytes` after compression that go once through all values. */
+/** Returns batches of `batchBytes` after compression that go once through all values. */
 export function prepareBatches(
   values: readonly Buffer[],
   batchBytes: number,
@@ -80,7 +79,7 @@ export function prepareBatches(
   return batches
 }
 
-/** The last batch of a load with a fixed number of records. It has fewer of them than the others. */
+/** Returns the last batch of a load with a fixed number of records. It has fewer of them than the others. */
 export const prepareRest = (
   values: readonly Buffer[],
   recordCount: number,

@@ -21,7 +21,7 @@ const sequenceAt = 53
 const sequenceBits = 31
 
 export interface ProducerIdentity {
-  /** −1: not idempotent. */
+  /** The id is −1 if the producer is not idempotent. */
   readonly producerId: number
   readonly producerEpoch: number
 }
@@ -32,7 +32,7 @@ export class PreparedBatch {
   readonly recordCount: number
   readonly payloadBytes: number
   readonly sizeBytes: number
-  /** What follows the header: shared by every send, never changed. */
+  /** The bytes after the header. Every send shares them, and they never change. */
   readonly body: Buffer
   readonly #head: Uint8Array
   readonly #isIdempotent: boolean
@@ -75,7 +75,7 @@ export class PreparedBatch {
     })
   }
 
-  /** The same records from another producer; the body is not copied. */
+  /** Returns the same records from another producer; the body is not copied. */
   by(identity: ProducerIdentity): PreparedBatch {
     const bytes = new Uint8Array(this.sizeBytes)
     bytes.set(this.#head)
@@ -90,7 +90,7 @@ export class PreparedBatch {
     return crc >>> 0
   }
 
-  /** The batch's header as it is sent with this sequence; returns where it ends. */
+  /** Writes the batch's header as it is sent with this sequence, and returns where it ends. */
   writeHead(into: Uint8Array, at: number, sequence: number): number {
     into.set(this.#head, at)
     if (this.#isIdempotent) {
@@ -101,7 +101,7 @@ export class PreparedBatch {
   }
 }
 
-/** What each bit of the sequence does to the checksum of a batch of this length. */
+/** Returns what each bit of the sequence does to the checksum of a batch of this length. */
 function flipsOf(bytes: Uint8Array): Int32Array {
   const flips = new Int32Array(sequenceBits)
   setInt32(bytes, sequenceAt, 0)

@@ -1,6 +1,6 @@
 import { Writer, apis, decodeResponse, int16At, int32At, responseReader } from '@trimaran/protocol'
 
-/** Kafka 2.4 and later; earlier brokers have other headers. */
+/** Kafka serves this version since 2.4; earlier brokers have other headers. */
 export const produceVersionMin = 9
 const topicIdVersion = 13
 const correlationIdAt = 8
@@ -16,10 +16,10 @@ export interface ProduceTarget {
 
 /** Bytes of a partition around its batch: index, length and tags. */
 const partitionBytesMax = 4 + 5 + 1
-/** Partition count and the tags of topic and request. */
+/** The bytes of the partition count and the tags of topic and request. */
 const requestBytesMax = 5 + 2
 
-/** The bytes of produce requests around their batches, and what their answers say. */
+/** Writes the bytes of produce requests around their batches, and reads the responses. */
 export class ProduceFormat {
   readonly #version: number
   readonly #prefix: Uint8Array
@@ -45,7 +45,7 @@ export class ProduceFormat {
     this.#version = target.version
   }
 
-  /** Size of a request with so many partitions, without the bodies of its batches. */
+  /** Returns the size of a request with so many partitions, without the bodies of its batches. */
   headBytesMax(partitions: number, batchHeadBytes: number): number {
     return this.#prefix.length + requestBytesMax + partitions * (partitionBytesMax + batchHeadBytes)
   }
@@ -81,14 +81,14 @@ export class ProduceFormat {
     end: number,
     tell: (partition: number, errorCode: number, message: string | null) => void,
   ): number {
-    // Correlation id, no tags, one topic.
+    // Skip the correlation id, the empty tags and the one topic.
     const partitionsAt = at + 6 + this.#topicNameBytes
     const count = (bytes[partitionsAt] ?? 0) - 1
     const isPlain =
       bytes[at + 4] === 0 &&
       bytes[at + 5] === 2 &&
       count < 127 &&
-      // No record errors, messages or tags: 33 bytes each; then tags of the topic, throttle time, tags.
+      // A partition without record errors, message or tags has 33 bytes. Topic tags, throttle time and tags follow.
       partitionsAt + 1 + count * plainPartitionBytes + 6 === end
     if (!isPlain) return this.#decode(bytes.subarray(at, end), tell)
     for (let index = 0; index < count; index++) {
@@ -111,7 +111,7 @@ export class ProduceFormat {
   }
 }
 
-/** Index, error code, three int64, no record errors, no message, no tags. */
+/** A plain partition has an index, an error code, three int64, and empty record errors, message and tags. */
 const plainPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 
 function writeUvarint(into: Buffer, start: number, value: number): number {

@@ -14,9 +14,8 @@ import { sharesOf, type Share, type Work, type WorkOutcome } from './work.ts'
 const replicationTimeoutMs = 30_000
 
 export interface ProduceExtras {
-  /** Makes the value of each record. */
   readonly recordOf?: (dueMs: number) => Buffer
-  /** True if nothing else is expected in this thread, so that it may sleep. */
+  /** Returns true if nothing else is expected in this thread, so that it may sleep. */
   readonly isQuiet?: () => boolean
 }
 
@@ -86,7 +85,6 @@ export class ProduceWork implements Work {
     await Promise.all(this.#producers.map(producer => producer.open()))
   }
 
-  /** How many of all records this producer sends. */
   #recordsOf(producer: number): number {
     const { numRecords, producers } = this.#options
     if (numRecords === undefined) return Infinity

@@ -12,7 +12,7 @@ const received = Buffer.allocUnsafeSlow(receiveBytes)
 export interface SocketEvents {
   /** `bytes[0, end)` are valid only during this call. */
   readonly onBytes: (bytes: Buffer, end: number) => void
-  /** Called at most once, and not after `close`. */
+  /** This is called at most once, and not after `close`. */
   readonly onBroken: (error: ConnectionError) => void
 }
 

@@ -1,7 +1,7 @@
 import { LatencyHistogram, type LatencySummary } from './histogram.ts'
 import type { TallyData } from './tally.ts'
 
-/** MB of 1024 × 1024 bytes, as Kafka's own tools count. */
+/** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
 export const MEGABYTE = 1024 * 1024
 
 /** Records and bytes in the measured time. */
@@ -23,7 +23,7 @@ export interface LoadReport extends Moved {
   readonly requests: number
   /** What went wrong and was tried again, by the error's name. */
   readonly errors: Readonly<Record<string, number>>
-  /** What brokers asked the client to wait (quotas). */
+  /** Brokers asked the client to wait this long because of quotas. */
   readonly throttledMs: number
   /** The load was ended by its signal. */
   readonly aborted: boolean
@@ -35,15 +35,15 @@ export interface LoadReport extends Moved {
 export interface ProduceReport extends LoadReport {
   /** Batches that were sent again. */
   readonly retries: number
-  /** From when a record was due, or else from when its batch was sent, to its acknowledgement. */
+  /** The time from when a record was due, or else from when its batch was sent, to its acknowledgement. */
   readonly latency: LatencySummary
 }
 
 /** The result of a load of consumers. */
 export interface ConsumeReport extends LoadReport {
-  /** From the first fetch to the first record; null if nothing was read. */
+  /** The time from the first fetch to the first record; null if nothing was read. */
   readonly firstRecordMs: number | null
-  /** From the first join until every member had its partitions; null: no group, or it did not form. */
+  /** The time from the first join until every member had its partitions, or null if no group formed. */
   readonly groupFormedMs: number | null
 }
 
@@ -51,7 +51,7 @@ export interface ConsumeReport extends LoadReport {
 export interface EndToEndReport extends LoadReport {
   readonly retries: number
   readonly acknowledged: LatencySummary
-  /** From when a record was due until it was read. */
+  /** The time from when a record was due until it was read. */
   readonly endToEnd: LatencySummary
 }
 
@@ -74,7 +74,7 @@ export function latencyOf(tallies: readonly TallyData[]): LatencySummary {
   return all.summary()
 }
 
-/** `fixedMs`: the measured time, if it is known beforehand; otherwise it lasts until the last record. */
+/** `fixedMs` is the measured time, if it is known beforehand; otherwise it lasts until the last record. */
 export function loadReport(
   tallies: readonly TallyData[],
   extra: { readonly cpuMs: number; readonly aborted: boolean },

@@ -1,4 +1,4 @@
-/** What a thread of a load does: it opens connections, waits for the start, works, reports and ends. */
+/** A thread of a load opens connections, waits for the start, works, reports and ends. */
 import type { MessagePort } from 'node:worker_threads'
 import { ClientError } from '@trimaran/client'
 import { ConsumeWork } from './consume-work.ts'

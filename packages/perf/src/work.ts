@@ -7,9 +7,9 @@ export interface Work {
   start(): void
   /** Stops sending new requests. */
   stop(): void
-  /** Called when every member of the group has its partitions. */
+  /** This is called when every member of the group has its partitions. */
   formed(): void
-  /** Called once a second, to look for requests that should have been answered. */
+  /** This is called once a second, to look for requests that should have been answered. */
   tick(nowMs: number): void
   beat(): Beat
   /** Resolves when all is done, rejects when it cannot be. */
@@ -28,11 +28,10 @@ export interface Membership {
   readonly member: number
   readonly generationId: number
   readonly partitions: number
-  /** Milliseconds since 1970. */
+  /** The time in milliseconds since 1970. */
   readonly atMs: number
 }
 
-/** What a thread reports to the one that started it. */
 export type WorkMessage =
   | { readonly type: 'ready' }
   | { readonly type: 'beat'; readonly beat: Beat }
@@ -45,14 +44,13 @@ export type WorkMessage =
       readonly cpuMs: number
     }
 
-/** What the starting thread tells the others. */
 export type WorkCommand = 'start' | 'beat' | 'formed' | 'stop' | 'abort'
 
-/** Which of the work's equal shares a thread has. */
+/** Says which of the work's equal shares a thread has. */
 export interface Share {
   readonly index: number
   readonly count: number
-  /** Records read by all threads; null: this one counts alone. */
+  /** The number of records that all threads have read, or null if this thread counts alone. */
   readonly readTotal: BigInt64Array | null
 }
 

@@ -15,7 +15,6 @@ import { prepareBatches, payloads } from '../src/payload.ts'
 import { PreparedBatch, notIdempotent } from '../src/prepared-batch.ts'
 import { FrameAssembler } from '../src/raw-socket.ts'
 
-/** Draws the same numbers for the same seed. */
 function random(seed: number): () => number {
   let state = seed
   return () => {

@@ -7,7 +7,7 @@ interface Op {
   readonly name: string
   readonly process: string
   invokedAt: number
-  /** Infinity if the operation has not ended. */
+  /** The time is Infinity if the operation has not ended. */
   endedAt: number
   readonly writes: { readonly partition: PartitionName; readonly value: number }[]
   readonly reads: number[]
@@ -148,8 +148,8 @@ function readEdges(ops: readonly Op[]): Edges {
 }
 
 /**
- * Edges from each operation to those that began after it had ended. Only the latest ones before an operation are
- * needed: whatever comes after one of them also comes after everything that was before it.
+ * Returns edges from each operation to those that began after it had ended. Only the latest ones before an operation
+ * are needed: whatever comes after one of them also comes after everything that was before it.
  */
 function orderEdges(ops: readonly Op[], concerns: (a: Op, b: Op) => boolean): Edges {
   const edges = new Map<Op, Set<Op>>()

@@ -21,7 +21,7 @@ export interface Send {
   readonly atMostOnce: boolean
   readonly invokedAt: number
   endedAt: number
-  /** `failed`: definitely not written. `unknown`: no answer, or one that leaves it open. */
+  /** A `failed` batch was definitely not written. An `unknown` one got no answer, or one that leaves it open. */
   status: 'open' | 'acked' | 'failed' | 'unknown'
   /** The offset of the first value; -1 if the client was not told. */
   baseOffset: number
@@ -48,7 +48,7 @@ export interface Transaction {
   readonly process: string
   readonly invokedAt: number
   endedAt: number
-  /** `failed`: aborted. */
+  /** A `failed` transaction was aborted. */
   status: 'open' | 'acked' | 'failed' | 'unknown'
 }
 
@@ -68,21 +68,21 @@ export interface EndOffset {
   readonly endedAt: number
 }
 
-/** DeleteRecords of one partition. */
+/** A DeleteRecords request for one partition. */
 export interface Deletion {
   readonly process: string
   readonly partition: PartitionName
-  /** Every record below it is to be deleted; -1: every record that is committed when the leader is asked. */
+  /** Records below this offset are to be deleted; with -1, all that are committed when the leader is asked. */
   readonly offset: number
   readonly invokedAt: number
   endedAt: number
-  /** `failed`: definitely not done. */
+  /** A `failed` deletion was definitely not carried out. */
   status: 'open' | 'acked' | 'failed' | 'unknown'
-  /** From the response: all replicas begin at this offset or later; -1 if the client was not told. */
+  /** All replicas begin at this offset or later, as the response says. It is -1 if the client was not told. */
   lowWatermark: number
 }
 
-/** Where a partition begins, as its leader told it. */
+/** Says where a partition begins, as its leader told it. */
 export interface LogStart {
   readonly process: string
   readonly partition: PartitionName
@@ -119,7 +119,7 @@ export interface OffsetFetch {
   readonly process: string
   readonly group: string
   readonly partition: PartitionName
-  /** -1: none committed. */
+  /** The offset is -1 if the group has committed none. */
   readonly offset: number
   readonly invokedAt: number
   readonly endedAt: number

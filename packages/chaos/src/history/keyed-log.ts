@@ -4,7 +4,7 @@ import type { CompactedPartition, Send } from './history.ts'
 export interface KeyedWrite {
   readonly value: number
   readonly isTombstone: boolean
-  /** Infinity if no acknowledgement and no read has shown the offset, so that the record may lie after any other. */
+  /** The offset is Infinity if no acknowledgement and no read has shown it. Then the record may lie after any other. */
   readonly offset: number
   readonly process: string
   readonly acks: Send['acks']
@@ -12,7 +12,6 @@ export interface KeyedWrite {
   readonly invokedAt: number
 }
 
-/** Holds the writes to a compacted partition, by key. */
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()
   /** The time from which on each value may be gone. */
@@ -43,7 +42,7 @@ export class KeyedLog {
     }
   }
 
-  /** Each key with its writes in the order of the log. Those of unknown offset come last. */
+  /** Yields each key with its writes in the order of the log. Those of unknown offset come last. */
   get writesByKey(): ReadonlyMap<string, readonly KeyedWrite[]> {
     return this.#writesByKey
   }
@@ -52,7 +51,7 @@ export class KeyedLog {
     return invokedAt + this.#retentionMs
   }
 
-  /** True if a reader at that time may have been given everything around the value, and not the value itself. */
+  /** Tells whether a reader at that time may have been given everything around the value, but not the value. */
   mayBeGone(value: number, at: number): boolean {
     return (this.#goneAt.get(value) ?? Infinity) <= at
   }

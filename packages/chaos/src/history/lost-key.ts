@@ -4,7 +4,6 @@ import type { History, PartitionName } from './history.ts'
 import type { KeyedLog, KeyedWrite } from './keyed-log.ts'
 import type { LostWriteOptions } from './lost-write.ts'
 
-/** A key of a compacted partition that was read to its end. */
 export interface KeyOutcome {
   readonly partition: PartitionName
   readonly key: string
@@ -12,7 +11,7 @@ export interface KeyOutcome {
   readonly last: KeyedWrite
   /** The last write of the key that was found when the partition was read to its end. */
   readonly found: KeyedWrite | undefined
-  /** True if the key must still have a record: `last` or a later one. False if the key may also be gone. */
+  /** This is true if the key must still have a record: `last` or a later one. False if the key may also be gone. */
   readonly mustBeThere: boolean
   /** Acknowledged writes before the last one that were no longer there. */
   readonly cleaned: number
@@ -99,6 +98,6 @@ export function* lostKeys(
   }
 }
 
-/** True if the write is `last` or may lie after it. If the offset of `last` is unknown, any write may. */
+/** Returns true if the write is `last` or may lie after it. If the offset of `last` is unknown, any write may. */
 const mayStandFor = (write: KeyedWrite, last: KeyedWrite): boolean =>
   last.offset === Infinity || write.offset >= last.offset

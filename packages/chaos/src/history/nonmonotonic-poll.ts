@@ -51,7 +51,7 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
   }
 }
 
-/** True if a record between the two offsets is known and had to be there at that time. */
+/** Returns true if a record between the two offsets is known and had to be there at that time. */
 function leavesOut(log: SeenLog | undefined, from: number, to: number, at: number): boolean {
   if (log === undefined) return false
   const { keyed } = log

@@ -1,6 +1,6 @@
 import type { Fault, History } from './history.ts'
 
-/** What a fault cost: the longest time in which one partition acknowledged nothing before the next fault. */
+/** Says what a fault cost: the longest time in which one partition acknowledged nothing before the next fault. */
 export interface FaultCost {
   readonly fault: Fault
   readonly partition: string
@@ -10,7 +10,7 @@ export interface FaultCost {
 /** Faults this close to each other count as one, as when all nodes lose power: nothing recovers in between. */
 const simultaneousMs = 100
 
-/** For each harmful fault, the longest time between two acknowledgements of one partition, until the next fault. */
+/** Returns for each harmful fault the longest gap in one partition's acknowledgements, until the next fault. */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
   const harms = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
   let lastAt = 0

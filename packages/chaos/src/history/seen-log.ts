@@ -37,7 +37,7 @@ export class SeenLog {
     return this.between(from, to).next().done !== true
   }
 
-  /** The values that were seen between the two offsets, both of which are excluded. */
+  /** Yields the values that were seen between the two offsets, both of which are excluded. */
   *between(from: number, to: number): Generator<number> {
     const offsets = this.#sorted()
     let low = 0

@@ -7,20 +7,20 @@ import { keyOutcomes, type KeyOutcome } from './lost-key.ts'
 import { worstRealtimeLag, type Staleness } from './staleness.ts'
 import { faultCosts, median, type FaultCost } from './progress.ts'
 
-/** Whether the promises were kept, with the counts and the evidence that it rests on. */
+/** Says whether the promises were kept, with the counts and the evidence that it rests on. */
 export interface Verdict {
-  /** True if there is no anomaly, and enough was written and read to trust that. */
+  /** This is true if there is no anomaly, and enough was written and read to trust that. */
   readonly kept: boolean
   readonly records: {
     readonly acknowledged: number
-    /** Those of the acknowledged records that only a leader has acknowledged (acks=1). */
+    /** Only a leader has acknowledged this many of the acknowledged records (acks=1). */
     readonly leaderOnly: number
     /** The client never learned whether these records were written. */
     readonly unknown: number
     readonly refused: number
     readonly read: number
   }
-  /** How much compaction had to do, and how much it did. */
+  /** Says how much compaction had to do, and how much it did. */
   readonly compaction: {
     readonly topics: number
     /** Keys with an acknowledged record, in partitions that were read to their end. */
@@ -33,7 +33,7 @@ export interface Verdict {
   readonly reordered: number
   /** The number of anomalies by name. */
   readonly anomalies: Readonly<Partial<Record<AnomalyName, number>>>
-  /** Why the history does not show that the promises were kept, although it has no anomaly. */
+  /** Says why the history does not show that the promises were kept, although it has no anomaly. */
   readonly doubts: readonly string[]
   readonly progress: {
     readonly faults: number
@@ -47,7 +47,7 @@ export interface Verdict {
   readonly evidence: readonly Evidence[]
 }
 
-/** What counts as a broken promise. */
+/** Says what counts as a broken promise. */
 export interface VerdictOptions {
   /** The loss of a record counts even if only a leader had acknowledged it. */
   readonly countLeaderAcks: boolean

@@ -13,7 +13,7 @@ export class LoadCounters {
     for (const partition of partitions) this.#lastAckMs.set(partition, performance.now())
   }
 
-  /** Values that no two records of the run share. */
+  /** Returns values that no two records of the run share. */
   takeValues(count: number): number[] {
     return Array.from({ length: count }, () => this.#nextValue++)
   }

@@ -4,7 +4,7 @@ import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
 export interface KeyedNumber {
   readonly number: number
   readonly key: string
-  /** Follows the number in the value, to give the record its size. */
+  /** This text follows the number in the value, to give the record its size. */
   readonly padding: string
   readonly isTombstone: boolean
 }

@@ -1,4 +1,3 @@
-/** A topic of a run, and what its records are like. */
 export interface LoadTopic {
   readonly name: string
   readonly partitions: number

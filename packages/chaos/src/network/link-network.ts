@@ -73,7 +73,7 @@ export class LinkNetwork {
     this.#apply()
   }
 
-  /** True if what `from` sends reaches `to`, whichever of the two has dialled. */
+  /** Returns true if what `from` sends reaches `to`, whichever of the two has dialled. */
   isOpen(from: number, to: number): boolean {
     const valves = this.#links.flatMap(link => {
       if (link.from === from && link.to === to) return [link.proxy.there]

@@ -2,7 +2,7 @@ import type { Prng } from '@trimaran/common'
 import type { Nemesis } from '../nemesis.ts'
 import type { Fault } from '../faults.ts'
 
-/** What a scenario sees of a run. */
+/** Says what a scenario sees of a run. */
 export interface Scene {
   /** The nemesis injects faults and ends them. */
   readonly torture: Nemesis
@@ -30,6 +30,6 @@ export interface Scenario {
   readonly topicConfigs?: Settings
   /** Adds topics, so that a third of all are compacted, with segments so small that they are always being cleaned. */
   readonly compacts?: boolean
-  /** Called again and again while the run lasts. The run takes back the faults that a round leaves in place. */
+  /** This is called again and again while the run lasts. The run takes back the faults that a round leaves in place. */
   round(scene: Scene): Promise<void>
 }

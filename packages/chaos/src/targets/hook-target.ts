@@ -12,7 +12,7 @@ import type { Leaders, Target } from './target.ts'
 
 export interface Hooks {
   readonly bootstrapServers: string
-  /** For each action, a command for a shell; `{}` is the node's id. */
+  /** Each action has a shell command, in which `{}` stands for the node's id. */
   readonly commands: Readonly<Partial<Record<Action, string>>>
 }
 
@@ -25,7 +25,7 @@ const outputGraceMs = 200
 /** Time limit of a question about the cluster's state, so that a hanging broker does not hang the run. */
 const askTimeoutMs = 1000
 
-/** Any Kafka cluster. Commands of its owner inject the faults, and Kafka's protocol tells its state. */
+/** Targets any Kafka cluster. Commands of its owner inject the faults, and Kafka's protocol tells its state. */
 export class HookTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>

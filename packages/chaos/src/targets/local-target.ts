@@ -28,7 +28,7 @@ export class LocalTarget implements Target {
   readonly #cluster: ProcessCluster
   /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
   readonly #topics: readonly string[]
-  /** Null if the nodes are linked without proxies, so that no link can be cut. */
+  /** The network is null if the nodes are linked without proxies, so that no link can be cut. */
   readonly #network: LinkNetwork | null
 
   constructor(cluster: ProcessCluster, topics: readonly string[], network: LinkNetwork | null) {
@@ -112,7 +112,7 @@ export class LocalTarget implements Target {
   }
 }
 
-/** True if the node serves the routes of faults, as with `cluster up --override test.faults=true`. */
+/** Returns true if the node serves the routes of faults, as with `cluster up --override test.faults=true`. */
 function hasFaultRoutes(directory: string, node: number): boolean {
   try {
     const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'), 'utf8')

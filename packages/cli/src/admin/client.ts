@@ -19,7 +19,6 @@ export const adminTimeoutMs = 30_000
 /** The client waits longer than the controller, so that it hears of the controller's timeout. */
 export const answerTimeoutMs = adminTimeoutMs + 5000
 
-/** A response, or one item of it, has these fields. */
 export interface ResponseStatus {
   readonly errorCode: number
   readonly errorMessage?: string | null
@@ -29,7 +28,7 @@ export function requireSuccess({ errorCode, errorMessage }: ResponseStatus): voi
   if (errorCode !== errorCodes.NONE) throw new CliError(outcomeText(errorCode, errorMessage))
 }
 
-/** Like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */
+/** Works like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */
 export function retryUnlessSuccess({ errorCode, errorMessage }: ResponseStatus): void {
   if (errorCode === errorCodes.NONE) return
   throw new RetriableError(outcomeText(errorCode, errorMessage), errorInfo(errorCode).retriable)

@@ -49,7 +49,6 @@ export async function describeConfigs(
   return results
 }
 
-/** Applies the same changes to each resource. */
 export async function alterConfigs(
   broker: Pick<ClusterClient, 'request'>,
   resources: readonly Resource[],

@@ -2,7 +2,6 @@ import { apis, errorCodes, decodeVersioned, consumerProtocolAssignment } from '@
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { byPartition } from './partitions.ts'
 
-/** Decodes the partitions that a member of a consumer group was given. */
 export function assignmentOf(encoded: Uint8Array): AssignedPartition[] {
   if (encoded.length === 0) return []
   return decodeVersioned(consumerProtocolAssignment, encoded)

@@ -7,11 +7,11 @@ import { requireSuccess } from './client.ts'
 export interface QuorumMember {
   readonly id: number
   readonly directoryId: string
-  /** −1: not known. */
+  /** The offset is −1 if it is not known. */
   readonly logEndOffset: number
   readonly lastFetchTimestampMs: number
   readonly lastCaughtUpTimestampMs: number
-  /** Where other nodes reach it; null: not known. */
+  /** Other nodes reach the member at this address. It is null if it is not known. */
   readonly address: HostPort | null
 }
 
@@ -23,7 +23,7 @@ export interface Quorum {
   readonly observers: readonly QuorumMember[]
 }
 
-/** The quorum as its leader describes it, with voters and observers in the order of their ids. */
+/** Returns the quorum as its leader describes it, with voters and observers in the order of their ids. */
 export async function describedQuorum(client: ClusterClient): Promise<Quorum> {
   const answer = await client.request(apis.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],

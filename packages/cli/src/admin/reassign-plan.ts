@@ -18,7 +18,7 @@ export const planJson = (moves: readonly Move[]): string =>
     partitions: moves.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
   })
 
-/** `1,2,3` */
+/** Parses a list of broker ids such as `1,2,3`. */
 export function parseBrokers(option: string, text: string): readonly number[] {
   const brokers = text.split(',').map(part => (part.trim() === '' ? Number.NaN : Number(part)))
   if (brokers.some(id => !Number.isInteger(id) || id < 0)) {
@@ -67,7 +67,6 @@ export function readPlan(file: string): readonly Move[] {
 
 const isId = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
 
-/** The current replicas of the topics, as a plan. */
 export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions

@@ -4,7 +4,6 @@ import { nameOf } from '@trimaran/client/partition-name'
 import { adminTimeoutMs, answerTimeoutMs, retryUnlessSuccess } from './client.ts'
 import { byTopic, type PartitionOutcome } from './partitions.ts'
 
-/** A partition whose replicas change, and how. */
 export interface Moving {
   readonly topic: string
   readonly partition: number

@@ -86,7 +86,7 @@ function progressLines({ progress }: Verdict): string[] {
   ]
 }
 
-/** One line per kind of fault, if there is more than one kind. */
+/** Returns one line per kind of fault, if there is more than one kind. */
 function faultLines(costs: readonly FaultCost[]): string[] {
   const kinds = Map.groupBy(costs, ({ fault }) => fault.what)
   if (kinds.size < 2) return []

@@ -83,7 +83,6 @@ interface Performance {
   readonly seed: number
   readonly topics: readonly LoadTopic[]
   readonly stage: Stage
-  /** The file of the history. */
   readonly path: string
   readonly interrupt: AbortController
   readonly say: (line: string) => void

@@ -54,7 +54,7 @@ function fitted(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, room - 1), dim(`… ${count(lines.length - room + 1, 'line')} more`)]
 }
 
-/** What is wrong with the cluster, the worst first. */
+/** Returns what is wrong with the cluster, the worst first. */
 function faultsOf(view: ClusterView): readonly string[] {
   const partitions = view.topics.flatMap(topic => topic.partitions)
   const stateOf = (id: number): string => view.nodes.find(node => node.id === id)?.state ?? 'gone'
@@ -167,7 +167,7 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
   )
 }
 
-/** A row per topic, and below the table the partitions that are offline or under-replicated. */
+/** Draws a row per topic, and below the table the partitions that are offline or under-replicated. */
 function drawTopics(view: ClusterView): string {
   const isIll = (partition: PartitionView): boolean =>
     !isLed(partition, view.nodes) || partition.isr.length < partition.replicas.length

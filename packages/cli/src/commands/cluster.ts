@@ -67,7 +67,7 @@ export async function up(options: UpOptions): Promise<void> {
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
 
-/** The number of topics that are not internal; null if the node does not answer. */
+/** Returns the number of topics that are not internal; null if the node does not answer. */
 async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
   if (status === null) return null
@@ -110,7 +110,7 @@ function announce(
   }: {
     readonly tookMs: number
     readonly settings: Settings
-    /** Null: the cluster is new. */
+    /** The count is null if the cluster is new. */
     readonly topicCount: number | null
   },
 ): void {

@@ -197,7 +197,7 @@ function jsonOf(record: ConsumedRecord): unknown {
   }
 }
 
-/** kcat's letters: %t topic, %p partition, %o offset, %T timestamp, %k key, %v or %s value, %% itself. */
+/** Formats with kcat's letters: %t topic, %p partition, %o offset, %T timestamp, %k key, %v or %s value, %% itself. */
 function patternFormatter(format: string): (record: ConsumedRecord) => string {
   const fields: Readonly<Record<string, (record: ConsumedRecord) => string>> = {
     t: record => record.topic,

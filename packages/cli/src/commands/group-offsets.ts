@@ -8,19 +8,17 @@ import {
 } from '@trimaran/client'
 import { byPartition, partitionOf } from '../admin/partitions.ts'
 
-/** How many records a group is behind. */
 export interface Lag {
-  /** Null if the group has committed no offset. */
+  /** The lag is null if the group has committed no offset. */
   readonly lag: number | null
   /** The lag or, without a committed offset, the number of records in the partition. */
   readonly lagMax: number
 }
 
-/** The position of a group in one partition. */
 export interface GroupOffset extends Lag {
   readonly topic: string
   readonly partition: number
-  /** Null if the group has committed none. */
+  /** The offset is null if the group has committed none. */
   readonly offset: number | null
   readonly end: number
 }
@@ -49,10 +47,10 @@ export async function groupOffsets(
   return offsets.toSorted(byPartition)
 }
 
-/** `120`, or `≤50` where the group has committed nothing. */
+/** Returns `120`, or `≤50` where the group has committed nothing. */
 export const lagText = ({ lag, lagMax }: Lag): string | number => lag ?? `≤${lagMax}`
 
-/** The lag of all partitions together. It is known if that of each partition is. */
+/** Returns the lag of all partitions together. It is known if that of each partition is. */
 export function sumOf(lags: readonly Lag[]): Lag {
   const lagMax = lags.reduce((total, each) => total + Math.max(0, each.lagMax), 0)
   return { lag: lags.some(({ lag }) => lag === null) ? null : lagMax, lagMax }

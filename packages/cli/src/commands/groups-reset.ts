@@ -26,7 +26,7 @@ export interface ResetOptions extends ClientVerbOptions {
 interface NewOffset {
   readonly topic: string
   readonly partition: number
-  /** Null if the group has committed none. */
+  /** The current offset is null if the group has committed none. */
   readonly current: number | null
   readonly offset: number
 }
@@ -137,7 +137,7 @@ async function newOffsets(
   })
 }
 
-/** Null if there is no committed offset to shift. */
+/** Returns null if there is no committed offset to shift. */
 function wantedOffset(target: Target, current: number | null, byTime = -1): number | null {
   switch (target.kind) {
     case 'time':

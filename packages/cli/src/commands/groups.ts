@@ -107,7 +107,7 @@ export async function describe(groupId: string, options: ClientVerbOptions): Pro
   })
 }
 
-/** Enough of an id to tell members apart; a whole one takes half a line. */
+/** This much of an id tells members apart; a whole one takes half a line. */
 const memberIdLengthMax = 20
 
 function memberText(member: DescribedGroup['members'][number] | undefined): string {

@@ -57,7 +57,7 @@ export async function leaderlessOf(
   })
 }
 
-/** Null if the broker cannot be reached, or does not serve the request. */
+/** Returns null if the broker cannot be reached, or does not serve the request. */
 async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
     return await ask()

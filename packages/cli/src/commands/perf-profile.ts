@@ -17,7 +17,6 @@ export interface ProfileOptions {
   readonly bootstrapServer: string
   /** The directory for the profiles; without it none are taken. */
   readonly profile?: string
-  /** The directory of the local cluster. */
   readonly dir: string
   readonly duration?: number
   readonly warmUp?: number

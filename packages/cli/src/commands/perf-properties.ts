@@ -80,7 +80,7 @@ function nearest(key: string): string {
   return names.reduce((best, name) => (distance(key, name) < distance(key, best) ? name : best))
 }
 
-/** Letters to insert, remove or change (Levenshtein). */
+/** Counts the letters to insert, remove or change (the Levenshtein distance). */
 function distance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, at) => at)
   for (let i = 1; i <= a.length; i++) {

@@ -16,7 +16,7 @@ interface ProduceOptions extends ClientVerbOptions {
 /** A line waits at most this long for others in its batch. */
 const lingerMs = 5
 
-/** One record per line of standard input. Exit code 4 if some lines were not acknowledged. */
+/** Produces one record per line of standard input. The exit code is 4 if some lines were not acknowledged. */
 export async function produce(topic: string, options: ProduceOptions): Promise<void> {
   await withClient(options, async client => {
     const totals = { acknowledged: 0, failed: 0, firstError: '' }

@@ -12,7 +12,7 @@ import {
   type QuorumMember,
 } from '../admin/quorum.ts'
 
-/** Voters of the metadata quorum, added and removed one at a time (KIP-853). */
+/** These commands add and remove voters of the metadata quorum, one at a time (KIP-853). */
 
 interface VoterOptions extends ClientVerbOptions {
   readonly id: number

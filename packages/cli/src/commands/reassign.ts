@@ -59,7 +59,6 @@ export async function reassign(topics: readonly string[], options: ReassignOptio
   })
 }
 
-/** The requested moves: those of a file, or that of one partition. */
 function moveFrom(topics: readonly string[], options: ReassignOptions): readonly Move[] {
   const { file, partition, replicas } = options
   const [topic] = topics

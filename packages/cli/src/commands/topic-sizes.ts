@@ -9,9 +9,9 @@ interface SizeOptions {
 interface TopicSize {
   readonly topic: string
   readonly partitions: number
-  /** All copies together. */
+  /** The size of all copies together. */
   readonly sizeBytes: number
-  /** One copy of the largest partition. */
+  /** The size of one copy of the largest partition. */
   readonly largestPartitionBytes: number
 }
 
@@ -19,7 +19,7 @@ interface DiskSize {
   readonly node: number
   /** Bytes that the topics take on this node. */
   readonly topicBytes: number
-  /** Null: the broker does not tell. */
+  /** The free space is null if the broker does not report it. */
   readonly freeBytes: number | null
   readonly totalBytes: number | null
 }

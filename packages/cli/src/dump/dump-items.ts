@@ -36,7 +36,7 @@ export interface BatchItem {
   readonly timestampType: string
   readonly compression: string
   readonly leaderEpoch: number
-  /** −1: the producer is not idempotent. */
+  /** The id is −1 if the producer is not idempotent. */
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
@@ -48,12 +48,12 @@ export interface BatchItem {
 
 export interface RecordItem {
   readonly kind: 'record'
-  /** Absent with `--skip-record-metadata`. */
+  /** `--skip-record-metadata` leaves the offset out. */
   readonly offset?: number
   readonly timestampMs?: number
   readonly keyBytes?: number
   readonly valueBytes?: number
-  /** Absent without `--print-data`. */
+  /** The key is there only with `--print-data`. */
   readonly key?: string | null
   readonly value?: string | null
   readonly headers?: readonly { readonly key: string; readonly value: string | null }[]
@@ -68,7 +68,7 @@ export interface ProducerItem {
   readonly lastSequence: number
   readonly lastOffset: number
   readonly lastTimestampMs: number
-  /** Null: no transaction is open. */
+  /** The offset is null if no transaction is open. */
   readonly transactionFirstOffset: number | null
 }
 
@@ -87,7 +87,7 @@ export interface PartitionItem {
 
 export interface MetadataItem {
   readonly kind: 'metadata'
-  /** Null: the record is in the snapshot. */
+  /** The offset is null if the record is in the snapshot. */
   readonly offset: number | null
   readonly epoch: number
   readonly record: { readonly kind: string }
@@ -96,7 +96,7 @@ export interface MetadataItem {
 export interface ProblemItem {
   readonly kind: 'problem'
   readonly path: string
-  /** Null: the problem is that of the whole file. */
+  /** The position is null if the problem concerns the whole file. */
   readonly position: number | null
   readonly problem: string
 }

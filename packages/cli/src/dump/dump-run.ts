@@ -2,7 +2,6 @@ import type { DumpItem } from './dump-items.ts'
 import { itemLine } from './item-lines.ts'
 import type { TextOutput } from './text-output.ts'
 
-/** The options of `trimaran dump-log`. */
 export interface DumpLogOptions {
   readonly json?: boolean
   /** Shows the contents of records; `deep` alone shows their sizes. */
@@ -16,7 +15,6 @@ export interface DumpLogOptions {
   readonly metadata?: boolean
 }
 
-/** One run of the command: where its lines go, and what it has found so far. */
 export class DumpRun {
   readonly options: DumpLogOptions
   problemCount = 0
@@ -54,7 +52,7 @@ export class DumpRun {
     this.put({ kind: 'problem', path, position, problem })
   }
 
-  /** True if the reader of the output has to catch up before more is put, or memory would grow with the file. */
+  /** Tells whether the output's reader has to catch up before more is put, or memory would grow with the file. */
   get isAhead(): boolean {
     return this.#output.isFull
   }

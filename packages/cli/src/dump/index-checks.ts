@@ -8,25 +8,23 @@ import { baseOffsetOf, unpackedBytesMax } from './script-log.ts'
 const offsetEntryBytes = 8
 const timeEntryBytes = 12
 
-/** An entry of an `.index`, and what the log has there. */
 export interface CheckedOffsetEntry {
   readonly offset: number
   readonly position: number
-  /** The last offset of the batch there; equals `offset` unless something is damaged. Null: no whole batch is there. */
+  /** The last offset of the batch there, or null without a whole batch. Only damage makes it differ from `offset`. */
   readonly lastOffset: number | null
 }
 
-/** An entry of a `.timeindex`, and what the log has there. */
 export interface CheckedTimeEntry {
   readonly timestampMs: bigint
   readonly offset: number
-  /** The last offset of the first batch that ends at `offset` or after it; null: there is none. */
+  /** The last offset of the first batch that ends at `offset` or after it, or null if there is none. */
   readonly lastOffset: number | null
-  /** The largest timestamp of the batch that ends at `offset`; null: none does. */
+  /** The largest timestamp of the batch that ends at `offset`, or null if none does. */
   readonly batchTimestampMs: bigint | null
 }
 
-/** The file of the same segment with another suffix. */
+/** Returns the file of the same segment with another suffix. */
 export const besides = (path: string, suffix: string): string =>
   join(dirname(resolve(path)), `${path.slice(path.lastIndexOf('/') + 1).split('.')[0]}${suffix}`)
 
@@ -171,8 +169,8 @@ interface TimeEntry {
 }
 
 /**
- * The check by which Kafka's brokers decide at their start whether to build an index anew. Returns how many entries
- * there are.
+ * Runs the check by which Kafka's brokers decide at their start whether to build an index anew. Returns how many
+ * entries there are.
  * @throws CliError in the words of Apache's tool
  */
 export function checkSanity(path: string): number {

@@ -16,7 +16,6 @@ const head = dim(
   `${'byte'.padStart(widths.position)}  ${'offsets'.padEnd(widths.offsets)}${'records'.padStart(widths.records)}${'bytes'.padStart(widths.size)}  newest record`,
 )
 
-/** The line for an item if the output is for people. */
 export function itemLine(item: DumpItem): string {
   switch (item.kind) {
     case 'file':

@@ -108,7 +108,7 @@ function nullText(mayBeNull: boolean): string {
   return 'null'
 }
 
-/** As JSON.stringify, but with control characters in capital hexadecimal digits, as Kafka's tools write them. */
+/** Quotes as JSON.stringify does, but escapes control characters in capital hex digits, as Kafka's tools do. */
 export function quoted(text: string): string {
   return JSON.stringify(text).replaceAll(/\\(?:u[0-9a-f]{4}|.)/g, escape =>
     escape.length > 2 ? `\\u${escape.slice(2).toUpperCase()}` : escape,

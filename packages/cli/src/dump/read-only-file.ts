@@ -36,12 +36,12 @@ export class ReadOnlyFile {
     return this.#window.subarray(start, Math.min(start + wantedBytes, this.#windowLength))
   }
 
-  /** Like `view`, but returns a copy. */
+  /** Works like `view`, but returns a copy. */
   read(position: number, lengthBytes: number): Uint8Array {
     return new Uint8Array(this.view(position, lengthBytes))
   }
 
-  /** True if a running node has written to the file since it was opened. Half a batch at its end is then no damage. */
+  /** Tells whether a node has written to the file since it was opened. Half a batch at its end is then no damage. */
   hasGrown(): boolean {
     return attempt(this.path, () => fstatSync(this.#descriptor)).size > this.sizeBytes
   }

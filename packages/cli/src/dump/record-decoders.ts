@@ -7,7 +7,6 @@ export interface RecordText {
   readonly value: string | null
 }
 
-/** The text of the record that the cursor is at. */
 export type RecordDecoder = (cursor: RecordCursor, offset: number) => RecordText
 
 type BytesDecoder = (bytes: Buffer) => string

@@ -2,7 +2,7 @@ import { int32At, verifyBatchCrc } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import type { ReadOnlyFile } from './read-only-file.ts'
 
-/** Base offset, length, leader epoch and format: what every format of a batch begins with. */
+/** Every format of a batch begins with base offset, length, leader epoch and format. */
 const commonHeaderBytes = 17
 const lengthAt = 8
 const lengthEnd = 12
@@ -20,7 +20,7 @@ export interface StoredBatch {
 }
 
 /**
- * The batch at `position`; null if no whole batch is left before `end`.
+ * Returns the batch at `position`; null if no whole batch is left before `end`.
  * @throws CliError if the length is too short for a batch, or if the format is one from before Kafka 0.11
  */
 export function batchAt(file: ReadOnlyFile, position: number, end: number): StoredBatch | null {

@@ -28,7 +28,7 @@ export interface LogScriptOptions {
   readonly isDeep: boolean
   readonly printsContents: boolean
   readonly skipsMetadata: boolean
-  /** Infinity: the whole file. */
+  /** With Infinity the whole file is read. */
   readonly maxBytes: number
   readonly decoder: RecordDecoder
 }
@@ -70,7 +70,7 @@ export async function dumpLogAsKafka(
   return gaps
 }
 
-/** The number that the names of a segment's files begin with. */
+/** Returns the number that the names of a segment's files begin with. */
 export function baseOffsetOf(path: string): number {
   const text = basename(path).split('.')[0]!
   if (/^\d+$/.test(text)) return Number(text)
@@ -88,7 +88,7 @@ function titleOf(path: string): string {
   throw new CliError(`${path} is not named as a snapshot of the metadata: OFFSET-EPOCH.checkpoint.`)
 }
 
-/** As Java prints an OptionalLong. */
+/** Writes a value as Java prints an OptionalLong. */
 export const optional = (value: bigint | number | null): string =>
   value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`
 

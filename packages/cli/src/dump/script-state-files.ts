@@ -4,7 +4,6 @@ import { ReadOnlyFile } from './read-only-file.ts'
 import { optional } from './script-log.ts'
 import type { TextOutput } from './text-output.ts'
 
-/** Prints the aborted transactions of a `.txnindex`. */
 export async function dumpAbortedAsKafka(path: string, output: TextOutput): Promise<void> {
   const file = new ReadOnlyFile(path)
   try {

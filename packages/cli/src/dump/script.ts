@@ -14,18 +14,18 @@ import { ReaderGone, TextOutput } from './text-output.ts'
 
 /** The options of Apache's `kafka-dump-log`, parsed: each has the name of its option, without the hyphens. */
 export interface DumpLogScriptOptions {
-  /** `--files a,b`, split at the commas. */
+  /** The paths of `--files a,b`, split at the commas. */
   readonly files: readonly string[]
   readonly printDataLog?: boolean
   readonly deepIteration?: boolean
   readonly verifyIndexOnly?: boolean
   readonly indexSanityCheck?: boolean
   readonly skipRecordMetadata?: boolean
-  /** 5 MiB by default, as in Apache's tool. */
+  /** The default is 5 MiB, as in Apache's tool. */
   readonly maxMessageSize?: number
   /** By default, files are read to their ends. */
   readonly maxBytes?: number
-  /** Java classes: those of `org.apache.kafka.tools.api` for strings, integers and longs are known. */
+  /** Decoders are Java classes. Those of `org.apache.kafka.tools.api` for strings, integers and longs are known. */
   readonly keyDecoderClass?: string
   readonly valueDecoderClass?: string
   readonly offsetsDecoder?: boolean

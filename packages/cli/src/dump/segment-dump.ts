@@ -110,7 +110,7 @@ function headersOf(cursor: RecordCursor): { key: string; value: string | null }[
   return headers
 }
 
-/** The offset in the file's name. Snapshots, and copies under other names, may begin at any offset. */
+/** Returns the offset in the file's name. Snapshots, and copies under other names, may begin at any offset. */
 const leastOffsetOf = (path: string): number => Number(/^\d+(?=\.)/.exec(basename(path))?.[0] ?? 0)
 
 /** Coordinators and Kafka's quorum write binary records. The directory's name tells whose log it is. */

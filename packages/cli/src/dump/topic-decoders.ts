@@ -14,7 +14,6 @@ import { shareMessages } from './messages/share-messages.ts'
 import { transactionMessages } from './messages/transaction-messages.ts'
 import { part, type RecordDecoder, type RecordText } from './record-decoders.ts'
 
-/** Decodes records of the topics in which coordinators keep their state. */
 const coordinatorDecoder =
   (
     messages: ReadonlyMap<number, KeyedMessages>,

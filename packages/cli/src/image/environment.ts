@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 
-/** Time for a command that prints a value. The slowest ones ask a cloud for the name of the machine. */
+/** A command that prints a value may take this long. The slowest ones ask a cloud for the name of the machine. */
 const commandTimeoutMs = 30_000
 
 export type Variables = Readonly<Record<string, string | undefined>>

@@ -2,7 +2,7 @@ import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import type { Variables } from './environment.ts'
 
-/** Null if there is no program of that name. */
+/** Returns null if there is no program of that name. */
 export function findProgram(name: string, path = ''): string | null {
   const places = name.includes('/')
     ? [resolve(name)]

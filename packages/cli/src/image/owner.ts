@@ -20,7 +20,7 @@ export interface Owner {
 /** The image's user, which gets directories that belong to root. */
 export const imageOwner: Owner = { uid: 1001, gid: 1001 }
 
-/** The directory itself, or the nearest one above it that exists. */
+/** Returns the directory itself, or the nearest one above it that exists. */
 const existing = (directory: string): string =>
   existsSync(directory) ? directory : existing(dirname(directory))
 

@@ -4,10 +4,9 @@ import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import { sampleFiles } from '../scripts/samples.ts'
 
-/** A place where one of the usual images looks for its settings file. */
 export interface SettingsPlace {
   readonly file: string
-  /** True if the file wins over the environment, as in Bitnami's image. In the others the environment wins. */
+  /** This is true if the file wins over the environment, as in Bitnami's image. In the others the environment wins. */
   readonly isAbove: boolean
 }
 
@@ -21,7 +20,7 @@ const settingsPlaces: readonly SettingsPlace[] = [
   { file: '/etc/kafka/kafka.properties', isAbove: false },
 ]
 
-/** Null if there is no such file, or only the sample that the image has beside Kafka's scripts. */
+/** Returns null if there is no such file, or only the sample that the image has beside Kafka's scripts. */
 export const mountedSettings = (root = '/'): SettingsPlace | null => {
   const places = settingsPlaces.map(place => ({ ...place, file: join(root, place.file) }))
   const found = places.find(({ file }) => existsSync(file) && !isSample(file)) ?? null
@@ -60,8 +59,8 @@ const dataPlaces = (machine: string): readonly DataPlace[] => [
 ]
 
 /**
- * The data directory if no setting names one: the volume that a compose file mounts for the data of another image. Data
- * that an earlier container left in this image's own volume stays in use.
+ * Returns the data directory if no setting names one: the volume that a compose file mounts for the data of another
+ * image. Data that an earlier container left in this image's own volume stays in use.
  */
 export function dataDirectory(
   mountPoints: ReadonlySet<string>,
@@ -80,7 +79,7 @@ interface PlaceOptions {
 
 const holdsData = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
 
-/** The mount points of this process: the fifth word of each line, where octal numbers stand for blanks and the like. */
+/** Returns this process's mount points: the fifth word of each line, with octal escapes for blanks and the like. */
 export function readMountPoints(list = '/proc/self/mountinfo'): ReadonlySet<string> {
   const lines = readFileSync(list, 'utf8').split('\n')
   return new Set(

@@ -75,7 +75,7 @@ function readArguments(args: readonly string[]): Arguments {
   }
 }
 
-/** The configuration, and the file that it is from. */
+/** Returns the configuration, and the file that it is from. */
 async function configure(
   { configFile, overrides }: Arguments,
   environment: Variables,

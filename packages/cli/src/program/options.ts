@@ -10,8 +10,8 @@ const kafkaDefault = 'localhost:9092'
 const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 
 /**
- * The addresses of all nodes of the local cluster, so that it does not matter which of them is down. If none runs,
- * Kafka's default address.
+ * Returns the addresses of all nodes of the local cluster, so that it does not matter which of them is down. If none
+ * runs, Kafka's default address.
  */
 export function bootstrapOf(directory = defaultDirectory): string {
   try {

@@ -2,7 +2,6 @@
 import { Argument, Option, type Command } from 'commander'
 import { UsageError } from '@trimaran/common/tool'
 
-/** An option whose value has the type `T`. */
 export interface OptionSpec<T> {
   readonly help: string
   /** The compiler infers the type from this field, which is never set. */
@@ -58,7 +57,6 @@ interface VerbSpec<A, O, Run> {
   readonly description?: string
   readonly arguments?: A
   readonly options?: O
-  /** The help shows these command lines. */
   readonly examples?: readonly string[]
   /** Returns text for the end of the help. */
   readonly notes?: () => string

@@ -27,7 +27,7 @@ export const controllerOption: OptionTable = {
   },
 }
 
-/** `host:port,…` without the blanks that people type after the commas. */
+/** Returns `host:port,…` without the blanks that people type after the commas. */
 export const tidyHosts = (text: string): string =>
   text
     .split(',')
@@ -36,8 +36,8 @@ export const tidyHosts = (text: string): string =>
     .join(',')
 
 /**
- * The brokers that a script asks. With --zookeeper these are the nodes that run on this machine, since there is no
- * ZooKeeper that knows others.
+ * Returns the brokers that a script asks. With --zookeeper these are the nodes that run on this machine, since there is
+ * no ZooKeeper that knows others.
  */
 export function bootstrapServersFor(options: ScriptOptions, context: ScriptContext): string {
   const old = options.one('broker-list')
@@ -80,7 +80,6 @@ export function clientSettings(path: string | undefined): ReadonlyMap<string, st
   return settings
 }
 
-/** A file that the command line names. */
 export function readText(path: string): string {
   try {
     return textOfFile(readFileSync(path))

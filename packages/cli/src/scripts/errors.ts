@@ -47,6 +47,6 @@ export function throwIfRefused(outcome: ResponseStatus): void {
   if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
 }
 
-/** An error as Kafka's tools print it. */
+/** Returns an error as Kafka's tools print it. */
 export const exceptionText = (error: unknown): string =>
   error instanceof Refusal ? error.asException : messageOf(error)

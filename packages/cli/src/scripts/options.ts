@@ -1,13 +1,13 @@
 import { UsageError } from '@trimaran/common/tool'
 
-/** How often an option may stand, and whether a value follows it. */
+/** Says how often an option may stand, and whether a value follows it. */
 type Arity = 'flag' | 'one' | 'many' | 'optional'
 
 /** One option of a script of Kafka's, under the name that Kafka gives it. */
 export interface ScriptOption {
   readonly arity: Arity
   readonly help: string
-  /** Its value is a list of hosts, which people write with blanks after the commas. */
+  /** The option's value is a list of hosts, which people write with blanks after the commas. */
   readonly isHosts?: boolean
   /** The name in one letter, as `-c` for `--config`. */
   readonly letter?: string
@@ -42,7 +42,6 @@ export class ScriptOptions {
     this.rest = rest
   }
 
-  /** Whether the script has such an option at all. */
   knows(name: string): boolean {
     return Object.hasOwn(this.#table, name)
   }
@@ -74,13 +73,13 @@ export class ScriptOptions {
     throw new UsageError(`--${name} must be a whole number, not "${text}".`)
   }
 
-  /** An upper limit. Without the option, or with a negative number, there is none. */
+  /** Reads an upper limit. Without the option, or with a negative number, there is none. */
   limit(name: string): number {
     const limit = this.wholeNumber(name) ?? -1
     return limit < 0 ? Infinity : limit
   }
 
-  /** The items of a list such as `a, b`. */
+  /** Returns the items of a list such as `a, b`. */
   list(name: string): string[] {
     return (this.one(name) ?? '')
       .split(',')
@@ -154,7 +153,6 @@ function nameOf(table: OptionTable, word: string): string {
   throw new UsageError(`--${word} may be ${all.join(', ')}`)
 }
 
-/** The options with what they do, as `--help` prints them. */
 export function optionsHelp(table: OptionTable): string {
   const rows = Object.entries(table).map(([name, { arity, help }]) => {
     const value = { flag: '', one: ' <value>', many: ' <value>', optional: ' [value]' }[arity]

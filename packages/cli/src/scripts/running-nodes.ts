@@ -21,9 +21,9 @@ export interface RunningNode {
   readonly clusterId: string
   readonly isController: boolean
   readonly isBroker: boolean
-  /** Where a client on this machine reaches it. */
+  /** A client on this machine reaches the node at this address. */
   readonly bootstrapServer: string
-  /** Where other nodes reach it. */
+  /** Other nodes reach the node at this address. */
   readonly nodeAddress: string
   /** The zookeeper.connect of the node's settings, if they come from the time of ZooKeeper. */
   readonly zookeeper: string | null
@@ -67,8 +67,8 @@ function makeDirectory(): void {
 }
 
 /**
- * True if this process begins the cluster of that name, false while another one does. Of nodes that are started at the
- * same moment exactly one must be the first.
+ * Returns true if this process begins the cluster of that name, false while another one does. Of nodes that are started
+ * at the same moment exactly one must be the first.
  */
 export function isFirst(cluster: string): boolean {
   const name = createHash('sha256').update(cluster).digest('hex').slice(0, 16)
@@ -94,7 +94,7 @@ export function isFirst(cluster: string): boolean {
   return false
 }
 
-/** The nodes that run. The files of killed ones are deleted. */
+/** Returns the nodes that run. The files of killed ones are deleted. */
 export function runningNodes(): RunningNode[] {
   const found: RunningNode[] = []
   for (const name of filesIn(directory())) {
@@ -152,5 +152,5 @@ function filesIn(path: string): string[] {
   }
 }
 
-/** When a process was started, in the kernel's clock; empty where there is no /proc. */
+/** Returns when a process was started, in the kernel's clock; empty where there is no /proc. */
 const startOf = (pid: number): string => processFields(pid)[19] ?? ''

@@ -5,7 +5,7 @@ export interface Script {
   /** Says in one line what the program is for. */
   readonly purpose: string
   readonly options: OptionTable
-  /** True if the arguments are not parsed: they are another program's, or have no effect. */
+  /** This is true if the arguments are not parsed: they are another program's, or have no effect. */
   readonly takesAnything?: boolean
   /** Resolves to the exit code; undefined is 0. Kafka's tools end with 1 whatever went wrong. */
   readonly run: (options: ScriptOptions, context: ScriptContext) => Promise<number | void>

@@ -12,7 +12,7 @@ export interface ApacheAnswer {
   readonly exitCode: number
 }
 
-/** One block for each command: its arguments, standard output, standard error behind `!`, and the exit code. */
+/** Writes one block for each command: its arguments, standard output, standard error behind `!`, and the exit code. */
 export function formatAnswers(answers: readonly ApacheAnswer[]): string {
   return answers
     .map(({ command, stdout, stderr, exitCode }) => {

@@ -11,9 +11,7 @@ export interface Outcome {
 
 export interface Running {
   readonly child: ChildProcess
-  /** What the program has printed to stdout until now. */
   readonly output: () => string
-  /** What the program has printed to stderr until now. */
   readonly errors: () => string
   readonly ended: Promise<Outcome>
 }
@@ -24,7 +22,7 @@ export interface RunOptions {
   readonly input?: string
 }
 
-/** The real program in a process of its own, as a person or a script runs it. */
+/** Starts the real program in a process of its own, as a person or a script runs it. */
 export function startTrimaran(args: readonly string[], options: RunOptions = {}): Running {
   const child = spawn(process.execPath, [main, ...args], {
     env: { ...process.env, NO_COLOR: '1', ...options.environment },

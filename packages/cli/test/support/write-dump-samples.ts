@@ -56,7 +56,7 @@ function marker(committed: boolean): Pick<BatchToEncode, 'records'> {
   return { records: [{ timestampMs: startMs + 5000, key, value }] }
 }
 
-/** Every kind of batch that a producer can make. */
+/** Writes every kind of batch that a producer can make. */
 function writeOrders(log: PartitionLog): void {
   for (const [number, compression] of compressions.entries()) {
     append(log, { records: sales(3 + number, startMs + number * 1000), compression })
@@ -90,7 +90,7 @@ function writeOrders(log: PartitionLog): void {
   }
 }
 
-/** Offsets with gaps, tombstones with a time at which they may go, and an empty batch that keeps the end. */
+/** Writes offsets with gaps, tombstones with a time at which they may go, and an empty batch that keeps the end. */
 function writeCompacted(log: PartitionLog): void {
   for (let number = 0; number < 12; number++) {
     const records = sales(4, startMs + number * 100)

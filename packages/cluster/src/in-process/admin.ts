@@ -7,7 +7,6 @@ import type { Waits } from './waits.ts'
 
 const requestTimeoutMs = 30_000
 
-/** Sends requests of the test cluster to its own controller. */
 export class Admin {
   readonly members: Members
   readonly waits: Waits
@@ -41,7 +40,6 @@ export class Admin {
   }
 }
 
-/** Throws the error of an outcome, if it has one. */
 export function mustSucceed(what: string, outcome: Outcome | undefined): void {
   const { errorCode = errorCodes.UNKNOWN_SERVER_ERROR, errorMessage = null } = outcome ?? {}
   if (errorCode === errorCodes.NONE) return

@@ -24,7 +24,7 @@ export interface FailingRequest {
   readonly body: Body
 }
 
-/** Null if the request cannot be decoded. The broker itself then says what is wrong with it. */
+/** Returns null if the request cannot be decoded. The broker itself then says what is wrong with it. */
 export function decode(frame: Uint8Array): FailingRequest | null {
   try {
     const reader = new Reader(frame)
@@ -46,7 +46,7 @@ export interface Split {
   readonly isHit: (item: Body) => boolean
 }
 
-/** Null if the rule fails nothing in this request. */
+/** Returns null if the rule fails nothing in this request. */
 export function splitOf(
   { failing, topic }: FailingRule,
   request: Body,

@@ -8,7 +8,6 @@ import { nearestOf } from '@trimaran/server/config/known-keys'
  */
 export type Rule = (value: unknown, name: string) => readonly string[]
 
-/** One rule for each option. */
 export type Rules<T> = { readonly [K in keyof Required<T>]: Rule }
 
 export const is =

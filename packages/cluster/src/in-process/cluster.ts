@@ -151,7 +151,7 @@ export class Cluster implements AsyncDisposable {
     return node
   }
 
-  // Nodes.
+  // The methods below start, stop and pause nodes.
 
   /** Kills a node as `kill -9` does: it says and flushes nothing, and the others notice their broken connections. */
   async kill(nodeId: NodeId): Promise<void> {
@@ -263,7 +263,7 @@ export class Cluster implements AsyncDisposable {
     await this.stop()
   }
 
-  // Links.
+  // The methods below cut and heal links.
 
   /**
    * Cuts the links between nodes of different groups, or between a single group and all other nodes. What is sent there
@@ -295,7 +295,7 @@ export class Cluster implements AsyncDisposable {
     this.#links.heal()
   }
 
-  // Requests.
+  // The method below fails requests.
 
   /**
    * Answers the next requests of an api with an error, and does not carry them out. The response is the one that Kafka
@@ -308,7 +308,7 @@ export class Cluster implements AsyncDisposable {
     return this.#requests.failNext(rule)
   }
 
-  // Time.
+  // The member below controls time.
 
   /**
    * The time of all nodes. It moves in small steps, between which the nodes exchange messages. So the sessions of
@@ -336,7 +336,7 @@ export class Cluster implements AsyncDisposable {
     nowMs: (): number => this.#clock.wallMs(),
   }
 
-  // State.
+  // The methods below report the cluster's state.
 
   /**
    * Returns the leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down.
@@ -347,7 +347,7 @@ export class Cluster implements AsyncDisposable {
     return this.#members.liveNode(leader) === null ? null : leader
   }
 
-  /** Returns the active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
+  /** Returns the active controller, or null. If several nodes claim the role, the newest epoch wins. */
   controller(): NodeId | null {
     return this.#members.controller
   }
@@ -367,7 +367,7 @@ export class Cluster implements AsyncDisposable {
     })
   }
 
-  // Topics and groups.
+  // The methods below manage topics and groups.
 
   /** Creates a topic. Resolves when every node that is connected to the controller knows it. */
   async createTopic(options: NewTopicOptions): Promise<void> {

@@ -17,7 +17,7 @@ export interface ClusterAccount {
   readonly cuts: readonly Cut[]
   /** Requests that `failNext` will still fail. */
   readonly failing: readonly FailingAccount[]
-  /** How far the wall clock is ahead of the machine's; negative: behind. */
+  /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
   readonly clockAheadMs: number
   toString(): string
 }

@@ -2,7 +2,7 @@ import { errorResponses } from '@trimaran/broker'
 import type { Image } from '@trimaran/metadata'
 import { apis, type Api } from '@trimaran/protocol'
 
-/** Where an api lists its topics, if its errors are per topic. */
+/** Says where an api lists its topics, if its errors are per topic. */
 interface TopicLists {
   /** The field of the request that lists topics. If its value is null, all topics are meant. */
   readonly asked: string
@@ -10,15 +10,14 @@ interface TopicLists {
   readonly answered: string
   /** These fields replace the client's in the request for the topics that do not fail. */
   readonly restFields?: object
-  /** True if the response needs data of the broker even when all topics fail. */
+  /** This is true if the response needs data of the broker even when all topics fail. */
   readonly needsRest?: boolean
 }
 
-/** An api that `failNext` can fail. */
 export interface FailingApi {
   readonly api: Api
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
-  /** Null if an error concerns the whole request. */
+  /** The lists are null if an error concerns the whole request. */
   readonly topics: TopicLists | null
 }
 

@@ -25,10 +25,9 @@ export interface FailNextOptions {
   readonly topic?: string
 }
 
-/** The options of a `failNext`, checked. */
 export interface FailingRule {
   readonly failing: FailingApi
-  /** Null if the rule leaves the content of the response as it is. */
+  /** The code is null if the rule leaves the content of the response as it is. */
   readonly errorCode: number | null
   readonly isStored: boolean
   readonly delayMs: number

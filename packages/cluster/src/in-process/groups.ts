@@ -85,7 +85,7 @@ export class Groups {
     }, `group ${groupId} was not deleted`)
   }
 
-  /** False while a coordinator is missing or still loads its groups. */
+  /** Returns false while a coordinator is missing or still loads its groups. */
   get #areKnown(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
@@ -100,7 +100,7 @@ export class Groups {
     return this.#members.image?.topicsByName.get(consumerOffsetsTopic)
   }
 
-  /** Null while the coordinator is down or still loads the group. */
+  /** Returns null while the coordinator is down or still loads the group. */
   #coordinator(groupId: string): GroupCoordinator | null {
     const nodeId = this.coordinatorOf(groupId)
     const groups = this.#members.liveNode(nodeId ?? -1)?.broker?.groups
@@ -134,7 +134,7 @@ export class Groups {
   }
 }
 
-/** Null if the leader cannot answer at the moment. */
+/** Returns null if the leader cannot answer at the moment. */
 function endOf(
   broker: Broker | null | undefined,
   at: { readonly topicId: string; readonly partition: number },
@@ -150,6 +150,6 @@ function endOf(
   return found?.errorCode === errorCodes.NONE ? found.offset : null
 }
 
-/** True if a retry helps: a member has joined again, or another node has become the coordinator. */
+/** Returns true if a retry helps: a member has joined again, or another node has become the coordinator. */
 const isPassing = (errorCode: number): boolean =>
   errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable

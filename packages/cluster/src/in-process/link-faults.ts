@@ -3,9 +3,7 @@ import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server/rpc/
 import { sizeOf } from '@trimaran/server/rpc/wire'
 import type { PauseGate } from './pause-gate.ts'
 
-/**
- * A paused node is kept this many bytes of frames, in place of the buffers of both kernels. Further frames are dropped.
- */
+/** Up to this many bytes of frames wait for a paused node, as in the kernels' buffers. Further frames are dropped. */
 const heldBytesMax = 64 * 1024 * 1024
 
 /** One direction between two nodes that delivers nothing. */
@@ -26,7 +24,6 @@ export class LinkFaults {
   /** Frames sent and not received yet. */
   readonly #underWay = new Map<string, number>()
 
-  /** Wraps the links of a node that starts. */
   wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
     const end = new FaultyLinks(nodeId, links, gate, this)
     this.#ends.set(nodeId, end)

@@ -13,7 +13,6 @@ import type { RequestFaults } from './request-faults.ts'
 
 export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
 
-/** What the nodes of a cluster share. */
 export interface MemberContext {
   readonly clusterId: string
   readonly clock: Clock
@@ -58,7 +57,6 @@ export class Member {
     return this.#ports
   }
 
-  /** The address for clients. */
   get address(): string {
     return `${loopbackHost}:${this.#ports.client}`
   }
@@ -72,12 +70,11 @@ export class Member {
     return this.#host === null ? 0 : this.#gate.writesUnderWay
   }
 
-  /** Null while the node is down. A paused node is not down. */
+  /** Returns null while the node is down. A paused node is not down. */
   get node(): ClusterNode | null {
     return this.#host?.node ?? null
   }
 
-  /** Opens the node's ports and its storage. */
   async open(): Promise<void> {
     const { clusterId, clock, random, logEvent, links, requests } = this.#context
     const { nodeId } = this

@@ -4,7 +4,6 @@ import type { ClusterNode } from '@trimaran/server/node'
 import type { LinkFaults } from './link-faults.ts'
 import type { Member } from './member.ts'
 
-/** All nodes of a cluster, and which of them to ask. */
 export class Members {
   readonly #byId = new Map<NodeId, Member>()
   readonly #links: LinkFaults
@@ -43,10 +42,7 @@ export class Members {
     return this.all.filter(({ state }) => state === 'running').flatMap(({ node }) => node ?? [])
   }
 
-  /**
-   * Returns the running nodes whose links with this one work in both directions, itself included. None if it does not
-   * run.
-   */
+  /** Returns the running nodes that have a two-way link with this one, itself included, or none if it does not run. */
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
     const hears = (member: Member): boolean =>
       member.state === 'running' &&
@@ -57,7 +53,7 @@ export class Members {
     return this.all.filter(hears).flatMap(({ node }) => node ?? [])
   }
 
-  /** The active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
+  /** The active controller, or null. If several nodes claim the role, the newest epoch wins. */
   get controller(): NodeId | null {
     const [newest] = this.all
       .filter(({ node }) => node?.controller?.isActive === true)

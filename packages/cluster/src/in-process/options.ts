@@ -11,7 +11,7 @@ export const asText = (configs: ConfigValues = {}): Record<string, string> =>
 export interface StartClusterOptions {
   /** Number of nodes, each broker and controller; 3 by default. */
   readonly nodes?: number
-  /** True by default: nothing is written to a disk, and everything is gone after `stop`. */
+  /** With true, the default, nothing is written to a disk, and everything is gone after `stop`. */
   readonly inMemory?: boolean
   /** Where the data are with `inMemory: false`. Each node has a directory of its own in it. */
   readonly directory?: string
@@ -25,9 +25,9 @@ export interface StartClusterOptions {
 /** The options of `createTopic`. */
 export interface NewTopicOptions {
   readonly name: string
-  /** By default the cluster's `num.partitions`, which is 1 if it is not configured. */
+  /** The default is the cluster's `num.partitions`, which is 1 if it is not configured. */
   readonly partitions?: number
-  /** By default 3, or the number of nodes if that is less. */
+  /** The default is 3, or the number of nodes if that is less. */
   readonly replicationFactor?: number
   /** Kafka's topic keys, such as `retention.ms`. */
   readonly configs?: ConfigValues

@@ -43,7 +43,6 @@ export class PauseGate {
     this.#held = []
   }
 
-  /** Runs the action now if the gate is open, else when it opens. */
   run(action: () => void): void {
     if (this.#isPaused || this.#isDraining) this.#held.push(action)
     else action()
@@ -56,7 +55,7 @@ export class PauseGate {
     return value
   }
 
-  /** A clock that goes on while the node is paused, but wakes it only when the gate is open. */
+  /** Returns a clock that goes on while the node is paused, but wakes it only when the gate is open. */
   clock(clock: Clock): Clock {
     return {
       monotonicMs: () => clock.monotonicMs(),

@@ -17,11 +17,10 @@ export interface Failure {
   readonly left: number
   /** Resolves when the last of its requests has been answered; rejects if it is cancelled before. */
   readonly happened: Promise<void>
-  /** Ends it: no further request fails. */
+  /** Ends the failure: no further request fails. */
   cancel(): void
 }
 
-/** A request on its way from a connection to its node. */
 export interface Passing {
   readonly nodeId: NodeId
   readonly gate: PauseGate

@@ -5,7 +5,6 @@ import { errorCodes } from '@trimaran/protocol'
 import { type Admin, mustSucceed } from './admin.ts'
 import { asText, type NewTopicOptions } from './options.ts'
 
-/** The topics of a cluster, made and removed through its controller. */
 export class Topics {
   readonly #admin: Admin
 

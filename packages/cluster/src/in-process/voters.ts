@@ -4,7 +4,6 @@ import { errorCodes } from '@trimaran/protocol'
 import { type Admin, mustSucceed } from './admin.ts'
 import { loopbackHost } from './member-config.ts'
 
-/** Makes a node a voter of the quorum (KIP-853). Resolves when that is committed. */
 export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const { node, ports } = admin.members.get(nodeId)
   if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
@@ -13,7 +12,6 @@ export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   await change(admin, 'addRaftVoter', { clusterId: null, nodeId, directoryId, ...place })
 }
 
-/** Takes a voter out of the quorum, dead or alive; a running one goes on as an observer. */
 export async function removeVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const voters = admin.members.newest?.raft.status.voters
   const voter = voters?.find(each => each.nodeId === nodeId)

@@ -39,14 +39,14 @@ export interface PartitionView {
   readonly logEndOffsets: Readonly<Record<number, number>>
   /** A write with acks=all needs an ISR of this size. It is 0 while no replica answers. */
   readonly minInSyncReplicas: number
-  /** True if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
+  /** This is true if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
   readonly refusesWrites: boolean
-  /** Why it has no leader, and what can be done; null means that it has one. */
+  /** Says why the partition has no leader, and what can be done. It is null if there is a leader. */
   readonly leaderless: LeaderlessAccount | null
 }
 export interface ClusterView {
   readonly clusterId: string
-  /** −1 if no active controller answers. */
+  /** The id is −1 if no active controller answers. */
   readonly controller: number
   readonly epoch: number
   readonly quorum: QuorumView
@@ -103,7 +103,7 @@ export async function look(
   }
 }
 
-/** False if the leader is down or paused: without a quorum it stays the named leader. */
+/** Returns false if the leader is down or paused: without a quorum it stays the named leader. */
 export const isLed = ({ leader }: PartitionView, nodes: readonly NodeView[]): boolean => {
   const node = nodes.find(({ id }) => id === leader)
   return leader >= 0 && node?.state !== 'down' && node?.state !== 'paused'

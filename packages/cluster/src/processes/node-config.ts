@@ -5,7 +5,6 @@ import { CliError } from '@trimaran/common/tool'
 import { settingsOf } from './settings.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'
 
-/** A node starts with the configuration in this file. */
 const configFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'server.properties')
 /** This is a copy of that file as it was written here. What differs from it was changed by the user. */
@@ -93,7 +92,7 @@ export async function withEdits(
   return { state: { ...state, nodes }, edits }
 }
 
-/** Keys that were changed, added or, without a value, taken out. */
+/** Returns keys that were changed, added or, without a value, taken out. */
 async function editsOf(
   directory: string,
   id: number,

@@ -37,10 +37,7 @@ export function endOfLog(directory: string, id: number, bytesMax: number): strin
 
 const fatalLevel = 60
 
-/**
- * Returns why a node that does not run has ended; null means that it was stopped, or it was killed and could say
- * nothing.
- */
+/** Returns why a node has ended, or null if it was stopped, or was killed and could say nothing. */
 export function lastWords(directory: string, id: number): string | null {
   const line = lastLogLines(directory, id, 1)
   if (line.startsWith('error: ')) return line.slice('error: '.length)

@@ -95,7 +95,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
   }
 }
 
-/** Null if the port is free, or else the code of the error. */
+/** Returns null if the port is free, or else the code of the error. */
 export function portTaken(port: number): Promise<string | null> {
   return new Promise(settle => {
     const probe = createServer()

@@ -2,11 +2,11 @@ import type { NodeStatus } from '@trimaran/server'
 import { count } from '@trimaran/common/tool'
 
 export interface QuorumView {
-  /** −1 if no leader answers. */
+  /** The id is −1 if no leader answers. */
   readonly leader: number
   readonly voters: readonly number[]
   readonly answering: readonly number[]
-  /** True if a majority of the voters answers, and one of them leads. */
+  /** This is true if a majority of the voters answers, and one of them leads. */
   readonly canDecide: boolean
 }
 

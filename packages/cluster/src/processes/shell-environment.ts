@@ -7,7 +7,7 @@ const isOfKafka = (name: string): boolean => name.startsWith('KAFKA_')
 export const shellEnvironment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !isOfKafka(name)))
 
-/** Variables that a node would take for settings. `KAFKA_HOME` and the like mean nothing to it. */
+/** Returns variables that a node would take for settings. `KAFKA_HOME` and the like mean nothing to it. */
 async function ignoredNames(): Promise<readonly string[]> {
   const names = Object.keys(process.env).filter(isOfKafka)
   if (names.length === 0) return []

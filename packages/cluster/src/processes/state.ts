@@ -110,10 +110,7 @@ export function processState(directory: string, id: number): ProcessState {
   return state === 'T' || state === 't' ? 'paused' : 'running'
 }
 
-/**
- * Returns the fields of /proc/PID/stat after the name, the state first. Empty means that the process is gone, or there
- * is no /proc.
- */
+/** Returns the fields of /proc/PID/stat from the state on, or none if the process is gone or there is no /proc. */
 export function processFields(pid: number): readonly string[] {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')

@@ -12,12 +12,12 @@ interface Given {
 
 /** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
 export interface Connect {
-  /** `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
+  /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
   <Client, Options extends object>(
     Class: new (options: Options & Given) => Client,
     more?: Options,
   ): Client
-  /** `Kafka` of kafkajs, or of Confluent's client. */
+  /** This form takes `Kafka` of kafkajs, or of Confluent's client. */
   <Client, Options extends object>(
     Class: new (options: Options) => Client,
     more?: Partial<Options>,

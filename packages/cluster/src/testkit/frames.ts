@@ -23,7 +23,7 @@ export class FrameReader {
     this.#bytes += chunk.length
   }
 
-  /** Null if the next message is not complete yet. Throws if it is longer than `maxBytes`. */
+  /** Returns null if the next message is not complete yet. Throws if it is longer than `maxBytes`. */
   next(maxBytes: number = messageBytesMax): Buffer | null {
     if (this.#bytes < headBytes) return null
     const messageBytes = this.#first(headBytes).readUInt32BE()

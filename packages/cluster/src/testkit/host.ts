@@ -73,7 +73,7 @@ class Caller {
     })
   }
 
-  /** True if there was a message. Until the caller has sent the secret, no longer message is accepted. */
+  /** Returns true if there was a message. Until the caller has sent the secret, no longer message is accepted. */
   #hear(): boolean {
     const message = this.#reader.next(this.#isKnown ? undefined : this.#secret.length)
     if (message === null) return false

@@ -1,9 +1,9 @@
-/** For `globalSetup` of Jest: one process with the clusters of the whole run. It ends with Jest. */
+/** This `globalSetup` for Jest starts one process with the clusters of the whole run. It ends with Jest. */
 import { type HostOptions, hostVariable, startHost } from './host-process.ts'
 
 /**
- * A setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests share one
- * cluster and wait for each other.
+ * Returns a setup with options, for a file of your own: `export default setupWith({ clusters: 1 })` lets all tests
+ * share one cluster and wait for each other.
  */
 export const setupWith =
   (options: HostOptions): (() => Promise<void>) =>

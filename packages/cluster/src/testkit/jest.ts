@@ -1,6 +1,6 @@
 /**
- * For Jest: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/jest/setup'` the clusters are in one
- * process for the whole run, without it each test file starts one.
+ * Gives Jest's tests a cluster: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/jest/setup'` the
+ * clusters are in one process for the whole run, without it each test file starts one.
  */
 import type { StartClusterOptions } from '../index.ts'
 import { afterAll, beforeAll, expect, test as jest } from '@jest/globals'
@@ -18,5 +18,5 @@ const tests = lendingTests({ test: jest, beforeAll, afterAll }, new HostLender()
 /** A test of Jest that has a cluster: `test('…', async ({ cluster }) => …)`. */
 export const test: ClusterTest = tests.test
 
-/** `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export const testWith: (options: StartClusterOptions) => ClusterTest = tests.testWith

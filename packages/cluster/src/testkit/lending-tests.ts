@@ -33,7 +33,7 @@ export interface ClusterTest extends RunWithCluster {
 /** The functions of a runner, with clusters. */
 export interface ClusterTests {
   readonly test: ClusterTest
-  /** `test` with clusters of another kind: `testWith({ nodes: 5 })`. */
+  /** Returns `test` with clusters of another kind: `testWith({ nodes: 5 })`. */
   readonly testWith: (options: StartClusterOptions) => ClusterTest
 }
 

@@ -95,8 +95,8 @@ export class LocalCluster extends Cluster implements TestCluster {
   }
 
   /**
-   * False if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is still
-   * connected, which would go on to join groups and create topics.
+   * Returns false if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is
+   * still connected, which would go on to join groups and create topics.
    */
   get isAsStarted(): boolean {
     const { nodes } = this.explain()

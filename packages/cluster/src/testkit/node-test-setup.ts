@@ -1,4 +1,4 @@
-/** For `node --test --test-global-setup`: one process with the clusters of the whole run. */
+/** This setup for `node --test --test-global-setup` starts one process with the clusters of the whole run. */
 import { startHost } from './host-process.ts'
 
 let end = async (): Promise<void> => {}

@@ -1,6 +1,6 @@
 /**
- * For Node's own test runner: `test('…', async ({ cluster }) => …)`. With `--test-global-setup` the clusters are in one
- * process for the whole run, without it each test file starts its own.
+ * Gives the tests of Node's own runner a cluster: `test('…', async ({ cluster }) => …)`. With `--test-global-setup` the
+ * clusters are in one process for the whole run, without it each test file starts its own.
  */
 import { after, before, test as node, type TestContext, type TestOptions } from 'node:test'
 import type { StartClusterOptions } from '../index.ts'
@@ -17,7 +17,7 @@ export interface NodeFixtures extends Fixtures {
 
 type Body = (fixtures: NodeFixtures) => unknown
 
-/** As `test` of `node:test`: options may stand between the name and the function. */
+/** As with `test` of `node:test`, options may stand between the name and the function. */
 export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => Promise<void>
 
 /** Node's runner has no limit unless it is given one. */
@@ -27,7 +27,7 @@ const lender = openLender(() => import('./pool.ts'))
 before(() => lender.load())
 after(() => lender.close())
 
-/** `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export const testWith = (options: StartClusterOptions): NodeTest => {
   lender.announce(options)
   return (name, ...rest) => {

@@ -6,7 +6,6 @@ import { type LocalCluster, startCluster } from './local-cluster.ts'
 /** Brokers notice a closed connection only a moment later. */
 const disconnectMsMax = 50
 
-/** One running cluster, lent or free. */
 interface Slot {
   readonly options: StartClusterOptions
   /** Resolves when the cluster is started, or reset after the test that had it last. */
@@ -62,7 +61,7 @@ export class ClusterPool {
     await Promise.allSettled(slots.map(async ({ ready }) => (await ready).stop()))
   }
 
-  /** Null if all clusters are lent, and there may be no more of them. */
+  /** Returns null if all clusters are lent, and there may be no more of them. */
   #claim(options: StartClusterOptions): Slot | null {
     const free = this.#slots.filter(({ lent }) => lent === null)
     const alike = free.find(slot => kindOf(slot.options) === kindOf(options))

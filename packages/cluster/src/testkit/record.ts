@@ -13,7 +13,7 @@ export interface Seed {
   readonly headers?: Readonly<Record<string, Content>>
   /** By default the key chooses the partition, as in every Kafka client. */
   readonly partition?: number
-  /** The cluster's time (`clock.nowMs()`) unless told otherwise. */
+  /** The default is the cluster's time (`clock.nowMs()`). */
   readonly timestamp?: number | Date
 }
 
@@ -25,7 +25,7 @@ export interface StoredRecord<Value = unknown> {
   /** Objects and arrays in JSON come parsed, other text as it is, and what is no text as a Buffer. */
   readonly value: Value
   readonly headers: Readonly<Record<string, string | null>>
-  /** Milliseconds since 1970. */
+  /** The record's time in milliseconds since 1970. */
   readonly timestamp: number
   readonly bytes: RecordBytes
 }
@@ -46,7 +46,6 @@ export interface RawRecord {
   readonly bytes: RecordBytes
 }
 
-/** A record on its way into a topic. */
 export interface EncodedSeed extends OutgoingRecord {
   readonly partition: number | null
 }
@@ -97,7 +96,6 @@ function encode(what: string, content: Content): Buffer | null {
   )
 }
 
-/** Decodes a record into the form that tests see. */
 export function toStored<Value = unknown>(raw: RawRecord): StoredRecord<Value> {
   const { partition, offset, timestamp, bytes } = raw
   const record = {
@@ -134,8 +132,8 @@ function decode(value: Buffer | null): unknown {
 }
 
 /**
- * Records of several partitions in one order: always the oldest of those that are next in their partitions. Within a
- * partition the order of offsets holds, whatever the timestamps say.
+ * Returns records of several partitions in one order: always the oldest of those that are next in their partitions.
+ * Within a partition the order of offsets holds, whatever the timestamps say.
  */
 export function inOrder(records: readonly RawRecord[]): RawRecord[] {
   const byPartition = [...Map.groupBy(records, ({ partition }) => partition).values()]

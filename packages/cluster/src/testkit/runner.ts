@@ -1,6 +1,6 @@
 /**
- * For any other runner whose tests are functions. This makes Mocha's tests have a cluster:
- * `const { test } = testsFor({ test: it, beforeAll: before, afterAll: after })`
+ * Supports any other runner whose tests are functions. This makes Mocha's tests have a cluster: `const { test } =
+ * testsFor({ test: it, beforeAll: before, afterAll: after })`
  */
 import { openLender } from './lender.ts'
 import { type ClusterTests, lendingTests, type Runner } from './lending-tests.ts'

@@ -48,12 +48,12 @@ export interface TestCluster extends Shared, AsyncDisposable {
    */
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
   /**
-   * All records that a consumer could read now. The order within a partition is that of the log; between partitions it
-   * goes by the timestamps.
+   * Returns all records that a consumer could read now. The order within a partition is that of the log; between
+   * partitions it goes by the timestamps.
    */
   records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>
   /**
-   * A client of this cluster with settings for tests, closed with the cluster or at the end of the test:
+   * Returns a client of this cluster with settings for tests, closed with the cluster or at the end of the test:
    * `connect(Kafka)` with the class of kafkajs or of Confluent's client, `connect(Consumer, { groupId: 'billing' })`
    * with those of `@platformatic/kafka`.
    */
@@ -78,16 +78,16 @@ export interface WaitOptions {
 
 /** Waits for states of a cluster. One that takes too long fails with what was there instead, and `explain()`. */
 export interface Until {
-  /** The topic has at least so many records; resolves with all of them. */
+  /** Waits until the topic has at least so many records; resolves with all of them. */
   stored<Value = unknown>(
     topic: string,
     count: number,
     options?: WaitOptions,
   ): Promise<StoredRecord<Value>[]>
-  /** The group has committed everything that is stored in the topic, or in all topics that it reads. */
+  /** Waits until the group has committed everything that is stored in the topic, or in all topics that it reads. */
   consumed(group: string, topic?: string, options?: WaitOptions): Promise<void>
-  /** The group has exactly so many members. */
+  /** Waits until the group has exactly so many members. */
   members(group: string, count: number, options?: WaitOptions): Promise<void>
-  /** The partition has a leader that runs; resolves with its id. */
+  /** Waits until the partition has a leader that runs; resolves with its id. */
   leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId>
 }

@@ -18,7 +18,7 @@ import { inOrder, type EncodedSeed, type RawRecord } from './record.ts'
 const lookAgainMs = 5
 
 interface Reading {
-  /** True while a partition may still have wanted records. */
+  /** Returns true while a partition may still have wanted records. */
   readonly isOpen: (position: Position) => boolean
   readonly untilMs: number
 }

@@ -1,6 +1,6 @@
 /**
- * For vitest: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/vitest/setup'` the clusters are in
- * one process for the whole run, without it each worker has its own.
+ * Gives vitest's tests a cluster: `test('…', async ({ cluster }) => …)`. With `globalSetup: 'trimaran/vitest/setup'`
+ * the clusters are in one process for the whole run, without it each worker has its own.
  */
 import type { StartClusterOptions } from '../index.ts'
 import { beforeAll, expect, test as vitest, type TestAPI } from 'vitest'
@@ -26,7 +26,7 @@ const lending = vitest.extend<{ lender: Lender }>({
   ],
 })
 
-/** `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
   lender.announce(options)
   return lending.extend<Fixtures>({

@@ -7,7 +7,7 @@ import type { KafkaClient } from '../../../server/test/support/kafka-client.ts'
 /** A consumer that has joined its group and reads nothing, for tests of what a cluster tells about groups. */
 export interface GroupMember {
   commit(topic: string, offsets: Readonly<Record<number, number>>): Promise<void>
-  /** 0 while the coordinator knows it. */
+  /** Resolves with the error code, which is 0 while the coordinator knows the member. */
   heartbeat(): Promise<number>
 }
 

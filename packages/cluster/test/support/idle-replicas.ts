@@ -1,4 +1,4 @@
-/** With --expose-gc: prints what a replica that never had a record takes of the heap, in bytes, everything included. */
+/** Prints all heap bytes that a replica takes if it never had a record. It needs --expose-gc. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

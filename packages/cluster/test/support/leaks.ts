@@ -1,6 +1,6 @@
 /**
- * With --expose-gc: starts clusters, one after the other, fails them in every way and stops them; prints what the
- * process has in use after the first ones and after all of them, as JSON.
+ * This program needs --expose-gc. It starts clusters, one after the other, fails them in every way and stops them;
+ * prints what the process has in use after the first ones and after all of them, as JSON.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis } from '@trimaran/protocol'

@@ -1,6 +1,5 @@
 import type { Message, Struct } from '@trimaran/protocol'
 
-/** The definitions of the key and the value of a record in a coordinator's topic. */
 export interface KeyedMessages {
   readonly key: Message
   readonly value: Message

@@ -7,7 +7,7 @@ import type { Script } from '../script.ts'
 import { kafkaApis } from './kafka-apis.ts'
 
 /**
- * kafka-broker-api-versions.sh: shows which requests every broker serves, in which versions. Many scripts call it to
+ * kafka-broker-api-versions.sh shows which requests every broker serves, in which versions. Many scripts call it to
  * learn whether a broker is up, so it does not wait for one.
  */
 export const brokerApiVersions: Script = {
@@ -74,7 +74,7 @@ interface Served {
   readonly maxVersion: number
 }
 
-/** A line for each request that Kafka's clients or the broker know, in the order of the keys. */
+/** Returns a line for each request that Kafka's clients or the broker know, in the order of the keys. */
 function linesOf(served: readonly Served[]): string[] {
   const byKey = new Map(served.map(each => [each.apiKey, each]))
   const keys = new Set([...kafkaApis.keys(), ...byKey.keys()])

@@ -9,7 +9,7 @@ import { columns, widthsFor } from './columns.ts'
 import { subcommandOf } from './subcommand.ts'
 import { throwIfRefused } from '../errors.ts'
 
-/** kafka-cluster.sh: shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
+/** kafka-cluster.sh shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
 export const clusterTool: Script = {
   purpose: 'cluster-id · list-endpoints · unregister --id 3',
   options: {

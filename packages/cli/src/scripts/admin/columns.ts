@@ -2,7 +2,7 @@
 export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
   cells.map((cell, at) => String(cell).padEnd(widths[at] ?? 0)).join(' ')
 
-/** Widths that hold every cell, and at least as many characters as given; 0 stays 0. */
+/** Returns widths that hold every cell, and at least as many characters as given; 0 stays 0. */
 export const widthsFor = (
   least: readonly number[],
   rows: readonly (readonly (string | number)[])[],

@@ -1,7 +1,7 @@
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 
-/** What can have settings in Kafka: the names for --entity-type, and the option that is the short form of each. */
+/** Maps each value of --entity-type to the option that is its short form. */
 const shortForms = {
   topics: 'topic',
   brokers: 'broker',
@@ -18,13 +18,12 @@ const types = Object.keys(shortForms) as EntityType[]
 /** Types with default settings, for entities that have none of their own. */
 const withDefaults = ['brokers', 'users', 'clients', 'ips'] as const
 
-/** The entity whose settings are meant. No name: every entity of the type; the empty name: the defaults. */
+/** The entity whose settings are meant. No name means every entity of the type, and the empty name the defaults. */
 export interface Entity {
   readonly type: EntityType
   readonly name: string | undefined
 }
 
-/** The entity that the options name, in the long form or the short one. */
 export function entityOf(options: ScriptOptions): Entity {
   const [asked] = options.all('entity-type')
   if (asked !== undefined) {
@@ -45,5 +44,5 @@ export function entityOf(options: ScriptOptions): Entity {
   throw new UsageError('At least one entity type must be specified')
 }
 
-/** `topic` of `topics`. */
+/** Turns `topics` into `topic`. */
 export const singular = (type: EntityType): string => type.replace(/s$/, '')

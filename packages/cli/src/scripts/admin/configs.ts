@@ -19,7 +19,7 @@ import {
   type ConfigChange,
 } from '../../admin/configs.ts'
 
-/** kafka-configs.sh: the settings of topics and brokers. */
+/** kafka-configs.sh shows and changes the settings of topics and brokers. */
 export const configs: Script = {
   purpose: 'Shows and changes the settings of topics and brokers.',
   options: {
@@ -72,7 +72,7 @@ export const configs: Script = {
 const resourceOf = (type: Entity['type'], name: string): Resource =>
   type === 'topics' ? topicResource(name) : brokerResource(name)
 
-/** What to do instead where a kind has no settings. */
+/** These texts say what to do instead where a type of entity has no settings. */
 const unsupported: Partial<Record<Entity['type'], string>> = {
   'broker-loggers': 'log levels are set when a node starts: log.level in its properties',
   users: 'there are no users and no quotas',

@@ -43,7 +43,7 @@ const table = (least: readonly number[], rows: readonly Row[]): string[] => {
 const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
   rows.map(row => row.filter((_, at) => !extra.includes(at)))
 
-/** Empty if the group has neither committed anything nor a member with partitions. */
+/** The table is empty if the group has neither committed anything nor a member with partitions. */
 async function offsetTable(
   client: ClusterClient,
   group: DescribedGroup,
@@ -114,7 +114,7 @@ function memberTable({ groupId, members }: DescribedGroup, isVerbose: boolean): 
   return isVerbose ? lines : lines.map(line => `${line} `)
 }
 
-/** `orders:0,1;payments:3` */
+/** Writes an assignment as `orders:0,1;payments:3`. */
 const assignmentText = (assignment: DescribedMember['assignment']): string =>
   [...Map.groupBy(assignment, ({ topic }) => topic)]
     .map(([topic, group]) => `${topic}:${group.map(({ partition }) => partition).join(',')}`)

@@ -26,7 +26,7 @@ type Action = (typeof actions)[number]
 /** These actions need neither --group nor --all-groups. */
 const actionsOfAll: readonly Action[] = ['list', 'validate-regex']
 
-/** kafka-consumer-groups.sh: the members, lags and offsets of consumer groups. */
+/** kafka-consumer-groups.sh shows and manages the members, lags and offsets of consumer groups. */
 export const consumerGroups: Script = {
   purpose: 'Lists, describes and deletes consumer groups, and sets their offsets.',
   options: {
@@ -123,7 +123,7 @@ async function carryOut(
   }
 }
 
-/** Lookaround and backreferences, which JavaScript has and RE2 does not. */
+/** Matches lookaround and backreferences, which JavaScript has and RE2 does not. */
 const beyondRe2 = /\(\?<?[=!]|\\[1-9]/
 
 function regexVerdict(text: string): string {
@@ -140,7 +140,7 @@ function regexVerdict(text: string): string {
 const states = 'PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigning,Reconciling'
 const types = 'Consumer,Classic,Share,Streams'
 
-/** The words of a filter, in the spelling of `known`; null: there is none. */
+/** Returns the words of a filter in the spelling of `known`, or null if there is no filter. */
 function filterOf(options: ScriptOptions, name: string, known: string): readonly string[] | null {
   const text = options.one(name)
   if (text === undefined) return null

@@ -15,7 +15,7 @@ import { partitionsIn } from './partition-file.ts'
 import { adminTimeoutMs } from '../../admin/client.ts'
 import { byTopic } from '../../admin/partitions.ts'
 
-/** kafka-delete-records.sh: deletes the records before an offset. */
+/** kafka-delete-records.sh deletes the records before an offset. */
 export const deleteRecords: Script = {
   purpose: 'Deletes the records of partitions that are older than an offset.',
   options: {

@@ -1,7 +1,6 @@
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 
-/** The one action of `names` that was asked for. */
 export function oneActionOf<const T extends string>(
   options: ScriptOptions,
   names: readonly T[],

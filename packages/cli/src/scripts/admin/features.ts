@@ -25,7 +25,7 @@ const firstLevel = 7
 const nameWidth = 42
 const levelWidth = 17
 
-/** kafka-features.sh: shows which features the cluster has, and at which level. */
+/** kafka-features.sh shows which features the cluster has, and at which level. */
 export const features: Script = {
   purpose: 'describe',
   options: {

@@ -13,7 +13,7 @@ import { logOffsets } from './log-offsets.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { partitionsOfTopics } from '../../admin/partitions.ts'
 
-/** kafka-get-offsets.sh, and kafka.tools.GetOffsetShell before 3.x: `topic:partition:offset`, a line each. */
+/** kafka-get-offsets.sh (kafka.tools.GetOffsetShell before 3.x) prints lines of `topic:partition:offset`. */
 export const getOffsets: Script = {
   purpose: 'Shows where partitions end, begin, or were at some time.',
   options: {
@@ -94,7 +94,7 @@ function filterOf(options: ScriptOptions): Filter {
     pattern.test(topic) && (partitions === null || partitions.includes(partition))
 }
 
-/** `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`, the last without 3. */
+/** Parses `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`. The end of a range is excluded. */
 function ruleOf(text: string): Filter {
   const match = /^([^:]*)(?::(\d*)(-?)(\d*))?$/.exec(text.trim())
   if (match === null) throw occurred(`Invalid rule specification: ${text}`)

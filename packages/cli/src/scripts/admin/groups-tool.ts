@@ -6,7 +6,7 @@ import type { Script } from '../script.ts'
 import { columns } from './columns.ts'
 import { listedGroups, type ListedGroup } from './groups.ts'
 
-/** kafka-groups.sh: lists the groups of every kind. */
+/** kafka-groups.sh lists the groups of every kind. */
 export const groupsTool: Script = {
   purpose: 'Lists the groups of every kind.',
   options: {

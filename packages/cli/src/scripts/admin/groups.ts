@@ -11,7 +11,6 @@ import type { ResponseStatus } from '../../admin/client.ts'
 import { partitionsOfTopics } from '../../admin/partitions.ts'
 import { assignmentOf } from '../../admin/groups.ts'
 
-/** A group as its coordinator lists it. */
 export interface ListedGroup {
   readonly groupId: string
   readonly protocolType: string
@@ -19,7 +18,6 @@ export interface ListedGroup {
   readonly type: string
 }
 
-/** A member of a consumer group, and what it reads. */
 export interface DescribedMember {
   readonly memberId: string
   readonly instanceId: string
@@ -28,7 +26,6 @@ export interface DescribedMember {
   readonly assignment: readonly AssignedPartition[]
 }
 
-/** A consumer group as its coordinator knows it. */
 export interface DescribedGroup {
   readonly groupId: string
   readonly state: string
@@ -37,7 +34,7 @@ export interface DescribedGroup {
   readonly members: readonly DescribedMember[]
 }
 
-/** Every group of every coordinator, by name. */
+/** Returns every group of every coordinator, by name. */
 export async function listedGroups(client: ClusterClient): Promise<ListedGroup[]> {
   const { brokers } = await client.metadata([])
   const answers = await client.retry(() =>
@@ -60,7 +57,7 @@ export async function listedGroups(client: ClusterClient): Promise<ListedGroup[]
     .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1))
 }
 
-/** The groups that kafka-consumer-groups shows: those of consumers, and those that only store offsets. */
+/** Returns the groups that kafka-consumer-groups shows: those of consumers, and those that only store offsets. */
 export const consumerGroupsOf = (groups: readonly ListedGroup[]): ListedGroup[] =>
   groups.filter(({ protocolType }) => protocolType === 'consumer' || protocolType === '')
 
@@ -109,7 +106,7 @@ export async function knownTopic(client: ClusterClient, name: string): Promise<T
   return topic
 }
 
-/** `topic`, or `topic:0,1`, as partitions. */
+/** Returns the partitions that `topic` or `topic:0,1` names. */
 export async function partitionsNamed(
   client: ClusterClient,
   text: string,

@@ -3,7 +3,6 @@ import type { ScriptLoaders } from '../script.ts'
 const notSupported = () => import('./not-supported.ts')
 const elections = () => import('./leader-election.ts')
 
-/** Scripts that show and change what a cluster has. */
 export const adminScripts: ScriptLoaders = {
   'kafka-acls': async () => (await notSupported()).acls,
   'kafka-broker-api-versions': async () =>

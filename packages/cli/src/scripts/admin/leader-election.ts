@@ -14,7 +14,7 @@ import { electLeaders, type PartitionOutcome } from '../../admin/partitions.ts'
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
 const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
 
-/** kafka-leader-election.sh: makes the preferred replica lead again, or any live one at the cost of records. */
+/** kafka-leader-election.sh makes the preferred replica lead again, or any live one at the cost of records. */
 export const leaderElection: Script = {
   purpose: 'Has the preferred replicas lead again, or any that live, at the cost of records.',
   options: {
@@ -43,7 +43,7 @@ export const leaderElection: Script = {
   },
 }
 
-/** kafka-preferred-replica-election.sh: the tool for preferred replicas until Kafka 2.x. */
+/** kafka-preferred-replica-election.sh elected preferred replicas until Kafka 2.x. */
 export const preferredReplicaElection: Script = {
   purpose: 'Has the preferred replicas lead again; kafka-leader-election.sh since 2.4.',
   options: {
@@ -66,7 +66,7 @@ export const preferredReplicaElection: Script = {
   },
 }
 
-/** Null: every partition that needs an election. */
+/** Returns null to ask for every partition that needs an election. */
 function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
   const scope = atMostOneOf(options, ['topic', 'all-topic-partitions', 'path-to-json-file'])
   if (scope === undefined)

@@ -8,7 +8,7 @@ import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { byPartition } from '../../admin/partitions.ts'
 
-/** kafka-log-dirs.sh: shows how large partitions are, as JSON on the last line. */
+/** kafka-log-dirs.sh shows how large partitions are, as JSON on the last line. */
 export const logDirs: Script = {
   purpose: 'Shows how much room partitions take in the directories of the brokers.',
   options: {

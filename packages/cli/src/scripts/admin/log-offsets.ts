@@ -38,7 +38,7 @@ export async function logOffsets(
   return found
 }
 
-/** Like `logOffsets`, but throws if a partition has no leader. */
+/** Works like `logOffsets`, but throws if a partition has no leader. */
 export async function everyLogOffset(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],

@@ -8,7 +8,7 @@ import type { Script } from '../script.ts'
 import { subcommandOf } from './subcommand.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '../../admin/quorum.ts'
 
-/** kafka-metadata-quorum.sh: shows the leader, voters and observers of the metadata quorum, and changes its voters. */
+/** kafka-metadata-quorum.sh shows the leader, voters and observers of the metadata quorum, and changes its voters. */
 export const metadataQuorum: Script = {
   purpose:
     'describe --status · describe --replication · add-controller · remove-controller --controller-id 3',

@@ -1,6 +1,6 @@
 import { UsageError } from '@trimaran/common/tool'
 
-/** `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */
+/** Parses `2026-01-31T10:00:00.000`, in UTC unless a zone follows. */
 export function momentMs(text: string): number {
   const match = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(
     text,
@@ -20,7 +20,7 @@ const durationPattern = new RegExp(
 )
 const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]
 
-/** `P7DT2H30M`, as java.time.Duration reads it. */
+/** Parses `P7DT2H30M`, as java.time.Duration reads it. */
 export function durationMs(text: string): number {
   const [, sign, ...parts] = durationPattern.exec(text) ?? []
   if (!parts.some(part => part !== undefined))

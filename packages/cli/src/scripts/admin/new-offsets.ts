@@ -28,19 +28,17 @@ export const scenarios = [
 ] as const
 export type Scenario = (typeof scenarios)[number]
 
-/** The offset at which a group goes on in a partition. */
 export interface NewOffset extends AssignedPartition {
   readonly offset: number
 }
 
-/** Which group is reset, and how. */
 export interface Reset {
   readonly groupId: string
   readonly scenario: Scenario
   readonly options: ScriptOptions
 }
 
-/** The new offsets of a group. With --from-file the file names the partitions, otherwise `partitionsOf` does. */
+/** Returns a group's new offsets. With --from-file the file names the partitions, otherwise `partitionsOf` does. */
 export async function newOffsets(
   client: ClusterClient,
   reset: Reset,

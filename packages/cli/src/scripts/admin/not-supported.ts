@@ -52,7 +52,7 @@ function placeIn(args: readonly string[]): ReturnType<typeof parseOptions> {
 export const acls = absent({
   purpose: 'Shows and changes access rules.',
   lists: ['--list'],
-  // CreateAcls, since Trimaran also serves DescribeAcls: it answers as a Kafka without ACLs.
+  // The key is that of CreateAcls, since Trimaran also serves DescribeAcls: it answers as a Kafka without ACLs.
   apiKey: 30,
   why: 'ACLs are not supported: every client that reaches a broker may do everything. Restrict access to its port.',
 })

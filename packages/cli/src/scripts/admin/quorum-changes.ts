@@ -6,7 +6,6 @@ import type { ScriptOptions } from '../options.ts'
 import { adminTimeoutMs } from '../../admin/client.ts'
 import { describedQuorum, addVoter, removeVoter } from '../../admin/quorum.ts'
 
-/** Adds or removes a voter of the metadata quorum. */
 export async function changeVoters(
   client: ClusterClient,
   command: 'add-controller' | 'remove-controller',

@@ -32,7 +32,7 @@ const needed: Readonly<Record<Action, readonly string[]>> = {
   list: [],
 }
 
-/** kafka-reassign-partitions.sh: moves replicas from broker to broker. */
+/** kafka-reassign-partitions.sh moves replicas from broker to broker. */
 export const reassignPartitions: Script = {
   purpose: 'Moves the replicas of partitions to other brokers.',
   options: {
@@ -114,7 +114,7 @@ async function topicOf(client: ClusterClient, name: string): ReturnType<typeof k
   }
 }
 
-/** The current replicas of the partitions in a plan. Partitions that do not exist are missing. */
+/** Returns the current replicas of the partitions in a plan. Partitions that do not exist are missing. */
 async function replicasNow(
   client: ClusterClient,
   plan: readonly Move[],

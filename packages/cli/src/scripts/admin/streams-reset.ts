@@ -12,7 +12,7 @@ import { describedGroup, partitionsNamed } from './groups.ts'
 import { newOffsets, scenarios, type Scenario } from './new-offsets.ts'
 import { byPartition } from '../../admin/partitions.ts'
 
-/** kafka-streams-application-reset.sh: makes an application of Kafka Streams read its input anew. */
+/** kafka-streams-application-reset.sh makes an application of Kafka Streams read its input anew. */
 export const streamsReset: Script = {
   purpose: 'Sets an application of Kafka Streams back, and deletes the topics that it made.',
   options: {

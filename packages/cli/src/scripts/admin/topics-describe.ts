@@ -15,7 +15,7 @@ const filters = [
   'at-min-isr-partitions',
 ] as const
 
-/** True if only partitions in some state are wanted. It is then no error if the topic does not exist. */
+/** Returns true if only partitions in some state are wanted. It is then no error if the topic does not exist. */
 export const hasFilter = (options: ScriptOptions): boolean =>
   filters.some(name => options.has(name))
 
@@ -97,7 +97,7 @@ interface Row {
   readonly move: Moving | null
   readonly topic: string
   readonly partition: Partition
-  /** Does not count replicas that a reassignment adds. */
+  /** The factor does not count replicas that a reassignment adds. */
   readonly replicationFactor: number
 }
 

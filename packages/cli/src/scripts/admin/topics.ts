@@ -15,7 +15,7 @@ import { createTopics, createPartitions, parseAssignment } from '../../admin/top
 
 const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const
 
-/** kafka-topics.sh: the topics of a cluster, in the words of Kafka's own tool. */
+/** kafka-topics.sh shows and manages the topics of a cluster, in the words of Kafka's own tool. */
 export const topics: Script = {
   purpose: 'Creates, deletes, describes and changes topics.',
   options: {
@@ -84,7 +84,7 @@ async function carryOut(
   return action === 'alter' ? alter(client, found, options) : remove(client, found)
 }
 
-/** The topics that --topic or --topic-id names, sorted. --topic lists names or expressions that match whole names. */
+/** Returns the topics of --topic or --topic-id, sorted. --topic lists names, or expressions that match whole names. */
 async function matchingTopics(
   client: ClusterClient,
   options: ScriptOptions,

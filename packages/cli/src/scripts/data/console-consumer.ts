@@ -16,7 +16,7 @@ const lines = ['consumer-property', 'command-property'] as const
 /** Brokers hold a fetch back for this long while there are no new records. */
 const fetchWaitMs = 500
 
-/** kafka-console-consumer.sh: prints the records of topics. */
+/** kafka-console-consumer.sh prints the records of topics. */
 export const consoleConsumer: Script = {
   purpose: 'Reads topics and prints their records.',
   options: {

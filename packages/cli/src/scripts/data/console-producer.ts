@@ -18,7 +18,7 @@ const settingOptions: Readonly<Record<string, string>> = {
   'max-block-ms': 'max.block.ms',
 }
 
-/** kafka-console-producer.sh: each line of standard input becomes a record. */
+/** kafka-console-producer.sh each line of standard input becomes a record. */
 export const consoleProducer: Script = {
   purpose: 'Reads lines from standard input and writes each to a topic.',
   options: {

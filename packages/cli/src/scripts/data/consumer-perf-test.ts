@@ -11,7 +11,7 @@ import { matchingTopics, namedTopics } from './topic-search.ts'
 
 const timeoutMs = 10_000
 
-/** kafka-consumer-perf-test.sh: measures how fast topics are read. */
+/** kafka-consumer-perf-test.sh measures how fast topics are read. */
 export const consumerPerfTest: Script = {
   purpose: 'Reads many records and says how long they took.',
   options: {

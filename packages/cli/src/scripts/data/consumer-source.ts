@@ -16,7 +16,6 @@ import { isTrue, wholeSetting } from './settings.ts'
 import { withShownGroup } from './shown-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
-/** The source of a consumer's records. */
 export interface RecordSource {
   poll(waitMs: number): Promise<readonly ConsumedRecord[]>
   /** Marks a record as read, so that the group need not read it again. */
@@ -94,7 +93,7 @@ function topicsOf(
   return matchingTopics(client, expression ?? '', withInternal)
 }
 
-/** Null if the consumer reads without a group. */
+/** Returns null if the consumer reads without a group. */
 function groupOf(options: ScriptOptions, settings: Settings): string | null {
   const typed = options.one('group')
   const configured = settings.get('group.id')

@@ -25,7 +25,7 @@ function floatText(value: number): string {
 
 const asTheyAre: Deserializer = bytes => bytes
 
-/** Printable characters as they are, and the others as `\x0A`. */
+/** Keeps printable characters as they are, and writes the others as `\x0A`. */
 const escaped: Deserializer = bytes =>
   Buffer.from(
     Array.from(bytes, byte =>
@@ -51,7 +51,7 @@ const deserializers: Readonly<Record<string, Deserializer>> = {
   BooleanDeserializer: number('Boolean', 1, view => String(view.getInt8(0) !== 0)),
 }
 
-/** Undefined for classes that are not Kafka's. */
+/** Returns undefined for classes that are not Kafka's. */
 export function deserializerOf(className: string): Deserializer | undefined {
   const name = className.trim().replace(/^org\.apache\.kafka\.common\.serialization\./, '')
   return Object.hasOwn(deserializers, name) ? deserializers[name] : undefined

@@ -13,7 +13,7 @@ const reportEvery = 1000
 const waitMs = 60_000
 const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size'] as const
 
-/** kafka-e2e-latency.sh: sends a record, waits until it is read, and sends the next one. */
+/** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
 export const e2eLatency: Script = {
   purpose: 'Measures the time from sending a record to reading it, one after the other.',
   options: {
@@ -114,7 +114,7 @@ async function measure(
   return latencies
 }
 
-/** The time from sending a record until it has been read. */
+/** Returns the time from sending a record until it has been read. */
 async function latencyOf(
   producer: Producer,
   reader: PartitionReader,

@@ -7,7 +7,6 @@ type Settings = ReadonlyMap<string, string>
 const none = new Uint8Array()
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
-/** Prints the record, and also writes it to the log. */
 function loggingFormatter(settings: Settings): Formatter {
   const format = messageFormatter(settings)
   return record => {

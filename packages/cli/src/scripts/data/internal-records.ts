@@ -10,7 +10,6 @@ const kinds = {
   transactions: { messages: transactionMessages, types: [0] },
 } as const
 
-/** The subject of a record in an internal topic. */
 export type RecordKind = keyof typeof kinds
 
 interface Part {
@@ -19,7 +18,7 @@ interface Part {
   readonly data: string
 }
 
-/** Null for a record of another kind: topics hold several. A value of null deletes what the key names. */
+/** Returns null for a record of another kind: topics hold several. A value of null deletes what the key names. */
 export function internalRecord(
   kind: RecordKind,
   key: Uint8Array | null,

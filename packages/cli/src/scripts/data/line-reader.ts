@@ -2,7 +2,6 @@ import type { RecordHeader } from '@trimaran/protocol'
 import type { OutgoingRecord } from '@trimaran/client'
 import { isTrue } from './settings.ts'
 
-/** Turns a line of the input into a record. */
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
 /** Pairs of settings that may not be equal, or a line could be read in two ways. */
@@ -24,8 +23,8 @@ const defaults = {
 } as const
 
 /**
- * Kafka's LineMessageReader: `headers⇥key⇥value`, where headers and key are there only if parse.headers and parse.key
- * say so. Bytes stay as they are, whatever their encoding.
+ * Reads as Kafka's LineMessageReader does: `headers⇥key⇥value`, where headers and key are there only if parse.headers
+ * and parse.key say so. Bytes stay as they are, whatever their encoding.
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   const textOf = (name: string): string | undefined =>

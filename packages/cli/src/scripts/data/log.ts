@@ -1,4 +1,4 @@
-/** The current time as in Kafka's log: `2024-05-01 12:00:00,000`. */
+/** Returns the current time as in Kafka's log: `2024-05-01 12:00:00,000`. */
 export function timeText(): string {
   const now = new Date()
   const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000)

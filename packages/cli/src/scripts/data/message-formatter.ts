@@ -23,7 +23,7 @@ function deserializerFor(
   return found
 }
 
-/** Kafka's DefaultMessageFormatter: the parts that are asked for, always in this order, with a tab between them. */
+/** Prints as Kafka's DefaultMessageFormatter does: the wanted parts, always in this order, with tabs between them. */
 export function messageFormatter(settings: ReadonlyMap<string, string>): Formatter {
   const bytesOf = (name: string, otherwise: string): Buffer =>
     Buffer.from(settings.get(name) ?? otherwise)

@@ -14,7 +14,7 @@ import { matchingTopics } from './topic-search.ts'
 
 const commitIntervalMs = 60_000
 
-/** kafka-mirror-maker.sh: copies topics from one cluster to another. Kafka had it until 3.x. */
+/** kafka-mirror-maker.sh copies topics from one cluster to another. Kafka had it until 3.x. */
 export const mirrorMaker: Script = {
   purpose: 'Copies topics from one cluster to another, each record at least once.',
   options: {
@@ -103,7 +103,6 @@ async function copyAll(
   }
 }
 
-/** The cluster that records are copied to. */
 class Target {
   readonly #client: ClusterClient
   readonly #settings: ReadonlyMap<string, string>

@@ -4,7 +4,7 @@ import { messageOf } from '../../output.ts'
 import { logLine } from './log.ts'
 import type { StopSignal } from '../../stop-signal.ts'
 
-/** True if the cluster may be there again in a moment. */
+/** Returns true if the cluster may be there again in a moment. */
 const isOutage = (error: unknown): boolean =>
   error instanceof ConnectionError ||
   (error instanceof RetriableError && error.retriable) ||

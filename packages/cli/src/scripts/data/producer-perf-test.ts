@@ -22,7 +22,7 @@ import { stopSignal } from '../../stop-signal.ts'
 /** --payload-monotonic starts again after so many numbers. They fit into what the load generator keeps of a file. */
 const monotonicMax = 1_000_000
 
-/** kafka-producer-perf-test.sh: measures how fast a topic takes records. */
+/** kafka-producer-perf-test.sh measures how fast a topic takes records. */
 export const producerPerfTest: Script = {
   purpose: 'Writes many records to a topic and says how long they took.',
   options: {

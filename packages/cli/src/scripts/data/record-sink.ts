@@ -4,7 +4,7 @@ import { producerOptionsOf } from './producer-settings.ts'
 import { wholeSetting } from './settings.ts'
 import { messageOf } from '../../output.ts'
 
-/** How long a producer waits for its topic; a minute by default, as in Kafka. */
+/** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
 export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>
   wholeSetting(settings, 'max.block.ms') ?? 60_000
 

@@ -22,7 +22,7 @@ const fetchBytes = 1024 * 1024
 const fetchBytesMax = 50 * 1024 * 1024
 const pauseMs = 1000
 
-/** kafka-replica-verification.sh: checks whether all replicas of the partitions are the same. */
+/** kafka-replica-verification.sh checks whether all replicas of the partitions are the same. */
 export const replicaVerification: Script = {
   purpose: 'Compares the replicas of topics, batch by batch, and says how far they lag.',
   options: {
@@ -150,7 +150,9 @@ function tellDifference(
   )
 }
 
-/** The replicas on one broker. If it does not answer there are none, and their partitions are not verified further. */
+/**
+ * Returns the replicas on one broker, or none if it does not answer. Their partitions are then not verified further.
+ */
 async function copiesOf(
   client: ClusterClient,
   replica: number,

@@ -2,7 +2,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 
-/** `name=value` as it was typed: blanks and further equals signs belong to the value. */
+/** Parses `name=value` as it was typed: blanks and further equals signs belong to the value. */
 function settingOf(text: string): readonly [name: string, value: string] {
   const at = text.indexOf('=')
   if (at === 0) throw new UsageError(`"${text}" is not a property; it is written name=value.`)

@@ -9,7 +9,7 @@ import type { RecordSource } from './consumer-source.ts'
 
 /** Nobody looks for the group of a consumer that ends sooner than this. */
 const joinAfterMs = 1000
-/** Time to leave the group: a broker may hold a join back for seconds. The group drops a silent member by itself. */
+/** Leaving is cut short after this time: a broker may hold a join back for seconds, and drops silent members anyway. */
 const farewellMs = 500
 
 /**

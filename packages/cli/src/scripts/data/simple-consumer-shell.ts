@@ -8,7 +8,7 @@ import { formatterFor } from './formatters.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal } from '../../stop-signal.ts'
 
-/** kafka-simple-consumer-shell.sh: one partition, from any offset. Kafka had it until 1.x. */
+/** kafka-simple-consumer-shell.sh reads one partition from any offset. Kafka had it until 1.x. */
 export const simpleConsumerShell: Script = {
   purpose: 'Reads one partition of a topic and prints its records.',
   options: {

@@ -33,7 +33,7 @@ export function namedTopics(
   }
 }
 
-/** The topics whose whole name fits the expression. */
+/** Returns the topics whose whole name fits the expression. */
 export function matchingTopics(
   client: ClusterClient,
   expression: string,

@@ -19,7 +19,7 @@ import { namedTopics } from './topic-search.ts'
 
 const autoCommitMs = 5000
 
-/** kafka-verifiable-consumer.sh: reads as a member of a group, and reports everything that happens to it. */
+/** kafka-verifiable-consumer.sh reads as a member of a group, and reports everything that happens to it. */
 export const verifiableConsumer: Script = {
   purpose: 'Reads a topic as a member of a group and prints a line of JSON for whatever happens.',
   options: {

@@ -11,7 +11,7 @@ import { stopSignal, type StopSignal } from '../../stop-signal.ts'
 /** The event loop gets a turn after so many records, or the answers of the brokers would never be read. */
 const recordsPerTurn = 500
 
-/** kafka-verifiable-producer.sh: writes the numbers from 0 on, and reports for each whether it is stored. */
+/** kafka-verifiable-producer.sh writes the numbers from 0 on, and reports for each whether it is stored. */
 export const verifiableProducer: Script = {
   purpose: 'Writes increasing numbers to a topic and prints a line of JSON for each.',
   options: {

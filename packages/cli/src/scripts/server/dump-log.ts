@@ -3,7 +3,7 @@ import { dumpLogScript } from '../../dump/index.ts'
 import { flag, one } from '../options.ts'
 import type { Script } from '../script.ts'
 
-/** kafka-dump-log.sh: prints the files of a log. It only reads them, so the node may run meanwhile. */
+/** kafka-dump-log.sh prints the files of a log. It only reads them, so the node may run meanwhile. */
 export const dumpLog: Script = {
   purpose: 'Prints the segments, indexes and snapshots of a log.',
   options: {

@@ -3,7 +3,6 @@ import type { ScriptLoaders } from '../script.ts'
 const notHere = () => import('./not-here.ts')
 const connect = async () => (await notHere()).connect
 
-/** Scripts that start, stop and look after nodes and their directories. */
 export const serverScripts: ScriptLoaders = {
   'kafka-server-start': async () => (await import('./start.ts')).serverStart,
   'kafka-server-stop': async () => (await import('./stop.ts')).serverStop,

@@ -1,6 +1,6 @@
 import type { Script } from '../script.ts'
 
-/** Scripts of Kafka's `bin` that have nothing to do here, and say so. */
+/** These scripts of Kafka's `bin` have nothing to do here, and say so. */
 
 /** The exit code is 0, so that a tutorial that calls the script goes on. */
 const needless = (purpose: string, text: string): Script => ({

@@ -43,7 +43,7 @@ const scriptOfClass: Readonly<Record<string, string>> = {
   ZooKeeperMainWithTlsSupportForKafka: 'zookeeper-shell',
 }
 
-/** kafka-run-class.sh: runs the script that does what a class of Kafka's does. */
+/** kafka-run-class.sh runs the script that does what a class of Kafka's does. */
 export const runClass: Script = {
   purpose:
     'Runs the tool that a class of Kafka stands for: kafka-run-class.sh kafka.tools.GetOffsetShell …',

@@ -23,7 +23,7 @@ const pollEveryMs = 20
 /** A node that has all it needs serves clients within this time. */
 const servesWithinMs = 5_000
 
-/** kafka-server-start.sh: starts a node from a server.properties, in the foreground or as a daemon. */
+/** kafka-server-start.sh starts a node from a server.properties, in the foreground or as a daemon. */
 export const serverStart: Script = {
   purpose:
     'Starts a node: kafka-server-start.sh [-daemon] server.properties [--override key=value]*',
@@ -52,7 +52,7 @@ export const serverStart: Script = {
   },
 }
 
-/** LOG_DIR, as in Kafka; otherwise `logs` beside the `bin` that holds the script. */
+/** Returns lOG_DIR, as in Kafka; otherwise `logs` beside the `bin` that holds the script. */
 function logDirectory({ environment }: ScriptContext): string {
   const bin = environment['TRIMARAN_SCRIPT_DIRECTORY']
   const directory =
@@ -105,7 +105,7 @@ async function tellIfWaiting({ isBroker, bootstrapServer }: RunningNode): Promis
   })
 }
 
-/** The reason in a line of the log, without the fields that are for machines. */
+/** Returns the reason in a line of the log, without the fields that are for machines. */
 function wordsOf(line: string): string {
   try {
     const { err, msg } = JSON.parse(line) as { err?: { message?: string }; msg?: string }

@@ -8,7 +8,7 @@ import type { Script } from '../script.ts'
 const stoppedWithinMs = 35_000
 const pollEveryMs = 20
 
-/** kafka-server-stop.sh: an orderly stop of the nodes that kafka-server-start started on this machine. */
+/** kafka-server-stop.sh stops in order the nodes that kafka-server-start started on this machine. */
 export const serverStop: Script = {
   purpose: 'Stops the nodes that kafka-server-start started on this machine.',
   options: {

@@ -12,7 +12,7 @@ import { dataDirectoryOf, keepFormatArguments } from './format-arguments.ts'
 
 const release = '4.3-IV0'
 
-/** kafka-storage.sh: makes ids for new clusters, and data directories that belong to one. */
+/** kafka-storage.sh makes ids for new clusters, and data directories that belong to one. */
 export const storage: Script = {
   purpose: 'Makes cluster ids and formats data directories: random-uuid, format, info.',
   options: {

@@ -20,7 +20,7 @@ const defaultPort = 9092
 
 const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
 
-/** The settings that such a file leaves out, taken from the nodes that run beside this one. Empty for other files. */
+/** Returns the settings that such a file leaves out, taken from the nodes beside this one. Other files get none. */
 export async function settingsBeside(
   given: ReadonlyMap<string, string>,
 ): Promise<Readonly<Record<string, string>>> {
@@ -39,8 +39,8 @@ export async function settingsBeside(
 }
 
 /**
- * A notice about other machines that zookeeper.connect names; null if there are none. ZooKeeper joined their brokers,
- * and without it each machine has a cluster of its own.
+ * Returns a notice about other machines that zookeeper.connect names; null if there are none. ZooKeeper joined their
+ * brokers, and without it each machine has a cluster of its own.
  */
 export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): string | null {
   if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
@@ -58,7 +58,7 @@ export function noticeOfOtherMachines(given: ReadonlyMap<string, string>): strin
   )
 }
 
-/** The other nodes of the cluster. Empty for the one that begins it; nodes that start together with it wait for it. */
+/** Returns the cluster's other nodes, or none to the node that begins it. Nodes that start with it wait for it. */
 async function peersOf(zookeeper: string, ownId: string): Promise<readonly RunningNode[]> {
   const deadlineMs = performance.now() + firstNodeWithinMs
   for (;;) {
@@ -77,7 +77,7 @@ async function peersOf(zookeeper: string, ownId: string): Promise<readonly Runni
   }
 }
 
-/** The port where a broker listens for other nodes, if its file does not name one. */
+/** Returns the port where a broker listens for other nodes, if its file does not name one. */
 export function nodePortOf(given: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? given.get('port') ?? defaultPort)
@@ -85,7 +85,7 @@ export function nodePortOf(given: ReadonlyMap<string, string>): number {
   return above < firstPassingPort ? above : port - nodePortDistance
 }
 
-/** True if two values such as `a:2181,b:2181/kafka` have the same path and a host in common. */
+/** Returns true if two values such as `a:2181,b:2181/kafka` have the same path and a host in common. */
 function isSameEnsemble(one: string, other: string): boolean {
   const [a, b] = [one, other].map(text => {
     const slash = text.indexOf('/')

@@ -3,7 +3,7 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 
-/** The entry at a path that people look up in ZooKeeper, in the form that Kafka's own entries had. */
+/** Returns the entry at a path that people look up in ZooKeeper, in the form that Kafka's own entries had. */
 async function entryOf(client: ClusterClient, path: string): Promise<unknown> {
   const { brokers, topics, controllerId } = await client.metadata(null)
   const [, first, second, third, fourth] = path.replace(/\/+$/, '').split('/')
@@ -32,7 +32,7 @@ async function entryOf(client: ClusterClient, path: string): Promise<unknown> {
 
 const readable = 'ls and get of /brokers/ids, /brokers/topics and /controller are answered'
 
-/** zookeeper-shell.sh: answers the questions that people ask ZooKeeper about their brokers and topics. */
+/** zookeeper-shell.sh answers the questions that people ask ZooKeeper about their brokers and topics. */
 export const zookeeperShell: Script = {
   purpose: `There is no ZooKeeper; ${readable} from the cluster on this machine.`,
   options: {},
