@@ -6,84 +6,42 @@ import { duplicates } from '../src/history/duplicate.ts'
 import { endsThatGoBack } from '../src/history/end-offsets.ts'
 import { groupAnomalies } from '../src/history/group-ownership.ts'
 import { findAnomalies } from '../src/history/checks.ts'
-import { History, type OffsetCommit, type Poll, type Send } from '../src/history/history.ts'
+import type { History, OffsetCommit } from '../src/history/history.ts'
 import { inconsistentOffsets } from '../src/history/inconsistent-offsets.ts'
 import { lostWrites } from '../src/history/lost-write.ts'
 import { pollsOutOfOrder } from '../src/history/nonmonotonic-poll.ts'
 import { realtimeInversions } from '../src/history/realtime-inversion.ts'
+import { partition } from './history-lines.ts'
+import { story } from './story.ts'
 
 const found = (finder: Finder, history: History): string[] =>
   [...finder(history)].map(({ id, what }) => `${id} ${what}`)
 
-const partition = 'orders/0'
-let time = 0
-
-function send(history: History, values: number[], baseOffset: number, more: Partial<Send> = {}) {
-  const invokedAt = ++time
-  history.sends.push({
-    process: 'producer',
-    partition,
-    values,
-    acks: -1,
-    atMostOnce: true,
-    invokedAt,
-    endedAt: ++time,
-    status: 'acked',
-    baseOffset,
-    ...more,
-  })
-}
-
-function poll(history: History, records: [number, number][], more: Partial<Poll> = {}) {
-  const invokedAt = ++time
-  history.polls.push({
-    process: 'consumer',
-    partition,
-    stream: 'consumer',
-    invokedAt,
-    endedAt: ++time,
-    records: records.map(([offset, value]) => ({ offset, value })),
-    ...more,
-  })
-}
-
 test('a history in which everything is as it should be has no anomaly', () => {
-  const history = new History()
-  send(history, [1, 2], 0)
-  send(history, [3], -1, { status: 'unknown' })
-  send(history, [4], 3)
-  poll(history, [
-    [0, 1],
-    [1, 2],
-  ])
-  poll(history, [
-    [2, 3],
-    [3, 4],
-  ])
-  history.finallyRead.add(partition)
+  const history = story()
+    .send([1, 2], 0)
+    .send([3], -1, { status: 'unknown' })
+    .send([4], 3)
+    .poll('1@0 2@1')
+    .poll('3@2 4@3')
+  history.readToEnd()
   expect(found(findAnomalies, history)).toEqual([])
 })
 
 test('a write that is acknowledged and not there when all is read is lost', () => {
-  const history = new History()
-  send(history, [1], 0)
-  send(history, [2], 1)
-  poll(history, [[0, 1]])
+  const history = story().send([1], 0).send([2], 1).poll('1@0')
   expect(found(lostWrites, history)).toEqual([])
-  history.finallyRead.add(partition)
+  history.readToEnd()
   expect(found(lostWrites, history)[0]).toContain('unseen: 2')
 })
 
 test('a write that was read once and is gone when all is read is lost', () => {
-  const history = new History()
-  send(history, [1], 0)
-  send(history, [2], 1)
-  poll(history, [
-    [0, 1],
-    [1, 2],
-  ])
-  poll(history, [[0, 1]], { stream: 'final' })
-  history.finallyRead.add(partition)
+  const history = story()
+    .send([1], 0)
+    .send([2], 1)
+    .poll('1@0 2@1')
+    .poll('1@0', { stream: 'final' })
+    .readToEnd()
   // The history does not say yet which stream has read everything.
   expect(found(lostWrites, history)).toEqual([])
   history.finalStreams.set(partition, 'final')
@@ -92,48 +50,32 @@ test('a write that was read once and is gone when all is read is lost', () => {
 })
 
 test('records sent with acks=1 and records of a deleted topic may be lost', () => {
-  const history = new History()
-  send(history, [1], 0, { acks: 1 })
-  history.finallyRead.add(partition)
+  const history = story().send([1], 0, { acks: 1 }).readToEnd()
   expect(found(lostWrites, history)).toEqual([])
-  send(history, [2], 1)
+  history.send([2], 1)
   history.deleted.add(partition)
   expect(found(lostWrites, history)).toEqual([])
 })
 
 test('one offset with two values is inconsistent, whichever clients saw them', () => {
-  const history = new History()
-  poll(history, [[7, 1]], { process: 'one' })
-  poll(history, [[7, 2]], { process: 'other' })
+  const history = story().poll('1@7', { process: 'one' }).poll('2@7', { process: 'other' })
   expect(found(inconsistentOffsets, history)[0]).toContain('1 and 2 at orders/0@7')
 })
 
 test('a consumer must read the value that was acknowledged at that offset', () => {
-  const history = new History()
-  send(history, [1], 5)
-  poll(history, [[5, 2]])
+  const history = story().send([1], 5).poll('2@5')
   expect(found(inconsistentOffsets, history)[0]).toContain('P13')
 })
 
 test('a value at two offsets is a duplicate where it was sent once', () => {
-  const history = new History()
-  send(history, [1], -1, { status: 'unknown' })
-  poll(history, [
-    [0, 1],
-    [1, 1],
-  ])
+  const history = story().send([1], -1, { status: 'unknown' }).poll('1@0 1@1')
   expect(found(duplicates, history)[0]).toContain('duplicate: 1')
 })
 
 test('a value that is stored again behind its deleted copy is no duplicate, and one with two copies left is', () => {
   const deletedBelow = (offset: number): History => {
-    const history = new History()
-    send(history, [1], -1, { status: 'unknown' })
-    poll(history, [
-      [0, 1],
-      [2, 1],
-    ])
-    const operation = { process: 'admin', partition, invokedAt: ++time, endedAt: ++time }
+    const history = story().send([1], -1, { status: 'unknown' }).poll('1@0 1@2')
+    const operation = { process: 'admin', partition, invokedAt: 5, endedAt: 6 }
     history.deletions.push({ ...operation, offset, status: 'acked', lowWatermark: offset })
     return history
   }
@@ -142,80 +84,59 @@ test('a value that is stored again behind its deleted copy is no duplicate, and 
 })
 
 test('a record whose send failed must not be read, nor one that was never sent', () => {
-  const history = new History()
-  send(history, [1], -1, { status: 'failed' })
-  poll(history, [[0, 1]])
+  const history = story().send([1], -1, { status: 'failed' }).poll('1@0')
   expect(found(abortedReads, history)[0]).toContain('had failed')
-  const other = new History()
-  poll(other, [[0, 9]])
+  const other = story().poll('9@0')
   expect(found(abortedReads, other)[0]).toContain('never sent')
 })
 
 test('a stream of polls neither goes back nor leaves anything out, until it seeks', () => {
-  const back = new History()
-  poll(back, [[1, 1]])
-  poll(back, [[1, 1]])
+  const back = story().poll('1@1').poll('1@1')
   expect(found(pollsOutOfOrder, back)[0]).toContain('nonmonotonic')
-  const skip = new History()
-  poll(skip, [[1, 1]])
-  poll(skip, [[3, 3]])
+  const skip = story().poll('1@1').poll('3@3')
   expect(found(pollsOutOfOrder, skip)).toEqual([])
-  poll(skip, [[2, 2]], { stream: 'other' })
+  skip.poll('2@2', { stream: 'other' })
   expect(found(pollsOutOfOrder, skip)[0]).toContain('skip')
-  const seek = new History()
-  poll(seek, [[1, 1]])
-  poll(seek, [[0, 0]], { stream: 'consumer#1' })
+  const seek = story().poll('1@1').poll('0@0', { stream: 'consumer#1' })
   expect(found(pollsOutOfOrder, seek)).toEqual([])
 })
 
 test('a record sent after an acknowledgement is stored behind the acknowledged one', () => {
-  const history = new History()
-  send(history, [1], 5)
-  send(history, [2], 4)
+  const history = story().send([1], 5).send([2], 4)
   expect(found(realtimeInversions, history)[0]).toContain('realtime inversion')
 })
 
 test('histories that just miss an anomaly have none', () => {
-  const seenTwice = new History()
-  send(seenTwice, [1], 7)
-  poll(seenTwice, [[7, 1]], { process: 'one' })
-  poll(seenTwice, [[7, 1]], { process: 'other', stream: 'other' })
+  const seenTwice = story()
+    .send([1], 7)
+    .poll('1@7', { process: 'one' })
+    .poll('1@7', { process: 'other', stream: 'other' })
   expect(found(inconsistentOffsets, seenTwice)).toEqual([])
   expect(found(duplicates, seenTwice)).toEqual([])
 
-  const retried = new History()
-  send(retried, [1], 0, { atMostOnce: false })
-  poll(retried, [
-    [0, 1],
-    [1, 1],
-  ])
+  const retried = story().send([1], 0, { atMostOnce: false }).poll('1@0 1@1')
   expect(found(duplicates, retried)).toEqual([])
 
-  const leaderOnly = new History()
-  send(leaderOnly, [1], 7, { acks: 1, atMostOnce: false })
-  poll(leaderOnly, [[7, 2]])
+  const leaderOnly = story().send([1], 7, { acks: 1, atMostOnce: false }).poll('2@7')
   expect(found(inconsistentOffsets, leaderOnly)).toEqual([])
 
-  const unknown = new History()
-  send(unknown, [1], -1, { status: 'unknown' })
-  poll(unknown, [[0, 1]])
+  const unknown = story().send([1], -1, { status: 'unknown' }).poll('1@0')
   expect(found(abortedReads, unknown)).toEqual([])
   unknown.finallyRead.add('orders/1')
-  send(unknown, [2], -1, { status: 'unknown', partition: 'orders/1' })
+  unknown.send([2], -1, { status: 'unknown', partition: 'orders/1' })
   expect(found(lostWrites, unknown)).toEqual([])
 })
 
 test('writes under way at the same time may be stored in any order', () => {
-  const history = new History()
-  const at = ++time
-  send(history, [1], 5, { invokedAt: at, endedAt: at + 10 })
-  send(history, [2], 4, { invokedAt: at + 1, endedAt: at + 11 })
+  const history = story()
+    .send([1], 5, { invokedAt: 1, endedAt: 11 })
+    .send([2], 4, { invokedAt: 2, endedAt: 12 })
   expect(found(realtimeInversions, history)).toEqual([])
 })
 
 test('only a leader of an older epoch may report an earlier end of a partition', () => {
   const told = { process: 'admin', partition }
-  const history = new History()
+  const history = story()
   history.endOffsets.push(
     { ...told, leaderEpoch: 3, offset: 9, invokedAt: 1, endedAt: 2 },
     { ...told, leaderEpoch: 2, offset: 7, invokedAt: 3, endedAt: 4 },
@@ -226,7 +147,7 @@ test('only a leader of an older epoch may report an earlier end of a partition',
 })
 
 test('a partition has one owner in a generation, and members never go back', () => {
-  const history = new History()
+  const history = story()
   const one = { process: 'a', group: 'g', generation: 2, partitions: [partition], at: 1 }
   history.assignments.push({ ...one, memberId: 'a' }, { ...one, generation: 3, memberId: 'b' })
   expect(found(groupAnomalies, history)).toEqual([])
@@ -238,7 +159,7 @@ test('a partition has one owner in a generation, and members never go back', () 
 })
 
 test('every fetch after an acknowledged commit returns its offset', () => {
-  const history = new History()
+  const history = story()
   const of = { process: 'a', group: 'g', partition }
   history.commits.push({
     ...of,
@@ -257,7 +178,7 @@ test('every fetch after an acknowledged commit returns its offset', () => {
 test('a committed offset may be replaced by a later commit, but not of an older generation', () => {
   const of = { process: 'a', group: 'g', partition, status: 'acked' as const }
   const after = (lower: Partial<OffsetCommit>): string[] => {
-    const history = new History()
+    const history = story()
     history.commits.push({ ...of, offset: 5, generation: 2, invokedAt: 3, endedAt: 4 })
     history.commits.push({ ...of, offset: 3, generation: 2, invokedAt: 5, endedAt: 6, ...lower })
     history.offsetFetches.push({ ...of, offset: 3, invokedAt: 7, endedAt: 8 })

@@ -1,115 +1,38 @@
 import { expect, test } from 'vitest'
 import { abortedReads } from '../src/history/aborted-read.ts'
 import { readCycles, writeCycles } from '../src/history/cycles.ts'
-import { History, type Poll, type Send, type Transaction } from '../src/history/history.ts'
+import { History, type Transaction } from '../src/history/history.ts'
 import { lostWrites } from '../src/history/lost-write.ts'
 import { pollsOutOfOrder } from '../src/history/nonmonotonic-poll.ts'
 import { sendsOutOfOrder } from '../src/history/send-order.ts'
 import { worstRealtimeLag } from '../src/history/staleness.ts'
 import { brokenTransactions } from '../src/history/transactions.ts'
 import type { Finder } from '../src/history/anomaly.ts'
-import { historyOf } from './history-lines.ts'
+import { historyOf, partition } from './history-lines.ts'
+import { story, type Story } from './story.ts'
 
 /** This file tests each anomaly with a history that has it and one that just misses it. */
 
 const names = (finder: Finder, history: History): string[] =>
   [...finder(history)].map(({ name }) => name)
 
-const partition = 'orders/0'
-
-class Story {
-  readonly history = new History()
-  #time = 0
-
-  send(values: number[], baseOffset: number, more: Partial<Send> = {}): this {
-    const invokedAt = ++this.#time
-    const base: Send = {
-      process: 'producer',
-      partition,
-      values,
-      acks: -1,
-      atMostOnce: true,
-      invokedAt,
-      endedAt: ++this.#time,
-      status: 'acked',
-      baseOffset,
-    }
-    this.history.sends.push({ ...base, ...more })
-    return this
-  }
-
-  poll(records: [number, number][], more: Partial<Poll> = {}): this {
-    const invokedAt = ++this.#time
-    const base: Poll = {
-      process: 'consumer',
-      partition,
-      stream: 'consumer',
-      invokedAt,
-      endedAt: ++this.#time,
-      records: records.map(([offset, value]) => ({ offset, value })),
-    }
-    this.history.polls.push({ ...base, ...more })
-    return this
-  }
-
-  transaction(id: number, more: Partial<Transaction> = {}): this {
-    const base = {
-      id,
-      process: `t${id}`,
-      invokedAt: id,
-      endedAt: 100 + id,
-      status: 'acked' as const,
-    }
-    this.history.transactions.push({ ...base, ...more })
-    return this
-  }
-
-  readToEnd(): this {
-    this.history.finallyRead.add(partition)
-    return this
-  }
-}
-
-const story = (): Story => new Story()
-
 test('a missing record is a lost-write if a later one was read, and unseen otherwise', () => {
-  const lost = story()
-    .send([1], 0)
-    .send([2], 1)
-    .poll([[1, 2]])
-    .readToEnd()
-  expect(names(lostWrites, lost.history)).toEqual(['lost-write'])
-  const unseen = story()
-    .send([1], 0)
-    .send([2], 1)
-    .poll([[0, 1]])
-    .readToEnd()
-  expect(names(lostWrites, unseen.history)).toEqual(['unseen'])
-  const notReadYet = story()
-    .send([1], 0)
-    .send([2], 1)
-    .poll([[0, 1]])
-  expect(names(lostWrites, notReadYet.history)).toEqual([])
+  const lost = story().send([1], 0).send([2], 1).poll('2@1').readToEnd()
+  expect(names(lostWrites, lost)).toEqual(['lost-write'])
+  const unseen = story().send([1], 0).send([2], 1).poll('1@0').readToEnd()
+  expect(names(lostWrites, unseen)).toEqual(['unseen'])
+  const notReadYet = story().send([1], 0).send([2], 1).poll('1@0')
+  expect(names(lostWrites, notReadYet)).toEqual([])
 })
 
 test('poll-skip and int-poll-skip: only the skip of a known record counts', () => {
-  const between = story()
-    .send([1, 2, 3], 0)
-    .poll([[0, 1]])
-    .poll([[2, 3]])
-  expect(names(pollsOutOfOrder, between.history)).toEqual(['poll-skip'])
+  const between = story().send([1, 2, 3], 0).poll('1@0').poll('3@2')
+  expect(names(pollsOutOfOrder, between)).toEqual(['poll-skip'])
   const within = story().send([1, 2, 3], 0)
-  within.poll([
-    [0, 1],
-    [2, 3],
-  ])
-  expect(names(pollsOutOfOrder, within.history)).toEqual(['int-poll-skip'])
-  const controlRecord = story()
-    .send([1], 0)
-    .send([3], 2)
-    .poll([[0, 1]])
-    .poll([[2, 3]])
-  expect(names(pollsOutOfOrder, controlRecord.history)).toEqual([])
+  within.poll('1@0 3@2')
+  expect(names(pollsOutOfOrder, within)).toEqual(['int-poll-skip'])
+  const controlRecord = story().send([1], 0).send([3], 2).poll('1@0').poll('3@2')
+  expect(names(pollsOutOfOrder, controlRecord)).toEqual([])
 })
 
 test('poll-skip: the records of an aborted transaction may be skipped', () => {
@@ -119,124 +42,90 @@ test('poll-skip: the records of an aborted transaction may be skipped', () => {
       .send([1], 0)
       .send([2, 3], 1, { transaction: 1 })
       .send([4], 4)
-      .poll([
-        [0, 1],
-        [4, 4],
-      ]).history
+      .poll('1@0 4@4')
   expect(names(pollsOutOfOrder, history('failed'))).toEqual([])
   expect(names(pollsOutOfOrder, history('unknown'))).toEqual([])
   expect(names(pollsOutOfOrder, history('acked'))).toEqual(['int-poll-skip'])
 })
 
 test('poll-skip: the polls of one transaction follow each other, whatever becomes of it', () => {
-  const history = (status: Transaction['status'], then: [number, number]): History =>
+  const history = (status: Transaction['status'], then: string): History =>
     story()
       .transaction(1, { status })
       .send([1, 2, 3, 4], 0)
-      .poll([[0, 1]])
-      .poll([[1, 2]], { transaction: 1 })
-      .poll([[2, 3]], { transaction: 1 })
-      .poll([then]).history
-  expect(names(pollsOutOfOrder, history('failed', [1, 2]))).toEqual([])
-  expect(names(pollsOutOfOrder, history('failed', [3, 4]))).toEqual(['poll-skip'])
-  expect(names(pollsOutOfOrder, history('acked', [3, 4]))).toEqual([])
-  expect(names(pollsOutOfOrder, history('acked', [1, 2]))).toEqual(['nonmonotonic-poll'])
+      .poll('1@0')
+      .poll('2@1', { transaction: 1 })
+      .poll('3@2', { transaction: 1 })
+      .poll(then)
+  expect(names(pollsOutOfOrder, history('failed', '2@1'))).toEqual([])
+  expect(names(pollsOutOfOrder, history('failed', '4@3'))).toEqual(['poll-skip'])
+  expect(names(pollsOutOfOrder, history('acked', '4@3'))).toEqual([])
+  expect(names(pollsOutOfOrder, history('acked', '2@1'))).toEqual(['nonmonotonic-poll'])
   // Nobody knows whether the transaction was committed and has moved the stream on.
-  expect(names(pollsOutOfOrder, history('unknown', [1, 2]))).toEqual([])
-  expect(names(pollsOutOfOrder, history('unknown', [3, 4]))).toEqual([])
-  const within = history('failed', [1, 2])
+  expect(names(pollsOutOfOrder, history('unknown', '2@1'))).toEqual([])
+  expect(names(pollsOutOfOrder, history('unknown', '4@3'))).toEqual([])
+  const within = history('failed', '2@1')
   within.polls.splice(2, 1)
   within.polls.splice(2, 0, { ...within.polls[1]!, records: [{ offset: 3, value: 4 }] })
   expect(names(pollsOutOfOrder, within)).toEqual(['poll-skip'])
 })
 
 test('nonmonotonic-poll and int-nonmonotonic-poll: a stream goes back or reads a record again', () => {
-  const again = story()
-    .poll([[1, 2]])
-    .poll([[1, 2]])
-  expect(names(pollsOutOfOrder, again.history)).toEqual(['nonmonotonic-poll'])
-  const within = story().poll([
-    [1, 2],
-    [0, 1],
-  ])
-  expect(names(pollsOutOfOrder, within.history)).toEqual(['int-nonmonotonic-poll'])
-  const other = story()
-    .poll([[1, 2]])
-    .poll([[1, 2]], { stream: 'other' })
-  expect(names(pollsOutOfOrder, other.history)).toEqual([])
+  const again = story().poll('2@1').poll('2@1')
+  expect(names(pollsOutOfOrder, again)).toEqual(['nonmonotonic-poll'])
+  const within = story().poll('2@1 1@0')
+  expect(names(pollsOutOfOrder, within)).toEqual(['int-nonmonotonic-poll'])
+  const other = story().poll('2@1').poll('2@1', { stream: 'other' })
+  expect(names(pollsOutOfOrder, other)).toEqual([])
   const rewound = story().transaction(1, { status: 'failed' })
-  rewound
-    .poll([[0, 1]])
-    .poll([[1, 2]], { transaction: 1 })
-    .poll([[1, 2]])
-  expect(names(pollsOutOfOrder, rewound.history)).toEqual([])
+  rewound.poll('1@0').poll('2@1', { transaction: 1 }).poll('2@1')
+  expect(names(pollsOutOfOrder, rewound)).toEqual([])
   const kept = story().transaction(1)
-  kept
-    .poll([[0, 1]])
-    .poll([[1, 2]], { transaction: 1 })
-    .poll([[1, 2]])
-  expect(names(pollsOutOfOrder, kept.history)).toEqual(['nonmonotonic-poll'])
+  kept.poll('1@0').poll('2@1', { transaction: 1 }).poll('2@1')
+  expect(names(pollsOutOfOrder, kept)).toEqual(['nonmonotonic-poll'])
 })
 
 test('nonmonotonic-send: only acknowledged sends of one process to one partition count', () => {
   const back = story().send([1], 5).send([2], 4)
-  expect(names(sendsOutOfOrder, back.history)).toEqual(['nonmonotonic-send'])
+  expect(names(sendsOutOfOrder, back)).toEqual(['nonmonotonic-send'])
   const others = story().send([1], 5).send([2], 4, { process: 'other' })
-  expect(names(sendsOutOfOrder, others.history)).toEqual([])
+  expect(names(sendsOutOfOrder, others)).toEqual([])
   const elsewhere = story().send([1], 5).send([2], 4, { partition: 'orders/1' })
-  expect(names(sendsOutOfOrder, elsewhere.history)).toEqual([])
+  expect(names(sendsOutOfOrder, elsewhere)).toEqual([])
   const leaders = story().send([1], 5).send([2], 4, { acks: 1 })
-  expect(names(sendsOutOfOrder, leaders.history)).toEqual([])
+  expect(names(sendsOutOfOrder, leaders)).toEqual([])
 })
 
 test('int-nonmonotonic-send and int-send-skip: a batch is stored in its order and in one piece', () => {
-  const turned = story()
-    .send([1, 2], -1)
-    .poll([
-      [0, 2],
-      [1, 1],
-    ])
-  expect(names(sendsOutOfOrder, turned.history)).toEqual(['int-nonmonotonic-send'])
-  const split = story()
-    .send([1, 2], -1)
-    .poll([
-      [0, 1],
-      [1, 9],
-      [2, 2],
-    ])
-  expect(names(sendsOutOfOrder, split.history)).toEqual(['int-send-skip'])
-  const whole = story()
-    .send([1, 2], -1)
-    .poll([
-      [0, 1],
-      [1, 2],
-    ])
-  expect(names(sendsOutOfOrder, whole.history)).toEqual([])
-  const unread = story()
-    .send([1, 2], -1)
-    .poll([[0, 1]])
-  expect(names(sendsOutOfOrder, unread.history)).toEqual([])
+  const turned = story().send([1, 2], -1).poll('2@0 1@1')
+  expect(names(sendsOutOfOrder, turned)).toEqual(['int-nonmonotonic-send'])
+  const split = story().send([1, 2], -1).poll('1@0 9@1 2@2')
+  expect(names(sendsOutOfOrder, split)).toEqual(['int-send-skip'])
+  const whole = story().send([1, 2], -1).poll('1@0 2@1')
+  expect(names(sendsOutOfOrder, whole)).toEqual([])
+  const unread = story().send([1, 2], -1).poll('1@0')
+  expect(names(sendsOutOfOrder, unread)).toEqual([])
 })
 
 test('G1a: an aborted transaction takes back what was acknowledged in it', () => {
   const aborted = story().transaction(1, { status: 'failed' })
-  aborted.send([1], 0, { transaction: 1 }).poll([[0, 1]])
-  expect(names(abortedReads, aborted.history)).toEqual(['aborted-read'])
+  aborted.send([1], 0, { transaction: 1 }).poll('1@0')
+  expect(names(abortedReads, aborted)).toEqual(['aborted-read'])
   const unknown = story().transaction(1, { status: 'unknown' })
-  unknown.send([1], 0, { transaction: 1 }).poll([[0, 1]])
-  expect(names(abortedReads, unknown.history)).toEqual([])
+  unknown.send([1], 0, { transaction: 1 }).poll('1@0')
+  expect(names(abortedReads, unknown)).toEqual([])
   const notLost = story().transaction(1, { status: 'failed' })
   notLost.send([1], 0, { transaction: 1 }).readToEnd()
-  expect(names(lostWrites, notLost.history)).toEqual([])
+  expect(names(lostWrites, notLost)).toEqual([])
 })
 
 test('precommitted-read: a transaction must not read its own writes', () => {
   const own = story().transaction(1).send([1], 0, { transaction: 1 })
-  own.poll([[0, 1]], { transaction: 1 })
-  expect(names(brokenTransactions, own.history)).toEqual(['precommitted-read'])
+  own.poll('1@0', { transaction: 1 })
+  expect(names(brokenTransactions, own)).toEqual(['precommitted-read'])
   const others = story().transaction(1).transaction(2).send([1], 0, { transaction: 1 })
-  others.poll([[0, 1]], { transaction: 2 })
-  expect(names(brokenTransactions, others.history)).toEqual([])
+  others.poll('1@0', { transaction: 2 })
+  expect(names(brokenTransactions, others)).toEqual([])
 })
 
 test('torn-transaction: all of it is read by the end, or none', () => {
@@ -245,25 +134,18 @@ test('torn-transaction: all of it is read by the end, or none', () => {
       .transaction(1, { status: 'unknown' })
       .send([1], 0, { transaction: 1 })
       .send([2], 1, { transaction: 1 })
-  expect(
-    names(
-      brokenTransactions,
-      both()
-        .poll([[0, 1]])
-        .readToEnd().history,
-    ),
-  ).toEqual(['torn-transaction'])
-  expect(names(brokenTransactions, both().poll([[0, 1]]).history)).toEqual([])
-  expect(names(brokenTransactions, both().readToEnd().history)).toEqual([])
+  expect(names(brokenTransactions, both().poll('1@0').readToEnd())).toEqual(['torn-transaction'])
+  expect(names(brokenTransactions, both().poll('1@0'))).toEqual([])
+  expect(names(brokenTransactions, both().readToEnd())).toEqual([])
 })
 
 test('G1c: two transactions that each read what the other wrote', () => {
   const crossed = story().transaction(1).transaction(2)
   crossed.send([1], 0, { transaction: 1 }).send([2], 1, { transaction: 2 })
-  crossed.poll([[1, 2]], { transaction: 1 })
-  expect(names(readCycles, crossed.history)).toEqual([])
-  crossed.poll([[0, 1]], { transaction: 2 })
-  expect(names(readCycles, crossed.history)).toEqual(['G1c'])
+  crossed.poll('2@1', { transaction: 1 })
+  expect(names(readCycles, crossed)).toEqual([])
+  crossed.poll('1@0', { transaction: 2 })
+  expect(names(readCycles, crossed)).toEqual(['G1c'])
 })
 
 test('G1c-process and G1c-realtime: the reader of a record ended before its writer began', () => {
@@ -274,29 +156,27 @@ test('G1c-process and G1c-realtime: the reader of a record ended before its writ
       .transaction(1, { ...early, process: 'one' })
       .transaction(2, { ...later, process })
       .send([1], 0, { transaction: 2 })
-      .poll([[0, 1]], { transaction: 1 }).history
+      .poll('1@0', { transaction: 1 })
   expect(names(readCycles, future('one', late))).toEqual(['G1c-process'])
   expect(names(readCycles, future('other', late))).toEqual(['G1c-realtime'])
   expect(names(readCycles, future('other', { invokedAt: 2, endedAt: 4 }))).toEqual([])
 })
 
 test('G1c-realtime without transactions: a read that ended before its record was sent', () => {
-  const future = story()
-    .poll([[0, 1]])
-    .send([1], 0)
-  expect(names(readCycles, future.history)).toEqual(['G1c-realtime'])
+  const future = story().poll('1@0').send([1], 0)
+  expect(names(readCycles, future)).toEqual(['G1c-realtime'])
   const meanwhile = story().send([1], 0, { invokedAt: 1, endedAt: 9 })
-  meanwhile.poll([[0, 1]], { invokedAt: 0, endedAt: 1 })
-  expect(names(readCycles, meanwhile.history)).toEqual([])
+  meanwhile.poll('1@0', { invokedAt: 0, endedAt: 1 })
+  expect(names(readCycles, meanwhile)).toEqual([])
 })
 
 test('G0: interleaved writes of transactions are reported on request, and are no anomaly', () => {
   const mixed = story().transaction(1).transaction(2)
   mixed.send([1], 0, { transaction: 1 }).send([2], 1, { transaction: 2 })
-  expect(names(writeCycles, mixed.history)).toEqual([])
+  expect(names(writeCycles, mixed)).toEqual([])
   mixed.send([3], 2, { transaction: 1 })
-  expect(names(writeCycles, mixed.history)).toEqual(['G0'])
-  expect(names(readCycles, mixed.history)).toEqual([])
+  expect(names(writeCycles, mixed)).toEqual(['G0'])
+  expect(names(readCycles, mixed)).toEqual([])
 })
 
 test('worst-realtime-lag counts from the time when the first unread record was known', () => {

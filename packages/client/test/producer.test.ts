@@ -3,9 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from 'trimaran'
 import { expect, test } from 'vitest'
 import { ClusterClient, ConnectionError, Producer, type Delivery } from '../src/index.ts'
-import type { Delay } from '../src/producer.ts'
+import type { Delay, ProducerOptions } from '../src/producer.ts'
 
 const text = (value: string) => ({ key: null, value: Buffer.from(value) })
+
+async function openProducer(client: ClusterClient, options: Partial<ProducerOptions> = {}) {
+  const deliveries: Delivery[] = []
+  const onDelivery = (delivery: Delivery) => deliveries.push(delivery)
+  const producer = new Producer(client, { topic: 'orders', acks: -1, onDelivery, ...options })
+  await producer.open()
+  return { producer, deliveries }
+}
 
 test('the batch after one of unknown outcome is stored, and not taken for a duplicate', async () => {
   await using cluster = await startCluster({ nodes: 3 })
@@ -13,15 +21,10 @@ test('the batch after one of unknown outcome is stored, and not taken for a dupl
   const leader = cluster.leaderOf('orders', 0)
   const followers = cluster.nodeIds.filter(nodeId => nodeId !== leader)
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
-  const deliveries: Delivery[] = []
-  const producer = new Producer(client, {
-    topic: 'orders',
-    acks: -1,
+  const { producer, deliveries } = await openProducer(client, {
     requestTimeoutMs: 300,
     deliveryTimeoutMs: 1000,
-    onDelivery: delivery => deliveries.push(delivery),
   })
-  await producer.open()
   await producer.send(text('first'))
   await producer.flush()
   for (const nodeId of followers) cluster.pause(nodeId)
@@ -48,13 +51,7 @@ test('metadata are answered at once, while produces wait for a replica that hang
     queryTimeoutMs,
     retryTimeoutMs: 10 * queryTimeoutMs,
   })
-  const deliveries: Delivery[] = []
-  const producer = new Producer(client, {
-    topic: 'orders',
-    acks: -1,
-    onDelivery: delivery => deliveries.push(delivery),
-  })
-  await producer.open()
+  const { producer, deliveries } = await openProducer(client)
   // After these records every broker has answered, so the client suspects none of them.
   for (let partition = 0; partition < partitions; partition++) {
     await producer.send(text('first'), partition)
@@ -85,14 +82,7 @@ test('a leader that the others cut off is not asked for metadata', async () => {
   })
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
-  const deliveries: Delivery[] = []
-  const producer = new Producer(client, {
-    topic: 'orders',
-    acks: -1,
-    requestTimeoutMs: 200,
-    onDelivery: delivery => deliveries.push(delivery),
-  })
-  await producer.open()
+  const { producer, deliveries } = await openProducer(client, { requestTimeoutMs: 200 })
   // Broker 1 leads this partition. It is the one that the client asks before all others.
   const partition = [0, 1, 2].find(at => cluster.leaderOf('orders', at) === 1) ?? -1
   await producer.send(text('first'), partition)

@@ -11,7 +11,7 @@ export interface KeyOutcome {
   readonly last: KeyedWrite
   /** The last write of the key that was found when the partition was read to its end. */
   readonly found: KeyedWrite | undefined
-  /** This is true if the key must still have a record: `last` or a later one. False if the key may also be gone. */
+  /** This is true if the key must still have a record: `last` or a later one. Otherwise it may be gone. */
   readonly mustBeThere: boolean
   /** Acknowledged writes before the last one that were no longer there. */
   readonly cleaned: number

@@ -19,3 +19,14 @@ export const valueMessage = (
   versions: Message['versions'] = '0',
   flexible: Message['flexible'] = '0+',
 ): Message => ({ name, versions, flexible, fields })
+
+/** Defines the messages `<name>Key` and `<name>Value` of a type of record that has only version 0. */
+export const keyed = (
+  type: number,
+  name: string,
+  key: Struct,
+  value: Struct,
+): [number, KeyedMessages] => [
+  type,
+  { key: keyMessage(`${name}Key`, key), value: valueMessage(`${name}Value`, value) },
+]
