@@ -13,6 +13,9 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
   })
   afterAll(async () => cluster?.down())
 
+  const consume = (topic: string, ...options: string[]) =>
+    runOk('kcat', ['-C', '-b', cluster.bootstrapServers, '-t', topic, '-q', ...options])
+
   test('metadata names every broker, the topic, its leaders and its ISRs', async () => {
     await cluster.createTopic('listed', 6)
     const metadata = (await kcatJson('-L', '-b', cluster.bootstrapServers, '-t', 'listed')) as {
@@ -54,17 +57,13 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     await kcatProduce(...to, 'key one|value one\n', '-K', '|', ...headers)
     await kcatProduce(...to, 'no key\n')
     await kcatProduce(...to, 'gone|\n', '-K', '|', '-Z')
-    const { stdout } = await runOk('kcat', [
-      '-C',
-      '-b',
-      cluster.bootstrapServers,
-      '-t',
+    const { stdout } = await consume(
       'shapes',
       '-e',
-      '-q',
+
       '-f',
       '%o key=%k(%K) value=%s(%S) headers=%h\n',
-    ])
+    )
     expect(stdout.trimEnd().split('\n')).toEqual([
       '0 key=key one(7) value=value one(9) headers=trace=abc,trace=def,empty=',
       '1 key=(-1) value=no key(6) headers=',
@@ -103,11 +102,7 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
       `times:0:${betweenMs}`,
     )
     expect(offset).toMatchObject({ times: { '0': { offset: 1 } } })
-    const slice = await runOk('kcat', [
-      '-C',
-      '-b',
-      cluster.bootstrapServers,
-      '-t',
+    const slice = await consume(
       'times',
       '-p',
       '0',
@@ -115,24 +110,12 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
       '3',
       '-c',
       '2',
-      '-q',
+
       '-f',
       '%p %o %s\n',
-    ])
+    )
     expect(parseLines(slice.stdout).map(line => line.text)).toEqual(['after 2', 'after 3'])
-    const tail = await runOk('kcat', [
-      '-C',
-      '-b',
-      cluster.bootstrapServers,
-      '-t',
-      'times',
-      '-p',
-      '0',
-      '-o',
-      '-1',
-      '-e',
-      '-q',
-    ])
+    const tail = await consume('times', '-p', '0', '-o', '-1', '-e')
     expect(tail.stdout).toBe('after 9\n')
   })
 
@@ -161,17 +144,14 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     await cluster.createTopic('shared', 4)
     const lines = linesOf(8000)
     await kcatProduce(cluster.bootstrapServers, 'shared', lines.join('\n'))
+    const group = ['-b', cluster.bootstrapServers, '-G', 'kcat-group', 'shared', '-q']
+    const earliest = ['-X', 'auto.offset.reset=earliest']
     const member = (): Running =>
       new Running('kcat', [
-        '-b',
-        cluster.bootstrapServers,
-        '-G',
-        'kcat-group',
-        'shared',
-        '-q',
+        ...group,
+        ...earliest,
         '-u',
-        '-X',
-        'auto.offset.reset=earliest',
+
         '-f',
         '%p %o %s\n',
       ])
@@ -186,17 +166,7 @@ describe.skipIf(!kcatIsThere)('kcat (librdkafka)', () => {
     for (const each of members) each.child.kill('SIGTERM')
     await Promise.all(members.map(each => each.outcome()))
     await kcatProduce(cluster.bootstrapServers, 'shared', 'one more\n')
-    const next = await runOk('kcat', [
-      '-b',
-      cluster.bootstrapServers,
-      '-G',
-      'kcat-group',
-      'shared',
-      '-q',
-      '-e',
-      '-X',
-      'auto.offset.reset=earliest',
-    ])
+    const next = await runOk('kcat', [...group, ...earliest, '-e'])
     expect(next.stdout).toBe('one more\n')
   })
 

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { apis, decodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
+import { decodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { ClusterClient, PartitionReader, Producer } from 'trimaran/client'
 import type { NodeProcess } from '../support/child-cluster.ts'
 import { until, within } from '../support/run.ts'
@@ -199,8 +199,9 @@ test('bits that flip under a running leader reach no consumer and no replica; ot
   const errors = new Set<number>()
   const wrong: number[] = []
   for (let offset = 0; offset < filledCount; offset += 7) {
-    const { errorCode, records } = await fetchAt(client, offset)
-    errors.add(errorCode)
+    const answer = await client.fetch('filled', { fetchOffset: offset, maxBytes: 1 })
+    const records = answer.records ?? new Uint8Array(0)
+    errors.add(answer.errorCode)
     forEachBatch(records, (_header, at) => {
       for (const { offset: own, value } of decodeBatch(records, at).records) {
         if (Buffer.from(value ?? []).toString() !== valueOf(own)) wrong.push(own)
@@ -224,20 +225,3 @@ test('bits that flip under a running leader reach no consumer and no replica; ot
   await until('the segment is fetched again', () => existsSync(first as string))
   await until('the replica is complete', () => readFileSync(first as string).equals(sealed))
 })
-
-async function fetchAt(
-  client: RawClient,
-  fetchOffset: number,
-): Promise<{ errorCode: number; records: Uint8Array }> {
-  const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 1, isolationLevel: 0 }
-  const { responses } = await client.request(apis.fetch, 12, {
-    ...limits,
-    topics: [
-      { topic: 'filled', partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: 1 }] },
-    ],
-    rackId: '',
-  })
-  const [answer] = responses[0]?.partitions ?? []
-  if (answer === undefined) throw new Error('no answer')
-  return { errorCode: answer.errorCode, records: answer.records ?? new Uint8Array(0) }
-}

@@ -4,7 +4,7 @@ import { Prng } from '@trimaran/common'
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { NodeProcess } from '../support/child-cluster.ts'
 import { until } from '../support/run.ts'
-import { framed, int32, RawClient, requestBytes } from './support/raw-client.ts'
+import { fetchRequest, framed, int32, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
 let scene: Scene
@@ -17,6 +17,9 @@ afterEach(() => scene.expectHealthy())
 afterAll(() => scene.close())
 
 const apiVersionsRequest = requestBytes(apis.apiVersions, 0, {})
+
+const connectMany = (node: NodeProcess, length: number): Promise<RawClient[]> =>
+  Promise.all(Array.from({ length }, () => RawClient.connect(node.ports.client)))
 
 /** Sends the bytes, and returns whether the node closes the connection without a word or answers. */
 async function fate(bytes: Uint8Array): Promise<'closed' | 'answered'> {
@@ -102,9 +105,7 @@ test('array lengths beyond the frame end the connection without being believed (
 
 test('large frames that are announced and never sent hold no memory (K5)', async () => {
   const before = target.rssBytes()
-  const clients = await Promise.all(
-    Array.from({ length: 200 }, () => RawClient.connect(target.ports.client)),
-  )
+  const clients = await connectMany(target, 200)
   for (const client of clients)
     client.send(Buffer.concat([int32(100 * 1024 * 1024), Buffer.alloc(16)]))
   await scene.expectHealthy([target])
@@ -114,9 +115,7 @@ test('large frames that are announced and never sent hold no memory (K5)', async
 
 test('a thousand connections that send three bytes and wait disturb nobody, and leave nothing behind (K6)', async () => {
   const socketsBefore = target.socketCount(['client'])
-  const clients = await Promise.all(
-    Array.from({ length: 1000 }, () => RawClient.connect(target.ports.client)),
-  )
+  const clients = await connectMany(target, 1000)
   for (const client of clients) client.send(Buffer.from([0, 0, 0]))
   await scene.expectHealthy()
   expect(clients.filter(({ isClosed }) => isClosed)).toHaveLength(0)
@@ -156,12 +155,11 @@ test('a reader that asks for much and never reads costs no more than one answer 
     expect(errorCode).toBe(errorCodes.NONE)
   }
   producer.destroy()
-  const fetch = fetchBytes('large', 0, 50 * 1024 * 1024)
+  const limits = { maxWaitMs: 500, minBytes: 1, maxBytes: 50 * 1024 * 1024 }
+  const fetch = requestBytes(apis.fetch, 12, fetchRequest('large', limits))
   await scene.expectHealthy()
   const before = leader.rssBytes()
-  const readers = await Promise.all(
-    Array.from({ length: 4 }, () => RawClient.connect(leader.ports.client)),
-  )
+  const readers = await connectMany(leader, 4)
   for (const reader of readers) {
     reader.socket.pause()
     reader.send(Buffer.concat(Array.from({ length: 200 }, () => fetch)))
@@ -211,32 +209,3 @@ test('random bytes on the ports for nodes and for monitoring do no harm (R4g, R5
   for (const client of clients) client.destroy()
   await target.untilSocketsAreClosed(['node', 'http'], socketsBefore + linksOfPeers)
 })
-
-function fetchBytes(topic: string, fetchOffset: number, maxBytes: number): Buffer {
-  return requestBytes(apis.fetch, 12, {
-    replicaId: -1,
-    maxWaitMs: 500,
-    minBytes: 1,
-    maxBytes,
-    isolationLevel: 0,
-    sessionId: 0,
-    sessionEpoch: -1,
-    topics: [
-      {
-        topic,
-        partitions: [
-          {
-            partition: 0,
-            currentLeaderEpoch: -1,
-            fetchOffset,
-            lastFetchedEpoch: -1,
-            logStartOffset: -1,
-            partitionMaxBytes: maxBytes,
-          },
-        ],
-      },
-    ],
-    forgottenTopicsData: [],
-    rackId: '',
-  })
-}

@@ -1,23 +1,27 @@
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { apis, BATCH_OVERHEAD, encodeBatch, errorCodes, renewCrc } from '@trimaran/protocol'
 import { until } from '../support/run.ts'
-import { RawClient, requestBytes } from './support/raw-client.ts'
+import { type FetchOptions, RawClient, requestBytes } from './support/raw-client.ts'
 import { Scene } from './support/scene.ts'
 
 let scene: Scene
-let port: number
 beforeAll(async () => {
   // This is the harder case: damage in a compressed batch comes to light only when somebody needs its records.
   const settings = { 'log.cleaner.backoff.ms': '500', 'compressed.batches.inspect': 'false' }
   scene = await Scene.open({ port: 28_040, settings })
   await scene.createTopic('target')
   await scene.createTopic('compacted', { configs: { 'cleanup.policy': 'compact' } })
-  port = (await scene.leaderOf('target')).ports.client
 })
 afterEach(() => scene.expectHealthy())
 afterAll(() => scene.close())
+
+async function connectToLeader(topic: string): Promise<RawClient> {
+  const client = await RawClient.connect((await scene.leaderOf(topic)).ports.client)
+  onTestFinished(() => client.destroy())
+  return client
+}
 
 const nowMs = Date.now()
 const record = (
@@ -37,8 +41,7 @@ const [LAST_DELTA, PRODUCER_ID, COUNT] = [23, 43, 57]
 
 /** Returns a good batch with a change, and a checksum that fits. */
 function changed(change: (batch: Buffer) => void): Buffer {
-  const batch = good()
-  change(batch)
+  const batch = raw(change)
   renewCrc(batch, 0, batch.length)
   return batch
 }
@@ -131,14 +134,13 @@ const refusals: readonly [what: string, records: () => Uint8Array | null, errorC
 test.each(refusals)(
   '%s is refused with its own error, and nothing of it is stored (K29–K40)',
   async (_what, bytes, errorCode) => {
-    const client = await RawClient.connect(port)
+    const client = await connectToLeader('target')
     const refused = await client.produce({ topic: 'target', partition: 0 }, bytes())
     expect(refused).toMatchObject({ errorCode, baseOffset: -1 })
     // The connection stays usable, and the log is as long as before.
     const accepted = await client.produce({ topic: 'target', partition: 0 }, good())
     expect(accepted).toMatchObject({ errorCode: errorCodes.NONE })
     expect(accepted.baseOffset % records.length).toBe(0)
-    client.destroy()
   },
 )
 
@@ -155,11 +157,9 @@ const unreadable: readonly [codec: string, records: () => Uint8Array][] = [
 test.each(unreadable)(
   'invalid %s is refused by a topic whose records are inspected (K35)',
   async (_codec, bytes) => {
-    const leader = await scene.leaderOf('compacted')
-    const client = await RawClient.connect(leader.ports.client)
+    const client = await connectToLeader('compacted')
     const refused = await client.produce({ topic: 'compacted', partition: 0 }, bytes())
     expect(refused).toMatchObject({ errorCode: INVALID_RECORD, baseOffset: -1 })
-    client.destroy()
   },
 )
 
@@ -167,7 +167,7 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
   const configs = { 'min.cleanable.dirty.ratio': '0', 'segment.ms': '1000' }
   await scene.createTopic('unseen', { configs })
   const leader = await scene.leaderOf('unseen')
-  const client = await RawClient.connect(leader.ports.client)
+  const client = await connectToLeader('unseen')
   const bomb = compressed(1, await promisify(gzip)(Buffer.alloc(512 * 1024 * 1024)))
   const place = { topic: 'unseen', partition: 0 }
   const before = leader.rssBytes()
@@ -199,11 +199,10 @@ test('a stored batch that cannot be unpacked harms neither lookups nor the clean
     scene.cluster.nodes.every(node => node.logged('damaged log is not compacted').length > 0),
   )
   expect(leader.rssBytes() - before).toBeLessThan(200 * 1024 * 1024)
-  client.destroy()
 })
 
 test('a gap in the sequence of a producer is refused, and its retry is answered with its offset (K38)', async () => {
-  const client = await RawClient.connect(port)
+  const client = await connectToLeader('target')
   const place = { topic: 'target', partition: 0 }
   const numbered = (baseSequence: number, producerEpoch = 0): Uint8Array =>
     encodeBatch({ records, producerId: 4711, producerEpoch, baseSequence })
@@ -218,11 +217,10 @@ test('a gap in the sequence of a producer is refused, and its retry is answered 
     errorCode: OUT_OF_ORDER_SEQUENCE_NUMBER,
   })
   expect((await client.produce(place, numbered(3))).errorCode).toBe(errorCodes.NONE)
-  client.destroy()
 })
 
 test('records whose lengths lie are refused (K32)', async () => {
-  const client = await RawClient.connect(port)
+  const client = await connectToLeader('target')
   const values = [0x00, 0x01, 0x7e, 0x7f, 0x80, 0xfe, 0xff]
   const outcomeOf = async (at: number, value: number): Promise<number> => {
     const batch = changed(b => (b[at] = value))
@@ -235,22 +233,19 @@ test('records whose lengths lie are refused (K32)', async () => {
       expect([0, INVALID_RECORD, INVALID_TIMESTAMP]).toContain(await outcomeOf(at, value))
     }
   }
-  client.destroy()
 })
 
 test('half a gigabyte that was compressed to half a megabyte is refused without being unpacked (K33)', async () => {
-  const client = await RawClient.connect((await scene.leaderOf('compacted')).ports.client)
+  const client = await connectToLeader('compacted')
   const bomb = compressed(1, await promisify(gzip)(Buffer.alloc(512 * 1024 * 1024)))
   const startMs = performance.now()
   const { errorCode } = await client.produce({ topic: 'compacted', partition: 0 }, bomb)
   expect(errorCode).toBe(MESSAGE_TOO_LARGE)
   expect(performance.now() - startMs).toBeLessThan(1_000)
-  client.destroy()
 })
 
 test('a record without a key is refused by a compacted topic, and named (K40)', async () => {
-  const leader = await scene.leaderOf('compacted')
-  const client = await RawClient.connect(leader.ports.client)
+  const client = await connectToLeader('compacted')
   const batch = encodeBatch({ records: [{ ...record('a'), key: Buffer.from('k') }, record('b')] })
   const { responses } = await client.request(apis.produce, 9, {
     transactionalId: null,
@@ -261,11 +256,10 @@ test('a record without a key is refused by a compacted topic, and named (K40)', 
   const [answer] = responses[0]?.partitionResponses ?? []
   expect(answer?.errorCode).toBe(INVALID_RECORD)
   expect(answer?.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1])
-  client.destroy()
 })
 
 test('acks of 2, an internal topic, a negative partition and a strange time-out are answered (K41, K44)', async () => {
-  const client = await RawClient.connect(port)
+  const client = await connectToLeader('target')
   const outcome = async (topic: string, partition: number, acks = -1): Promise<number> =>
     (await client.produce({ topic, partition }, good(), { acks })).errorCode
   expect(await outcome('target', 0, 2)).toBe(errorCodes.INVALID_REQUIRED_ACKS)
@@ -274,11 +268,10 @@ test('acks of 2, an internal topic, a negative partition and a strange time-out 
   expect(await outcome('target', 2 ** 31 - 1)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect(await outcome('../../etc/passwd', 0)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   expect(await outcome('__cluster_metadata', 0)).not.toBe(0)
-  client.destroy()
 })
 
 test('acks=0 that fails closes the connection, since there is no answer to put the error in (K22)', async () => {
-  const client = await RawClient.connect(port)
+  const client = await connectToLeader('target')
   const request = requestBytes(apis.produce, 9, {
     transactionalId: null,
     acks: 0,
@@ -290,46 +283,9 @@ test('acks=0 that fails closes the connection, since there is no answer to put t
 })
 
 test('fetches of impossible offsets and sizes are answered, and move nothing (K45, K46)', async () => {
-  const client = await RawClient.connect(port)
-  const fetch = async (
-    change: {
-      fetchOffset?: number
-      maxBytes?: number
-      replicaId?: number
-      partition?: number
-    } = {},
-  ): Promise<{ errorCode: number; highWatermark: number }> => {
-    const { fetchOffset = 0, maxBytes = 1_000, replicaId = -1, partition = 0 } = change
-    const { responses } = await client.request(apis.fetch, 12, {
-      replicaId,
-      maxWaitMs: 2 ** 31 - 1,
-      minBytes: -1,
-      maxBytes,
-      isolationLevel: 0,
-      sessionId: 0,
-      sessionEpoch: -1,
-      topics: [
-        {
-          topic: 'target',
-          partitions: [
-            {
-              partition,
-              currentLeaderEpoch: -1,
-              fetchOffset,
-              lastFetchedEpoch: -1,
-              logStartOffset: -1,
-              partitionMaxBytes: maxBytes,
-            },
-          ],
-        },
-      ],
-      forgottenTopicsData: [],
-      rackId: '',
-    })
-    const [answer] = responses[0]?.partitions ?? []
-    if (answer === undefined) throw new Error('no answer')
-    return answer
-  }
+  const client = await connectToLeader('target')
+  const fetch = (change: FetchOptions = {}) =>
+    client.fetch('target', { maxWaitMs: 2 ** 31 - 1, minBytes: -1, ...change })
   const { highWatermark } = await fetch()
   for (const fetchOffset of [-1, -2, highWatermark + 1, Number.MAX_SAFE_INTEGER]) {
     expect((await fetch({ fetchOffset })).errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
@@ -345,5 +301,4 @@ test('fetches of impossible offsets and sizes are answered, and move nothing (K4
     expect(errorCode).not.toBe(0)
   }
   expect((await fetch()).highWatermark).toBe(highWatermark)
-  client.destroy()
 })

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import {
   apis,
@@ -13,8 +14,7 @@ const timeoutMs = 10_000
 /** A socket that sends any bytes, reads frames, and tells how the connection ended. */
 export class RawClient {
   readonly socket: Socket
-  /** `end`: the node has sent a FIN. `reset`: it has only reset the connection. */
-  readonly closed: Promise<'end' | 'reset'>
+  readonly closed: Promise<void>
   readonly #frames = new FrameReader()
   #isClosed = false
   #wake: () => void = () => {}
@@ -23,29 +23,22 @@ export class RawClient {
   static async connect(port: number): Promise<RawClient> {
     const socket = connect({ port, host: '127.0.0.1', noDelay: true })
     const client = new RawClient(socket)
-    await new Promise<void>((resolve, reject) => {
-      socket.once('connect', resolve)
-      socket.once('error', reject)
-    })
+    await once(socket, 'connect')
     return client
   }
 
   private constructor(socket: Socket) {
     this.socket = socket
-    let ended = false
     socket.on('data', chunk => {
       this.#frames.add(chunk)
       this.#wake()
     })
     socket.on('error', () => {})
-    socket.on('end', () => {
-      ended = true
-    })
     this.closed = new Promise(resolve => {
       socket.on('close', () => {
         this.#isClosed = true
         this.#wake()
-        resolve(ended ? 'end' : 'reset')
+        resolve()
       })
     })
   }
@@ -101,9 +94,26 @@ export class RawClient {
     return answer
   }
 
+  async fetch(topic: string, options: FetchOptions) {
+    const { responses } = await this.request(apis.fetch, 12, fetchRequest(topic, options))
+    const answer = responses[0]?.partitions[0]
+    if (answer === undefined) throw new Error('the fetch response lacks its partition')
+    return answer
+  }
+
   destroy(): void {
     this.socket.destroy()
   }
+}
+
+export type FetchOptions = Partial<
+  Record<'partition' | 'fetchOffset' | 'replicaId' | 'maxWaitMs' | 'minBytes' | 'maxBytes', number>
+>
+
+export function fetchRequest(topic: string, options: FetchOptions) {
+  const { partition = 0, fetchOffset = 0, maxBytes = 1_000, ...rest } = options
+  const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }]
+  return { maxWaitMs: 0, minBytes: 0, maxBytes, isolationLevel: 0, topics, rackId: '', ...rest }
 }
 
 /** Returns a request with its size in front. */
