@@ -1,4 +1,4 @@
-// Runs on whatever Node (18 or newer) the machine has: installs what is missing, then hands over to the pinned Node.
+// This script runs on any Node from 18 on. It installs what is missing, then hands over to the pinned Node.
 import { spawnSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -88,7 +88,7 @@ const child = spawn(pinnedNode, [join(root, script), ...preset, ...rest], {
   stdio: 'inherit',
   env: { ...process.env, PATH: `${join(root, 'node_modules', '.bin')}:${process.env.PATH ?? ''}` },
 })
-// The terminal sends Ctrl-C to the whole group; what is left is to wait for the child's clean stop.
+// The terminal sends Ctrl-C to the whole process group, so this process only waits for the child to stop.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(signal, () => {
     if (signal !== 'SIGINT') child.kill(signal)

@@ -1,4 +1,4 @@
-/** Fails when a package declares or imports what its layer may not. Run alone it prints the tower. */
+/** Fails when a package declares or imports what its layer may not. As a script it also prints the layers. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { layers, mayImport } from './layers.ts'
@@ -9,7 +9,7 @@ const nameOf = (specifier: string): string | null => {
   return match?.[1] ?? null
 }
 
-/** Workspace packages that the text of a module imports. */
+/** Returns the workspace packages that the text of a module imports. */
 export function importedPackages(source: string): string[] {
   const found: string[] = []
   for (const match of source.matchAll(/(?:from|import)\s*\(?\s*'([^']+)'/g)) {

@@ -45,9 +45,7 @@ interface KafkaMessage {
   readonly commonStructs?: readonly KafkaField[]
 }
 
-/**
- * Our types that are Kafka's on the wire. Some are stricter about the range of numbers, which the wire does not show.
- */
+/** These types of ours equal Kafka's on the wire, although some accept a smaller range of numbers. */
 const sameWire = new Map([
   ['saturatedInt64', 'int64'],
   ['boolean', 'bool'],

@@ -2,7 +2,6 @@ import { writeFileSync } from 'node:fs'
 import type { SerializedError } from 'vitest'
 import type { Reporter, TestModule } from 'vitest/node'
 
-/** Names the file that the errors are written to. */
 export const errorsFileVariable = 'TRIMARAN_TEST_ERRORS'
 
 /**

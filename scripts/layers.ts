@@ -1,4 +1,4 @@
-/** The tower: a package imports only what stands here, and only from lower layers. */
+/** The layers of the packages. A package may import only from lower layers. */
 export const layers: readonly (readonly string[])[] = [
   ['common'],
   ['protocol', 'raft'],

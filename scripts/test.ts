@@ -33,7 +33,7 @@ function failed(what: string): void {
   failures.push(what)
 }
 
-/** One check, counted as one test; prints what it said only when it fails. */
+/** Runs a check that counts as one test, and prints its output only if it fails. */
 function check(name: string, command: string, args: readonly string[]): void {
   const started = performance.now()
   const result = spawnSync(join(bin, command), args, {
@@ -67,7 +67,7 @@ interface VitestReport {
   }[]
 }
 
-/** The first lines of a failure's message: what was expected, and where. */
+/** The first lines of a failure's message say what was expected, and where. */
 const messageLines = 12
 
 function tellFailures(report: VitestReport): number {

@@ -14,7 +14,7 @@ const topLevel = new Set(
   ),
 )
 
-/** The files of the repository: all that are neither installed nor made by a run. */
+/** Returns the files of the repository: all that are neither installed nor made by a run. */
 export function ownFiles(root: string, hasGit = true): TidyFile[] {
   const listed = hasGit ? gitLists(root) : null
   return (listed ?? filesBelow(root))

@@ -11,7 +11,7 @@ export default defineConfig({
     ],
     testTimeout: 30_000,
     hookTimeout: 60_000,
-    // Two cores: the cluster tests start processes of their own.
+    // Two workers fill two cores, and the cluster tests start processes of their own as well.
     maxWorkers: 2,
   },
 })

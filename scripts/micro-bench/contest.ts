@@ -3,7 +3,7 @@ import type { Contest, Measure } from '@trimaran/common/testing/measure'
 export interface Pace {
   /** In a round each side has one turn. */
   readonly rounds: number
-  /** CPU time of one turn. */
+  /** The CPU time of one turn. */
   readonly turnMs: number
   readonly warmUpMs: number
 }
@@ -22,7 +22,7 @@ export interface Outcome {
   readonly oursUs: number
   readonly naiveUs: number
   readonly stepBytes: number
-  /** Median over the rounds of naive time by our time. */
+  /** The median over all rounds of the naive loop's time divided by ours. */
   readonly ratio: number
   readonly must: number
   readonly holds: boolean
@@ -35,7 +35,7 @@ const median = (values: readonly number[]): number => {
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[middle - 1] as number)) / 2
 }
 
-/** CPU time of user and system: others on the machine do not count in it. */
+/** Returns the CPU time in user and system mode, which other processes do not add to. */
 const cpuUs = (): number => {
   const { user, system } = process.cpuUsage()
   return user + system
@@ -50,7 +50,7 @@ async function run(step: () => unknown, steps: number): Promise<number> {
   return (cpuUs() - startUs) / steps
 }
 
-/** Steps of a turn, found by doubling; warms the code up meanwhile. */
+/** Finds the number of steps in a turn by doubling it, which also warms the code up. */
 async function stepsFor(
   side: 'ours' | 'naive',
   contest: Contest,

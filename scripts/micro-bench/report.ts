@@ -3,7 +3,7 @@ import type { Outcome } from './contest.ts'
 
 const bytesPerMb = 1e6
 
-/** MB per second of CPU time; where no bytes move, the time of a step. */
+/** Formats MB per second of CPU time, or the time of a step if it moves no bytes. */
 const speed = (us: number, stepBytes: number): string =>
   stepBytes > 0
     ? `${Math.round(stepBytes / bytesPerMb / (us / 1e6))} MB/s`

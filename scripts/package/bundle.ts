@@ -1,4 +1,4 @@
-/** The code of the package: one module per package of the tower, and one per part of the command line. */
+/** Bundles the code into one module per workspace package, and one per part of the command line. */
 import { type OutputChunk, rolldown } from 'rolldown'
 import { isExternal, levelBinary, libraryOf } from './libraries.ts'
 import { fileOf, processEntries, publicEntries, root } from './entries.ts'

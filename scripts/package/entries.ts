@@ -1,7 +1,4 @@
-/**
- * The entries of the package `trimaran`: its public subpaths, and the modules that run in processes and threads of
- * their own.
- */
+/** Lists the entries of the package: its public subpaths, and modules that run in their own process or thread. */
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
@@ -13,17 +10,17 @@ interface Manifest {
   readonly exports: Readonly<Record<string, string>>
 }
 
-/** Subpath of the package (`.`, `./client`) → its source file. */
+/** Maps each subpath of the package (`.`, `./client`) to its source file. */
 export const publicEntries = (): ReadonlyMap<string, string> => {
   const { exports } = JSON.parse(readFileSync(join(cli, 'package.json'), 'utf8')) as Manifest
   return new Map(Object.entries(exports).map(([subpath, file]) => [subpath, join(cli, file)]))
 }
 
-/** The name of the file, without its ending, that a subpath leads to: `./vitest/setup` → `vitest-setup`. */
+/** Returns the file name of a subpath without its ending: `./vitest/setup` gives `vitest-setup`. */
 export const fileOf = (subpath: string): string =>
   subpath === '.' ? 'index' : subpath.slice('./'.length).replaceAll('/', '-')
 
-/** Modules that are started by their path, `beside(import.meta, 'node-process')`, and the command line itself. */
+/** Finds the command line and the modules that are started by path, as in `beside(import.meta, 'node-process')`. */
 function findProcesses(): ReadonlyMap<string, string> {
   const found = new Map([['main', join(cli, 'src/main.ts')]])
   for (const file of globSync(join(root, 'packages/*/src/**/*.ts'))) {
@@ -36,7 +33,7 @@ function findProcesses(): ReadonlyMap<string, string> {
 
 export const processEntries = findProcesses()
 
-/** What the root manifest must say of a subpath, so that every kind of importer finds its code and its types. */
+/** Returns a subpath's entry in the root manifest, by which every kind of importer finds code and types. */
 export const exportOf = (subpath: string): object => {
   const file = `./generated/${fileOf(subpath)}`
   return {

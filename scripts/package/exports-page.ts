@@ -1,11 +1,11 @@
-/** docs/exports.md: every name that the package exports, with what its docstring says of it. */
+/** Builds docs/exports.md, which lists every exported name with the beginning of its docstring. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileOf, publicEntries } from './entries.ts'
 
 interface Declared {
   readonly kind: string
-  /** Its docstring's first sentence; empty: it has none. */
+  /** The first sentence of the docstring, or an empty string if there is none. */
   readonly words: string
 }
 
@@ -27,7 +27,7 @@ function declaredIn(directory: string): ReadonlyMap<string, Declared> {
   return declared
 }
 
-/** The names that a module exports, be it as `export { A, type B, C as D }` or as `export declare class E`. */
+/** Returns the names that a module exports, by `export { A, type B, C as D }` or `export declare class E`. */
 function exportedBy(text: string): { readonly name: string; readonly local: string }[] {
   const listed = [...text.matchAll(/^export (?:type )?\{([^}]*)\}/gm)].flatMap(([, list = '']) =>
     list.split(',').map(each => each.trim().replace(/^type /, '')),
@@ -45,7 +45,7 @@ function exportedBy(text: string): { readonly name: string; readonly local: stri
   )
 }
 
-/** A name of the test runner, which the package passes on. */
+/** Describes a name that the package re-exports from the test runner. */
 const reexported = (name: string): Declared => ({
   kind: 'const',
   words: name === 'expect' ? 'That of the test runner.' : '',
@@ -57,7 +57,7 @@ Every name that the package \`trimaran\` exports. Names are added in later relea
 the usual ones at work.
 `
 
-/** The page, and what is missing for it: names without a docstring. */
+/** Returns the page and the names that lack a docstring. */
 export function exportsPage(directory: string): {
   readonly page: string
   readonly missing: string[]

@@ -23,7 +23,7 @@ const isLibrary = (id: string, names: readonly string[]): boolean =>
 export const isExternal = (id: string): boolean =>
   id.startsWith('node:') || isLibrary(id, [...dependencies, ...runners, ...neverLoaded])
 
-/** Name of a platform, as in `process.platform` and `process.arch`, → its binary among those of classic-level. */
+/** Maps each platform, named by `process.platform` and `process.arch`, to its binary of classic-level. */
 const binaries = {
   'linux-x64': 'linux-x64/classic-level.node',
   'linux-x64-musl': 'linux-x64/classic-level.musl.node',
@@ -63,7 +63,7 @@ export function copyLevelBinaries(directory: string): void {
     copyFileSync(join(prebuilds, file), join(directory, 'level', `${name}.node`))
 }
 
-/** The directory of the library that a module belongs to. Null: the module is ours. */
+/** Returns the directory of the library that a module belongs to, or null if the module is ours. */
 export const libraryOf = (id: string): string | null =>
   /^(.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+)[\\/]/.exec(id)?.[1] ?? null
 

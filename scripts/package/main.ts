@@ -47,7 +47,6 @@ async function build(directory: string): Promise<string> {
   return page
 }
 
-/** Null: there is no such file. */
 function textOf(path: string): string | null {
   try {
     return readFileSync(path, 'utf8')
@@ -56,7 +55,7 @@ function textOf(path: string): string | null {
   }
 }
 
-/** Files that differ, those of one side alone included. Source maps are not committed. */
+/** Returns the files that differ or exist on one side only, except source maps, which are not committed. */
 function differences(one: string, other: string): string[] {
   const filesOf = (directory: string): string[] =>
     globSync('**/*', { cwd: directory, withFileTypes: true })

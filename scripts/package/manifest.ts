@@ -18,7 +18,7 @@ interface Manifest {
 const manifestIn = (directory: string): Manifest =>
   JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as Manifest
 
-/** The libraries that are not part of the package, with the version that the catalog gives them. */
+/** Returns the libraries that are not bundled, with their versions from the catalog. */
 function neededDependencies(): Record<string, string | undefined> {
   const catalog = catalogOf(readFileSync(join(root, 'pnpm-workspace.yaml'), 'utf8'))
   return Object.fromEntries(dependencies.map(name => [name, catalog.get(name)]))

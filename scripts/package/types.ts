@@ -1,4 +1,4 @@
-/** The types of the package: one file per subpath, with what `tsc` has declared in .types and an export can reach. */
+/** Writes one file of types per subpath, from the declarations in .types that its exports can reach. */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type OutputChunk, type Plugin, rolldown } from 'rolldown'
@@ -8,7 +8,7 @@ import { fileOf, publicEntries, root } from './entries.ts'
 
 const types = join(root, '.types')
 
-/** Declarations name sources: `./topics.ts`, `@trimaran/common`. */
+/** Resolves the imports of declarations, which name sources such as `./topics.ts` and `@trimaran/common`. */
 const declared: Plugin = {
   name: 'declared',
   resolveId(id, importer) {
@@ -40,10 +40,7 @@ export async function bundleTypes(directory: string): Promise<void> {
   await bundle.close()
 }
 
-/**
- * What `require` gives, for TypeScript: the same names with the same types. An ES module that is required is one module, so
- * its classes are the same classes.
- */
+/** Writes the types for `require`. They are those of the ES module, since `require` loads the very same classes. */
 export function writeCommonJsTypes(directory: string, { name, exports }: OutputChunk): void {
   const text = globSync('*.d.ts', { cwd: directory })
     .map(file => readFileSync(join(directory, file), 'utf8'))

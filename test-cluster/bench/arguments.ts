@@ -4,7 +4,7 @@ import type { Address } from './client.ts'
 export interface BenchOptions {
   readonly only: readonly string[]
   readonly rounds: Rounds
-  /** Brokers of a running cluster that is measured in the same run; null: none. */
+  /** The brokers of another cluster to measure in the same run, or null if there is none. */
   readonly beside: readonly Address[] | null
   /** A shell command that starts, stops and kills the nodes of that cluster; null means that it just runs. */
   readonly besideControl: string | null
@@ -18,11 +18,10 @@ export interface BenchOptions {
 /** How many rounds to measure instead of each measurement's own number. */
 export interface Rounds {
   readonly ofAll: number | null
-  /** Rounds of single measurements by name, which count before `ofAll`. */
+  /** The rounds of single measurements by name. They override `ofAll`. */
   readonly of: ReadonlyMap<string, number>
 }
 
-/** Wrong usage, in words for the terminal. */
 export class UsageError extends Error {
   override readonly name = 'UsageError'
 }

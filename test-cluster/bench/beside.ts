@@ -6,7 +6,7 @@ import { ageMsOf, pidsOf, processesAt, type Processes } from './processes.ts'
 import { warmUp } from './warm-up.ts'
 
 const verbPlace = '{}'
-/** How much is quoted of what a failed command has printed. */
+/** An error quotes at most this much of a failed command's output. */
 const saidCharactersMax = 2_000
 
 /** Returns the command with the verb where `{}` stands, or at its end. */
@@ -32,7 +32,7 @@ export class BesideCluster implements Cluster {
     return this.#control !== null
   }
 
-  /** Why memory and processor time of its nodes are not known; null means that they are. */
+  /** Says why memory and processor time of the nodes are unknown. Returns null if they are known. */
   get whyHidden(): string | null {
     return this.#whyHidden
   }

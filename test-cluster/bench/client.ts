@@ -1,7 +1,4 @@
-/**
- * The bench's requests go over single connections with batches made beforehand, so that no queue or linger adds to a
- * time.
- */
+/** The bench sends prepared batches over single connections, so that no queue or linger adds to a time. */
 import { until } from '@trimaran/cluster/processes/wait-until'
 import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import { KafkaConnection } from 'trimaran/client'
@@ -114,7 +111,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
   })
 }
 
-/** Null: as far as this broker knows, some partition has no leader or, with `inSync`, a replica that is not in sync. */
+/** Returns null if this broker knows a partition without a leader or, with `inSync`, a replica out of sync. */
 export async function layoutOf(
   connection: KafkaConnection,
   name: string,

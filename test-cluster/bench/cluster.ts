@@ -1,6 +1,4 @@
-/**
- * A cluster that is measured: ours or the one beside it. Both are observed in the same way, through the Kafka protocol.
- */
+/** A measured cluster: ours or the one beside it. The bench observes both through the Kafka protocol. */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { KafkaConnection } from 'trimaran/client'
 import { productVersion } from '@trimaran/common/tool'
@@ -8,7 +6,7 @@ import { connect, withConnection, untilGiven, type Address } from './client.ts'
 import type { Processes } from './processes.ts'
 
 export interface Cluster {
-  /** Stands after the name of a round in the progress output. */
+  /** The progress output prints this after the name of a round. */
   readonly label: '' | ' beside'
   readonly addresses: readonly Address[]
   /** True if the cluster runs before and after a round. The round has to remove what it creates there. */

@@ -57,7 +57,7 @@ export const compression: Measurement = {
   },
 }
 
-/** Orders as a shop would log them: names that repeat, numbers that do not. */
+/** Writes orders as a shop would log them, with names that repeat and numbers that do not. */
 function writePayload({ directory }: BenchContext): string {
   const path = join(directory, 'orders.jsonl')
   const line = (order: number): string => {

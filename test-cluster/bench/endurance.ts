@@ -1,6 +1,4 @@
-/**
- * Measures effects that take a while: a log that has grown, memory after minutes at full load, a reader of old records.
- */
+/** Measures slow effects: a log that has grown, memory after minutes at full load, a reader of old records. */
 import { statfs } from 'node:fs/promises'
 import { runConsume } from 'trimaran/perf'
 import { untilHealthy, type Cluster } from './cluster.ts'
@@ -65,10 +63,7 @@ export const endurance: Measurement = {
   },
 }
 
-/**
- * Returns the size of the log that each node may keep. Three nodes share this disk, and a fifth of its free space stays
- * free.
- */
+/** Returns the log size that each of three nodes may keep, so that a fifth of the disk's free space stays free. */
 async function logBytesThatFit({ directory }: BenchContext): Promise<number> {
   const { bavail, bsize } = await statfs(directory)
   return Math.min(largeLogBytes, (bavail * bsize * 0.8) / 3)
@@ -123,10 +118,7 @@ function figuresOf(bursts: readonly Burst[], keptBytes: number): Figure[] {
   ]
 }
 
-/**
- * Returns the producers' rate while a consumer reads from the beginning, divided by their rate without it before and
- * after.
- */
+/** Returns the producers' rate while a consumer reads old records, divided by their rate before and after. */
 async function besideOldReads(
   context: BenchContext,
   cluster: Cluster,

@@ -26,7 +26,7 @@ const steadyMs = 300
 
 type Brokers = ReadonlyMap<number, Address>
 
-/** The worst node to lose: it leads the quorum, is the active controller and leads the partition. */
+/** Kills the worst node to lose: it leads the quorum, is the active controller and leads the partition. */
 export const failover: Measurement = {
   name: 'failover',
   title: 'kill -9 of the partition leader that is also the active controller → next acked record',
@@ -141,9 +141,7 @@ class Writer {
     while (performance.now() < untilMs) await this.write()
   }
 
-  /**
-   * Returns the node that acknowledged the record. Null means that none did, and the next call looks for the leader.
-   */
+  /** Returns the node that acknowledged the record, or null. After null the next call looks for the leader. */
   async write(): Promise<number | null> {
     const leader = this.#leader ?? (await this.#findLeader())
     const connection = leader === null ? undefined : this.#connections.get(leader)

@@ -23,13 +23,13 @@ export type Statistic = 'median' | 'max' | 'min'
 export interface Figure {
   readonly name: string
   readonly unit: Unit
-  /** One per round, in the order they were taken; never empty. */
+  /** There is one sample per round, in order, and at least one. */
   readonly samples: readonly number[]
   /** The samples of the cluster beside ours; absent means that it was not measured. */
   readonly beside?: readonly number[]
-  /** Empty means that nothing is promised about it. */
+  /** The list is empty if nothing is promised about the figure. */
   readonly must: readonly Must[]
-  /** Judged only where there is a cluster beside. */
+  /** This bound applies only if a second cluster was measured. */
   readonly ratioMust?: RatioMust
 }
 
@@ -68,12 +68,12 @@ export function holds(must: Must, summary: Summary): boolean {
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Our median divided by that of the cluster beside. Null means that there is no such cluster. */
+/** Returns our median divided by that of the cluster beside, or null if there is no such cluster. */
 export function ratio({ samples, beside }: Figure): number | null {
   return beside === undefined ? null : median(samples) / median(beside)
 }
 
-/** Null means that nothing was promised, or there is nothing to compare with. */
+/** Returns whether the ratio keeps its bound, or null if there is no bound or no second cluster. */
 export function ratioVerdict(figure: Figure): boolean | null {
   const value = ratio(figure)
   const { ratioMust: must } = figure
@@ -81,7 +81,7 @@ export function ratioVerdict(figure: Figure): boolean | null {
   return 'below' in must ? value < must.below : value >= must.atLeast
 }
 
-/** Whether our own samples keep what was promised. Null means that nothing was promised. */
+/** Returns whether our own samples keep their bounds, or null if there are none. */
 export function verdict(figure: Figure): boolean | null {
   if (figure.must.length === 0) return null
   const summary = summarize(figure.samples)

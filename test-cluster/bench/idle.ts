@@ -9,7 +9,7 @@ import { residentBytes } from '../support/proc.ts'
 
 const usualRounds = 2
 const connectionCount = 2_000
-/** Connections that are opened at a time. A broker would refuse more than its backlog. */
+/** Only this many connections are opened at a time, since a broker refuses more than its backlog. */
 const connectionsAtOnce = 50
 const topicCount = 1_000
 const partitionCount = 10
@@ -22,7 +22,7 @@ interface Cost {
   readonly replicaKilobytes: number
 }
 
-/** The memory of connections and replicas that do nothing. */
+/** Measures the memory of connections and replicas that do nothing. */
 export const idle: Measurement = {
   name: 'idle',
   title: `memory of an idle connection (${connectionCount}) and of an idle replica (${replicaCount})`,

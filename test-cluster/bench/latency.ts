@@ -10,7 +10,7 @@ const valueBytes = 200
 const warmUpMs = 2_000
 const durationMs = 6_000
 
-/** How long a record takes, at rates that leave the machine room. */
+/** Measures how long a record takes, at rates that leave the machine room. */
 export const latency: Measurement = {
   name: 'latency',
   title: 'acknowledgement and end-to-end latency at 100, 1,000 and 10,000 records/s',

@@ -1,4 +1,4 @@
-/** Loads of the CLI's generator (`trimaran perf`), the same for every cluster. */
+/** Puts the same loads on every cluster, with the generator of `trimaran perf`. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   runConsume,
@@ -11,10 +11,7 @@ import {
 import { type Address, createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
 import { deleteTopics } from './many-topics.ts'
 
-/**
- * Each producer has five requests under way per broker, as Kafka's, and in each a batch for each partition of the
- * broker.
- */
+/** Like Kafka's, each producer has five requests under way per broker, each with a batch per partition there. */
 export const producerCount = 4
 export const partitionCount = 6
 /** The time in which a new topic becomes known to all brokers. */
@@ -26,7 +23,7 @@ export interface RecordSize {
   readonly batchBytes: number
 }
 
-/** Large records fill large batches; small ones Kafka's own batch.size. */
+/** Large records go in large batches, and small ones in batches of Kafka's default batch.size. */
 export const recordSizes: readonly RecordSize[] = [
   { label: '1 KiB', valueBytes: 1024, batchBytes: 64 * 1024 },
   { label: '100 B', valueBytes: 100, batchBytes: 16 * 1024 },

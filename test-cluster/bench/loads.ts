@@ -1,7 +1,4 @@
-/**
- * Producers that write for minutes, as fast as their records are acknowledged: those that people use, and the generator
- * of the CLI.
- */
+/** Common clients and the CLI's generator write for minutes, as fast as their records are acknowledged. */
 import { execFile, spawn } from 'node:child_process'
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,13 +19,13 @@ const stretchSeconds = stretchMs / 1000
 
 export interface Load {
   readonly name: string
-  /** The least ratio of its rate to that with the cluster beside. */
+  /** Our rate divided by that of the cluster beside must be at least this. */
   readonly ratioMin: number
   /** Resolves with MB per second in each stretch. */
   produce(brokers: readonly Address[], topic: string): Promise<readonly number[]>
 }
 
-/** The loads whose tools this machine has. */
+/** Returns the loads whose tools this machine has. */
 export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   const [hasGo, hasKcat] = await Promise.all([isThere('go', 'version'), isThere('kcat', '-V')])
   const absent = [

@@ -79,10 +79,7 @@ function cleanUp(tasks: (() => Promise<void>)[]): Promise<unknown> {
   )
 }
 
-/**
- * Null means that there is no cluster beside. An error here counts as wrong usage, so that the user can put it right
- * before anything is measured.
- */
+/** Returns null if there is no cluster beside. Errors count as wrong usage, so they come before any measurement. */
 async function openBeside(options: BenchOptions): Promise<Beside | null> {
   if (options.beside === null) return null
   const cluster = new BesideCluster(options.beside, options.besideControl)

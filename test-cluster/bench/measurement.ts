@@ -11,11 +11,10 @@ export interface BenchContext extends ClusterContext {
   readonly besideCluster: BesideCluster | null
   /** Our cluster, for measurements that need a running one. */
   readonly ownCluster: WarmCluster
-  /** How kafka-producer-perf-test is called; null means that it is not there. */
+  /** The command that runs kafka-producer-perf-test, or null if there is none. */
   readonly perfTest: string | null
   /** Returns how many rounds to measure. `usual` is the measurement's own number. */
   rounds(usual: number): number
-  /** Prints a line of progress. */
   progress(text: string): void
 }
 

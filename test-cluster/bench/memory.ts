@@ -12,9 +12,7 @@ const besideRounds = 2
 const idlePartitions = 100
 /** Nothing happens for so long before idle memory is read. */
 const settleMs = 20_000
-/**
- * A JVM takes tens of seconds to reach its speed, and longer to touch its whole heap, so the load must not be shorter.
- */
+/** The load must last this long: a JVM takes tens of seconds to reach its speed, and longer to touch its heap. */
 const loadMs = 60_000
 const sampleEveryMs = 100
 

@@ -9,7 +9,7 @@ const durationMs = 8_000
 const batchBytes = 64 * 1024
 const valueBytes = 1024
 
-/** A consumer that follows the producers at the end of the log. */
+/** Measures a consumer that follows the producers at the end of the log. */
 export const mixed: Measurement = {
   name: 'mixed',
   title: 'produce and consume at once, 1 KiB records',

@@ -54,7 +54,7 @@ export class OwnCluster extends CliCluster implements Cluster {
     return { pids: this.nodeIds.map(nodeId => this.pid(nodeId)) }
   }
 
-  /** Null, because the start of the command line counts, too. */
+  /** Returns null, because the start of the command line counts, too. */
   async ageMs(): Promise<null> {
     return null
   }
@@ -80,10 +80,7 @@ export async function fillCompileCache(context: ClusterContext): Promise<void> {
   await cluster.stop()
 }
 
-/**
- * Our cluster. It is started and warmed up like the one beside when a measurement first asks for it, and is kept for
- * the others.
- */
+/** Starts and warms up our cluster, like the one beside, on first use, and keeps it for later measurements. */
 export class WarmCluster {
   readonly #directory: string
   #cluster: OwnCluster | null = null

@@ -1,10 +1,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
-/**
- * Writes to the disk what earlier loads have left in the page cache. Otherwise that would take a part of the machine
- * from the next measurement.
- */
+/** Flushes what earlier loads have left in the page cache, so that it does not slow the next measurement down. */
 export async function untilWrittenBack(): Promise<void> {
   await promisify(execFile)('sync')
 }

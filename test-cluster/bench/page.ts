@@ -11,7 +11,7 @@ export function replaceBlock(text: string, block: string): string | null {
   return `${text.slice(0, from + start.length)}\n\n${block.trim()}\n\n${text.slice(to)}`
 }
 
-/** Rewrites the file whole or not at all. Returns what went wrong; null: nothing. */
+/** Rewrites the file whole or not at all. Returns what went wrong, or null on success. */
 export function rewritePage(path: string, block: string): string | null {
   let text: string
   try {

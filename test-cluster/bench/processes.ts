@@ -13,16 +13,13 @@ export type Processes = { readonly pids: readonly number[] } | { readonly why: s
 /** USER_HZ, in which /proc counts, is 100 on every machine that Node runs on. */
 const tickMs = 10
 const megabyte = 1_000_000
-/** Null means that they are not known. */
 export const pidsOf = (processes: Processes): readonly number[] | null =>
   'pids' in processes ? processes.pids : null
 
 /** Programs that hold the port for a container. What they use is not what the node uses. */
 const forwarders: ReadonlySet<string> = new Set(['docker-proxy', 'rootlessport', 'slirp4netns'])
 
-/**
- * Returns the processes that listen at these addresses, if they are on this machine and their open files can be read.
- */
+/** Returns the processes that listen at these addresses, if they are local and their open files can be read. */
 export async function processesAt(addresses: readonly Address[]): Promise<Processes> {
   for (const { host } of addresses) {
     if (!(await isThisMachine(host))) return { why: `${host} is not this machine` }
@@ -57,7 +54,7 @@ function statOf(pid: number): readonly string[] {
   return fields
 }
 
-/** Time on a processor since its start, in user and kernel mode. */
+/** Returns the processor time that the process has used in user and kernel mode. */
 export function processorMs(pid: number): number {
   const stat = statOf(pid)
   return (Number(stat[11]) + Number(stat[12])) * tickMs

@@ -15,7 +15,7 @@ export interface Outcome {
   /** The measurement, as --only names it. */
   readonly name: string
   readonly figures: readonly Figure[]
-  /** What is set, and what the numbers mean: one sentence or two. */
+  /** One or two sentences that say what is set and what the numbers mean. */
   readonly settings: string
 }
 
@@ -129,7 +129,6 @@ const turnsScope =
 const scopeOf = (results: Results): string =>
   hasBeside(results) ? `${scope} ${turnsScope}` : scope
 
-/** Returns the report for a terminal. */
 export function textReport(results: Results): string {
   return [
     conditionsText(results),

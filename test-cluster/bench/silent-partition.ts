@@ -8,10 +8,7 @@ export interface SilentRound {
   readonly tookMs: number
 }
 
-/**
- * No broken connection tells the others that a node is gone; they only hear nothing from it. So time-outs bound what
- * the failure costs.
- */
+/** Measures the loss of a node that falls silent. No connection breaks, so time-outs bound what it costs. */
 export const silentPartition: Measurement = {
   name: 'silent-partition',
   title: 'leader and active controller cut off without a word → next acked record',

@@ -9,7 +9,7 @@ const seedsPerRound = 200
 /** A report is some kilobytes; a failing seed adds 200 lines of trace. */
 const outputBytesMax = 16 * 1024 * 1024
 
-/** How much cluster time a core simulates: it bounds how many histories a night of simulation sees. */
+/** Measures how much cluster time a core simulates, which bounds how many histories a night can cover. */
 export const simulator: Measurement = {
   name: 'simulator',
   title:

@@ -7,7 +7,7 @@ const rounds = Number(process.argv[2])
 const { untilFirstAck } = await import('./client.ts')
 const { parseBootstrap } = await import('trimaran/client')
 const { startCluster } = await import('trimaran')
-// The first one counts from the start of the process, the import included.
+// The first cluster's time counts from the start of the process, the import included.
 let beganMs = 0
 for (let round = 0; round <= rounds; round++) {
   const cluster = await startCluster({ nodes: 3 })

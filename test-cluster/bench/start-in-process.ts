@@ -3,7 +3,6 @@ import type { Measurement } from './measurement.ts'
 
 const usualRounds = 20
 
-/** How long one cluster took to start and to stop. */
 export interface ClusterTimes {
   readonly startMs: number
   readonly stopMs: number

@@ -1,4 +1,4 @@
-/** Loads without a rest. What the page cache takes in a few seconds, the disk has to write in minutes. */
+/** Measures loads without a pause. The disk needs minutes to write what the page cache takes in seconds. */
 import { runProduce } from 'trimaran/perf'
 import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
@@ -27,13 +27,13 @@ interface Round {
   /** The slowest stretch as a part of the mean. */
   readonly lowest: number
   readonly modestP99Ms: number
-  /** Null: the cluster does not tell. */
+  /** The longest delay of an event loop, or null if the cluster does not report it. */
   readonly standstillMs: number | null
-  /** Processor time of all nodes; null where it cannot be seen. */
+  /** The processor time of all nodes, or null if it cannot be read. */
   readonly cpuMsPerMegabyte: number | null
 }
 
-/** What minutes at full load do to the rate, to another client and to the event loops. */
+/** Measures what minutes at full load do to the rate, to another client and to the event loops. */
 export const sustained: Measurement = {
   name: 'sustained',
   title: 'producing for minutes without a rest, and a modest client beside it',

@@ -116,8 +116,7 @@ function measureRound(
       warmUpMs,
       durationMs,
     })
-    // Otherwise the cluster that takes more records would be read while more of them are still on their way to the
-    // disk.
+    // Otherwise the faster cluster would be read while more of its records are still on their way to the disk.
     await untilWrittenBack()
     const consumed = await consumeFor(addresses, topic, null, consumeMs)
     const group = await consumeFor(addresses, topic, groupMembers, consumeMs)

@@ -103,10 +103,7 @@ async function lanesOf(leaders: LeadersOf): Promise<readonly Lane[]> {
   return lanes
 }
 
-/**
- * Sends a first record to each partition, so many at once. New logs create their files then, which is not what a
- * trickle costs.
- */
+/** Sends a first record to each partition, so that the creation of log files does not count as the trickle's cost. */
 async function sendFirst(lanes: readonly Lane[]): Promise<void> {
   const batch = prepareBatch(1, recordBytes)
   const waiting = lanes.values()
@@ -120,9 +117,7 @@ async function sendFirst(lanes: readonly Lane[]): Promise<void> {
   await Promise.all(Array.from({ length: firstAtOnce }, sendOn))
 }
 
-/**
- * Sends at its own pace, however late the responses are: a slow cluster is not spared. Rejects with the first error.
- */
+/** Sends at a fixed pace however late the responses are, to spare no slow cluster. Rejects with the first error. */
 async function sendEvenly(lanes: readonly Lane[], stop: AbortSignal): Promise<void> {
   const batch = prepareBatch(1, recordBytes)
   const startMs = performance.now()

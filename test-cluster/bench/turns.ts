@@ -9,7 +9,7 @@ import type { RunningTurns } from './running.ts'
 
 export interface Turns<T> {
   readonly ours: readonly T[]
-  /** Empty means that nothing is measured beside. */
+  /** The list is empty if no second cluster is measured. */
   readonly beside: readonly T[]
   /** Says why figures of the cluster beside are missing; it is empty if none are. */
   readonly note: string

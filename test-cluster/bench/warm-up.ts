@@ -1,15 +1,9 @@
-/**
- * Warms clusters up: a JVM compiles what runs often, and before that its speed says nothing. Both clusters get the
- * same.
- */
+/** Warms both clusters up in the same way, because a JVM's speed says nothing until it has compiled its hot code. */
 import type { Address } from './client.ts'
 import { consumeAll, produceTo, recordSizes, withTopic } from './load.ts'
 import { createTopics, topicsOf, untilAllLed } from './many-topics.ts'
 
-/**
- * The time for large records, then for small ones. After ten seconds at full load Apache Kafka is at a third of its
- * speed.
- */
+/** The times for large and for small records. After ten seconds Apache Kafka has only a third of its speed. */
 const produceMs = [60_000, 30_000] as const
 const metadataTopics = 100
 const metadataPartitions = 10

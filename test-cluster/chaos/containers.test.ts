@@ -70,10 +70,7 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     )
   }
 
-  /**
-   * Two clients outside of the containers write while `fault` strikes. Then every acknowledged record is read and
-   * judged.
-   */
+  /** Two clients outside the containers write while `fault` strikes. Then every acknowledged record is checked. */
   async function survive(name: string, fault: (leader: string) => Promise<void>): Promise<string> {
     const topics = [`${name}-bundled`, `${name}-kafkajs`] as const
     for (const topic of topics) await createTopic(topic)

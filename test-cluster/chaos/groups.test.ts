@@ -43,7 +43,7 @@ async function startMember(name: string, group: Group): Promise<Consumer> {
     heartbeatInterval: 500,
     sessionTimeout: 10_000,
     maxWaitTimeInMs: 200,
-    // Few retries: kafkajs looks for another coordinator only when it starts again.
+    // There are few retries, because kafkajs looks for another coordinator only when it restarts.
     retry: {
       initialRetryTime: 50,
       maxRetryTime: 300,
@@ -135,7 +135,7 @@ async function coordinatorOf(groupId: string): Promise<number> {
   const { coordinators } = await client.request(
     apis.findCoordinator,
     { key: groupId, keyType: 0, coordinatorKeys: [groupId] },
-    // A short time-out, for a broker that hangs.
+    // The time-out is short, because a broker may hang.
     1000,
   )
   return coordinators[0]?.nodeId ?? -1

@@ -40,7 +40,7 @@ function judgeFile(path: string): Verdict {
   return judge(history, { countLeaderAcks: true })
 }
 
-/** Command lines of nodes in our folder that nobody has stopped. */
+/** Returns the command lines of nodes in our folder that nobody has stopped. */
 function survivors(): string[] {
   return allPids()
     .map(pid => procText(`${pid}/cmdline`))

@@ -62,10 +62,7 @@ function start(
   }
 }
 
-/**
- * Uses the bundled client, with an idempotent producer for each partition, so that no partition waits for the response
- * of another.
- */
+/** Uses one idempotent producer of the bundled client per partition, so that no partition waits for another. */
 export async function bundledWriter(options: WriterOptions): Promise<Writer> {
   const client = new ClusterClient({ bootstrapServers: options.brokers.join(',') })
   const waiting = new Map<number, PromiseWithResolvers<number>>()

@@ -16,7 +16,7 @@ export interface ReplicaView {
   readonly fsyncsBeforeAck: boolean
   readonly failure: unknown
   readonly log: PartitionLog
-  /** Null unless this replica is the leader. */
+  /** This is null unless the replica is the leader. */
   readonly leading: {
     readonly leaderEpoch: LeaderEpoch
     /** The newest partition epoch that the leader knows, from the metadata or from a response of the controller. */
@@ -38,10 +38,10 @@ export interface ReplicaView {
 /** A running node, as checkers see it. */
 export interface NodeView {
   readonly id: NodeId
-  /** Grows with every start. */
+  /** The incarnation grows with every start. */
   readonly incarnation: number
   readonly image: Image
-  /** -1: not registered (yet), or no broker. */
+  /** The epoch is -1 if the node is not registered or is no broker. */
   readonly brokerEpoch: BrokerEpoch
   /** The node's own wall clock, which may be wrong. */
   readonly wallMs: number

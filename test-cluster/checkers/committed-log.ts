@@ -24,14 +24,14 @@ export class CommittedLog {
   /** The replicas of this partition, by node. */
   readonly mirrors = new Map<NodeId, Mirror>()
   readonly #readValue: ((record: DecodedRecord) => number) | null
-  /** Null if this cluster runs no cleaners. */
+  /** This is null if the cluster runs no cleaners. */
   readonly compaction: Compaction | null
   /** True if the topic has, or ever had, cleanup.policy=compact. */
   isCompacted = false
   readonly #stored = new Map<number, StoredBatch>()
   readonly #storedAt = new Map<Offset, StoredBatch[]>()
   readonly batches: StoredBatch[] = []
-  /** Index in `batches` by base offset. */
+  /** Maps a base offset to its index in `batches`. */
   readonly #at = new Map<Offset, number>()
   /** The numbers of the committed records, by offset. */
   readonly values: number[] = []
@@ -54,10 +54,7 @@ export class CommittedLog {
     this.#readValue = readValue
   }
 
-  /**
-   * P12: an offset is given once in a leader epoch, so offset and epoch identify a batch, whatever compaction has left
-   * of it.
-   */
+  /** P12: a leader epoch gives each offset once, so offset and epoch identify a batch, even after compaction. */
   store(header: BatchHeader, bytes: Uint8Array): StoredBatch {
     if (this.isCompacted && isClosing(header)) return this.#endingWith(header)
     const { baseOffset, partitionLeaderEpoch, crc, lastOffset } = header
@@ -120,7 +117,7 @@ export class CommittedLog {
     return at === undefined ? undefined : this.batches[at]
   }
 
-  /** The committed batch at `offset` or, if none is committed there, the one that was stored last. */
+  /** Returns the committed batch at `offset` or, if none is committed there, the one that was stored last. */
   knownAt(offset: Offset): StoredBatch | undefined {
     return this.batches[this.indexOf(offset)] ?? this.storedAt(offset).at(-1)
   }
@@ -138,12 +135,12 @@ export class CommittedLog {
     return this.isCompacted && this.compaction?.mayLack(offset) === true
   }
 
-  /** The index in `batches` of the batch that holds `offset`. */
+  /** Returns the index in `batches` of the batch that holds `offset`. */
   indexOf(offset: Offset): number {
     return indexIn(this.batches, offset)
   }
 
-  /** The batches that replicas have stored at this base offset, in any leader epoch. */
+  /** Returns the batches that replicas have stored at this base offset, in any leader epoch. */
   storedAt(baseOffset: Offset): readonly StoredBatch[] {
     return this.#storedAt.get(baseOffset) ?? []
   }
@@ -183,7 +180,7 @@ export class Mirror {
   hasGaps = false
   /** What the mirror held before `forget`, until the next look has read the log again. */
   before: Before | null = null
-  /** Where the log begins; -1: not looked at yet. */
+  /** The log start offset, or -1 before the first look. */
   start: Offset = -1
   end: Offset = 0
   highWatermark: Offset = 0
@@ -213,14 +210,13 @@ export class Mirror {
     this.verified = 0
   }
 
-  /** The batch that holds `offset`. */
   at(offset: Offset): StoredBatch | undefined {
     const batch = this.batches[indexIn(this.batches, offset)]
     return batch !== undefined && batch.baseOffset <= offset ? batch : undefined
   }
 }
 
-/** The index of the first batch that ends at `offset` or later. */
+/** Returns the index of the first batch that ends at `offset` or later. */
 function indexIn(batches: readonly StoredBatch[], offset: Offset): number {
   let low = 0
   let high = batches.length

@@ -43,7 +43,7 @@ export class Compaction {
     return this.#lastOfKey
   }
 
-  /** The key of a committed record; null where it has none. */
+  /** Returns the key of a committed record, or null if it has none. */
   keyAt(offset: Offset): string | null {
     return this.#records.get(offset)?.key ?? null
   }
@@ -73,10 +73,7 @@ export class Compaction {
     this.expiredCount++
   }
 
-  /**
-   * C1: what compaction leaves of a batch keeps its offsets, its producer and its sequence numbers, and its records are
-   * unchanged.
-   */
+  /** C1: a compacted batch keeps its offsets, producer and sequence numbers, and the records left are unchanged. */
   remains(
     batch: StoredBatch,
     now: { readonly header: BatchHeader; readonly bytes: Uint8Array },

@@ -72,10 +72,7 @@ function checkPartition({
  * leader lacks.
  */
 export class ReplicationQuorum {
-  /**
-   * The ISR state at the last check of each replica. An unchanged state is checked again only after the metadata has
-   * changed.
-   */
+  /** The ISR state of each replica at its last check. It is checked again when it or the metadata changes. */
   readonly #seen = new WeakMap<ReplicaView, unknown>()
   readonly marks = new Set<string>()
   /** The distinct states that leaders have been in, as text. */

@@ -90,7 +90,7 @@ export class Deletion {
     }
   }
 
-  /** Null: there was no response, and the request may still be carried out. */
+  /** `told` is null if there was no response. The request may then still be carried out. */
   ended(told: { readonly errorCode: number; readonly lowWatermark: Offset } | null): void {
     if (told === null) return
     const { errorCode, lowWatermark } = told

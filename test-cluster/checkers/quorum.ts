@@ -9,10 +9,7 @@ import { QuorumChecker } from '@trimaran/raft/testing'
  */
 const addOnItsWayMs = 10_000
 
-/**
- * Checks R1-R9, R11, R12, R14, R16 and R17 of the metadata quorum on whole nodes, with the checker that the quorum's
- * own simulation uses.
- */
+/** Checks R1-R9, R11, R12, R14, R16 and R17 on whole nodes, with the checker of the quorum's own simulation. */
 export class QuorumProperties {
   readonly #checker: QuorumChecker
   readonly #nowMs: () => number

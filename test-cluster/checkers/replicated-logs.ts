@@ -7,7 +7,6 @@ import { checkRemains, noteExpired } from './compacted-replicas.ts'
 import { LogStarts } from './log-starts.ts'
 import { violated } from './violation.ts'
 
-/** The size of one read of a log. */
 const scanBytes = 1024 * 1024
 
 /**
@@ -23,15 +22,15 @@ export class ReplicatedLogs {
   readonly changed = new Set<CommittedLog>()
   readonly starts = new LogStarts()
   truncations = 0
-  /** How often logs with gaps were met: see marks.ts. */
+  /** Counts how often logs with gaps were met, for marks.ts. */
   readonly gaps = { opened: 0, copied: 0, copiedWithoutCompaction: 0 }
-  /** Saves the lookup by partition, which would be most of the work of a look. */
+  /** This map saves the lookup by partition, which would be most of the work of a look. */
   readonly #mirrorOfReplica = new WeakMap<ReplicaView, Mirror>()
   readonly #readValue: (record: DecodedRecord) => number
   readonly #compacts: boolean
   readonly #compactedTopics = new Set<TopicId>()
 
-  /** `compacts`: cleaners run in this cluster. */
+  /** `compacts` is true if cleaners run in this cluster. */
   constructor(readValue: (record: DecodedRecord) => number, compacts: boolean) {
     this.#readValue = readValue
     this.#compacts = compacts
@@ -191,7 +190,7 @@ export class ReplicatedLogs {
     }
   }
 
-  /** Null: the log has reported flipped bits, and the mirror has got the batch that was stored there. */
+  /** Returns null if the log reports flipped bits. The mirror then gets the batch that was stored there. */
   #read(mirror: Mirror, { log, logEndOffset }: ReplicaView, from: Offset): Uint8Array | null {
     try {
       return log.read(from, { maxBytes: scanBytes, endOffset: logEndOffset, minOneBatch: true })

@@ -18,7 +18,6 @@ export interface StoredBatch {
   readonly keyed: readonly KeyedRecord[]
 }
 
-/** A record as compaction sees it. */
 export interface KeyedRecord {
   readonly offset: Offset
   readonly key: string | null

@@ -57,10 +57,7 @@ export class ToldClients {
     )
   }
 
-  /**
-   * P13: a consumer that reads on skips nothing but deleted and compacted records. `to` is the offset that it reads
-   * next.
-   */
+  /** P13: a consumer skips only deleted and compacted records. `to` is the offset that it reads next. */
   skipped(told: {
     readonly topicId: string
     readonly partition: number

@@ -7,7 +7,7 @@ import { measured } from '../support/run.ts'
 
 const timeout = 120_000
 
-/** One JSON document per line, as the verifiable clients print them. */
+/** Parses the output of the verifiable clients, which print one JSON document per line. */
 function events(stdout: string, name: string): Record<string, unknown>[] {
   return stdout
     .split('\n')

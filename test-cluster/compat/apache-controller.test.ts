@@ -4,7 +4,7 @@ import { apache, apacheIsThere, apacheOutcome, rows } from '../support/apache.ts
 import { ChildCluster, type NodeProcess } from '../support/child-cluster.ts'
 
 const timeoutMs = 180_000
-/** A controller without the broker role, beside three nodes that have both. */
+/** This node is only a controller. The other three are brokers as well. */
 const controllerOnly = 4
 const port = 21_300
 

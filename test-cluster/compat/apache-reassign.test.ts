@@ -33,7 +33,7 @@ describe.skipIf(!apacheIsThere)(
       (await cluster.partitionsOf(topic))
         .toSorted((a, b) => a.partition - b.partition)
         .map(({ replicas }) => replicas)
-    /** The partitions of a topic on a node's disk, without those that wait for their deletion. */
+    /** Returns the partitions of a topic on a node's disk, without those that wait for their deletion. */
     const partitionsOn = (nodeId: number, topic: string): string[] =>
       readdirSync(cluster.dataDirectory(nodeId))
         .filter(name => name.startsWith(`${topic}-`) && !name.endsWith('-delete'))

@@ -3,9 +3,7 @@ import { apacheIsThere, apacheOutcome } from '../support/apache.ts'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { cliMain, ownEnvironment, run, runOk } from '../support/run.ts'
 
-/**
- * Each call prints the same as Kafka's script. Only the order of the lines may differ, since it comes from Java's maps.
- */
+/** Each call prints the same as Kafka's script, except for the order of lines, which comes from Java's maps. */
 const calls = [
   'kafka-broker-api-versions',
   'kafka-cluster cluster-id',

@@ -14,7 +14,6 @@ const ours = (name: string, args: readonly string[], input?: string): Promise<Ou
 const settings = (...all: readonly string[]): string[] =>
   all.flatMap(each => ['--formatter-property', each])
 
-/** Usual options of the console consumer. */
 const consumers: Readonly<Record<string, readonly string[]>> = {
   'values alone': [],
   'every part': settings(

@@ -79,8 +79,7 @@ async function attack(prng: Prng): Promise<number> {
   }
   if (prng.chance(1, 2)) client.socket.resetAndDestroy()
   else {
-    // After the half-close the node still sends its responses, some of which are long polls. The client does not wait
-    // for all of them.
+    // After the half-close the node still sends responses. Some are long polls, so the client does not wait for all.
     client.socket.end()
     setTimeout(() => client.destroy(), prng.between(1, 100))
   }

@@ -21,7 +21,7 @@ afterAll(() => scene.close())
 
 const quorumDirectory = (node: NodeProcess): string => join(node.dataDirectory, 'quorum')
 
-/** LevelDB's files, the largest last, because that one has the entries. */
+/** Returns LevelDB's files with the largest last, because that one has the entries. */
 const databaseFiles = (node: NodeProcess): string[] => {
   const directory = join(quorumDirectory(node), 'level')
   return readdirSync(directory)

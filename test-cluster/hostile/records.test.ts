@@ -35,7 +35,7 @@ const record = (
 const records = [record('one'), record('two'), record('three')]
 const good = (): Buffer => Buffer.from(encodeBatch({ records }))
 
-// Positions in a batch: see protocol/src/records/batch.ts.
+// These are positions in a batch, as in protocol/src/records/batch.ts.
 const [LENGTH, MAGIC, CRC, ATTRIBUTES] = [8, 16, 17, 21]
 const [LAST_DELTA, PRODUCER_ID, COUNT] = [23, 43, 57]
 
@@ -58,7 +58,7 @@ function raw(change: (batch: Buffer) => void): Buffer {
   return batch
 }
 
-/** A compressed batch whose compressed part is `content`. */
+/** Returns a compressed batch whose compressed part is `content`. */
 function compressed(codec: number, content: Uint8Array): Buffer {
   const batch = Buffer.concat([good().subarray(0, BATCH_OVERHEAD), content])
   batch.writeInt32BE(batch.length - 12, LENGTH)

@@ -204,7 +204,7 @@ test('the copy of a directory, started beside its original, does not become a se
 const started = new Set<NodeProcess>()
 afterAll(() => Promise.all([...started].map(node => node.kill())))
 
-/** A node with id 7 that is a cluster of its own. */
+/** Starts a node with id 7 that is a cluster of its own. */
 function alone(port: number, settings: Record<string, string> = {}): NodeProcess {
   const node = new NodeProcess({
     nodeId: 7,
@@ -223,7 +223,7 @@ function alone(port: number, settings: Record<string, string> = {}): NodeProcess
   return node
 }
 
-/** A node with its own ports that is given the voters of the cluster. */
+/** Starts a node with its own ports that is given the voters of the cluster. */
 function intruder(place: number, settings: Record<string, string>): NodeProcess {
   const base = 28_160 + place
   const ports = { client: base, node: base + 10, http: base + 20 }

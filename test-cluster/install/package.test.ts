@@ -122,7 +122,7 @@ describe.each(ways)('$manager, from a $from', ({ manager, from, port }) => {
   })
 })
 
-/** The bytes of all files below a directory, without those behind links. */
+/** Returns the bytes of all files below a directory, without those behind links. */
 const sizeOf = (directory: string): number =>
   readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile())

@@ -8,7 +8,7 @@ import { Owner, type World } from './world.ts'
 export interface DiskProfile {
   readonly syncMinUs: number
   readonly syncMaxUs: number
-  /** One fsync in so many stalls for up to `stallMaxUs`. 0: none. */
+  /** One fsync in this many stalls for up to `stallMaxUs`. With 0 none does. */
   readonly stallOneIn: number
   readonly stallMaxUs: number
 }
@@ -16,7 +16,7 @@ export interface DiskProfile {
 /** The longest time that a write into the page cache takes. */
 const workMaxUs = 300
 
-/** What the checkers hear of writes to the quorum's store. */
+/** Tells the checkers of writes to the quorum's store. */
 export interface StoreWatch {
   writing(write: QuorumWrite): void
   durable(write: QuorumWrite): void
@@ -27,17 +27,17 @@ export const cleanedSuffix = '.cleaned'
 
 export const noFault: SimDisk['fault'] = () => null
 
-/** All that outlives a process: the logs' disk and the quorum's store. */
+/** Holds what outlives a process: the logs' disk and the quorum's store. */
 export class NodeDisks {
   readonly logs: SimDisk
   readonly quorum: SimulatedStore
   readonly #watch: StoreWatch
-  /** Called before every operation on the logs. An error code makes the operation fail. */
+  /** The disk calls this before every operation on the logs. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
 
   constructor(options: {
     readonly world: World
-    /** The process. Completions wait while it is paused. */
+    /** The process that uses the disk. Completions wait while it is paused. */
     readonly owner: Owner
     readonly random: Prng
     readonly profile: DiskProfile
@@ -68,7 +68,7 @@ export class NodeDisks {
     this.quorum.onDurable = write => watch.durable(write)
   }
 
-  /** The quorum's store, for one incarnation of the process. */
+  /** Returns the quorum's store, for one incarnation of the process. */
   store(world: World, owner: Owner): QuorumStore {
     const { incarnation } = owner
     let lastUs = 0

@@ -15,10 +15,7 @@ export interface NemesisOptions extends RotOptions {
   readonly plan: readonly Decision[]
   readonly swarm: Swarm
   readonly network: SimNetwork
-  /**
-   * Called before a disk operation fails. Returns false if it must succeed, because a checker makes it and not the
-   * node.
-   */
+  /** Runs before a disk operation fails. Returns false if the operation is a checker's and so must succeed. */
   readonly diskFails: (node: SimNode) => boolean
   /** The node has lost its disk, with the quorum's store on it. */
   readonly diskLost: (nodeId: NodeId) => void
@@ -47,10 +44,7 @@ const swapOperationsMax = 16
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
-/**
- * Carries out the faults of a seed, as far as the `FaultBudget` allows them. Those of the network are in
- * network-faults.ts.
- */
+/** Carries out the faults of a seed as far as the `FaultBudget` allows. See also network-faults.ts. */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
   readonly #options: NemesisOptions
@@ -290,10 +284,7 @@ export class Nemesis {
     return true
   }
 
-  /**
-   * The node comes back with an empty disk for its logs and with the quorum's store that it had. `#loseDisk` takes
-   * both.
-   */
+  /** The node comes back without its logs but with the quorum's store. `#loseDisk` takes both. */
   #wipe(victim: SimNode): boolean {
     if (!victim.isUp || !this.#budget.mayLoseLogs(victim)) return false
     this.#trace(`wipe ${victim.id}`)
@@ -381,7 +372,6 @@ export class Nemesis {
   }
 }
 
-/** The role that a node has when a fault strikes it. */
 function roleOf({ node }: SimNode): 'the controller' | 'a leader' | 'another' {
   if (node?.controller?.isActive === true) return 'the controller'
   for (const { role } of node?.broker?.partitions() ?? []) if (role === 'leader') return 'a leader'

@@ -3,7 +3,7 @@ import type { Position, Reader } from './clients/reader.ts'
 import type { SimNode } from './node-host.ts'
 import type { Workload } from './workload.ts'
 
-/** P16, M5, G6: what must hold some time after the last fault. Returns null if it does, else what is missing. */
+/** Checks P16, M5 and G6, which must hold some time after the last fault. Returns what is missing, or null. */
 export function isSettled({
   nodes,
   oracle,
@@ -58,9 +58,7 @@ function uncoveredPicture({ members }: Workload): string | null {
   return null
 }
 
-/**
- * P16 for readers: all that are behind read on. The result returns null as soon as they have, else which one has not.
- */
+/** P16: readers that are behind read on. The returned function names one that has not, or returns null. */
 export function watchReaders(
   { consumers, members }: Workload,
   endOf: (topicId: string, partition: number) => number,

@@ -1,4 +1,4 @@
-/** `npm run sim`: seeds through the simulator, as docs/simulator.md describes it. */
+/** `npm run sim` runs seeds through the simulator, as docs/simulator.md describes. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { renewBank } from './bank/bank.ts'
 import type { BugName } from './bank/mutations.ts'

@@ -13,7 +13,6 @@ export class Marks {
     this.counts[name] = (this.counts[name] ?? 0) + 1
   }
 
-  /** A node's log event. */
   logged(phrase: string, fields: Readonly<Record<string, unknown>>): void {
     const names = namesByPhrase.get(phrase)
     if (names === undefined) return
@@ -24,7 +23,6 @@ export class Marks {
     }
   }
 
-  /** A message of the quorum. */
   sent(message: Message): void {
     switch (message.kind) {
       case 'fetchResponse':
@@ -46,7 +44,7 @@ export class Marks {
     }
   }
 
-  /** A response that a client got. Only errors count. */
+  /** Counts a response to a client if it is an error. */
   told(api: string, errorCode: number): void {
     if (errorCode !== errorCodes.NONE) this.hit(`${api}: ${errorInfo(errorCode).name}`)
   }
@@ -81,7 +79,7 @@ const namesByPhrase: ReadonlyMap<string, readonly string[]> = new Map([
 const ofRoles = (kind: string): string[] =>
   ['the controller', 'a leader', 'another'].map(role => `${kind} of ${role}`)
 
-/** What every campaign of some hundred seeds must hit. */
+/** Every campaign of some hundred seeds must hit these marks. */
 export const marksWanted: readonly string[] = [
   ...faultKinds.filter(kind => kind !== 'blackout').flatMap(ofRoles),
   'controller active',

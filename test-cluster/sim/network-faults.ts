@@ -2,7 +2,6 @@ import type { NodeId, Prng } from '@trimaran/common'
 import { clientPlace } from './client-network.ts'
 import type { SimNetwork } from './network.ts'
 
-/** What one fault of the network works with. */
 interface Strike {
   readonly network: SimNetwork
   readonly all: readonly NodeId[]

@@ -4,24 +4,24 @@ import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server'
 import { decodeEnvelope } from '@trimaran/server/testing'
 import type { Owner, World } from './world.ts'
 
-/** The same times as those of the links over gRPC (server/src/grpc-links.ts). */
+/** These times equal those of the links over gRPC (server/src/grpc-links.ts). */
 const goneAfterUs = 200_000
 const dialTimeoutUs = 1_000_000
 const redialBackoffMinUs = 20_000
 const redialBackoffMaxUs = 200_000
 const interestUs = 10_000_000
-/** HTTP/2 keepalive: 5 s without a word, then 4 s without an answer. */
+/** The HTTP/2 keepalive pings after 5 s of silence, then waits 4 s for the answer. */
 const keepaliveUs = 9_000_000
 
 export interface NetworkProfile {
   readonly delayMinUs: number
   readonly delayMaxUs: number
-  /** One frame in so many is late by up to `lateMaxUs`, and with it all that come after it. 0: none. */
+  /** One frame in this many is late by up to `lateMaxUs`, and delays those behind it. With 0 none is. */
   readonly lateOneIn: number
   readonly lateMaxUs: number
-  /** One frame in so many is dropped while its link lives on, as from a full queue. 0: none. */
+  /** One frame in this many is dropped while its link lives on, as from a full queue. With 0 none is. */
   readonly lossOneIn: number
-  /** One quorum message in so many arrives twice. 0: none. */
+  /** One quorum message in this many arrives twice. With 0 none does. */
   readonly repeatOneIn: number
 }
 
@@ -33,7 +33,7 @@ export interface Host {
   links: SimLinks | null
 }
 
-/** What the checkers hear of the quorum's messages. */
+/** Tells the checkers of the quorum's messages. */
 export interface QuorumWatch {
   sending(from: NodeId, to: NodeId, message: Message): void
   delivered(from: NodeId, to: NodeId, message: Message): void
@@ -71,10 +71,9 @@ class End {
   readonly incarnation: number
   isOpen = true
   peer!: End
-  /** The pipe that leads to the other side. */
   out!: Pipe
   heardUs = 0
-  /** At the side that has dialled: called with the first answer of the other side. */
+  /** The side that has dialled calls this when the other side first answers. */
   greeted: ((end: End) => void) | null = null
 
   constructor(host: Host) {
@@ -110,7 +109,7 @@ export class SimNetwork {
   readonly hosts = new Map<NodeId, Host>()
   readonly counts = { frames: 0, lost: 0, repeated: 0, late: 0, broken: 0, gone: 0 }
   profile: NetworkProfile
-  /** Links that are slow at the moment; key `from→to`. */
+  /** The delays of the links that are slow at the moment, by `from→to`. */
   readonly #slowUs = new Map<string, number>()
   readonly #blocked = new Set<string>()
   readonly #random: Prng
@@ -155,9 +154,7 @@ export class SimNetwork {
     else this.#slowUs.delete(`${from}→${to}`)
   }
 
-  /**
-   * Ends all partitions and delays. Frames that waited arrive in a burst, or their connection turns out to be broken.
-   */
+  /** Ends all partitions and delays. Waiting frames arrive in a burst, or their connection turns out broken. */
   heal(): void {
     this.#blocked.clear()
     this.#slowUs.clear()
@@ -200,8 +197,7 @@ export class SimNetwork {
     const { world } = this
     const { incarnation } = from.owner
     if (target === undefined || this.isBlocked(from.nodeId, to)) return
-    // The process that has dialled may be dead by now, and a new one may run. Its kernel knows nothing of that
-    // connection.
+    // The process that dialled may have been replaced by now. Its kernel then knows nothing of that connection.
     const isGone = (): boolean => from.owner.incarnation !== incarnation
     world.after(this.delayUs(from.nodeId, to), world.outside, () => {
       if (target.state === 'vanished' || isGone()) return
@@ -322,7 +318,7 @@ export class SimNetwork {
     })
   }
 
-  /** One line per node and peer, to explain why nothing moves. */
+  /** Returns one line per node and peer, to explain why nothing moves. */
   picture(): string {
     const lines: string[] = []
     for (const { nodeId, links } of this.hosts.values()) {
@@ -331,7 +327,7 @@ export class SimNetwork {
     return lines.join('\n')
   }
 
-  /** Keepalive: a side that hears nothing for long gives its connection up. Must be called regularly. */
+  /** Closes connections that have long been silent. The simulation must call this regularly. */
   keepAlive(): void {
     for (const end of Array.from(this.#ends)) {
       const { host, peer } = end
@@ -355,13 +351,13 @@ export class SimNetwork {
   }
 }
 
-/** Field 2 of the envelope, length-delimited. */
+/** A quorum message is field 2 of the envelope, length-delimited. */
 const isQuorumFrame = (frame: Uint8Array): boolean => frame[0] === 0x12
 
 interface Peer {
   readonly nodeId: NodeId
   isKnown: boolean
-  /** The first is in use; another may exist when both sides dialled at the same time. */
+  /** The first connection is in use. Another may exist if both sides dialled at the same time. */
   ends: End[]
   dialing: Dial | null
   suspect: boolean

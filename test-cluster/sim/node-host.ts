@@ -13,11 +13,11 @@ export interface NodeSpec {
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
   readonly wallSkewMs: number
-  /** See SimClock. */
+  /** The time that a turn of the event loop takes: see SimClock. */
   readonly turnUs: number
 }
 
-/** What the checkers and the trace hear of a node. */
+/** Tells the checkers and the trace what a node does. */
 export interface NodeWatch {
   started(node: SimNode): void
   stopped(node: SimNode): void
@@ -40,13 +40,10 @@ export class SimNode {
   readonly owner: Owner
   readonly host: Host
   readonly disks: NodeDisks
-  /** Null while the process is down. */
+  /** This is null while the process is down. */
   node: ClusterNode | null = null
   isStopping = false
-  /**
-   * True from an unclean stop until the controller has registered the node anew. Until then it counts against the fault
-   * budget.
-   */
+  /** True from an unclean stop until the node is registered anew. It counts against the fault budget meanwhile. */
   diedUncleanly = false
   /** True if it has lost unsynced writes in that time. */
   lostWrites = false
@@ -56,7 +53,6 @@ export class SimNode {
   hasFailingDisk = false
   /** True if bits of its files have ever flipped. */
   hasRot = false
-  /** The open connections of clients. */
   readonly clients = new Set<{ serverDied(isNoticed: boolean): void }>()
   readonly #world: World
   readonly #network: SimNetwork
@@ -98,10 +94,7 @@ export class SimNode {
     return this.node !== null
   }
 
-  /**
-   * True if the node runs and the controller knows its state. A node that died uncleanly may leave the ISR as soon as
-   * it registers.
-   */
+  /** True if the node runs and the controller knows its state. A crashed node may leave the ISR on registering. */
   get isSound(): boolean {
     return this.isUp && !this.diedUncleanly && !this.hasFailingDisk
   }

@@ -3,7 +3,6 @@ import { emptyImage, type Image } from '@trimaran/metadata'
 import type { NodeView, ReplicaView } from '../checkers/cluster-view.ts'
 import type { SimNode } from './node-host.ts'
 
-/** A running simulated node as checkers see it. */
 export class SimNodeView implements NodeView {
   readonly #node: SimNode
 

@@ -7,20 +7,20 @@ export interface RunOptions {
   readonly nodes: number
   readonly seconds: number
   readonly workers: number
-  /** Runs one seed and reports it in full. */
+  /** True if one seed is run and reported in full. */
   readonly isSingle: boolean
   readonly trace: boolean
   readonly bug: BugName | null
   readonly json: boolean
   readonly stopsAtFirst: boolean
-  /** Finds the bugs of the bank again. */
+  /** True if the run looks for the bugs of the bank again. */
   readonly bank: boolean
-  /** Fails when a mark is not hit. */
+  /** True if the run fails when a mark is not hit. */
   readonly marks: boolean
   readonly shrinks: boolean
-  /** A scenario’s file. */
+  /** The file of a scenario to replay. */
   readonly replay: string | null
-  /** Looks only for bugs that are not in the bank yet or that no seed has noticed. */
+  /** True if the run looks only for bugs that are not in the bank yet or that no seed has noticed. */
   readonly missing: boolean
 }
 

@@ -12,7 +12,7 @@ import type { SimNode } from './node-host.ts'
 import { SimNodeView } from './node-view.ts'
 import type { World } from './world.ts'
 
-/** All checkers over one simulated cluster; draws no randomness and changes nothing. */
+/** Runs all checkers over one simulated cluster. It draws no random numbers and changes nothing. */
 export class Oracle {
   readonly quorum: QuorumProperties
   readonly metadata: MetadataChecker
@@ -151,7 +151,6 @@ export class Oracle {
     if (view !== undefined) this.logs.cleaned(view, logName)
   }
 
-  /** See marks.ts. */
   get compactionMarks(): Readonly<Record<string, number>> {
     const { segmentsReplaced, policyChanged, offsetsLoaded } = this.compactions
     const { gaps, logs } = this.logs

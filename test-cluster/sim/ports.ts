@@ -2,21 +2,15 @@ import type { Clock } from '@trimaran/common'
 import { simStartWallMs } from '@trimaran/common/testing/sim-clock'
 import type { Owner, World } from './world.ts'
 
-/**
- * The time that one look at the clock takes. However many there are, they add up to far less than the world's
- * microsecond.
- */
+/** The time that one look at the clock takes. All looks together stay far below the world's microsecond. */
 const lookMs = 1e-7
 
-/**
- * Virtual time as one process sees it. Timers end with the process and wait while it is paused, and the wall clock may
- * be wrong.
- */
+/** Virtual time for one process. Timers end with it and wait while it is paused. The wall clock may be wrong. */
 export class SimClock implements Clock {
   readonly #world: World
   readonly #owner: Owner
   wallSkewMs: number
-  /** The time that a turn of the event loop takes. 0: everything that is due happens at the same instant. */
+  /** The time that a turn of the event loop takes. With 0, everything that is due happens at the same instant. */
   readonly #turnUs: number
   #lastMs = 0
 
@@ -27,10 +21,7 @@ export class SimClock implements Clock {
     this.#turnUs = turnUs
   }
 
-  /**
-   * If turns take time, every look at the clock does, too. So work that is put off to the next turn is not due in this
-   * one.
-   */
+  /** If turns take time, so does each look at the clock. Work put off to the next turn is then not due in this one. */
   monotonicMs(): number {
     const nowMs = this.#world.nowUs / 1000
     if (this.#turnUs === 0) return nowMs

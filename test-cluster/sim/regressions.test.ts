@@ -5,10 +5,7 @@ import { parseScenario, shrink } from './shrink.ts'
 import { Simulation } from './simulation.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 
-/**
- * Scenarios that `--shrink` has written. Those of the bug bank must fail with their bug, those of bugs of the product
- * must pass.
- */
+/** `--shrink` wrote these scenarios. Those of the bank must fail with their bug; those of fixed bugs must pass. */
 const regressionsUrl = new URL('regressions/', import.meta.url)
 
 describe.each(readdirSync(regressionsUrl))('%s', name => {

@@ -21,11 +21,10 @@ export interface Summary {
   readonly marks: Readonly<Record<string, number>>
   /** The marks that marks.ts wants and no seed has hit. */
   readonly marksMissed: readonly string[]
-  /** Distinct states of leaders. */
+  /** The number of distinct states that leaders have been in. */
   readonly states: number
 }
 
-/** Adds up what seeds report. */
 export class Tally {
   seeds = 0
   simulatedMs = 0
@@ -90,7 +89,7 @@ export function summaryText(summary: Summary): string {
   ].join('\n')
 }
 
-/** What went wrong in a seed, and how to see it again. */
+/** Says what went wrong in a seed, and how to see it again. */
 export function failureText(outcome: Outcome, options: RunOptions): string {
   const { seed, failure, trace } = outcome
   if (failure === null) return ''

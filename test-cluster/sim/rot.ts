@@ -17,9 +17,7 @@ export type FileKind = 'segment' | 'index' | 'epochs' | 'snapshot' | 'checkpoint
 /** Files that are derived from records. */
 export const derivedKinds: readonly FileKind[] = ['index', 'epochs', 'snapshot', 'checkpoint']
 
-/**
- * Where fields of a batch begin. Its base offset and leader epoch stay as they are, because no checksum covers them.
- */
+/** These are positions in a batch. Base offset and leader epoch are spared, because no checksum covers them. */
 const batchLengthAt = 8
 const leaderEpochAt = 12
 const magicAt = 16
@@ -46,10 +44,7 @@ export class Rot {
     return this.#badCopies.size > 0
   }
 
-  /**
-   * False if the victim may have the last good copy of a partition. Then it must neither lose writes nor be down for
-   * long.
-   */
+  /** False if the victim may have a partition's last good copy. It must then neither lose writes nor stay down. */
   leavesGoodCopies(victim: NodeId): boolean {
     for (const [key, bad] of this.#badCopies) {
       const partition = this.#partition(key)
@@ -153,7 +148,7 @@ function isOfKind(kind: FileKind, name: string): boolean {
   }
 }
 
-/** Null: there is no bit to flip. */
+/** Returns null if there is no bit to flip. */
 function bitOf(kind: FileKind, content: Uint8Array, random: Prng): number | null {
   if (content.length === 0) return null
   if (kind === 'segment') return bitOfBatch(content, random)

@@ -12,19 +12,19 @@ export interface Scenario {
   readonly nodes: number
   readonly seconds: number
   readonly bug: BugName | null
-  /** What is left out of the cluster and of its clients. */
+  /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
   readonly plan: readonly Decision[]
   /** What the scenario breaks: an id of docs/invariants.md, or the kind of the failure. */
   readonly noticedBy: string
 }
 
-/** Runs of the simulator that a shrinking may take. */
+/** Shrinking a seed may run the simulator this many times. */
 const usualRunsMax = 250
 
 /**
  * Makes a failing seed small: first by a shorter run, then without the faults that the failure does not need (ddmin),
- * then without clients and features that it does not need. Null: the seed does not fail.
+ * then without clients and features that it does not need. Returns null if the seed does not fail.
  */
 export async function shrink(
   from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug'>,
@@ -75,7 +75,7 @@ export async function shrink(
 const before = (plan: readonly Decision[], seconds: number): Decision[] =>
   plan.filter(({ atMs }) => atMs < seconds * 1000)
 
-/** ddmin, by leaving parts out: halves first, then smaller ones, until no single decision can go. */
+/** Leaves decisions out by ddmin: halves first, then smaller parts, until no single decision can go. */
 async function leaveOut(
   plan: () => readonly Decision[],
   attempt: (plan: readonly Decision[]) => Promise<boolean>,

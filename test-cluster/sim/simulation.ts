@@ -23,7 +23,7 @@ export interface SimulationOptions {
   readonly nodes: number
   /** Simulated seconds with faults. Recovery and checks come on top. */
   readonly seconds: number
-  /** Replaces the plan that is drawn from the seed. */
+  /** This plan replaces the one that is drawn from the seed. */
   readonly plan?: readonly Decision[]
   /** Parts of the seed's cluster that this run leaves out. */
   readonly trims?: readonly TrimName[]
@@ -59,7 +59,7 @@ export interface Outcome {
 
 /** Liveness: everything must be well again this long after the last fault. */
 const recoveryMaxMs = 60_000
-/** Enough for twenty thousand records, even if a fetch returns only a few at a time. */
+/** This time is enough for twenty thousand records, even if a fetch returns only a few at a time. */
 const finalReadsMaxMs = 120_000
 /** The time in which all brokers must be up and the topics created. */
 const warmUpMaxMs = 30_000
@@ -68,7 +68,7 @@ const keepAliveEveryUs = 500_000
 /** A simulated second has about a thousand events. With a hundred times as many, nodes only keep each other busy. */
 const eventsPerSecondMax = 100_000
 
-/** What nodes may log after a power loss. Writes that reached the disk in another order look like damage. */
+/** Nodes may log these after a power loss: writes that reached the disk out of order look like damage. */
 const expectedAfterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
 
 const expectedOfFailingDisk: ReadonlySet<string> = new Set([
@@ -79,7 +79,7 @@ const expectedOfFailingDisk: ReadonlySet<string> = new Set([
   'node halts',
 ])
 
-/** What nodes may log after bits have flipped: that stored records are damaged. */
+/** Nodes may log these errors about damaged records after bits have flipped. */
 const expectedOfRot: ReadonlySet<string> = new Set([
   'log damaged',
   'replica damaged',
@@ -95,7 +95,7 @@ class LivenessError extends Error {
   override readonly name = 'LivenessError'
 }
 
-/** One seed, from the first start of its nodes to the last check. */
+/** Runs one seed, from the first start of its nodes to the last check. */
 export class Simulation {
   readonly #options: SimulationOptions
   readonly #swarm: Swarm
@@ -315,8 +315,7 @@ export class Simulation {
     if (isExpected && phrase === 'log damaged') this.#damaged.add(log)
     if ((level === 'error' || level === 'fatal') && !isExpected) {
       const { err } = fields as { err?: unknown }
-      // The product reports failures of its environment as a ClusterError. Any other error is a bug where it was
-      // thrown.
+      // The product reports failures of its environment as a ClusterError. Any other error is a bug.
       const isOwn = err instanceof Error && !(err instanceof ClusterError)
       this.#fail(isOwn ? err : new Violation('log', `${phrase} ${fieldsText(fields)}`))
     }
@@ -383,10 +382,7 @@ export class Simulation {
     }
   }
 
-  /**
-   * Called before a disk operation fails. That ends the process, so this is the last chance to check what it did in
-   * this event.
-   */
+  /** Runs before a disk operation fails and ends the process: the last chance to check what it did in this event. */
   #diskFails(victim: SimNode): boolean {
     if (this.#isLooking) return false
     try {
@@ -397,7 +393,7 @@ export class Simulation {
     return true
   }
 
-  /** All marks of this run, including those that the checkers have counted. */
+  /** Returns all marks of this run, including those that the checkers have counted. */
   #marksHit(): Readonly<Record<string, number>> {
     const { electionsFromElr, electionsFromLastKnownElr, reassignmentsDone } =
       this.#oracle.metadata.counts

@@ -6,7 +6,7 @@ import type { Outcome, SimulationOptions } from './simulation.ts'
 /** A seed takes a second or two; one that takes this long has an endless loop in it. */
 const hangAfterMs = 180_000
 
-/** The arguments and the environment of a Node process that loads the product with the bug. */
+/** Returns the arguments and the environment of a Node process that loads the product with the bug. */
 export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJS.ProcessEnv } {
   // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
   const execArgv = ['--no-flush-bytecode', '--single-threaded-gc']

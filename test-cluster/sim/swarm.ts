@@ -77,7 +77,7 @@ export interface Swarm {
   readonly network: NetworkProfile
   readonly disk: DiskProfile
   readonly properties: ReadonlyMap<string, string>
-  /** log.flush.interval.messages=1: fsync before ack, so that even a blackout loses nothing. */
+  /** True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout loses nothing. */
   readonly fsyncs: boolean
   readonly fetchTimeoutMs: number
   readonly wallSkewMaxMs: number
@@ -99,12 +99,9 @@ export interface Swarm {
   readonly hasVoterChanges: boolean
   /** A client deletes records that others read (DeleteRecords). */
   readonly deletesRecords: boolean
-  /**
-   * max.message.bytes of the first topic, to which a client sends batches of about that size. 0: there is no such
-   * client.
-   */
+  /** The first topic's max.message.bytes. A client sends batches of about that size, unless this is 0. */
   readonly giantBytes: number
-  /** Null: cleaners are off, and records have no keys. */
+  /** This is null if cleaners are off and records have no keys. */
   readonly compaction: CompactionProfile | null
 }
 
@@ -114,10 +111,7 @@ export interface CompactionProfile {
   readonly keys: KeyProfile
   /** An administrator changes cleanup.policy of topics all the time. */
   readonly changesPolicies: boolean
-  /**
-   * The time that a turn of a node's event loop takes. The cleaner needs many turns for a pass, so that faults strike
-   * in between.
-   */
+  /** The time of a turn of a node's event loop. A cleaner's pass takes many turns, so faults strike within it. */
   readonly turnUs: number
 }
 

@@ -1,4 +1,4 @@
-/** The last lines of a run, in fixed columns: milliseconds, event, node, what. */
+/** Keeps the last lines of a run, in fixed columns: milliseconds, event, node, details. */
 export class Trace {
   readonly #lines: string[] = []
   readonly #linesMax: number
@@ -21,7 +21,7 @@ export class Trace {
   }
 }
 
-/** The fields of a log event in one line. Long values are cut. */
+/** Formats the fields of a log event in one line. Long values are cut. */
 export function fieldsText(fields: Readonly<Record<string, unknown>>): string {
   const parts = Object.entries(fields).map(([key, value]) => `${key}=${valueText(value)}`)
   return parts.join(' ')

@@ -29,14 +29,13 @@ const streams = {
   admin: 99,
 }
 
-/** The clients of a seed and what they do. */
 export class Workload {
   readonly producers: Producer[] = []
   readonly consumers: Consumer[] = []
   readonly members: GroupMember[] = []
   readonly admin: Admin
   readonly topics: readonly string[]
-  /** All topics are there, and everything has begun. */
+  /** True once all topics exist and the clients have started. */
   isReady = false
   readonly #shared: ClientWorld
   readonly #swarm: Swarm
@@ -112,7 +111,7 @@ export class Workload {
     if (this.#swarm.deletesRecords) this.#spawn('deleter', this.#deleteRecords())
     if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
     if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
-    // Two operators who do not know of each other.
+    // Two operators change the voters without knowing of each other.
     for (let at = 0; at < (this.#swarm.hasVoterChanges ? 2 : 0); at++) {
       this.#spawn(`voters-${at}`, this.#changeVoters(at))
     }

@@ -1,9 +1,9 @@
 import { Heap, type HeapItem, type Prng } from '@trimaran/common'
 
-/** Whatever owns events: a node, or everything that never dies (the world itself, the clients). */
+/** An owner of events: a node, or everything that never dies (the world itself, the clients). */
 export class Owner {
   readonly id: number
-  /** Grows with every death. Events that were planned in an earlier incarnation do not happen. */
+  /** The incarnation grows with every death. Events that were planned in an earlier one do not happen. */
   incarnation = 0
   /** Until then the owner is paused, as under SIGSTOP: nothing reaches it, and no timer wakes it. */
   pausedUntilUs = 0
@@ -17,7 +17,7 @@ interface Event extends HeapItem {
   atUs: number
   /** When the event was due before a pause of its owner held it up. */
   readonly dueUs: number
-  /** Random: events of the same instant happen in any order, but in the same one for the same seed. */
+  /** This random number orders events of the same instant, in the same way for the same seed. */
   readonly tie: number
   readonly sequence: number
   readonly owner: Owner
@@ -47,7 +47,7 @@ export class World {
   events = 0
   /** A hash of everything that happened. Two runs of a seed must have the same one. */
   hash = 2166136261
-  /** Owner of the event that runs. */
+  /** The owner of the event that runs. */
   current: Owner
   readonly outside = new Owner(0)
   readonly #random: Prng
@@ -89,7 +89,7 @@ export class World {
     this.hash = mix(this.hash, value)
   }
 
-  /** Takes the next event; false when there is none up to `untilUs`. */
+  /** Runs the next event. Returns false if there is none up to `untilUs`. */
   step(untilUs: number): boolean {
     for (;;) {
       const event = this.#heap.first

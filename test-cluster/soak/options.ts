@@ -3,7 +3,7 @@ import { isBugName } from '../sim/bank/mutations.ts'
 import type { PlanOptions } from './plan.ts'
 
 export interface SoakOptions extends PlanOptions {
-  /** Infinity: until it is interrupted. */
+  /** With Infinity the soak runs until it is interrupted. */
   readonly durationMs: number
   readonly directory: string
 }

@@ -6,7 +6,7 @@ export interface Turn {
   readonly name: string
   /** Arguments of `node`, run from the root of the repository. */
   readonly args: readonly string[]
-  /** `lost`: the run must find a loss, because a checker that has never seen one proves nothing. */
+  /** With `lost` the run must find a loss, because a checker that has never seen one proves nothing. */
   readonly expects: 'kept' | 'lost'
   /** A run that takes longer hangs. */
   readonly limitMs: number
@@ -25,19 +25,13 @@ export interface PlanOptions {
 const recordsPerSecond = 500
 /** The limit of one seed. The campaign itself gives a seed up after three minutes. */
 const seedMaxMs = 200_000
-/**
- * What a scenario takes beside its duration: starts, the last healing (1 min), requests under way (1 min), reading
- * everything (2 min).
- */
+/** A scenario also needs time for starts, the last healing (1 min), open requests (1 min) and reading (2 min). */
 const aroundScenarioMs = 600_000
 /** A scenario that is certain to lose records does not need a minute. */
 const lossSeconds = 5
 const mustLose: ReadonlySet<string> = new Set(['unclean-election'])
 
-/**
- * An endless plan: seeds of the simulator, a scenario, the next seeds, the next scenario. The same seed gives the same
- * plan.
- */
+/** Yields simulator seeds and chaos scenarios in turns, without end. The same seed gives the same plan. */
 export function* plan(options: PlanOptions): Generator<Turn, never> {
   const random = new Prng(options.seed)
   let from = random.between(1, 1_000_000_000)

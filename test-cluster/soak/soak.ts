@@ -77,10 +77,7 @@ const lateWords = ({ name, args, limitMs }: Turn): string =>
 
 const outputOf = (place: string): string => join(place, 'output.txt')
 
-/**
- * Runs a turn in a folder of its own. Temporary files go there, too, so that the evidence of a failed run is in one
- * place.
- */
+/** Runs a turn in its own folder, temporary files included, so that the evidence of a failure is in one place. */
 async function take(turn: Turn, place: string, signal: AbortSignal): Promise<End> {
   rmSync(place, { recursive: true, force: true })
   mkdirSync(place, { recursive: true })

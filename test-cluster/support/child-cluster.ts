@@ -88,7 +88,6 @@ export class NodeProcess {
     await this.#exited
   }
 
-  /** Sends SIGTERM and returns the outcome. */
   async stop(): Promise<ExitOutcome> {
     this.signal('SIGTERM')
     return within(this.#exited, stopTimeoutMs, `node ${this.nodeId} does not stop`)
@@ -129,7 +128,6 @@ export class NodeProcess {
     return readFileSync(this.#logPath, 'utf8')
   }
 
-  /** Returns the log entries that have this message. */
   logged(phrase: string): Record<string, unknown>[] {
     return logEntries(this.log()).filter(line => line['msg'] === phrase)
   }

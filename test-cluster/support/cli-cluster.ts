@@ -113,7 +113,6 @@ export class CliCluster extends ProcessCluster {
     return (await runOk(process.execPath, [main, ...args], options)).stdout
   }
 
-  /** Adds a node and returns its id. */
   async addNode(): Promise<number> {
     const { id } = JSON.parse(await this.command('add', '--json')) as { readonly id: number }
     const added = requireNode(requireState(this.directory), id)

@@ -6,7 +6,7 @@ import { ownEnvironment, run, runOk, until, type Outcome } from './run.ts'
 process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true'
 
 const composeFile = join(import.meta.dirname, '../../deploy/docker-compose.yml')
-/** Keeps the tests apart from a cluster that somebody runs from the same file. */
+/** This name keeps the tests apart from a cluster that somebody runs from the same file. */
 const project = 'trimaran-test'
 const composeTimeoutMs = 10 * 60_000
 /** On a new machine the image is built from scratch. A test waits longer than the command, whose error says more. */

@@ -6,7 +6,6 @@ const hint = 'what is written in Java is not tried'
 export const javaIsThere = (): boolean =>
   installed('java', ['-version'], hint) && installed('mvn', ['--version'], hint)
 
-/** Copies the dependencies of a pom.xml into a directory. */
 export async function copyJars(
   pom: string,
   directory: string,
@@ -19,9 +18,7 @@ export async function copyJars(
   })
 }
 
-/**
- * Arguments of `java` for a program in one source file. It runs for seconds, so the quick compiler is the right one.
- */
+/** Returns the arguments of `java` for one source file. It runs for seconds, so the quick compiler suits it. */
 export const javaArguments = (jars: string, source: string): readonly string[] => [
   '-XX:TieredStopAtLevel=1',
   '-cp',

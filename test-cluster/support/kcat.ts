@@ -19,7 +19,7 @@ export function kcatProduce(
   return runOk('kcat', ['-P', '-b', brokers, '-t', topic, '-X', 'acks=all', ...options], { input })
 }
 
-/** A producer that gets its input bit by bit. */
+/** Starts a producer that gets its input bit by bit. */
 export const kcatProducer = (
   brokers: string,
   topic: string,

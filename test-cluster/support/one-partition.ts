@@ -57,10 +57,7 @@ export class OnePartition implements AsyncDisposable {
     })
   }
 
-  /**
-   * Reads the log from start to end. Returns `offset:key=value` of every record, with the length in place of a long
-   * value.
-   */
+  /** Returns `offset:key=value` for every record of the log, with the length in place of a long value. */
   async read(topic: string): Promise<string[]> {
     const start = must((await listOffsets(this.client, topic, [0], earliest)).get(0), 'a start')
     const reader = new PartitionReader(this.client, { readCommitted: false })

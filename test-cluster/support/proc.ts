@@ -24,10 +24,7 @@ export interface TcpSocket {
   readonly unreadBytes: number
 }
 
-/**
- * Returns the sockets that a process has accepted at these ports and still holds, without the connections that it has
- * opened itself.
- */
+/** Returns the open sockets that a process has accepted at these ports, without those that it has dialled. */
 export function acceptedSockets(pid: number, ports: readonly number[]): TcpSocket[] {
   const known = tcpSockets(pid)
   return socketInodes(pid)

@@ -134,7 +134,6 @@ export function installed(command: string, args: readonly string[], hint: string
   return isThere
 }
 
-/** Prints a measured value into the output of the tests. */
 export const measured = (text: string): void => {
   process.stdout.write(`  measured: ${text}\n`)
 }

@@ -34,13 +34,12 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
 /** A command line needs something that Trimaran does not have. The verdict of its row says so. */
 export class NotSupported extends Error {}
 
-/** How a command line is typed. */
 export interface Typed {
-  /** Typed into the program, and ended with Ctrl-D. */
+  /** This text is typed into the program and ended with Ctrl-D. */
   readonly input?: string
   /** A program that does not end by itself gets Ctrl-C when it has printed this. */
   readonly ctrlCAfter?: string
-  /** Repeated until then, for consumers that see only records written after their start. */
+  /** This is repeated until the Ctrl-C, for consumers that see only records written after their start. */
   readonly meanwhile?: (kafka: KafkaFolder) => Promise<unknown>
   /** True if the program goes on while the next commands are typed in another terminal. */
   readonly inOwnTerminal?: boolean
@@ -64,7 +63,7 @@ export class KafkaFolder {
     open.add(this)
   }
 
-  /** As the tutorials do: unpack once, copy the folder to the other machines, and change broker.id there. */
+  /** Unpacks once, copies the folder to the other machines and changes broker.id there, as the tutorials do. */
   static async unpack(port: number, brokerIds: readonly number[]): Promise<KafkaFolder> {
     const folder = new KafkaFolder(port, brokerIds)
     await runOk(process.execPath, [main, 'scripts', join(folder.home(0), 'bin')])
@@ -99,7 +98,7 @@ export class KafkaFolder {
     return this.brokerIds.map((_, at) => this.broker(at))
   }
 
-  /** The folder of a partition on each machine that has the partition. */
+  /** Returns the folder of a partition on each machine that has the partition. */
   partitionFolders(name: string): string[] {
     const folders = this.brokerIds.map((_, at) => join(this.data(at), name))
     return folders.filter(path => existsSync(path))
@@ -130,7 +129,7 @@ export class KafkaFolder {
     return runUntilCtrlC(line, terminal, ctrlCAfter, async () => meanwhile?.(this))
   }
 
-  /** Like `type`, for a command that must succeed. Returns its output. */
+  /** Types a command that must succeed, and returns its output. */
   async ok(command: string, typed: Typed = {}): Promise<string> {
     const { code, stdout, stderr } = await this.type(command, typed)
     const expected = typed.ctrlCAfter
@@ -138,7 +137,7 @@ export class KafkaFolder {
     throw new Error(`${command}\nended with ${code}:\n${stdout}${stderr}`)
   }
 
-  /** Like `type`, for a command that must fail. Returns everything that it has printed. */
+  /** Types a command that must fail, and returns everything that it has printed. */
   async refused(command: string): Promise<string> {
     const { code, stdout, stderr } = await this.type(command)
     if (code !== 0) return `${stdout}${stderr}`
@@ -168,7 +167,7 @@ export class KafkaFolder {
     await until(`${count} brokers run`, () => this.nodePids().length >= count)
   }
 
-  /** The process ids of the nodes that the scripts have started and that serve. */
+  /** Returns the process ids of the nodes that the scripts have started and that serve. */
   nodePids(): number[] {
     const directory = join(this.root, 'trimaran-nodes')
     const names = existsSync(directory) ? readdirSync(directory) : []
@@ -182,10 +181,7 @@ export class KafkaFolder {
     open.delete(this)
   }
 
-  /**
-   * Kills everything that was started here. All these processes have the folder as their TMPDIR, even daemons that are
-   * still starting.
-   */
+  /** Kills everything that was started here, even daemons that are still starting. Their TMPDIR identifies them. */
   killNow(): void {
     const own = `\0TMPDIR=${this.root}\0`
     for (const pid of readdirSync('/proc').filter(name => /^\d+$/.test(name))) {

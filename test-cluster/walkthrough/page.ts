@@ -19,11 +19,11 @@ export function summaryOf(verdicts: Verdicts): string {
   return `${count('works')} work, ${count('differs')} differ, ${count('lacks')} do not, ${count('untried')} cannot be tried here`
 }
 
-/** The verdict in words, with its reason if it has one. */
+/** Returns the verdict in words, with its reason if it has one. */
 export const told = ({ kind, words: why }: Verdict): string =>
   why === '' ? words[kind] : `${words[kind]}: ${why}`
 
-/** A link to the other test, if nothing else proves the row. */
+/** Returns a link to the other test, if nothing else proves the row. */
 function source({ command, check, proof }: Row): string {
   if (proof === undefined || command !== undefined || check !== undefined) return ''
   const [file, ...titles] = proof
@@ -49,7 +49,7 @@ function table({ title, rows }: Chapter, verdicts: Verdicts): string {
   return [`### ${title}`, '', '| | command or behaviour | |', '|---|---|---|', ...lines].join('\n')
 }
 
-/** The page with these verdicts in place of the old ones. */
+/** Returns the page with these verdicts in place of the old ones. */
 export function withVerdicts(
   page: string,
   chapters: readonly Chapter[],

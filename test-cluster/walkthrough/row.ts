@@ -15,25 +15,25 @@ export interface Row {
   readonly typed?: Typed
   /** Prepares what the command needs. */
   readonly given?: (kafka: KafkaFolder) => unknown
-  /** What the command prints, among other things. */
+  /** The command's output must contain this. */
   readonly says?: string | RegExp
   /** The behaviour in a few words of Markdown, if no command stands for it. */
   readonly what?: string
   /** Checks the effect of the command, or tries the behaviour. */
   readonly check?: (kafka: KafkaFolder) => Promise<unknown>
   readonly proof?: Proof
-  /** It works, and this differs from Kafka. */
+  /** Says how the behaviour differs from Kafka's, although it works. */
   readonly differs?: string
-  /** It does not work: why, and what to use instead. The check proves these words. */
+  /** Says why the behaviour does not work and what to use instead. The check proves these words. */
   readonly lacks?: string
-  /** This machine cannot try it: why, and what stands in for it. */
+  /** Says why this machine cannot try the row, and what stands in for it. */
   readonly untried?: string
 }
 
 export interface Chapter {
   readonly title: string
   readonly rows: readonly Row[]
-  /** Brokers of its own, which its rows start; otherwise the rows share three that run. */
+  /** The ids of brokers that the chapter's rows start. Without them the rows share three running brokers. */
   readonly brokerIds?: readonly number[]
 }
 

@@ -3,7 +3,6 @@ import { openSync } from 'node:fs'
 import { join } from 'node:path'
 import { run, until, type Outcome } from '../support/run.ts'
 
-/** Where a command line is typed. */
 export interface Terminal {
   readonly cwd: string
   readonly env: NodeJS.ProcessEnv

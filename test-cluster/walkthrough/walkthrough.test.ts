@@ -11,10 +11,7 @@ const timeout = 300_000
 const page = join(import.meta.dirname, '../../docs/compatibility.md')
 const port = 27_200
 const portsOfFolder = 10
-/**
- * Chapters that run at the same time. Scripts spend most of their time on starting a process, and two cores cannot
- * start more.
- */
+/** This many chapters run at once. Scripts mostly start processes, and two cores cannot start more. */
 const lanes = 4
 
 const folders: Promise<KafkaFolder>[] = []

@@ -1,4 +1,3 @@
-/** All abuses share these types and helpers. */
 import { connect as connectTcp, type Socket } from 'node:net'
 import { encodeRequest, type Api, type Encodable, type Struct } from '@trimaran/protocol'
 import type { Address, TopicLayout } from '../client.ts'
@@ -13,7 +12,6 @@ export interface Target {
 /** What the abuser reports for the progress output: how much of its load the cluster carries. */
 export type Told = Readonly<Record<string, number>>
 
-/** An abuse that is under way. */
 export interface Attack {
   tell(): Told
   stop(): Promise<void>
@@ -23,10 +21,7 @@ export type Start = (target: Target) => Promise<Attack>
 
 const tickMs = 10
 
-/**
- * Calls `send` for so many requests a second, evenly, and catches up at once after a stall. The returned function stops
- * it.
- */
+/** Calls `send` at an even rate, and catches up at once after a stall. The returned function stops it. */
 export function paced(perSecond: number, send: (count: number) => void): () => void {
   const startMs = performance.now()
   let sent = 0
@@ -39,7 +34,6 @@ export function paced(perSecond: number, send: (count: number) => void): () => v
   return () => clearInterval(timer)
 }
 
-/** A frame as it goes over the wire. */
 export const frameOf = <Q extends Struct, R extends Struct>(
   api: Api<Q, R>,
   version: number,

@@ -1,4 +1,3 @@
-/** Starts and stops the abuser's process for the bench. */
 import { fork } from 'node:child_process'
 import { join } from 'node:path'
 import type { Told } from './abuse.ts'
@@ -7,7 +6,6 @@ import type { Order, Word } from './abuser.ts'
 export interface Abuser {
   /** Ends the abuse. Resolves with its report once the process is gone. */
   stop(): Promise<{ readonly told: Told; readonly cpuMs: number }>
-  /** Kills the process if it still runs. */
   kill(): void
 }
 

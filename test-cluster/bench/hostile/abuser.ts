@@ -1,7 +1,4 @@
-/**
- * The process that misbehaves. It begins when it gets its order; when it is told to stop, it reports what came of it
- * and ends.
- */
+/** The process that misbehaves. It begins on its order, and reports the result when it is told to stop. */
 import { enableCompileCache } from 'node:module'
 import type { Start, Target, Told } from './abuse.ts'
 

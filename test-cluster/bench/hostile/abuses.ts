@@ -10,7 +10,7 @@ import { connectionCount } from './one-byte.ts'
 export interface Series {
   readonly name: string
   readonly labels?: readonly string[]
-  /** By how much it grows at least, over all nodes, from before the abuse to its end. */
+  /** The sum of the series over all nodes must grow by at least this much during the abuse. */
   readonly grows: number
 }
 
@@ -18,14 +18,14 @@ export interface Abuse {
   readonly name: AbuseName
   readonly words: string
   readonly series: Series
-  /** By how much the RSS of the three nodes may grow, and why. */
+  /** The RSS of the three nodes may grow by this much. */
   readonly growthMaxMb: number
   readonly growthWhy: string
   /** Creates what the abuse needs; absent means that it needs nothing. */
   readonly prepare?: (addresses: readonly Address[], topic: string) => Promise<void>
 }
 
-/** So many records that every broker leads more than `fetch.max.bytes` (55 MiB): a third of them, with 1.1 KB each. */
+/** With this many records of 1.1 KB, the third that each broker leads exceeds `fetch.max.bytes` (55 MiB). */
 const storedRecords = 180_000
 const storedRecordBytes = 1024
 

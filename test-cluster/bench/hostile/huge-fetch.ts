@@ -2,10 +2,7 @@ import { ledOf, open, type Start } from './abuse.ts'
 import { fetchFrame } from './fetch-frame.ts'
 
 const fetchMaxBytes = 1_000_000_000
-/**
- * The pause between two fetches. There is one at a time, from each broker in turn, as by a consumer that works on what
- * it gets.
- */
+/** The abuser fetches from each broker in turn with this pause, like a consumer that processes what it gets. */
 const pauseMs = 50
 
 /** A consumer that wants a gigabyte at once, from the beginning, again and again; it reads what it gets. */

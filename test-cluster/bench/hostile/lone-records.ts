@@ -7,7 +7,7 @@ export const requestsPerSecond = 50_000
 const connectionsPerBroker = 2
 const recordBytes = 100
 const version = 9
-/** Requests in one write at most. */
+/** One write holds at most this many requests. */
 const runLength = 256
 /** Bytes that may wait for the kernel to take them. More would only fill the abuser's own memory. */
 const pendingBytesMax = 1024 * 1024
@@ -18,10 +18,7 @@ interface Lane {
   readonly requestBytes: number
 }
 
-/**
- * Sends pipelined requests with one batch of one record each. All responses have one size, so that they can be counted
- * by their bytes.
- */
+/** Pipelines requests of one record each. All responses have the same size, so their bytes give their number. */
 export const loneRecords: Start = async target => {
   const batch = prepareBatch(1, recordBytes)
   let received = 0

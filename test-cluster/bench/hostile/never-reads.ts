@@ -4,10 +4,7 @@ import { prepareBatch } from '../client.ts'
 import { frameOf, ledOf, open, paced, type Start } from './abuse.ts'
 
 const requestsPerSecond = 100
-/**
- * Unknown partitions in each request. Their part of the response is five times as large, which fills the buffers within
- * a round.
- */
+/** Unknown partitions take five times their size in the response, so this many fill the buffers within a round. */
 const unknownPartitions = 999
 const version = 9
 

@@ -4,10 +4,10 @@ import { open, paced, type Start } from './abuse.ts'
 export const connectionCount = 10_000
 /** Opens all connections within the first round. If this were faster, the abuser's own work would be the abuse. */
 const connectionsPerSecond = 2_500
-/** Connections that are opened at a time, since a broker's backlog is 1,024. */
+/** Only this many connections are opened at a time, since a broker's backlog is 1,024. */
 const openingMax = 200
 
-/** Ten thousand connections to one broker. Each sends the first byte of a frame's size, and then nothing. */
+/** Opens ten thousand connections to one broker. Each sends the first byte of a frame's size, and then nothing. */
 export const oneByte: Start = async ({ addresses: [address] }) => {
   if (address === undefined) throw new Error('the cluster has no brokers')
   const sockets: Socket[] = []

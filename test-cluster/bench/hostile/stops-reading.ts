@@ -7,9 +7,7 @@ const fetchMaxBytes = 50 * 1024 * 1024
 /** After so many bytes a consumer stops: the response has begun, and most of it is to come. */
 const readBytes = 64 * 1024
 
-/**
- * Consumers that stop reading in the middle of a response. One whose connection the broker closes comes back at once.
- */
+/** Runs consumers that stop reading in the middle of a response, and reconnect when the broker drops them. */
 export const stopsReading: Start = async target => {
   const sockets = new Set<Socket>()
   let begun = 0

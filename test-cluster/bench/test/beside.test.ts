@@ -27,7 +27,7 @@ async function listen(host: string): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-/** A command that writes down every verb that it is called with. */
+/** Returns a command that writes down every verb that it is called with. */
 function recorder(command = 'echo {} >>'): { readonly control: string; verbs(): string[] } {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-beside-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))

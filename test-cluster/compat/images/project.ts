@@ -13,7 +13,7 @@ interface Address {
   readonly port: number
 }
 
-/** Where other images keep their data. With a volume there, the data outlive the container. */
+/** Other images keep their data at these paths. With a volume there, the data outlive the container. */
 const dataPath = /:\/(?:bitnami|kafka|var\/lib\/kafka)/
 const servesWithinMs = 60_000
 
@@ -21,7 +21,7 @@ const servesWithinMs = 60_000
 export class ComposeProject {
   readonly #file: Published
   readonly #directory = mkdtempSync(join(tmpdir(), 'trimaran-compose-'))
-  /** Port in the file → port on this machine. */
+  /** Maps each port in the file to a port of this machine. */
   readonly #ports = new Map<number, number>()
   readonly #name: string
 

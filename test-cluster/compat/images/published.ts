@@ -27,10 +27,7 @@ export interface Published {
   readonly volumes?: readonly string[]
   /** Files beside the compose file that it mounts. */
   readonly files?: Readonly<Record<string, string>>
-  /**
-   * The topic that the file creates by itself. Absent means that the test creates one with Kafka's script in the first
-   * container.
-   */
+  /** The topic that the file creates. Without one, the test runs Kafka's script in the first container to create it. */
   readonly topic?: string
 }
 

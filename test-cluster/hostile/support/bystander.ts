@@ -5,10 +5,7 @@ import { until } from '../../support/run.ts'
 
 export const topic = 'bystander'
 const partitions = [0, 1, 2]
-/**
- * The pause between batches of a partition. All partitions together make a few hundred requests a second, which is
- * little beside the test.
- */
+/** With this pause between a partition's batches, the bystander adds only a few hundred requests a second. */
 const pauseMs = 5
 const drainTimeoutMs = 30_000
 

@@ -30,12 +30,11 @@ export function append(path: string, bytes: Uint8Array): void {
   closeSync(fd)
 }
 
-/** Removes the last bytes. */
 export function cut(path: string, count: number): void {
   truncateSync(path, Math.max(0, statSync(path).size - count))
 }
 
-/** Files of a directory that have this suffix, in order. */
+/** Returns the files of a directory that have this suffix, in order. */
 export const filesOf = (directory: string, suffix: string): string[] =>
   readdirSync(directory)
     .filter(name => name.endsWith(suffix))

@@ -32,7 +32,7 @@ function valueOf(field: Field, version: number, elements: 0 | 1): unknown {
     return mayBeNull ? null : []
   }
   if (typeof wire === 'object') return structOf(wire.struct, version, elements)
-  // The name of the only topic and group, so that handlers get beyond the lookup.
+  // This is the name of the only topic and group, so that handlers get beyond the lookup.
   if (wire === 'string') return mayBeNull ? null : 'fuzzed'
   return mayBeNull ? null : facts.fallback
 }
@@ -87,7 +87,7 @@ const mutations: readonly Mutation[] = [
   },
 ]
 
-/** One to four changes anywhere after api key, version and correlation id. */
+/** Makes one to four changes anywhere after api key, version and correlation id. */
 export function mutated(frame: Buffer, prng: Prng): Buffer {
   let changed = Buffer.from(frame)
   for (let count = prng.between(1, 4); count > 0; count--) {

@@ -49,10 +49,7 @@ export class Scene {
     return this.cluster.node(await this.cluster.leaderOf(topic, partition))
   }
 
-  /**
-   * Checks that these nodes live, are members of the cluster and answer at once on a new connection, and that the
-   * bystander makes progress.
-   */
+  /** Checks that these nodes are live members that answer a new connection at once, and that the bystander goes on. */
   async expectHealthy(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
     await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {

@@ -4,12 +4,11 @@ import type { Failure } from '../simulation.ts'
 import { SimulatorProcess } from '../simulator-process.ts'
 import { type BugName, bugNames } from './mutations.ts'
 
-/** What it took to notice a bug. */
 export interface Finding {
   readonly bug: BugName
   /** The first seed that notices the bug, counted from 1; null if none has. */
   readonly seeds: number | null
-  /** If no seed has noticed the bug: the last one that was tried. `--missing` goes on from there. */
+  /** The last seed that was tried, if none has noticed the bug. `--missing` goes on from there. */
   readonly tried?: number
   /** Simulated seconds with faults in each seed. */
   readonly seconds: number
@@ -27,7 +26,7 @@ const messageMax = 160
 
 export const readBank = (): Bank => JSON.parse(readFileSync(bankUrl, 'utf8')) as Bank
 
-/** The id of the invariant that broke, or the kind of the failure. */
+/** Returns the id of the invariant that broke, or the kind of the failure. */
 export function noticedBy({ kind, message }: Failure): string {
   if (kind !== 'correctness') return kind
   return /^([A-Z]+\d*|log):/.exec(message)?.[1] ?? 'assertion'
@@ -50,9 +49,7 @@ export async function find(
   return { bug, seeds: null, tried: last, seconds, noticedBy: null, message: '' }
 }
 
-/**
- * Looks for the seeds of all bugs, of one, or of those that are missing. Writes the bank after each bug.
- */
+/** Looks for the seeds of all bugs, of one, or of those that are missing. Writes the bank after each bug. */
 export async function renewBank(options: RunOptions, say: (line: string) => void): Promise<number> {
   const stored = (): Map<BugName, Finding> =>
     new Map(readBank().findings.map(finding => [finding.bug, finding]))

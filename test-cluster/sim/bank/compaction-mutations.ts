@@ -5,7 +5,7 @@ const recovery = at('log/src/recovery/recovery.ts')
 const compaction = at('log/src/compaction/compaction.ts')
 const filter = at('log/src/compaction/compaction-filter.ts')
 
-/** Compaction, and opening compacted logs. */
+/** These mutations break compaction and the opening of compacted logs. */
 export const compactionMutations = {
   opensByPolicy: {
     row: null,

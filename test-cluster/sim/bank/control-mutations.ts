@@ -10,7 +10,7 @@ const leading = at('raft/src/replication.ts')
 const following = at('raft/src/following.ts')
 const transitions = at('raft/src/transitions.ts')
 
-/** The rules of the controller and of the metadata log below it. */
+/** These mutations break the rules of the controller and of the metadata log below it. */
 export const controlMutations = {
   B08: {
     row: 'B08',

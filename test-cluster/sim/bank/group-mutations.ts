@@ -8,7 +8,6 @@ const membership = at('coordinator/src/group/membership.ts')
 const offsets = at('coordinator/src/group/offsets.ts')
 const groups = at('broker/src/groups.ts')
 
-/** The group coordinator. */
 export const groupMutations = {
   B27: {
     row: 'B27',

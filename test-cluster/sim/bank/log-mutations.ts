@@ -9,7 +9,7 @@ const producers = at('log/src/producers/producer-state.ts')
 const checkpoints = at('log/src/directory/directory-checkpoints.ts')
 const retention = at('log/src/retention.ts')
 
-/** Segments, recovery, idempotence. */
+/** These mutations break segments, recovery and idempotence. */
 export const logMutations = {
   B16: {
     row: 'B16',

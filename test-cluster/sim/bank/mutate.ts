@@ -1,4 +1,4 @@
-/** Preloaded into a process of the simulator (`--import`): breaks the rule that SIM_BUG names before anything is loaded. */
+/** The simulator preloads this module (`--import`) to break the rule that SIM_BUG names before the product loads. */
 import { registerHooks } from 'node:module'
 import { mutated, packagesUrl } from './mutation.ts'
 import { isBugName, mutations } from './mutations.ts'

@@ -10,9 +10,9 @@ export interface Edit {
 
 /** Breaks a rule of the product by changing its source as it is loaded. The product itself knows nothing of it. */
 export interface Mutation {
-  /** The number of a real bug of another system; null: a rule of this product. */
+  /** The number of a real bug of another system, or null if the rule is this product's own. */
   readonly row: string | null
-  /** What is done wrong. */
+  /** A description of what the mutated code does wrong. */
   readonly rule: string
   readonly edits: readonly Edit[]
 }

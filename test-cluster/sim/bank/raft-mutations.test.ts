@@ -10,10 +10,7 @@ type RaftBug = keyof typeof raftMutations
 
 const script = fileURLToPath(new URL('raft/test/simulation/find-violation.ts', packagesUrl))
 
-/**
- * Each bug must be found within this many seeds. There is room to spare, since every change of the code leads to other
- * runs.
- */
+/** Each bug must be found within this many seeds. They leave room, since every code change leads to other runs. */
 const seedsToFind: Readonly<Record<RaftBug, number>> = {
   doubleVote: 20,
   noUpToDateCheck: 30,
@@ -27,7 +24,7 @@ const seedsToFind: Readonly<Record<RaftBug, number>> = {
   truncateAll: 100,
   noCheckQuorum: 40,
   snapshotEndOffByOne: 10,
-  // Needs a late, repeated answer about divergence; raft's scenarios.test.ts has it written out.
+  // This bug needs a late, repeated response about divergence. Raft's scenarios.test.ts spells the case out.
   acceptOldAnswers: 400,
   forgetVote: 60,
   countLostDisks: 60,

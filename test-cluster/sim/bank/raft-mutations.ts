@@ -8,7 +8,7 @@ const raft = at('raft/src/raft.ts')
 const replication = at('raft/src/replication.ts')
 const voters = at('raft/src/voters.ts')
 
-/** The rules of Raft itself. The simulator of the `raft` package must notice each, too: see raft-mutations.test.ts. */
+/** These mutations break Raft. The simulator of the `raft` package must notice each: see raft-mutations.test.ts. */
 export const raftMutations = {
   doubleVote: {
     row: 'B55',

@@ -8,12 +8,9 @@ export interface TopicSpec {
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
 
-/** Partitions that a topic has at most. */
 const partitionsMax = 8
 
-/**
- * An administrator: creates and deletes topics, adds partitions, elects leaders, moves partitions and changes voters.
- */
+/** Creates and deletes topics, adds partitions, elects leaders, moves partitions and changes voters. */
 export class Admin {
   readonly counts = {
     created: 0,
@@ -125,7 +122,7 @@ export class Admin {
     if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
   }
 
-  /** `replicas` null cancels the reassignment that is under way. */
+  /** Cancels the reassignment that is under way if `replicas` is null. */
   async reassign(
     client: KafkaClient,
     { topic: name, partition }: { readonly topic: string; readonly partition: number },

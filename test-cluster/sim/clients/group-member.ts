@@ -16,7 +16,7 @@ export interface MemberProfile {
   readonly topic: string
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number
-  /** After this time the member leaves or just falls silent, and a new one takes its place. 0: it stays to the end. */
+  /** After this time the member leaves or falls silent, and a new one replaces it. With 0 it stays to the end. */
   readonly lifeMs: number
 }
 
@@ -336,7 +336,7 @@ export class GroupMember {
     }
   }
 
-  /** Null: there was no response, and the next request looks for the coordinator again. */
+  /** Returns null if there was no response. The next request then looks for the coordinator again. */
   async #ask<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,

@@ -20,14 +20,13 @@ export class NoAnswer extends Error {
   override readonly name = 'NoAnswer'
 }
 
-/** What all clients share. */
 export interface ClientWorld {
   readonly world: World
   readonly network: SimNetwork
   readonly nodes: ReadonlyMap<NodeId, SimNode>
   readonly history: History
   readonly oracle: ClientOracle
-  /** Called before a request to add the node as a voter: from then on it may be one. */
+  /** Clients call this before they ask to add the node as a voter, since from then on it may be one. */
   askedToAddVoter(nodeId: NodeId): void
   readonly marks: Marks
   /** True once clients may not begin anything new. */
@@ -94,10 +93,7 @@ interface Connection {
   readonly pending: Map<number, Pending>
 }
 
-/**
- * A Kafka client with the real codecs. It keeps connections, correlation ids, time-outs and metadata; producers,
- * readers and others are built on it.
- */
+/** The base of all simulated clients. It uses the real codecs, and keeps connections, time-outs and metadata. */
 export class KafkaClient {
   readonly name: string
   readonly random: Prng
@@ -136,7 +132,7 @@ export class KafkaClient {
     return version
   }
 
-  /** Rejects with NoAnswer. */
+  /** Rejects with NoAnswer if no response arrives. */
   call<Q extends Struct, R extends Struct>(
     nodeId: NodeId,
     definition: Api<Q, R>,
@@ -234,9 +230,7 @@ export class KafkaClient {
     }
   }
 
-  /**
-   * Null: the node refuses the connection at once. If it does not answer at all, the time-out of the request notices.
-   */
+  /** Returns null if the node refuses the connection. A silent node is noticed by the request's time-out. */
   #connection(nodeId: NodeId): Connection | null {
     const known = this.#connections.get(nodeId)
     if (known) return known

@@ -69,7 +69,7 @@ export class Producer {
   #producerId = -1
   #producerEpoch = -1
   #open = 0
-  /** Grows with each new producer id or epoch. Deliveries that began under the former one stop. */
+  /** The era grows with each new producer id or epoch. Deliveries that began in an earlier one stop. */
   #era = 0
 
   constructor(client: KafkaClient, profile: ProducerProfile, values: Values) {
@@ -171,9 +171,7 @@ export class Producer {
     })
   }
 
-  /**
-   * Sends the queued batches in rounds, pipelined. What a round leaves unacknowledged is sent again in the same order.
-   */
+  /** Pipelines the queued batches in rounds. Unacknowledged ones are sent again in the same order. */
   async #deliver(line: Line): Promise<void> {
     line.isBusy = true
     const era = this.#era
@@ -184,8 +182,7 @@ export class Producer {
       }
       const address = this.#address(line)
       if (address === 'gone') {
-        // The topic has another id. A broker that is behind may still name the old one, but the sequence numbers are
-        // used up.
+        // The topic has a new id. A lagging broker may still name the old one, but its sequence numbers are used up.
         this.#reset()
         break
       }
@@ -205,7 +202,7 @@ export class Producer {
     line.isBusy = false
   }
 
-  /** As many batches as brokers remember of a producer, counted from the oldest one that is not acknowledged. */
+  /** Returns as many batches as brokers remember of a producer, from the oldest unacknowledged one on. */
   #round(line: Line): Batch[] {
     const first = line.queue[0]?.ordinal ?? 0
     return line.queue.filter(({ ordinal }) => ordinal < first + this.#profile.inFlightMax)
@@ -232,8 +229,7 @@ export class Producer {
       case errorCodes.UNKNOWN_PRODUCER_ID:
         // This error is to be expected if a batch before this one has failed.
         if (line.queue[0] !== batch) return false
-        // A leader that is cut off may not know yet that it was replaced. It lacks the batches that its successor has
-        // acknowledged.
+        // A leader that is cut off may not know that it was replaced. It lacks what its successor has acknowledged.
         if (leaderEpoch < line.ackedEpoch) return false
         // As in Kafka, a leader that does not know the producer accepts any first sequence number. If it refused the
         // first batch and accepted the second one, the first one comes too late. So does a batch that was stored and

@@ -18,7 +18,7 @@ export interface Position {
 export interface ReaderOptions {
   readonly maxWaitMs: number
   readonly maxBytes: number
-  /** Reads from any replica now and then (KIP-392). */
+  /** True if the reader fetches from any replica now and then (KIP-392). */
   readonly fromFollowers: boolean
 }
 
@@ -28,10 +28,7 @@ const staleLeaderMaxUs = 4_000_000
 /** Reads partitions on from given positions and records what it read. All consumers are built on it. */
 export class Reader {
   readonly positions = new Map<string, Position>()
-  /**
-   * Since when a partition has answered that the offset is out of range, by name. Only for positions without a leader
-   * epoch.
-   */
+  /** The time since which each partition reports an offset out of range, for positions without a leader epoch. */
   readonly #outOfRangeSince = new Map<string, number>()
   readonly #client: KafkaClient
   readonly #options: ReaderOptions
@@ -271,7 +268,7 @@ export class Reader {
 
 const name = ({ topic, partition }: Position): string => `${topic}-${partition}`
 
-/** `timestamp` -1: the end; -2: the beginning. Returns null without a response or after an error. */
+/** `timestamp` is -1 for the end and -2 for the beginning. Returns null without a response or after an error. */
 export async function endOffset(
   client: KafkaClient,
   topic: string,

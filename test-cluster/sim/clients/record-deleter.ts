@@ -29,10 +29,7 @@ export class RecordDeleter {
     }
   }
 
-  /**
-   * Chooses up to where to delete: all committed records, some, none, or more than there are. Null: no leader says how
-   * many there are.
-   */
+  /** Chooses to delete all committed records, some, none, or too many. Returns null if no leader tells the end. */
   async #offset(topic: string, address: PartitionAddress): Promise<number | null> {
     const { random } = this.#client
     if (random.chance(1, 4)) return -1

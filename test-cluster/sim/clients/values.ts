@@ -1,15 +1,11 @@
 import type { DecodedRecord, RecordToEncode } from '@trimaran/protocol'
 
-/**
- * Every record carries a number that is unique in a simulation, with filler behind it. A tombstone carries it in a
- * header.
- */
+/** Every record carries a number that is unique in a simulation, then filler. A tombstone has it in a header. */
 const numberBytes = 4
 const numberHeader = 'number'
 
-/** How records are keyed where logs are compacted. */
 export interface KeyProfile {
-  /** Few keys, so that most records are superseded. */
+  /** There are few keys, so that most records are superseded. */
   readonly keyCount: number
   /** One record in so many deletes its key. */
   readonly tombstoneOneIn: number
@@ -33,10 +29,7 @@ export function numberOf({ value, headers }: Pick<DecodedRecord, 'value' | 'head
   return bytes === null ? 0 : decodeValue(bytes)
 }
 
-/**
- * Gives out the numbers of a simulation and makes their records. What a record looks like follows from its number, so
- * it draws no random numbers.
- */
+/** Gives out the numbers of a simulation. Each record follows from its number, without a random draw. */
 export class Values {
   #last = 0
   readonly #keys: KeyProfile | null
@@ -59,10 +52,7 @@ export class Values {
     return { key: keyOf(value, keys), value: null, headers, timestampMs }
   }
 
-  /**
-   * A record without a key. Compacted topics refuse it. Others accept it, and compaction drops it if it is switched on
-   * later.
-   */
+  /** Compacted topics refuse a record without a key. Others accept it, and drop it if they are compacted later. */
   keylessRecord(value: number, fillerBytes: number, timestampMs: number): RecordToEncode {
     return { value: encodeValue(value, fillerBytes), timestampMs }
   }

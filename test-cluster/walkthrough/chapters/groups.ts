@@ -8,7 +8,7 @@ const bootstrap = '--bootstrap-server localhost:9092'
 const kafkaJsTests = 'test-cluster/compat/kafkajs.test.ts'
 const join = 'packages/coordinator/test/join.test.ts'
 
-/** How many partitions each member of a group gets, as kafka-consumer-groups shows it. */
+/** Returns how many partitions each member of a group gets, as kafka-consumer-groups shows it. */
 async function shares(kafka: KafkaFolder, partitions: number, members: number): Promise<number[]> {
   const name = `shared-${partitions}-${members}`
   await kafka.ok(`kafka-topics.sh --create ${bootstrap} --topic ${name} --partitions ${partitions}`)

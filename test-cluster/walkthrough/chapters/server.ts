@@ -13,7 +13,7 @@ async function serves(kafka: KafkaFolder): Promise<void> {
   await kafka.ok(list)
 }
 
-/** Starting and stopping one broker, in the order of somebody who installs it. */
+/** Starts and stops one broker, in the order in which a new user does. */
 export const server: Chapter = {
   title: 'Server',
   brokerIds: [1],

@@ -6,12 +6,12 @@ import type { Chapter } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
 
-/** A file beside the scripts, as the tutorials write it. */
+/** Writes a file beside the scripts, as the tutorials do. */
 function writeJson(kafka: KafkaFolder, name: string, content: unknown): void {
   writeFileSync(join(kafka.home(0), name), JSON.stringify(content))
 }
 
-/** Each program of Kafka's `bin`, as the overviews list them. */
+/** Tries each program of Kafka's `bin`, as the overviews list them. */
 export const tools: Chapter = {
   title: 'Programs',
   rows: [

@@ -8,7 +8,7 @@ import type { Chapter } from '../row.ts'
 const bootstrap = '--bootstrap-server localhost:9092'
 const describeTopic = `kafka-topics.sh ${bootstrap} --describe --topic`
 const create = `kafka-topics.sh --create ${bootstrap} --topic`
-/** What the tutorials have in reassign.json: three partitions get a second replica. */
+/** The tutorials have this in reassign.json: three partitions get a second replica. */
 const reassignment = {
   version: 1,
   partitions: [

@@ -2,7 +2,7 @@ import type { KafkaFolder, Typed } from '../kafka-folder.ts'
 import type { Chapter, Row } from '../row.ts'
 import { writeReassignment } from './topics.ts'
 
-/** Whole tutorials: their commands as they stand there, in their order, on brokers that they start. */
+/** Runs the commands of whole tutorials, unchanged and in order, on brokers that they start. */
 
 type Step = Omit<Row, 'id'>
 
@@ -115,7 +115,7 @@ export const firstBroker: Chapter = {
   ]),
 }
 
-/** What this tutorial finds in server.properties, in this order. */
+/** This tutorial finds these keys in server.properties, in this order. */
 const sampleKeys = [
   'broker.id',
   'listeners',
