@@ -18,9 +18,9 @@ import { sharedCluster } from './support/fixtures.ts'
 
 const { cluster } = await sharedCluster(1)
 
-const start = (name: string, args: readonly string[], input?: string): Running =>
+const start = (name: string, args: readonly string[], input = ''): Running =>
   startTrimaran(['script', name, '--bootstrap-server', cluster.bootstrapServers, ...args], {
-    ...(input === undefined ? {} : { input }),
+    input,
   })
 const script = (name: string, ...args: readonly string[]): Promise<Outcome> =>
   start(name, args).ended
