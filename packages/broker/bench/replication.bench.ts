@@ -105,7 +105,7 @@ function partOf(partition: number, recordCount: number, valueBytes: number): App
   return { topicId, partition, batch, header: readBatchHeader(batch, 0) }
 }
 
-/** Six partitions, `batches` batches under way in each. */
+/** Replicates six partitions, with `batches` batches under way in each. */
 async function replicate(
   lab: Lab,
   of: { readonly recordCount: number; readonly valueBytes: number; readonly batches: number },
@@ -149,7 +149,7 @@ async function replicate(
   }
 }
 
-/** Like `replicate`, without files. What is left is a copy for the leader's tail, and two followers' checksums. */
+/** Runs `replicate` without files, which leaves a copy for the leader's tail and two followers' checksums. */
 async function replicateUnwritten(lab: Lab): Promise<Contest> {
   const partitions = Array.from({ length: 6 }, (_, partition) => partOf(partition, 580, 100))
   const trio = new Trio({ ...lab, disk: unwritten(lab.disk) }, 'trio', partitions.length)

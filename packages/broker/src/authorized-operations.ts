@@ -15,7 +15,6 @@ const operation = {
 const bits = (operations: readonly number[]): number =>
   operations.reduce((all, code) => all | (1 << code), 0)
 
-/** The value that says that the client did not ask. */
 export const notAsked = -2_147_483_648
 
 /** Without an authorizer everything is allowed, as with Kafka. */

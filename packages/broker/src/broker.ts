@@ -46,17 +46,16 @@ export interface BrokerOptions {
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
-  /** See ReplicaManagerOptions. */
+  /** The number of replicas that metadata may change in one turn of the event loop. */
   readonly replicasPerTurn?: number
 }
 
-/** /status, the CLI and tests show this summary. */
 export interface BrokerStatus {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
   readonly state: LifecycleState
   readonly fenced: boolean
-  /** End of the metadata that are applied here. */
+  /** The end offset of the metadata that this broker has applied. */
   readonly metadataOffset: Offset
   readonly replication: ReplicationStatus
 }
@@ -162,7 +161,6 @@ export class Broker implements MetadataPublisher {
     return this.#lifecycle.state
   }
 
-  /** ApiVersions answers with this list. */
   get advertised(): Dispatcher<BrokerServices>['advertised'] {
     return this.#dispatcher.advertised
   }
@@ -172,7 +170,6 @@ export class Broker implements MetadataPublisher {
     this.#lifecycle.start()
   }
 
-  /** Another node is the active controller. */
   controllerMoved(): void {
     this.#lifecycle.controllerMoved()
   }
@@ -196,7 +193,7 @@ export class Broker implements MetadataPublisher {
     return this.#dispatcher.handle(connection, frame)
   }
 
-  /** The leader's side of other brokers' fetches. */
+  /** Serves the fetch of a follower on another broker. */
   replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     return this.#replicas.replicaFetches.fetch(request)
   }
@@ -223,7 +220,6 @@ export class Broker implements MetadataPublisher {
     }
   }
 
-  /** The groups that this broker coordinates. */
   get groups(): GroupCoordinator {
     return this.#groups.coordinator
   }

@@ -31,9 +31,9 @@ export interface ReplicaFetchChannel {
 export interface ReplicaFetchRequest {
   readonly replicaId: BrokerId
   readonly brokerEpoch: BrokerEpoch
-  /** Chosen by the follower; a new one starts an empty session. */
+  /** The follower chooses this id. A new one starts an empty session. */
   readonly sessionId: number
-  /** 0 starts the session, then 1, 2, …; any other number: the leader answers `sessionUnknown`. */
+  /** The epoch 0 starts the session, and 1, 2, … follow. The leader answers any other with `sessionUnknown`. */
   readonly sessionEpoch: number
   readonly maxWaitMs: number
   readonly minBytes: number
@@ -66,8 +66,8 @@ export interface ReplicaFetchResult {
   readonly leaderEpoch: LeaderEpoch
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
-  /** Largest epoch of the leader not above the follower's last one, and where it ends: truncate there. */
+  /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
-  /** Whole batches, as on disk. */
+  /** The records are whole batches, as they are on disk. */
   readonly records: Uint8Array
 }

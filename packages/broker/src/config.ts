@@ -8,16 +8,16 @@ import { consumerOffsetsTopic } from './topics.ts'
 export interface BrokerIdentity {
   /** The addresses that clients are told, with the ports that were bound. */
   readonly endpoints: readonly Endpoint[]
-  /** Where nodes reach it (gRPC). */
+  /** The host at which other nodes reach this one over gRPC. */
   readonly nodeHost: string
   readonly nodePort: number
-  /** `directory.id` of the data directory. */
+  /** The `directory.id` of the data directory. */
   readonly directoryId: Uuid
 }
 
 export interface TopicToCreate {
   readonly name: string
-  /** −1: the cluster's default. */
+  /** The value −1 stands for the cluster's default. */
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly configs: readonly { readonly name: string; readonly value: string | null }[]
@@ -38,7 +38,7 @@ export interface BrokerConfig extends BrokerIdentity {
   /** Consumers are sent to a replica in their own rack. */
   readonly readsByRack: boolean
   readonly fetchMaxBytes: number
-  /** Applies to requests to the controller that have no timeout of their own. */
+  /** This timeout applies to requests to the controller that have no timeout of their own. */
   readonly requestTimeoutMs: number
   readonly maxRequestPartitionSizeLimit: number
   readonly heartbeatIntervalMs: number

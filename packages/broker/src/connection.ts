@@ -9,7 +9,7 @@ export interface ConnectionContext {
   readonly requestSinceMs?: number
   /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void
-  /** From ApiVersions v3+ (KIP-511). */
+  /** The client names its software in ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
 }
 

@@ -14,7 +14,7 @@ type PartitionAnswer = TopicAnswer['partitions'][number]
 
 /** All sessions together remember no more partitions than this, at 200 bytes each: 40 MB. */
 const partitionsMax = 200_000
-/** min.incremental.fetch.session.eviction.ms, which Kafka does not let anybody set either. */
+/** This is min.incremental.fetch.session.eviction.ms, which cannot be set in Kafka either. */
 const idleBeforeEvictionMs = 120_000
 const epochMax = 2 ** 31 - 1
 
@@ -22,12 +22,12 @@ interface SessionPartition {
   readonly topic: string
   readonly topicId: TopicId
   asked: PartitionRequest
-  /** The high watermark that the consumer was told last; −1: none yet, or an error since. */
+  /** The high watermark that the consumer was told last. It is −1 before the first, and after an error. */
   highWatermark: number
   logStartOffset: number
 }
 
-/** How a fetch is to be answered: about everything that it names, or about what its session remembers. */
+/** A fetch is answered either about everything that it names, or about what its session remembers. */
 export type SessionFetch =
   | { readonly kind: 'refused'; readonly errorCode: number }
   | { readonly kind: 'full'; readonly session: ConsumerSession | null }
@@ -83,7 +83,7 @@ export class ConsumerSession {
     }
   }
 
-  /** All partitions of the session, as a request would name them. */
+  /** Lists all partitions of the session, as a request would name them. */
   topics(): TopicRequest[] {
     const topics: { topic: string; topicId: TopicId; partitions: PartitionRequest[] }[] = []
     for (const { topic, topicId, asked } of this.#partitions.values()) {
@@ -134,11 +134,10 @@ export class ConsumerSession {
 export interface ConsumerSessionsOptions {
   readonly clock: Clock
   readonly random: Random
-  /** max.incremental.fetch.session.cache.slots */
+  /** The largest number of sessions (max.incremental.fetch.session.cache.slots). */
   readonly slots: number
 }
 
-/** The sessions of all consumers of this broker. */
 export class ConsumerSessions {
   readonly #options: ConsumerSessionsOptions
   /** The least recently used session comes first. */

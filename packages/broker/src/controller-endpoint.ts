@@ -36,12 +36,11 @@ export class ControllerEndpoint {
     this.#dispatcher = new Dispatcher(services, controllerHandlers)
   }
 
-  /** ApiVersions answers with this list. */
   get advertised(): Dispatcher<ControllerServices>['advertised'] {
     return this.#dispatcher.advertised
   }
 
-  /** Like `Broker.handle`. */
+  /** Answers a request under the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     return this.#dispatcher.handle(connection, frame)
   }

@@ -23,7 +23,7 @@ import type { AdminServices, Handler, RequestHeader, RequestOrigin } from './api
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import type { RequestMetrics } from './metrics.ts'
 
-/** Size of key, version and correlation id: what every header of every version begins with. */
+/** The size of key, version and correlation id, with which the header of every version begins. */
 const headerStartBytes = 8
 
 interface Entry<S> {
@@ -32,7 +32,6 @@ interface Entry<S> {
   readonly metrics: RequestMetrics
 }
 
-/** `S` is the type of the services that the handlers may use. */
 export class Dispatcher<S extends AdminServices> {
   readonly #services: S
   readonly #entries = new Map<number, Entry<S>>()
@@ -149,7 +148,7 @@ type Parsed<S> =
       readonly request: unknown
     }
 
-/** The services with the connection and header of a request. The services are its prototype, so nothing is copied. */
+/** Adds a request's connection and header to the services. The services are its prototype, so nothing is copied. */
 function contextOf<S extends AdminServices>(
   services: S,
   connection: ConnectionContext,

@@ -6,7 +6,6 @@ import type { ControllerChannel } from './channels.ts'
 /** The longest time that a client may wait for the controller, whatever its request says. */
 const forwardMaxMs = 5 * 60_000
 
-/** An answer of the controller, or the error code that says why there is none. */
 export type Forwarded<K extends keyof ControllerRequests> =
   | { readonly kind: 'answered'; readonly response: ControllerRequests[K]['response'] }
   | { readonly kind: 'failed'; readonly errorCode: number; readonly errorMessage: string }
@@ -31,8 +30,8 @@ export async function forward<K extends keyof ControllerRequests>(
 }
 
 /**
- * Partitions that one request to the controller creates or removes. The controller decides it in one turn of its event
- * loop and one entry of the metadata log. At some 40 µs per partition this takes 20 ms.
+ * One request to the controller creates or removes at most this many partitions. The controller decides it in one turn
+ * of its event loop and one entry of the metadata log. At some 40 µs per partition this takes 20 ms.
  */
 export const partitionsPerForwardMax = 500
 

@@ -3,7 +3,6 @@ import { labelText } from '@trimaran/common/metrics'
 import type { GroupOffsets } from '@trimaran/coordinator'
 import { type ItemFamily, itemsText } from './item-series.ts'
 
-/** The committed offset of a group in a partition, and its lag. */
 interface Position {
   readonly groupId: string
   readonly topic: string
@@ -65,9 +64,9 @@ const byGroup = { keyOf: ofGroup, labelsOf: ofGroup }
 const byTopic = { keyOf: ofTopic, labelsOf: ofTopic }
 
 /**
- * Series of the groups that this broker coordinates, under the names of kafka_exporter. `endOf` gives the end of a
- * partition if this broker has a replica of it. Otherwise the lag is unknown and left out, and so is a sum that it
- * belongs to.
+ * Returns the series of the groups that this broker coordinates, under the names of kafka_exporter. `endOf` gives the
+ * end of a partition if this broker has a replica of it. Otherwise the lag is unknown and left out, and so is a sum
+ * that it belongs to.
  */
 export function groupsText(
   groups: Iterable<GroupOffsets>,

@@ -13,6 +13,5 @@ export { itemsText, type ItemFamily } from './item-series.ts'
 export * from './metrics.ts'
 export type * from './replication/types.ts'
 export { consumerOffsetsTopic, internalTopics } from './topics.ts'
-/** The configuration with which a topic's logs are opened. */
 export { topicReplicaConfig } from './topic-configs.ts'
 export { ReplicaManager, type ReplicaDelta } from './replication/replica-manager.ts'

@@ -3,7 +3,7 @@ import type { Broker } from './broker.ts'
 import { groupsText } from './group-series.ts'
 import { partitionsText } from './partition-series.ts'
 
-/** Prometheus text of what a broker knows of each partition and each group, made at each scrape. */
+/** Returns the Prometheus text of what a broker knows of each partition and each group, made at each scrape. */
 export function itemMetricsText(broker: Broker): string {
   const endOf = (topic: string, partition: number, committedFor?: TopicId): number | undefined => {
     const topicId = broker.image.topicsByName.get(topic)?.id

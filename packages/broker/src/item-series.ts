@@ -5,24 +5,24 @@ import { braced, pushHead } from '@trimaran/common/metrics'
 export interface ItemFamily<T> {
   readonly name: string
   readonly help: string
-  /** The name of Kafka's bean for the same, if there is one. */
+  /** The name of Kafka's bean for the same value, if there is one. */
   readonly beanName?: string
   /** Returns undefined if this broker cannot know the value. */
   readonly value: (item: T) => number | undefined
-  /** False for ids, which have no sum. */
+  /** This is false for ids, which cannot be added up. */
   readonly hasSum?: false
 }
 
 /**
- * Series of each family in a scrape, which would otherwise have ten megabytes with ten thousand partitions. Above this
- * the items are added up: per topic, and if there are too many topics, all together.
+ * A scrape has at most this many series of each family. It would otherwise have ten megabytes with ten thousand
+ * partitions. Above this the items are added up: per topic, and if there are too many topics, all together.
  */
 export const itemSeriesMax = 1_000
 
-/** How items are added up if there are too many: those with an equal key become one series. */
+/** A level adds items up if there are too many: those with an equal key become one series. */
 export interface Level<T> {
   readonly keyOf: (item: T) => string
-  /** Must be equal for equal keys. */
+  /** Items with equal keys must get equal labels. */
   readonly labelsOf: (item: T) => string
 }
 

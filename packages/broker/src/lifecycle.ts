@@ -39,7 +39,7 @@ export interface LifecycleOptions {
   readonly random: Random
   readonly controller: ControllerChannel
   readonly registration: Registration
-  /** The broker epoch of the process before this one, if nothing that it wrote can be lost; −1: something may be. */
+  /** The broker epoch of the process before this one, if nothing that it wrote can be lost, and otherwise −1. */
   readonly previousBrokerEpoch: BrokerEpoch
   readonly heartbeatIntervalMs: number
   readonly sessionTimeoutMs: number
@@ -61,7 +61,7 @@ const retryMaxMs = 500
 const heartbeatsPerSession = 3
 /** The heartbeat interval while leaving: the controller learns that others have caught up without an event here. */
 const shutdownHeartbeatIntervalMs = 100
-/** After this time the broker stops although it still leads, and is fenced. Kafka: 3 retries of 5 s. */
+/** After this time the broker stops although it still leads, and is fenced. Kafka retries 3 times for 5 s. */
 const controlledShutdownMaxMs = 15_000
 
 export class BrokerLifecycle {

@@ -12,7 +12,6 @@ import {
   type MetricName,
 } from '@trimaran/common/metrics'
 
-/** What is counted per api key. */
 export interface RequestMetrics {
   readonly requests: Counter
   readonly requestBytes: Counter
@@ -21,7 +20,7 @@ export interface RequestMetrics {
   readonly totalTime: Histogram
 }
 
-/** What is counted per topic, and once more over all topics. */
+/** These metrics are counted per topic, and once more over all topics. */
 export interface TopicMetrics {
   readonly messagesIn: Counter
   readonly bytesIn: Counter
@@ -34,12 +33,12 @@ export interface TopicMetrics {
   readonly failedFetchRequests: Counter
 }
 
-/** What moves between replicas, over all partitions. */
+/** These metrics measure the traffic between replicas, over all partitions. */
 export interface ReplicationMetrics {
   readonly batchBytes: Histogram
   readonly batchRecords: Histogram
   readonly appendTime: Histogram
-  /** Time from the append on the leader until the high watermark has passed the batch: what acks=all waits for. */
+  /** The time from the leader's append until the high watermark has passed the batch. acks=all waits for it. */
   readonly replicationTime: Histogram
   readonly followerFetchBytes: Histogram
   readonly bytesOut: Counter
@@ -52,7 +51,7 @@ export class BrokerMetrics {
   readonly consumerFetchBytes: Histogram
   /** Time of one fsync of a segment. */
   readonly flushTime: Histogram
-  /** Requests that closed their connection: unknown key or version, bytes that do not decode. */
+  /** Counts requests that closed their connection by an unknown key or version, or bytes that do not decode. */
   readonly rejectedRequests: Counter
   readonly #byApi = new Map<number, RequestMetrics>()
   readonly #byTopic = new Map<string, TopicMetrics>()

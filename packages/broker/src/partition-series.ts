@@ -3,7 +3,7 @@ import type { HostedPartition } from './replication/types.ts'
 
 type PartitionFamily = ItemFamily<HostedPartition>
 
-/** Series of every replica, like the beans kafka.log:type=Log. */
+/** Every replica has these series, like the beans kafka.log:type=Log. */
 export const logFamilies: readonly PartitionFamily[] = [
   {
     name: 'kafka_log_log_size',
@@ -27,7 +27,7 @@ export const logFamilies: readonly PartitionFamily[] = [
 
 export interface Led {
   readonly partition: HostedPartition
-  /** Counted once for all series, because a leader builds its ISR list anew at every call. */
+  /** The ISR is counted once for all series, because a leader builds its ISR list anew at every call. */
   readonly inSyncCount: number
 }
 const flag = (isSo: boolean): number => (isSo ? 1 : 0)
@@ -36,8 +36,8 @@ const inSyncCount = (led: Led): number => led.inSyncCount
 const underReplicated = (led: Led): number => flag(led.inSyncCount < replicaCount(led))
 
 /**
- * Series of every partition that this broker leads, so that a sum over the nodes counts each once. They are those of
- * the beans kafka.cluster:type=Partition and of kafka_exporter.
+ * Only the leader of a partition has these series, so that a sum over the nodes counts each once. They are those of the
+ * beans kafka.cluster:type=Partition and of kafka_exporter.
  */
 export const leaderFamilies: readonly ItemFamily<Led>[] = [
   {

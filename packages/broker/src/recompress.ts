@@ -14,7 +14,6 @@ export type Recompressed =
   | { readonly kind: 'stored'; readonly batch: Uint8Array; readonly header: BatchHeader }
   | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
 
-/** The part of a topic's configuration that concerns compression. */
 export interface CompressionConfig {
   readonly maxMessageBytes: number
   readonly compressionType: CompressionType

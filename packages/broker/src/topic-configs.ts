@@ -12,10 +12,10 @@ export const topicConfig = (
   topicName: string,
 ): TopicConfig => effectiveTopicConfig(image, config.properties, topicName, brokerId)
 
-/** Keyed by the resolved configuration, so that topics without overrides share one object. */
+/** The key is the resolved configuration, so that topics without overrides share one object. */
 const replicaConfigs = new WeakPairs<BrokerConfig, TopicConfig, TopicReplicaConfig>()
 
-/** The same configuration in the form that storage and replication need. */
+/** Returns the topic's configuration in the form that storage and replication need. */
 export function topicReplicaConfig(
   image: Image,
   config: BrokerConfig,

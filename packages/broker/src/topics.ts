@@ -30,7 +30,7 @@ export function topicNameProblem(name: string): string | null {
 export const isAlive = (image: Image, id: BrokerId): boolean =>
   image.brokers.get(id)?.fenced === false
 
-/** The endpoint of the listener the client came in on: the one it can reach. */
+/** Returns the broker's endpoint on the client's own listener, which is the one that the client can reach. */
 export function endpointOf(
   broker: BrokerImage | undefined,
   listenerName: string,
@@ -45,7 +45,7 @@ export interface BrokerNode {
   readonly rack: string | null
 }
 
-/** How a client that came in on that listener reaches a broker. */
+/** Tells how a client that came in on that listener reaches a broker. */
 export function nodeOf(
   broker: BrokerImage | undefined,
   listenerName: string,
@@ -89,7 +89,6 @@ export class LeaderHints {
     if (node !== undefined) this.#nodes.set(leader.leaderId, node)
   }
 
-  /** The leader by the metadata; undefined if there is none. */
   leaderOf(
     topicId: TopicId,
     partition: number,
@@ -104,7 +103,6 @@ export class LeaderHints {
   }
 }
 
-/** The partition of a topic; undefined if either does not exist. */
 export const partitionOf = (
   topic: TopicImage | undefined,
   partition: number,

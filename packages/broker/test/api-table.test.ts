@@ -11,7 +11,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.stop())
 
-/** What a fresh Kafka 4.3.1 advertises for the same keys. */
+/** A fresh Kafka 4.3.1 advertises these versions for the same keys. */
 const kafka: ReadonlyMap<number, readonly [number, number]> = new Map([
   [0, [0, 13]],
   [1, [4, 18]],

@@ -5,7 +5,6 @@ import { ConsumerSessions } from '../src/consumer-sessions.ts'
 import type { TestClient } from './support/client.ts'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
 
-/** Fetch sessions (KIP-227) and reads from a near replica (KIP-392). */
 
 let cluster: TestCluster
 let client: TestClient

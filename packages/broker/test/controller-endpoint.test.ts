@@ -26,7 +26,7 @@ const endpoint = new ControllerEndpoint({
 })
 const tool = new TestClient(endpoint)
 
-/** What a controller of Kafka 4.3.1 answers to ApiVersions, without what only nodes and transactions need. */
+/** A controller of Kafka 4.3.1 advertises these apis, apart from those that only nodes and transactions need. */
 const kafka = [
   [17, 0, 1],
   [18, 0, 4],

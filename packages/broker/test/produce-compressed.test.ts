@@ -9,7 +9,7 @@ import {
 import { expect, test } from 'vitest'
 import { TestCluster, batchOf } from './support/test-cluster.ts'
 
-/** One batch for each partition of `orders`, from 0 on. */
+/** Builds a produce with one batch for each partition of `orders`, from 0 on. */
 const produceOf = (...batches: Uint8Array[]): OutgoingRequestOf<typeof apis.produce> => ({
   transactionalId: null,
   acks: 1,

@@ -5,7 +5,7 @@ interface Session {
   endsMs: number
   /** False if the session was granted to a broker that this controller has not heard yet. */
   wasHeard: boolean
-  /** End of the metadata the broker has applied, as of its last heartbeat; -1 before the first. */
+  /** The end of the metadata that the broker has applied, as of its last heartbeat; -1 before the first. */
   metadataOffset: Offset
   /**
    * The broker may stop when all others have applied the metadata below this offset; null if it does not want to stop.
@@ -57,7 +57,6 @@ export class BrokerSessions {
     return session?.epoch === epoch && session.wasHeard && session.endsMs > nowMs
   }
 
-  /** True if this controller has heard the broker in this epoch. */
   wasHeard(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
     const session = this.#sessions.get(brokerId)
     return session !== undefined && session.epoch === epoch && session.wasHeard
@@ -75,7 +74,7 @@ export class BrokerSessions {
     return session.shutdownOffset
   }
 
-  /** Brokers whose session has ended; they have none afterwards. */
+  /** Removes the sessions that have ended, and returns their brokers. */
   takeExpired(nowMs: number): BrokerId[] {
     const expired: BrokerId[] = []
     for (const [brokerId, session] of this.#sessions) {
@@ -86,7 +85,7 @@ export class BrokerSessions {
     return expired
   }
 
-  /** When the next session ends; Infinity without any. */
+  /** The time at which the next session ends, or Infinity if there is no session. */
   get nextEndMs(): number {
     let next = Infinity
     for (const session of this.#sessions.values()) next = Math.min(next, session.endsMs)

@@ -1,7 +1,7 @@
 import { type BrokerId, noLeader, type TopicId } from '@trimaran/common'
 import type { Delta, Image, PartitionImage } from '@trimaran/metadata'
 
-/** Partitions as topic id → partition numbers. */
+/** Maps topic ids to partition numbers. */
 export type PartitionSet = ReadonlyMap<TopicId, ReadonlySet<number>>
 
 const noPartitions: PartitionSet = new Map()

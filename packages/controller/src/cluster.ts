@@ -15,7 +15,7 @@ import type { ReportedCopies } from './reported-copies.ts'
 
 export interface ControllerConfig {
   readonly clusterId: string
-  /** Silence after which a broker is fenced. */
+  /** A broker is fenced after it has been silent for this long. */
   readonly sessionTimeoutMs: number
   readonly defaultPartitionCount: number
   readonly defaultReplicationFactor: number
@@ -29,7 +29,7 @@ export interface ControllerConfig {
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }
 
-/** What a decision may look at. A decision changes nothing itself: only records change anything. */
+/** A decision may read this state. It changes nothing itself: only records change anything. */
 export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
   readonly image: Image
@@ -82,20 +82,21 @@ export type UnfinishedChange =
   | { readonly kind: 'elect'; readonly brokerEpoch?: never }
 
 /**
- * Records of one entry, and so of one user operation. An entry is replicated, kept in memory and applied in one piece:
- * 10,000 records of about 100 bytes are 1 MB. The limit is Kafka's.
+ * One entry, and so one user operation, has at most this many records. An entry is replicated, kept in memory and
+ * applied in one piece: 10,000 records of about 100 bytes are 1 MB. The limit is Kafka's.
  */
 export const recordsPerOperationMax = 10_000
 
 /**
- * Records of one entry where a decision may be cut. A node that follows the log applies an entry in one turn of its
- * event loop, at some 20 µs a record, so the changes for a broker with thousands of partitions come in many entries.
+ * A decision that may be cut goes into entries of this many records. A node that follows the log applies an entry in
+ * one turn of its event loop, at some 20 µs a record, so the changes for a broker with thousands of partitions come in
+ * many entries.
  */
 export const recordsPerEntryMax = 500
 
 /**
- * Partitions that one turn decides about when a broker comes or goes. Deciding, replaying and appending take some 15 µs
- * each, and other requests to the controller wait until the turn is over.
+ * One turn decides about this many partitions when a broker comes or goes. Deciding, replaying and appending take some
+ * 15 µs each, and other requests to the controller wait until the turn is over.
  */
 export const partitionsPerTurnMax = 1000
 

@@ -52,7 +52,7 @@ import { addRaftVoter, removeRaftVoter } from './raft-voters.ts'
 import { alterPartitionReassignments } from './reassignments.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 
-/** Operations of users. Each is written in one entry, all or nothing. */
+/** Each of these operations of users is written in one entry, all or nothing. */
 const userOperations: ReadonlySet<Kind> = new Set([
   'createTopics',
   'deleteTopics',
@@ -67,7 +67,6 @@ export interface MetadataLog {
   append(
     records: readonly MetadataRecord[],
   ): { readonly offset: Offset; readonly endOffset: Offset } | null
-  /** Offset of the next entry. */
   readonly nextOffset: Offset
 }
 
@@ -109,10 +108,7 @@ interface Term {
   readonly unfinishedChanges: UnfinishedChange[]
 }
 
-/**
- * Responses that may wait for the quorum, at about 1 kB each. If there are more, the quorum is stuck and waiting is no
- * use.
- */
+/** At most this many responses, of about 1 kB each, wait for the quorum. With more, the quorum is stuck. */
 const parkedAnswersMax = 10_000
 
 /**

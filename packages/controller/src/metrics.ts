@@ -1,7 +1,7 @@
 import type { Image } from '@trimaran/metadata'
 import type { ClusterIndex } from './cluster-index.ts'
 
-/** Named after Kafka's `kafka.controller:type=KafkaController` metrics. */
+/** The fields are named after Kafka's `kafka.controller:type=KafkaController` metrics. */
 export interface ControllerMetrics {
   /** This is 1 on the active controller. On other nodes all these metrics are 0. */
   readonly activeControllerCount: number
@@ -10,14 +10,12 @@ export interface ControllerMetrics {
   readonly fencedBrokerCount: number
   readonly globalTopicCount: number
   readonly globalPartitionCount: number
-  /** Partitions without a leader. */
   readonly offlinePartitionsCount: number
   /** Partitions that their first replica does not lead. */
   readonly preferredReplicaImbalanceCount: number
   readonly topicsToDeleteCount: number
   readonly replicasToDeleteCount: number
   readonly replicasIneligibleToDeleteCount: number
-  /** Answers that wait for the quorum. */
   readonly pendingAnswerCount: number
 }
 
@@ -35,7 +33,7 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   pendingAnswerCount: 0,
 })
 
-/** Takes time for each broker and each deletion, but not for each partition. */
+/** The cost grows with the number of brokers and deletions, but not with that of partitions. */
 export function metricsOf(
   image: Image,
   index: ClusterIndex,

@@ -26,7 +26,7 @@ import { completed, type ReplicaAssignment } from './replica-assignment.ts'
  * partition waits for 2.
  */
 
-/** What a change of a partition is based on. Its next leader, ISR and ELR follow from it. */
+/** A change of a partition is based on this target. The next leader, ISR and ELR follow from it. */
 export interface PartitionTarget {
   readonly isActive: (brokerId: BrokerId) => boolean
   readonly minInsyncReplicas: number
@@ -38,7 +38,7 @@ export interface PartitionTarget {
   readonly isr?: readonly BrokerId[]
   /** False when a leader that was elected uncleanly reports that it has recovered. */
   readonly recovering?: boolean
-  /** What a broker has reported of its copy; null if nothing. */
+  /** Returns what a broker has reported of its copy, or null if it has reported nothing. */
   readonly copyOf: (topicId: TopicId, partition: PartitionImage, brokerId: BrokerId) => Copy | null
   /** The replicas of a reassignment that begins or is cancelled. They include every member of `isr`. */
   readonly assignment?: ReplicaAssignment
@@ -223,7 +223,6 @@ export function changePartition(
   return Object.keys(record).length === 3 ? null : record
 }
 
-/** The partitions of a set, in the order of the set. */
 export function* partitionsOf(
   cluster: Pick<Cluster, 'image'>,
   set: PartitionSet,

@@ -2,7 +2,6 @@ import { type BrokerId, noLeader } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { Copy } from './reported-copies.ts'
 
-/** The outcome of an election, and its reason. */
 export type Election =
   | { readonly kind: 'kept' }
   | {
@@ -30,7 +29,7 @@ export interface ElectionRules {
   readonly unclean: boolean
   /** The first replica leads whenever it may. */
   readonly preferred: boolean
-  /** Null if the broker has not reported its copy. */
+  /** Returns null if the broker has not reported its copy. */
   readonly copyOf: (brokerId: BrokerId) => Copy | null
 }
 
@@ -67,15 +66,18 @@ export function electLeader(partition: Electable, rules: ElectionRules): Electio
   return { kind: 'offline', why: isSomeComplete ? 'eligibleReplicasDown' : 'copiesInDoubt' }
 }
 
-/** Positive if `a` has more than `b`. A damaged copy is the last choice, because its true length is unknown. */
+/**
+ * The result is positive if `a` has more than `b`. A damaged copy is the last choice, because its true length is
+ * unknown.
+ */
 function compareCopies(a: Copy, b: Copy): number {
   if (a.isDamaged !== b.isDamaged) return a.isDamaged ? -1 : 1
   return a.latestEpoch - b.latestEpoch || a.logEndOffset - b.logEndOffset
 }
 
 /**
- * The first of the best copies. Only committed records are ever deleted, so a copy that ends before the start of a copy
- * in doubt lacks committed records. Epochs do not show that, because a log without records has none.
+ * Returns the first of the best copies. Only committed records are ever deleted, so a copy that ends before the start
+ * of a copy in doubt lacks committed records. Epochs do not show that, because a log without records has none.
  */
 function best(
   ids: readonly BrokerId[],

@@ -21,8 +21,8 @@ interface Candidate {
 }
 
 /**
- * Brokers in an order that alternates between racks, so that neighbours are in different ones; where it begins is random,
- * so that topics of one partition do not all land on the same broker.
+ * Lists the brokers in an order that alternates between racks, so that neighbours are in different ones; where it
+ * begins is random, so that topics of one partition do not all land on the same broker.
  */
 function ring(image: Image, random: Random): Candidate[] {
   const racks = new Map<string | null, Candidate[]>()

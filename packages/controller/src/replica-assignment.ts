@@ -17,7 +17,6 @@ export const isReassigning = ({ addingReplicas, removingReplicas }: ReplicaAssig
 const without = (ids: readonly BrokerId[], others: readonly BrokerId[]): readonly BrokerId[] =>
   ids.filter(id => !others.includes(id))
 
-/** The replicas from before the reassignment. */
 export const originalReplicas = ({
   replicas,
   addingReplicas,
@@ -37,10 +36,7 @@ export function towards(
   return { replicas, addingReplicas: without(replicas, original), removingReplicas }
 }
 
-/**
- * The assignment after the reassignment if the whole target is in sync. Null if it is not, or if no reassignment is
- * under way.
- */
+/** Returns the assignment after the reassignment, or null unless one is under way and its whole target is in sync. */
 export function completed(
   assignment: ReplicaAssignment,
   isr: readonly BrokerId[],

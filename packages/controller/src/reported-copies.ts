@@ -32,8 +32,8 @@ interface Reported extends Copy {
 }
 
 /**
- * What brokers report of their copies of partitions without a leader. The reports are not in the log, because brokers
- * repeat them and a new controller hears them anew.
+ * Keeps what brokers report of their copies of partitions without a leader. The reports are not in the log, because
+ * brokers repeat them and a new controller hears them anew.
  */
 export class ReportedCopies {
   readonly #copies = new Map<string, Map<BrokerId, Reported>>()
@@ -51,7 +51,7 @@ export class ReportedCopies {
     }
   }
 
-  /** Null if the broker's present incarnation has not reported in this leader epoch. */
+  /** Returns null if the broker's present incarnation has not reported in this leader epoch. */
   copyOf(
     image: Image,
     topicId: TopicId,

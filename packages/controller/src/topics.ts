@@ -24,7 +24,6 @@ type DeleteTopics = ControllerRequests['deleteTopics']
 
 const metadataTopic = '__cluster_metadata'
 
-/** The replicas of each new partition, or only the outcome if they are refused. */
 type Planned =
   | { readonly outcome: Outcome; readonly assignments?: undefined }
   | { readonly outcome: Outcome; readonly assignments: readonly (readonly BrokerId[])[] }

@@ -49,7 +49,7 @@ export class TestCluster {
     options: {
       readonly config?: Partial<ControllerConfig>
       readonly seed?: number
-      /** Takes over what another controller has left. */
+      /** The new controller takes over the log and the clock of this cluster. */
       readonly after?: TestCluster
     } = {},
   ) {
@@ -214,7 +214,6 @@ export class TestCluster {
     this.commit()
   }
 
-  /** Creates a topic whose replicas are given partition by partition. */
   async topic(
     name: string,
     assignments: readonly (readonly number[])[],
@@ -241,7 +240,7 @@ export class TestCluster {
     return must(this.image.topicsByName.get(name)?.partitions[number], `${name}-${number}`)
   }
 
-  /** `leader/isr` and what is special: `1/1,2 elr 3 recovering`. */
+  /** Formats the partition as `leader/isr` and what is special, like `1/1,2 elr 3 recovering`. */
   describe(name: string, number = 0): string {
     const { leader, isr, elr = [], lastKnownElr = [], recovering } = this.partition(name, number)
     const eligible =
@@ -299,7 +298,7 @@ export class TestCluster {
     return nameOf(must(partitions[0], 'one answer').errorCode)
   }
 
-  /** `1,2,3 +3 -2 leader/isr…`. */
+  /** Puts the replicas, with those that join and leave, before `describe`: `1,2,3 +3 -2 leader/isr`. */
   describeReplicas(name: string, number = 0): string {
     const { replicas, addingReplicas, removingReplicas } = this.partition(name, number)
     const adding = addingReplicas.map(id => ` +${id}`).join('')

@@ -53,7 +53,7 @@ export interface GroupCoordinatorOptions {
 export interface GroupOffsets {
   readonly groupId: string
   readonly memberCount: number
-  /** By topic and partition. */
+  /** The offsets are keyed by topic and partition. */
   readonly offsets: StoredGroup['offsets']
 }
 
@@ -121,7 +121,7 @@ export class GroupCoordinator {
     return this.#shards.get(this.partitionFor(groupId))
   }
 
-  /** NONE if the group can be served here and now. */
+  /** Returns NONE if the group can be served here and now. */
   #availabilityOf(shard: Shard | undefined): number {
     return shard?.availability ?? errorCodes.NOT_COORDINATOR
   }
@@ -311,7 +311,6 @@ export class GroupCoordinator {
     }
   }
 
-  /** Counts groups and partitions for the metrics. */
   status(): {
     readonly groupsByState: Readonly<Record<GroupState, number>>
     readonly loadingPartitions: number

@@ -14,11 +14,11 @@ export interface OffsetsLog {
    */
   append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array): Promise<AppendOutcome>
   /**
-   * Whole committed batches from `fromOffset` on, at least one if there is one. Null if they cannot be read at the
-   * moment.
+   * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
+   * at the moment.
    */
   read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>
-  /** Null if this broker does not lead the partition in that epoch. */
+  /** Returns null if this broker does not lead the partition in that epoch. */
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null
 }
 

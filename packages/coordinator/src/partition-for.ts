@@ -1,4 +1,4 @@
-/** `String.hashCode()` of Java: over UTF-16 units, wrapping at 32 bits. */
+/** Computes Java's `String.hashCode()`, which runs over UTF-16 units and wraps at 32 bits. */
 export function javaHashCode(text: string): number {
   let hash = 0
   for (let at = 0; at < text.length; at++) hash = (Math.imul(hash, 31) + text.charCodeAt(at)) | 0

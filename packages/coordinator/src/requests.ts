@@ -7,15 +7,15 @@ import type { LeaderEpoch, Offset } from '@trimaran/common'
 
 export interface GroupProtocol {
   readonly name: string
-  /** Opaque to the coordinator, except for the topics of the `consumer` type. */
+  /** The metadata is opaque to the coordinator, except for the topics of the `consumer` type. */
   readonly metadata: Uint8Array
 }
 
 export interface JoinGroupRequest {
   readonly groupId: string
-  /** Empty if the client has none yet. */
+  /** The id is empty if the client has none yet. */
   readonly memberId: string
-  /** Static membership (KIP-345). */
+  /** Only a static member has an instance id (KIP-345). */
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly clientHost: string
@@ -23,24 +23,24 @@ export interface JoinGroupRequest {
   /** −1 stands for the session timeout (v0). */
   readonly rebalanceTimeoutMs: number
   readonly protocolType: string
-  /** In the order of the member's preference. */
+  /** The protocols are in the order of the member's preference. */
   readonly protocols: readonly GroupProtocol[]
   readonly reason: string | null
-  /** v4 and later (KIP-394): a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
+  /** From v4 on (KIP-394), a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
   readonly requireKnownMemberId: boolean
-  /** v9 and later (KIP-814): a static leader that came back leads on without computing an assignment. */
+  /** From v9 on (KIP-814), a static leader that came back leads on without computing an assignment. */
   readonly supportsSkippingAssignment: boolean
 }
 export interface JoinGroupResponse {
   readonly errorCode: number
-  /** −1 with an error. */
+  /** The generation is −1 if there is an error. */
   readonly generationId: number
   readonly protocolType: string | null
   readonly protocolName: string | null
   readonly leader: string
   readonly skipAssignment: boolean
   readonly memberId: string
-  /** All members if this member leads, else empty. */
+  /** The leader gets all members, and every other member an empty list. */
   readonly members: readonly {
     readonly memberId: string
     readonly groupInstanceId: string | null
@@ -53,7 +53,7 @@ export interface SyncGroupRequest {
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** Null before v5; then it is not checked. */
+  /** The type is null before v5, and is then not checked. */
   readonly protocolType: string | null
   readonly protocolName: string | null
   /** Only the assignments that the leader sends count. */
@@ -76,7 +76,7 @@ export interface HeartbeatRequest {
 export interface LeaveGroupRequest {
   readonly groupId: string
   readonly members: readonly {
-    /** Empty if an administrator removes a static member by its instance id. */
+    /** The id is empty if an administrator removes a static member by its instance id. */
     readonly memberId: string
     readonly groupInstanceId: string | null
     readonly reason: string | null
@@ -93,11 +93,11 @@ export interface LeaveGroupResponse {
 
 export interface CommitOffsetsRequest {
   readonly groupId: string
-  /** −1 together with an empty member id: a consumer that uses no group management, or an administrator. */
+  /** An administrator, or a consumer that uses no group management, sends −1 and an empty member id. */
   readonly generationId: number
   readonly memberId: string
   readonly groupInstanceId: string | null
-  /** Only v2 to v4 have it. −1 stands for the broker's retention. */
+  /** Only v2 to v4 have this field. −1 stands for the broker's retention. */
   readonly retentionTimeMs: number
   /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION. */
   readonly knowsGroupIdNotFound: boolean
@@ -122,11 +122,11 @@ export interface CommitOffsetsResponse {
 
 export interface FetchOffsetsRequest {
   readonly groupId: string
-  /** Null for all offsets that the group has. */
+  /** Null asks for all offsets that the group has. */
   readonly topics:
     | readonly { readonly name: string; readonly partitions: readonly number[] }[]
     | null
-  /** Answer UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
+  /** The client wants UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
   readonly requireStable: boolean
 }
 export interface FetchOffsetsResponse {
@@ -135,7 +135,7 @@ export interface FetchOffsetsResponse {
     readonly name: string
     readonly partitions: readonly {
       readonly partition: number
-      /** −1 if no offset is committed. */
+      /** The offset is −1 if none is committed. */
       readonly offset: Offset
       readonly leaderEpoch: LeaderEpoch
       readonly metadata: string

@@ -135,7 +135,7 @@ export class ShardLoader {
   #endTransaction(producerId: number, markerKey: Uint8Array | null): void {
     const held = this.openTransactions.get(producerId)
     this.openTransactions.delete(producerId)
-    // Key of a control record: version i16, type i16; 0 aborts, 1 commits.
+    // The key of a control record is a version and a type, both i16. Type 0 aborts, and 1 commits.
     const isCommit = markerKey !== null && markerKey[2] === 0 && markerKey[3] === 1
     if (held !== undefined && isCommit) for (const record of held) this.#stored.replay(record)
   }

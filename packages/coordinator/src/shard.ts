@@ -41,21 +41,18 @@ import type { AppendOutcome, OffsetsLog } from './offsets-log.ts'
 import { type LoadOptions, ShardLoader } from './shard-loader.ts'
 
 /**
- * Records per batch of a write that may be split. The key of a tombstone has a group id, a topic name of at most 249
- * bytes and 8 bytes more. 1000 of them with usual names are below 300 kB, and max.message.bytes is 1 MiB.
+ * A write that may be split goes into batches of this many records. The key of a tombstone has a group id, a topic name
+ * of at most 249 bytes and 8 bytes more. 1000 of them with usual names are below 300 kB, and max.message.bytes is 1
+ * MiB.
  */
 const recordsPerBatchMax = 1000
 
-/** Pause before the offsets of a deleted topic are deleted again if the log refused that. */
+/** The pause before the offsets of a deleted topic are deleted again if the log refused that. */
 const tombstoneRetryMs = 1000
 
-/** Something to do in a group when its turn comes. */
 interface Operation {
   run(group: ClassicGroup): void
-  /**
-   * Called instead of `run` if the group cannot be served. Null if the operation must run in any case, as a deadline
-   * must.
-   */
+  /** This replaces `run` if the group cannot be served. It is null if `run` must happen anyway, as for a deadline. */
   readonly refuse: ((errorCode: number) => void) | null
   /** The operation waits until no offset commit of the group is on its way into the log. */
   readonly waitsForCommits?: boolean
@@ -127,7 +124,7 @@ export class Shard implements GroupHost {
     this.#loader = new ShardLoader(options, this.stored)
   }
 
-  /** NONE, or the error code that every request gets. */
+  /** Returns NONE, or the error code that every request gets. */
   get availability(): number {
     switch (this.#phase) {
       case 'loading':

@@ -165,7 +165,7 @@ test('the partition of a group is that of Kafka', () => {
   expect(javaHashCode('console-consumer-12345')).toBe(158_455_506)
   expect(javaHashCode('größe 🐙')).toBe(175_603_691)
   expect(partitionFor('my-group', 50)).toBe(1_906_497_762 % 50)
-  // Hashes to −2^31, which has no absolute value.
+  // This text hashes to −2^31, which has no absolute value.
   expect(javaHashCode('polygenelubricants')).toBe(-(2 ** 31))
   expect(partitionFor('polygenelubricants', 50)).toBe(0)
 })

@@ -19,7 +19,7 @@ import { beating, commitCode, committing, joining, syncing, text } from './reque
 const messageBytesMax = 1 << 20
 
 interface Faults {
-  /** Replication of a batch takes this long; null: it hangs until `replicate`. */
+  /** Replication of a batch takes this long. With null it hangs until `replicate`. */
   delayMs: () => number | null
   /** A Kafka error code that refuses an append, or NONE to accept it. */
   refuse: () => number
@@ -201,7 +201,6 @@ export class World {
     return this
   }
 
-  /** The state of group `g`. */
   get groupState(): string {
     return this.coordinator.describeGroup('g').groupState
   }
@@ -224,7 +223,6 @@ export class World {
     return this.wait(this.sendSync(change))
   }
 
-  /** Returns the error code. */
   async heartbeat(change: Partial<HeartbeatRequest>) {
     return (await this.wait(this.coordinator.heartbeat(beating(change)))).errorCode
   }

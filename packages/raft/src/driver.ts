@@ -47,7 +47,7 @@ export interface RaftStatus {
   readonly logStartOffset: Offset
   readonly snapshot: SnapshotId | null
   readonly voters: readonly Voter[]
-  /** All replicas on the leader, itself included; empty on other nodes. Times are monotonic. */
+  /** The leader lists all replicas, itself included, and other nodes list none. Times are monotonic. */
   readonly replicas: readonly ReplicaStatus[]
 }
 

@@ -21,7 +21,7 @@ export interface Envelope {
   readonly message: Message
 }
 
-/** What the listener is told, in order. */
+/** The listener gets these notices in order. */
 export type Notice =
   | {
       readonly kind: 'committed'
@@ -37,7 +37,7 @@ export type Notice =
       readonly leaderId: NodeId | null
     }
 
-/** What the driver must do after one step. */
+/** The driver must carry out these effects after one step. */
 export interface Effects {
   /** Messages that may leave at once. */
   readonly send: readonly Envelope[]

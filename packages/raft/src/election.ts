@@ -60,7 +60,7 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
   role.roundEndsAtMs = Math.min(role.roundEndsAtMs, q.nowMs + waitMs)
 }
 
-/** Called when a vote arrives and when the node's own becomes durable. */
+/** The votes are counted when a vote arrives and when the node's own becomes durable. */
 export function countVotes(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'prospective' && role.kind !== 'candidate') return

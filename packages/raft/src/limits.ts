@@ -1,29 +1,29 @@
-/** Every bound and pace of the quorum that is not configuration. */
+/** This file has every bound and pace of the quorum that is not configuration. */
 
 /** Bounds that a simulation lowers, so that its runs reach them. */
 export const defaultLimits = {
   /**
-   * Payload per fetch response, or one entry if that one is larger: at 100 MB/s between nodes a response occupies a link
-   * for 10 ms, far below any timeout.
+   * A fetch response carries this much payload, or one entry if that one is larger: at 100 MB/s between nodes a
+   * response occupies a link for 10 ms, far below any timeout.
    */
   fetchResponseBytesMax: 1024 * 1024,
-  /** Half the payload of a fetch response: a chunk never delays a vote on the same link for longer than entries do. */
+  /** A chunk is half a fetch response, so it never delays a vote on the same link for longer than entries do. */
   snapshotChunkBytesMax: 512 * 1024,
   /**
-   * Replicas that a leader keeps track of, at about 200 bytes each: four times the 1,000 brokers planned for. The
+   * A leader keeps track of this many replicas, at about 200 bytes each: four times the 1,000 brokers planned for. The
    * observer that has been silent for the longest time makes room for a new one.
    */
   replicasMax: 4096,
   /**
-   * Payload of committed entries that the listener gets in one turn of the event loop, or one entry if that one is larger:
-   * some 600 records of the metadata, which take it about 10 ms.
+   * The listener gets this much payload of committed entries in one turn of the event loop, or one entry if that one is
+   * larger: some 600 records of the metadata, which take it about 10 ms.
    */
   committedBytesPerTurn: 64 * 1024,
 }
 
 export type Limits = Readonly<typeof defaultLimits>
 
-/** What an entry costs beside its payload, so that empty payloads are bounded too (32,768 entries a response). */
+/** An entry counts this much beside its payload, which bounds empty entries too (32,768 in a response). */
 export const entryOverheadBytes = 32
 
 /** How long a replica that fetches a snapshot can keep the leader from making the next: 1 GiB at 10 MB/s, rounded up. */
@@ -47,7 +47,7 @@ export const coldStartMs = { min: 30, max: 120 } as const
 /** Followers that lose their leader's link together must not stand together. */
 export const staggerMs = { min: 0, max: 30 } as const
 
-/** Pause after a lost election round. The range doubles with each further loss, up to `electionBackoffMaxMs`. */
+/** The pause after a lost election round. The range doubles with each further loss, up to `electionBackoffMaxMs`. */
 export const lostRoundBackoffMs = { min: 20, max: 80 } as const
 
 /** One refusal does not lose a round, but it makes waiting a whole election timeout for silent voters pointless. */

@@ -26,7 +26,6 @@ export class LogView {
     return this.#startOffset
   }
 
-  /** Offset of the next entry. */
   get endOffset(): Offset {
     return this.#startOffset + this.#entries.length
   }
@@ -122,7 +121,7 @@ export class LogView {
     return this.#entries.slice(from - this.#startOffset, to - this.#startOffset)
   }
 
-  /** Entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
+  /** Reads the entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
   read(from: Offset, to: Offset, bytesMax: number): readonly Entry[] {
     let end = from
     let bytes = 0

@@ -1,6 +1,6 @@
 import type { NodeId, Offset } from '@trimaran/common'
 
-/** How many of `count` are more than half. */
+/** Returns the smallest number that is more than half of `count`. */
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1
 
 /** The largest value that more than half of `values` have reached; -Infinity if there are none. */

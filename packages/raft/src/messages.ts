@@ -9,7 +9,6 @@ export interface Entry {
   readonly payload: Uint8Array
 }
 
-/** The voters, as one entry of the log names them. */
 export interface VoterSet {
   readonly voters: readonly Voter[]
   /**
@@ -27,8 +26,8 @@ export interface SnapshotId {
 }
 
 /**
- * Raft in the dialect of KRaft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853, KIP-996,
- * KIP-1166).
+ * These messages are KRaft's dialect of Raft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853,
+ * KIP-996, KIP-1166).
  */
 export type Message =
   | {
@@ -56,7 +55,7 @@ export type Message =
     }
   | {
       readonly kind: 'fetchRequest'
-      /** Grows with each request of a follower; an answer to an older one is ignored. */
+      /** The id grows with each request of a follower; an answer to an older one is ignored. */
       readonly fetchId: number
       readonly epoch: QuorumEpoch
       readonly replicaDirectoryId: Uuid | null
@@ -72,7 +71,7 @@ export type Message =
       readonly epoch: QuorumEpoch
       /** The leader of `epoch` as far as the sender knows: the sender itself, unless `outcome` is `notLeader`. */
       readonly leaderId: NodeId | null
-      /** With `notLeader`: the leader's address, for a node that knows only a few addresses of the cluster. */
+      /** With `notLeader` this is the leader's address, for a node that knows only a few addresses of the cluster. */
       readonly leaderAddress: HostPort | null
       readonly outcome: 'entries' | 'diverging' | 'snapshot' | 'notLeader'
       readonly highWatermark: Offset
@@ -81,8 +80,8 @@ export type Message =
       readonly baseOffset: Offset
       readonly entries: readonly Entry[]
       /**
-       * With `diverging`: the leader's latest epoch up to the follower's last one, and where it ends. With `snapshot`:
-       * the snapshot to fetch instead of entries.
+       * With `diverging` this is the leader's latest epoch up to the follower's last one, and where it ends. With
+       * `snapshot` it is the snapshot to fetch instead of entries.
        */
       readonly hint: SnapshotId | null
     }

@@ -1,7 +1,7 @@
 import type { NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimaran/common'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
-/** What a voter must not forget. It is durable before any response that relies on it leaves the node. */
+/** A voter must not forget this. It is durable before any response that relies on it leaves the node. */
 export interface DurableVote {
   readonly epoch: QuorumEpoch
   readonly votedFor: NodeId | null
@@ -83,7 +83,7 @@ export interface RaftConfig {
     readonly nodeId: NodeId
     readonly host: string
     readonly port: number
-    /** Without it, the first directory that the voter shows counts as its own. */
+    /** Without this id, the first directory that the voter shows counts as its own. */
     readonly directoryId?: Uuid
   }[]
   /** Nodes that an observer with an empty log asks for the leader. */

@@ -104,7 +104,6 @@ export class Quorum {
     return isPending && this.voters.had(nodeId, directoryId)
   }
 
-  /** Voters other than this node. */
   get peers(): readonly NodeId[] {
     return this.voters.current.map(voter => voter.nodeId).filter(id => id !== this.nodeId)
   }

@@ -100,7 +100,6 @@ export class Raft {
     }
   }
 
-  /** Describes the node, its role, its epoch and its offsets in one line. */
   describe(): string {
     const q = this.#q
     const leader = q.leaderId === null ? '-' : String(q.leaderId)

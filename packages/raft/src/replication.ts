@@ -89,7 +89,7 @@ export function noteContact(
   return replica
 }
 
-/** Called when a voter acknowledges and when the leader's own write is durable. */
+/** The high watermark may move when a voter acknowledges and when the leader's own write is durable. */
 export function advanceHighWatermark(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return

@@ -36,9 +36,7 @@ export interface Follower {
    * together.
    */
   readonly patienceMs: number
-  /** When the leader counts as lost. */
   timesOutAtMs: number
-  /** When to send the next fetch. */
   fetchesAtMs: number
   /** Id of the fetch whose response is awaited. */
   fetchId: number
@@ -65,7 +63,6 @@ export interface Candidate {
 export interface Leader {
   readonly kind: 'leader'
   readonly epoch: QuorumEpoch
-  /** Offset of the first entry of this epoch. */
   readonly epochStartOffset: Offset
   /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
   announced: boolean

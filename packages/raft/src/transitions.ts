@@ -4,7 +4,7 @@ import type { Quorum } from './quorum.ts'
 import { newProgress } from './roles.ts'
 import { encodeLeaderChange } from './voters.ts'
 
-/** The changes of a node's role, and what the node does as it takes on each. */
+/** These functions change a node's role, and do what the new role begins with. */
 
 export function becomeUnattached(q: Quorum, standsInMs: number = q.electionTimeoutMs()): void {
   const stands = q.mayStand && !q.leaving

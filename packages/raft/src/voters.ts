@@ -61,7 +61,7 @@ export class VoterHistory {
     return this.#names(this.current, nodeId, directoryId)
   }
 
-  /** Like `has`, for the set before the last change. */
+  /** Answers like `has`, but for the set before the last change. */
   had(nodeId: NodeId, directoryId: Uuid | null): boolean {
     return this.#names(this.formerSet.voters, nodeId, directoryId)
   }

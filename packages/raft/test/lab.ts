@@ -34,7 +34,7 @@ export class Lab {
   mail: Parcel[] = []
   /** Every message that was delivered and every notice to a listener, one per line. */
   readonly trace: string[] = []
-  /** What the network lets through; the rest is lost. */
+  /** The network delivers the parcels that pass this test, and loses the rest. */
   passes: (parcel: Parcel) => boolean = () => true
   readonly #voters: readonly NodeId[]
   readonly #configured: ReadonlyMap<NodeId, readonly NodeId[]>

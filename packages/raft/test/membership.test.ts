@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { DurableLog } from '../src/testing/simulated-store.ts'
 import { fetchTimeoutMs, Lab } from './lab.ts'
 
-/** Voters 1, 2 and 3, led by 1, with their disks written down. */
+/** Starts the voters 1, 2 and 3. Node 1 leads, and the log names their disks. */
 function cluster(): Lab {
   const lab = new Lab({ voters: [1, 2, 3], knowsDirectories: false })
   lab.run(500)

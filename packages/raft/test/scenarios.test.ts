@@ -5,7 +5,7 @@ import { fetchTimeoutMs, Lab, type Parcel } from './lab.ts'
 
 type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 
-/** Three voters, node 1 leads epoch 1, its first entry committed. */
+/** Starts three voters. Node 1 leads epoch 1 and has committed its first entry. */
 function quietCluster(options: Partial<ConstructorParameters<typeof Lab>[0]> = {}): Lab {
   const lab = new Lab({ voters: [1, 2, 3], ...options })
   lab.run(45)
@@ -18,7 +18,7 @@ const isolate =
   ({ from, to }: Parcel): boolean =>
     alone.includes(from) === alone.includes(to)
 
-/** Raft, figure 8: up to step (c), where an entry of epoch 1 is on a majority but not committed. */
+/** Plays figure 8 of the Raft paper up to step (c), where an entry of epoch 1 is on a majority but not committed. */
 function figure8(lab: Lab): void {
   const only =
     (...pairs: string[]) =>

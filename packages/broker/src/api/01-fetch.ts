@@ -196,7 +196,7 @@ function partitionAnswer(
   }
 }
 
-/** Errors of a fetch as a whole. Every other error concerns a partition. */
+/** These errors concern a fetch as a whole. Every other error concerns a partition. */
 const sessionErrors: ReadonlySet<number> = new Set([
   errorCodes.FETCH_SESSION_ID_NOT_FOUND,
   errorCodes.INVALID_FETCH_SESSION_EPOCH,

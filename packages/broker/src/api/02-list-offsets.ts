@@ -20,7 +20,7 @@ type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
 type PartitionAnswer = ResponseOf<typeof apis.listOffsets>['topics'][number]['partitions'][number]
 
-/** First request version that knows each special timestamp. */
+/** The first request version that knows each special timestamp. */
 const sinceVersion: ReadonlyMap<number, number> = new Map([
   [-1, 1],
   [-2, 1],

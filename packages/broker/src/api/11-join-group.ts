@@ -44,5 +44,5 @@ export const joinGroup = handler({
   }),
 })
 
-/** The address as Java prints it, since tools show it. IPv4 within IPv6 is shown as IPv4. */
+/** Formats the address as Java prints it, since tools show it. IPv4 within IPv6 is shown as IPv4. */
 const clientHost = (remoteAddress: string): string => `/${remoteAddress.replace(/^::ffff:/i, '')}`

@@ -133,7 +133,7 @@ const failed = (name: string, errorCode: number, errorMessage: string | null): T
   configs: [],
 })
 
-/** The configuration as the metadata will show it: this node may not have the new topic yet. */
+/** Returns the configuration as the metadata will show it: this node may not have the new topic yet. */
 function configsOfNew(
   overrides: TopicRequest['configs'],
   context: AdminContext,

@@ -1,6 +1,6 @@
 /**
- * DescribeLogDirs v1–5: the content of this broker's data directory, replica by replica (KIP-113). Null: everything;
- * otherwise the named partitions. v3+ has an error for the whole.
+ * DescribeLogDirs v1–5: the content of this broker's data directory, replica by replica (KIP-113). Null topics ask for
+ * everything. v3+ has an error for the whole.
  *
  * v4+ tells the size of the volume (KIP-827). No directory is ever cordoned (v5).
  */

@@ -1,6 +1,6 @@
 /**
- * DeleteGroups v0–2: ends groups that have no members, with all their offsets. NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND.
- * A name that is given twice is taken once.
+ * DeleteGroups v0–2: ends groups that have no members, with all their offsets. Any other group gets NON_EMPTY_GROUP or
+ * GROUP_ID_NOT_FOUND. A name that is given twice is taken once.
  */
 import { apis } from '@trimaran/protocol'
 import { handler } from './handler.ts'

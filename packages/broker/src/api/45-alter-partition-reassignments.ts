@@ -138,7 +138,6 @@ function isTarget(
   return staying.join() === target.join()
 }
 
-/** Groups the answers by topic, in the order of the request. */
 function byTopic(request: Request, answers: readonly Answer[]): TopicAnswer[] {
   const topics = new Map<string, TopicAnswer['partitions'][number][]>()
   for (const { name } of request.topics) topics.set(name, [])

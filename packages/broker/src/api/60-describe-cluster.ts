@@ -19,13 +19,11 @@ type Response = ResponseOf<typeof apis.describeCluster>
 const endpointTypes = { broker: 1, controller: 2 } as const
 type EndpointKind = keyof typeof endpointTypes
 
-/** The quorum as this node knows it. */
 export interface QuorumView {
   readonly leaderId: NodeId | null
   readonly voters: readonly (HostPort & { readonly nodeId: NodeId })[]
 }
 
-/** The handlers of a controller listener may use these services. */
 export interface ControllerServices extends AdminServices {
   quorum(): QuorumView
 }

@@ -17,7 +17,6 @@ export const resourceTypes = {
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 export type ConfigChange = ResourceChange['changes'][number]
 
-/** A resource of a request with its changes, or the reason why it is refused. */
 export interface AskedResource {
   readonly resourceType: number
   readonly resourceName: string
@@ -119,7 +118,6 @@ function kindOf(resourceType: number): 'topic' | 'broker' | null {
   return resourceType === resourceTypes.broker ? 'broker' : null
 }
 
-/** The response of both apis to a request that fails as a whole. */
 export const failedResources = (
   { resources }: { readonly resources: readonly Omit<AskedResource, 'plan'>[] },
   errorCode: number,

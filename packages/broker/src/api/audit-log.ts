@@ -31,13 +31,13 @@ export function logChange(
   })
 }
 
-/** The answers without an error: a request may ask for several things, and only some of them may be done. */
+/** Returns the answers without an error, since a request for several things may be done only in part. */
 export const doneOf = <T extends { readonly errorCode: number }>(answers: readonly T[]): T[] =>
   answers.filter(({ errorCode }) => errorCode === errorCodes.NONE)
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 
-/** Logs each key with its values before and after, unless it is a secret; null: the default. */
+/** Logs each key with its values before and after, unless it is a secret. Null stands for the default. */
 export function logConfigChange(
   context: AdminContext,
   image: Image,

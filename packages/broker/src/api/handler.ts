@@ -30,7 +30,7 @@ export interface AdminServices {
 export interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig
   readonly random: Random
-  /** −1 before the registration is answered. */
+  /** Returns −1 until the registration is answered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
@@ -46,7 +46,6 @@ export interface RequestHeader {
   readonly clientId: string | null
 }
 
-/** Where one request came from. */
 export interface RequestOrigin {
   readonly connection: ConnectionContext
   readonly header: RequestHeader
@@ -55,7 +54,7 @@ export interface RequestOrigin {
 export type AdminContext = AdminServices & RequestOrigin
 export type HandlerContext = BrokerServices & RequestOrigin
 
-/** First and last version served, both included: what ApiVersions advertises. */
+/** The first and the last version that is served. ApiVersions advertises them. */
 export interface VersionRange {
   readonly min: number
   readonly max: number

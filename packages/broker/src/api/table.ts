@@ -1,4 +1,7 @@
-/** Every request that clients may send. ApiVersions is added by the dispatcher, since it answers this very table. */
+/**
+ * These tables list every request that clients may send. ApiVersions is added by the dispatcher, since it answers this
+ * very table.
+ */
 import { produce } from './00-produce.ts'
 import { fetch } from './01-fetch.ts'
 import { listOffsets } from './02-list-offsets.ts'
@@ -65,7 +68,6 @@ const adminHandlers: readonly Handler<AdminContext>[] = [
   removeRaftVoter,
 ]
 
-/** The requests that a broker serves. */
 export const handlers: readonly Handler[] = [
   ...adminHandlers,
   produce,
@@ -94,13 +96,11 @@ export const handlers: readonly Handler[] = [
   describeTopicPartitions,
 ]
 
-/** The requests that a controller listener serves. */
 export const controllerHandlers: readonly Handler<ControllerServices & RequestOrigin>[] = [
   ...adminHandlers,
   describeControllers,
 ]
 
-/** Maps each api key to the response for a request that fails as a whole. */
 export const errorResponses: ReadonlyMap<number, Handler['errorResponse']> = new Map(
   [...handlers, apiVersions(() => [])].map(({ api, errorResponse }) => [api.key, errorResponse]),
 )

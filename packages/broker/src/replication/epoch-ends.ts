@@ -10,13 +10,13 @@ export interface EpochEnd {
 export interface EpochView {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** It is −1 if the log knows no epoch. */
+  /** The epoch is −1 if the log knows no epoch. */
   readonly latestEpoch: LeaderEpoch
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd
 }
 
 /**
- * Where `epoch` ends in a leader's log: the largest epoch that it knows up to `epoch`, and the end of that one
+ * Finds where `epoch` ends in a leader's log: the largest epoch that it knows up to `epoch`, and the end of that one
  * (KIP-101, KIP-279). A log knows only the epochs of its batches, but the leader's own begins at its election, with or
  * without records. Kafka writes that start down, and answers the same.
  */
@@ -36,8 +36,8 @@ export function endOffsetAtLeader(
 /**
  * Where a follower truncates (KIP-101, KIP-279). The two logs agree at most up to the lower of their two ends of the
  * epoch that the leader has named. If the follower does not know that epoch, its largest smaller one counts, and the
- * next fetch asks about that. −1: the follower's log begins with epochs that the leader never had, so nothing of it can
- * be kept.
+ * next fetch asks about that. The result is −1 if the follower's log begins with epochs that the leader never had, so
+ * nothing of it can be kept.
  */
 export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
   // An epoch above the log's latest one has no record in it, so the latest epoch ends at the log's end.
@@ -48,8 +48,8 @@ export function truncationOffset(leader: EpochEnd, log: EpochView): Offset {
 }
 
 /**
- * Where the log of a reader diverges from this one, if the reader's last record has `lastFetchedEpoch`. Null: the two
- * are equal below its fetch offset. 'unknown': this log does not reach back to that epoch.
+ * Finds where the log of a reader diverges from this one, if the reader's last record has `lastFetchedEpoch`. Returns
+ * null if the two are equal below its fetch offset, and 'unknown' if this log does not reach back to that epoch.
  */
 export function divergenceOf(
   fetchOffset: Offset,

@@ -18,10 +18,9 @@ export type IsrState =
       readonly adding: BrokerId
     }
 
-/** Keyed by the list itself. The metadata stores equal lists once, so all leaders with the same ISR share one state. */
+/** The key is the list itself. The metadata stores equal lists once, so leaders with the same ISR share a state. */
 const committed = new WeakMap<readonly BrokerId[], IsrState>()
 
-/** The state without a pending change. */
 export function committedIsr(isr: readonly BrokerId[]): IsrState {
   let state = committed.get(isr)
   if (state === undefined) {

@@ -19,7 +19,6 @@ export class PartitionTable {
   readonly checkpointDue = new Set<Partition>()
   /** Partitions whose topic asks for flushes by time or by count. By default there are none. */
   readonly flushedPeriodically = new Set<Partition>()
-  /** The newest metadata. */
   image: Image = emptyImage
   /** Iteration goes over this copy, which is made again after a change. */
   #all: readonly Partition[] | null = null

@@ -8,7 +8,6 @@ export interface ProducePart {
   readonly index: number
 }
 
-/** A consumer's fetch that waits for more records. */
 export interface ParkedFetch {
   readonly request: FetchRequest
   /** The waiters of each partition that the request names. */

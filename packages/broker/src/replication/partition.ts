@@ -32,7 +32,7 @@ export class Partition implements HostedPartition {
   failure: ClusterError | null = null
   /** The followers' positions, one per fetch session with this partition. A new array replaces it at each change. */
   positions: readonly FollowerPosition[] = noPositions
-  /** Null until a request parks here, which on most partitions never happens. */
+  /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
   #highWatermark: Offset
@@ -181,7 +181,6 @@ export class Partition implements HostedPartition {
     this.positions = left.length === 0 ? noPositions : left
   }
 
-  /** Removes and returns all positions. */
   takePositions(): readonly FollowerPosition[] {
     const { positions } = this
     this.positions = noPositions

@@ -47,7 +47,6 @@ import { DeletedTopics } from './upkeep/deleted-topics.ts'
 import { Housekeeping } from './upkeep/housekeeping.ts'
 import { compactNow, expiredBelow } from './upkeep/upkeep-now.ts'
 
-/** The part of a metadata delta that concerns replicas. */
 export interface ReplicaDelta {
   readonly changedBrokers: ReadonlySet<BrokerId>
   readonly changedConfigs: ReadonlySet<string>

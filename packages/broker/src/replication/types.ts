@@ -25,9 +25,9 @@ export interface ReplicaManagerOptions {
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   readonly metrics?: ReplicationMetrics
-  /** The incarnation this broker is registered as; −1 before the first registration. */
+  /** Returns the epoch of this broker's registration, or −1 before the first one. */
   readonly brokerEpoch: () => BrokerEpoch
-  /** Replicas that metadata may change in one turn of the event loop. Simulations set few, to reach the limit. */
+  /** Metadata changes at most this many replicas per turn. Simulations lower the limit so that they reach it. */
   readonly replicasPerTurn?: number
 }
 
@@ -53,12 +53,12 @@ export interface ReplicaConfig {
   readonly recoveryPointCheckpointIntervalMs: number
   /** log.retention.check.interval.ms (300000) */
   readonly retentionCheckIntervalMs: number
-  /** log.cleaner.backoff.ms (15000); null: log.cleaner.enable is false */
+  /** log.cleaner.backoff.ms (15000), or null if log.cleaner.enable is false */
   readonly cleanerBackoffMs: number | null
 }
 export interface TopicReplicaConfig {
   readonly log: LogConfig
-  /** min.insync.replicas as configured; what holds is min(this, replication factor). */
+  /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
   readonly minInsyncReplicas: number
 }
 
@@ -74,14 +74,14 @@ export interface HostedPartition {
   readonly partition: number
   /** A replica is offline if its log has failed, or if there is no leader to follow. */
   readonly role: 'leader' | 'follower' | 'offline'
-  /** It is −1 if no leader is known. */
+  /** The id is −1 if no leader is known. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   /** The ISR that the controller has committed, without a pending change. */
   readonly isr: readonly BrokerId[]
   readonly isrState: 'committed' | 'pendingShrink' | 'pendingExpand'
   readonly replicas: readonly BrokerId[]
-  /** min(min.insync.replicas, replication factor) */
+  /** The smaller of min.insync.replicas and the replication factor. */
   readonly effectiveMinIsr: number
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
@@ -115,11 +115,11 @@ export interface AppendPartition extends PartitionName {
 export interface AppendResult {
   readonly errorCode: number
   readonly errorMessage: string | null
-  /** −1 if the batch was refused before it was appended. */
+  /** The offset is −1 if the batch was refused before it was appended. */
   readonly baseOffset: Offset
-  /** Offset of the last record of the batch; −1 as above. */
+  /** The offset of the batch's last record, or −1 if the batch was refused before it was appended. */
   readonly lastOffset: Offset
-  /** Unix milliseconds; −1 unless the topic stamps the append time. */
+  /** The append time in Unix milliseconds, or −1 unless the topic stamps it. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: Offset
   readonly currentLeader?: CurrentLeader
@@ -151,7 +151,7 @@ export interface FetchResult {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
-  /** Null unless read_committed. Sorted by first offset. */
+  /** The list is sorted by first offset. It is null unless the fetch is read_committed. */
   readonly abortedTransactions:
     | readonly { readonly producerId: number; readonly firstOffset: Offset }[]
     | null
@@ -169,7 +169,7 @@ export interface Requester {
 }
 
 export interface ListOffsetRequest extends PartitionName {
-  /** Unix milliseconds, or one of `listOffsetTimestamps`. */
+  /** A time in Unix milliseconds, or one of `listOffsetTimestamps`. */
   readonly timestamp: number
   readonly isolation: Isolation
   /** The value −1 skips the check of the leader epoch. */
@@ -184,7 +184,7 @@ export const listOffsetTimestamps = {
 } as const
 export interface ListOffsetResult {
   readonly errorCode: number
-  /** It is −1 if there is no such record, and with an error. */
+  /** The offset is −1 if there is no such record, and with an error. */
   readonly offset: Offset
   readonly timestampMs: number
   readonly leaderEpoch: LeaderEpoch
@@ -195,7 +195,7 @@ export interface OffsetForLeaderEpochRequest extends PartitionName {
   readonly currentLeaderEpoch: LeaderEpoch
   readonly leaderEpoch: LeaderEpoch
 }
-/** Both are −1 if the epoch is not known. */
+/** The epoch and the offset are −1 if the epoch is not known. */
 export interface OffsetForLeaderEpochResult {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
@@ -219,7 +219,7 @@ export interface DeleteRecordsResult {
 }
 
 export interface LogDirDescription {
-  /** 0 or KAFKA_STORAGE_ERROR. */
+  /** The code is NONE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number
   readonly replicas: readonly {
     readonly topicId: TopicId
@@ -233,7 +233,7 @@ export interface LogDirDescription {
   readonly volume: VolumeSize | null
 }
 
-/** Called synchronously at the moment at which this broker gains or loses a leadership. Must not throw. */
+/** The listener is called synchronously when this broker gains or loses a leadership. It must not throw. */
 export interface LeadershipListener {
   onElected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void
   onResigned(topicName: string, partition: number): void

@@ -5,7 +5,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 
 const readBytes = 3_200_000
 
-/** A pace while producers send this many bytes per millisecond. */
+/** Returns a `ColdPace` beside which producers send this many bytes per millisecond. */
 async function paceBeside(
   appendedBytesPerMs: number,
 ): Promise<{ readonly clock: SimClock; readonly pace: ColdPace }> {

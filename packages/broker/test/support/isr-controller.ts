@@ -26,7 +26,6 @@ export class IsrController extends StandInController {
     )
   }
 
-  /** Registers and unfences a broker. */
   register(brokerId: BrokerId): BrokerEpoch {
     const brokerEpoch = this.image.endOffset + 1
     this.commit([

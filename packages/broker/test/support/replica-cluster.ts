@@ -46,7 +46,7 @@ class ClusterNode {
   readonly manager: ReplicaManager
   readonly phrases: string[] = []
   brokerEpoch: BrokerEpoch = -1
-  /** Changes of the metadata that a test holds back; null: they arrive at once. */
+  /** Changes of the metadata that a test holds back. With null they arrive at once. */
   held: (() => void)[] | null = null
   isCutOff = false
 

@@ -39,11 +39,10 @@ const fine = { errorCode: errorCodes.NONE, errorMessage: null }
 export class StandInController implements ControllerChannel {
   image: Image = emptyImage
   readonly publishers: MetadataPublisher[] = []
-  /** Every request in order, for tests to look at. */
   readonly log: { readonly kind: Kind; readonly request: unknown }[] = []
   /** If set, every request fails with this error. */
   failure: ClusterError | null = null
-  /** Answers of a test, in place of those of this class. */
+  /** A test sets these answers in place of those of this class. */
   readonly overrides: Partial<Answers> = {}
   #topicIds = 0
   #nextProducerId = 1000

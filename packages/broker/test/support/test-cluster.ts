@@ -166,7 +166,6 @@ export class TestCluster {
 
 const text = new TextEncoder()
 
-/** A batch as a producer sends it. */
 export function batchOf(
   values: readonly string[],
   options: Partial<Parameters<typeof encodeBatch>[0]> & { readonly key?: string } = {},

@@ -4,7 +4,6 @@ import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } fro
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
-// These functions build the responses of DescribeGroups and ListGroups.
 
 export function describeGroup(group: ClassicGroup): DescribeGroupResponse {
   // The protocol is not settled before the group is stable. Until then members keep their last assignment.

@@ -175,7 +175,7 @@ export class ClassicGroup {
     return longest
   }
 
-  /** Whether a member with these protocols can be in the group together with the present ones. */
+  /** Tells whether a member with these protocols can be in the group together with the present ones. */
   supports(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
     if (protocolType === '' || protocols.length === 0) return false
     if (this.size === 0) return true
@@ -211,7 +211,7 @@ export class ClassicGroup {
     return must(selected, `members of group ${this.groupId} have no protocol in common`)
   }
 
-  /** NONE, UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
+  /** Returns NONE for a present member, or else UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID. */
   checkMember(memberId: string, groupInstanceId: string | null): number {
     if (groupInstanceId !== null) {
       const current = this.#memberIdByInstance.get(groupInstanceId)
@@ -221,7 +221,7 @@ export class ClassicGroup {
     return this.#members.has(memberId) ? errorCodes.NONE : errorCodes.UNKNOWN_MEMBER_ID
   }
 
-  /** Like `checkMember`, and checks that the request names the present generation. */
+  /** Does what `checkMember` does, and checks that the request names the present generation. */
   checkGeneration(request: {
     readonly memberId: string
     readonly groupInstanceId: string | null

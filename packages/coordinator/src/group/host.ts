@@ -4,7 +4,7 @@ import type { GroupConfig } from '../config.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupRecord } from './records.ts'
 
-/** What a group needs of the shard that it lives in. */
+/** A group needs these services of the shard that it lives in. */
 export interface GroupHost {
   readonly config: GroupConfig
   readonly random: Random

@@ -34,7 +34,7 @@ import {
   syncError,
 } from './rebalance.ts'
 
-/** NONE, or the error of a request that no group can serve. */
+/** Returns NONE, or the error of a request that no group can serve. */
 export function joinRequestError(
   request: JoinGroupRequest,
   limits: { readonly minSessionTimeoutMs: number; readonly maxSessionTimeoutMs: number },
@@ -55,7 +55,7 @@ export function joinRequestError(
   return isStorable(request) ? errorCodes.NONE : errorCodes.INVALID_REQUEST
 }
 
-/** Whether every name in the request fits into the record of the group. */
+/** Tells whether every name in the request fits into the record of the group. */
 function isStorable(request: JoinGroupRequest): boolean {
   const { clientId, clientHost, groupInstanceId, protocolType, protocols } = request
   const names = [clientId, clientHost, protocolType, ...protocols.map(protocol => protocol.name)]
@@ -65,7 +65,6 @@ function isStorable(request: JoinGroupRequest): boolean {
   )
 }
 
-/** A JoinGroup request on its way through the cases below. */
 interface Joining {
   readonly request: JoinGroupRequest
   readonly reply: Reply<JoinGroupResponse>

@@ -22,7 +22,6 @@ import {
   syncError,
 } from './rebalance.ts'
 
-// These functions handle the requests that follow a join: SyncGroup, Heartbeat and LeaveGroup.
 
 export function sync(
   host: GroupHost,
@@ -151,7 +150,7 @@ export function leave(
   )
 }
 
-/** The member, or the error code that says why it cannot leave. */
+/** Returns the member, or the error code that says why it cannot leave. */
 function findLeaving(
   group: ClassicGroup,
   memberId: string,

@@ -17,7 +17,7 @@ import { subscribedTopics } from './subscription.ts'
 
 // These functions decide which requests may commit offsets, what is stored, and when it expires.
 
-/** NONE if the sender may commit for the group as it is; keeps its session alive. */
+/** Returns NONE if the sender may commit for the group as it is, and keeps its session alive. */
 export function admitCommit(
   host: GroupHost,
   group: ClassicGroup,
@@ -42,7 +42,7 @@ export function admitCommit(
   return errorCodes.NONE
 }
 
-/** The records to store, and the response if they are stored. Each partition fails by itself. */
+/** Returns the records to store, and the response if they are stored. Each partition fails by itself. */
 export function commitRecords(
   request: CommitOffsetsRequest,
   config: Pick<GroupConfig, 'offsetMetadataMaxBytes' | 'topicIdOf'>,
@@ -73,7 +73,6 @@ export function commitRecords(
   return { records, topics }
 }
 
-/** Gives every partition the same error. */
 export const failedCommit = (
   request: CommitOffsetsRequest,
   errorCode: number,
@@ -139,7 +138,6 @@ const offsetTombstone = (groupId: string, topic: string, partition: number): Gro
   value: null,
 })
 
-/** Tombstones for everything that is stored of the group. */
 export function groupTombstones(groupId: string, stored: StoredGroup): GroupRecord[] {
   const records: GroupRecord[] = []
   for (const [topic, partitions] of stored.offsets) {
@@ -150,7 +148,7 @@ export function groupTombstones(groupId: string, stored: StoredGroup): GroupReco
   return records
 }
 
-/** Tombstones for the offsets of a deleted topic. Another topic may have its name by now, and keeps its own offsets. */
+/** Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own offsets. */
 export function topicTombstones(
   groupId: string,
   stored: StoredGroup,
@@ -196,9 +194,9 @@ export function deleteOffsetsDecision(
 }
 
 /**
- * Tombstones for everything that expires now (KIP-211). The retention time of an offset begins with its commit, or when
- * its group becomes empty if that is later. In a stable group only offsets of topics without subscribers expire, and
- * none does during a rebalance. An empty group without offsets expires with them.
+ * Returns tombstones for everything that expires now (KIP-211). The retention time of an offset begins with its commit,
+ * or when its group becomes empty if that is later. In a stable group only offsets of topics without subscribers
+ * expire, and none does during a rebalance. An empty group without offsets expires with them.
  */
 export function expiredRecords(
   group: ClassicGroup,

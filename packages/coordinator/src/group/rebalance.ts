@@ -14,7 +14,7 @@ import type { GroupRecord } from './records.ts'
  * generation, and finds out that the members have to join again. (Kafka writes the record with the assignments alone.)
  */
 
-/** Pause before the record of an empty group is written again if the log refused it. */
+/** The pause before the record of an empty group is written again if the log refused it. */
 const emptyGroupRetryMs = 1000
 
 export function maybePrepareRebalance(host: GroupHost, group: ClassicGroup, reason: string): void {
@@ -146,7 +146,6 @@ function beginGeneration(host: GroupHost, group: ClassicGroup): void {
   })
 }
 
-/** The group as it is to be stored, with assignments or without. */
 export function generationRecord(
   host: GroupHost,
   group: ClassicGroup,
@@ -231,7 +230,6 @@ function failJoins(host: GroupHost, group: ClassicGroup, errorCode: number): voi
   }
 }
 
-/** Answers all parked SyncGroup requests. */
 export function failSyncs(host: GroupHost, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     const reply = member.parkedSync

@@ -28,15 +28,15 @@ export type GroupRecord =
 
 export interface CommittedOffset {
   readonly offset: Offset
-  /** −1 if the client named no epoch. */
+  /** The epoch is −1 if the client named no epoch. */
   readonly leaderEpoch: LeaderEpoch
   readonly metadata: string
   readonly commitTimestampMs: number
-  /** −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
+  /** The time is −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
   readonly expireTimestampMs: number
   /**
-   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Absent in old
-   * records.
+   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Old records
+   * lack it.
    */
   readonly topicId?: TopicId
 }
@@ -44,7 +44,7 @@ export interface CommittedOffset {
 export interface GroupMetadata {
   readonly protocolType: string
   readonly generation: number
-  /** Null if the group is empty. */
+  /** The name is null if the group is empty. */
   readonly protocolName: string | null
   readonly leader: string | null
   readonly currentStateTimestampMs: number
@@ -56,7 +56,7 @@ export interface MemberRecord {
   readonly groupInstanceId: string | null
   readonly clientId: string
   readonly clientHost: string
-  /** −1 in old records, which stands for the session timeout. */
+  /** Old records have −1, which stands for the session timeout. */
   readonly rebalanceTimeoutMs: number
   readonly sessionTimeoutMs: number
   /** Metadata of the selected protocol. */

@@ -2,7 +2,7 @@
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead'
 
 /**
- * Which states may come before each.
+ * Lists the states that may come before each state.
  *
  * - Empty: no members; perhaps offsets.
  * - PreparingRebalance: waits for members to join.

@@ -110,7 +110,7 @@ interface Watched {
   readonly nodeId: number
   driver: RaftDriver | null
   incarnation: number
-  /** The log as this incarnation has it in memory, and as its disk has it. */
+  /** The log as this incarnation has it in memory. */
   readonly memory: Chain
   readonly disk: Chain
   /** The log on a disk that this node has lost. The leader may still count it, because it hears of the loss later. */

@@ -2,7 +2,6 @@ import { assert } from '@trimaran/common'
 import type { Entry } from '../messages.ts'
 import type { DurableState, QuorumStore, QuorumWrite, Snapshot } from '../ports.ts'
 
-/** One store under test, on a medium of its own. */
 export interface QuorumStoreFixture {
   /** Opens, or opens again after `halt`. */
   open(): Promise<{ readonly store: QuorumStore; readonly durable: DurableState }>
@@ -11,7 +10,7 @@ export interface QuorumStoreFixture {
 }
 
 /**
- * What every QuorumStore must do, for any test runner: `run` rejects if the store does not. With vitest:
+ * Lists what every QuorumStore must do, for any test runner: `run` rejects if the store does not. With vitest:
  * `test.each(quorumStoreSuite(make))('level: $name', each => expect(each.run()).resolves.toBeUndefined())`.
  */
 export function quorumStoreSuite(

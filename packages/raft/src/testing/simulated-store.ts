@@ -2,7 +2,7 @@ import type { Clock, Random } from '@trimaran/common'
 import type { Entry } from '../messages.ts'
 import type { DurableState, DurableVote, QuorumStore, QuorumWrite, Snapshot } from '../ports.ts'
 
-/** How a write changes what is durable: the reference for every store. */
+/** Defines how a write changes what is durable. It is the reference for every store. */
 export class DurableLog {
   vote: DurableVote = { epoch: 0, votedFor: null, led: false }
   snapshot: Snapshot | null = null
@@ -43,7 +43,6 @@ export class DurableLog {
  */
 export class SimulatedStore implements QuorumStore {
   durable = new DurableLog()
-  /** Called with each write when it becomes durable. */
   onDurable: (write: QuorumWrite) => void = () => {}
   readonly #clock: Clock
   readonly #random: Random
@@ -74,7 +73,7 @@ export class SimulatedStore implements QuorumStore {
     this.#queue = []
   }
 
-  /** After a crash: an empty disk takes the place of the old one. */
+  /** Replaces the disk with an empty one after a crash. */
   wipe(): void {
     this.durable = new DurableLog()
   }

@@ -20,7 +20,7 @@ export interface Outcome {
   readonly simulatedMs: number
 }
 
-/** Long enough for a replica that fetches thousands of entries one by one over a slow network. */
+/** This is long enough for a replica that fetches thousands of entries one by one over a slow network. */
 const livenessMs = 600_000
 const eventsWithFaults = 3000
 

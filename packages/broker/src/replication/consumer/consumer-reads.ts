@@ -31,8 +31,8 @@ import { FetchPurgatory } from './fetch-purgatory.ts'
 import { listOffset, listOffsetError } from './list-offsets.ts'
 
 /**
- * Fetches of old records that are served at a time. Each holds as much memory as one answer. The others wait, so that
- * readers of last week's records do not slow down clients that read and write at the end of the log.
+ * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
+ * wait, so that readers of last week's records do not slow down clients that read and write at the end of the log.
  */
 const coldFetchesMax = 2
 

@@ -57,7 +57,7 @@ export class FetchPurgatory {
     this.#endOfTurn.request()
   }
 
-  /** Answers everything with what there is. */
+  /** Answers every parked fetch with the records that are there. */
   stop(): void {
     this.#endOfTurn.stop()
     for (const fetch of this.#parked) this.#end(fetch)

@@ -92,7 +92,6 @@ export class DamagedReplicas {
     this.#setAsideMs.set(key, this.#context.clock.monotonicMs())
   }
 
-  /** The replica is gone. */
   forget(topicId: TopicId, partition: number): void {
     const key = partitionKey(topicId, partition)
     this.#damaged.delete(key)

@@ -34,7 +34,6 @@ export class LeaderlessCopies {
     this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report())
   }
 
-  /** The metadata has news of a partition that has a replica here. */
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
     const key = partitionKey(topicId, partition)
     if (leader !== noLeader) {

@@ -52,7 +52,7 @@ export type Applied = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
 interface Followed {
   readonly partition: Partition
   readonly follower: FollowerState
-  /** The position that the last fetch named, by which the answer is judged; null: none in this session yet. */
+  /** The answer is judged by this position, which the last fetch named. It is null before the session's first. */
   asked: FetchPosition | null
   /** The session epoch of the last fetch that named the partition. Answers to earlier ones are out of date. */
   askedIn: number
@@ -69,7 +69,7 @@ const backOffFirstMs = 20
  * then one fetch claims all of them. If a disk is slow, the other partitions go on after this time.
  */
 const writeWaitMaxMs = 20
-/** Bytes of records from one leader that wait in memory for the disk. Above this, the leader gets no more fetches. */
+/** While more bytes than this from one leader wait in memory for the disk, that leader gets no more fetches. */
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1

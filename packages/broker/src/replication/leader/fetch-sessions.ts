@@ -17,8 +17,9 @@ import { type FetchSession, FollowerPosition, type ReadPosition } from './follow
  */
 export const highWatermarkLingerMs = 50
 /**
- * Bytes of records in one answer, unless a single batch is larger. Nodes cut messages above 1 MiB and join them again,
- * and a large answer keeps the follower's event loop busy. A follower that is behind fetches again at once.
+ * One answer has at most this many bytes of records, unless a single batch is larger. Nodes cut messages above 1 MiB
+ * and join them again, and a large answer keeps the follower's event loop busy. A follower that is behind fetches again
+ * at once.
  */
 const answerBytesMax = 960 * 1024
 /** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */

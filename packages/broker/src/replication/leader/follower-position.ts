@@ -40,7 +40,6 @@ export interface ParkedReplicaFetch {
   lingerTimer: Timer | null
 }
 
-/** The room that an answer has left. */
 export interface Room {
   readonly maxBytes: number
   /** True while the answer is empty. It then takes one batch of any size. */
@@ -72,7 +71,6 @@ export class FollowerPosition {
   sentLogStartOffset: Offset = -1
   /** Records, a divergence or an error was sent. Nothing more is sent until the follower names the partition again. */
   isAnswered = false
-  /** True while the position is in its session's queue. */
   isQueued = false
   /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
   isCounted = false
@@ -106,7 +104,6 @@ export class FollowerPosition {
     this.isCounted = false
   }
 
-  /** Gives back what was loaded for the position. */
   releaseCold(): void {
     this.cold?.read.release()
     this.cold = null

@@ -19,8 +19,8 @@ const alterPartitionTimeoutMs = 5_000
 const lostAttemptMaxMs = 30_000
 const retryPause = { firstMs: 50, limitMs: 1_000 }
 /**
- * Partitions in one request. The controller decides all of them in one turn, at some 20 µs each, and every node applies
- * the result in one turn. A broker that comes back joins thousands of ISRs.
+ * One request names at most this many partitions. The controller decides all of them in one turn, at some 20 µs each,
+ * and every node applies the result in one turn. A broker that comes back joins thousands of ISRs.
  */
 const partitionsPerRequestMax = 500
 

@@ -64,7 +64,6 @@ export class LeaderSide {
     this.applyDecisions(partition)
   }
 
-  /** Begins to lead the partition in the leader epoch of `image`. */
   lead(partition: Partition, image: PartitionImage): void {
     const context = this.#context
     const { log } = partition
@@ -116,7 +115,6 @@ export class LeaderSide {
     this.applyDecisions(partition)
   }
 
-  /** Brokers came, went, were fenced or unfenced. */
   onBrokersChange(): void {
     this.sessions.closeDeparted()
     this.tick(this.underReplicated)

@@ -19,9 +19,9 @@ export interface ReplicaProgress {
   logStartOffset: Offset
   /** The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each restart. */
   brokerEpoch: BrokerEpoch
-  /** The partition epoch that the replica knew when it last fetched; −1: it has not fetched yet. */
+  /** The partition epoch that the replica knew when it last fetched, or −1 if it has not fetched yet. */
   partitionEpoch: PartitionEpoch
-  /** The last partition epoch in which the replica may have left the ISR or the ELR; −1: none in this leader epoch. */
+  /** The last partition epoch of this leader epoch in which the replica may have left the ISR or the ELR, or −1. */
   leftInPartitionEpoch: PartitionEpoch
   /** When the replica last had all of the leader's log. It is −∞ if never in this epoch, or after a lost log. */
   lastCaughtUpMs: number

@@ -30,8 +30,8 @@ export class Produces {
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
     const produce = this.#newParkedProduce(results, request.acks, resolve)
     let hasFollowers = false
-    // No closure in this loop: it would hold the batches while the produce is parked. A produce with acks=0 is parked
-    // too: its connection takes more requests only when the disk has this one.
+    // This loop must make no closure: it would hold the batches while the produce is parked. A produce with acks=0 is
+    // parked too: its connection takes more requests only when the disk has this one.
     for (const [index, part] of request.partitions.entries()) {
       const partition = this.#context.table.get(part.topicId, part.partition)
       const result = results[index] as AppendResult

@@ -34,8 +34,8 @@ export async function compactNow(
 }
 
 /**
- * Where the log would begin if retention removed single records instead of segments, by age and by size. As with
- * segments, at least `retention.bytes` are left.
+ * Returns where the log would begin if retention removed single records instead of segments, by age and by size. As
+ * with segments, at least `retention.bytes` are left.
  */
 export function expiredBelow({ log, highWatermark }: Partition, nowWallMs: number): Offset {
   const { retentionMs, retentionBytes, cleanupDelete } = log.config
