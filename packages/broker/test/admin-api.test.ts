@@ -21,15 +21,17 @@ const newTopic = (name: string, numPartitions = 1, replicationFactor = 1) => ({
   assignments: [],
   configs: [{ name: 'retention.ms', value: '1000' }],
 })
+const createTopics = (
+  topics: ReturnType<typeof newTopic>[],
+  { timeoutMs = 1000, validateOnly = false } = {},
+) => client.call(apis.createTopics, 7, { topics, timeoutMs, validateOnly })
+const deleteTopics = (topics: { name: string | null; topicId: string }[], timeoutMs = 1000) =>
+  client.call(apis.deleteTopics, 6, { topics, timeoutMs })
 const topicResource = 2
 const brokerResource = 4
 
 test('a topic is created through any broker, and that broker knows it when it answers', async () => {
-  const answer = await client.call(apis.createTopics, 7, {
-    topics: [newTopic('orders', 3, 2)],
-    timeoutMs: 1000,
-    validateOnly: false,
-  })
+  const answer = await createTopics([newTopic('orders', 3, 2)])
   const topic = cluster.topic('orders')
   expect(answer.topics[0]).toMatchObject({
     name: 'orders',
@@ -39,16 +41,9 @@ test('a topic is created through any broker, and that broker knows it when it an
     replicationFactor: 2,
   })
   expect(cluster.broker(2).image.topicsByName.has('orders')).toBe(true)
-  expect(answer.topics[0]?.configs?.find(config => config.name === 'retention.ms')).toMatchObject({
-    value: '1000',
-    configSource: 1,
-  })
-  expect(answer.topics[0]?.configs?.find(config => config.name === 'cleanup.policy')).toMatchObject(
-    {
-      value: 'delete',
-      configSource: 5,
-    },
-  )
+  const configOf = (name: string) => answer.topics[0]?.configs?.find(each => each.name === name)
+  expect(configOf('retention.ms')).toMatchObject({ value: '1000', configSource: 1 })
+  expect(configOf('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5 })
 })
 
 test('a request about thousands of partitions goes to the controller in parts', async () => {
@@ -60,18 +55,17 @@ test('a request about thousands of partitions goes to the controller in parts', 
     return request(kind, asked, timeoutMs)
   }
   const topics = Array.from({ length: 95 }, (_, at) => newTopic(`t${at}`, 20))
-  const created = await client.call(apis.createTopics, 7, {
-    topics: [...topics, newTopic('wide', partitionsPerForwardMax + 1), newTopic('last')],
-    timeoutMs: 10_000,
-    validateOnly: false,
-  })
+  const created = await createTopics(
+    [...topics, newTopic('wide', partitionsPerForwardMax + 1), newTopic('last')],
+    { timeoutMs: 10_000 },
+  )
   expect(created.topics.filter(topic => topic.errorCode === errorCodes.NONE)).toHaveLength(97)
   expect(sizes).toEqual([25, 25, 25, 20, 1, 1])
   sizes.length = 0
-  const removed = await client.call(apis.deleteTopics, 6, {
-    topics: topics.map(({ name }) => ({ name, topicId: zeroUuid })),
-    timeoutMs: 10_000,
-  })
+  const removed = await deleteTopics(
+    topics.map(({ name }) => ({ name, topicId: zeroUuid })),
+    10_000,
+  )
   expect(removed.responses.filter(topic => topic.errorCode === errorCodes.NONE)).toHaveLength(95)
   expect(sizes).toEqual([25, 25, 25, 20])
 })
@@ -84,11 +78,10 @@ test('when the controller is lost in the middle, the finished parts are reported
     if (++asked === 2) return Promise.reject(new ClusterError('RPC_TIMEOUT', 'nobody there'))
     return request(kind, body, timeoutMs)
   }
-  const answer = await client.call(apis.createTopics, 7, {
-    topics: Array.from({ length: 75 }, (_, at) => newTopic(`t${at}`, 20)),
-    timeoutMs: 10_000,
-    validateOnly: false,
-  })
+  const answer = await createTopics(
+    Array.from({ length: 75 }, (_, at) => newTopic(`t${at}`, 20)),
+    { timeoutMs: 10_000 },
+  )
   const codes = answer.topics.map(topic => topic.errorCode)
   expect(codes).toEqual(
     Array.from({ length: 75 }, (_, at) => (at < 25 ? 0 : errorCodes.REQUEST_TIMED_OUT)),
@@ -113,11 +106,7 @@ test('duplicates and the topic of the quorum are refused, the rest is created', 
 })
 
 test('validateOnly creates nothing', async () => {
-  const answer = await client.call(apis.createTopics, 7, {
-    topics: [newTopic('orders')],
-    timeoutMs: 1000,
-    validateOnly: true,
-  })
+  const answer = await createTopics([newTopic('orders')], { validateOnly: true })
   expect(answer.topics[0]?.errorCode).toBe(errorCodes.NONE)
   expect(cluster.controller.image.topicsByName.size).toBe(0)
 })
@@ -125,16 +114,9 @@ test('validateOnly creates nothing', async () => {
 test('without a controller every admin request gets a retriable error', async () => {
   await cluster.addTopic('orders', [[1]])
   cluster.controller.failure = new ClusterError('RPC_TIMEOUT', 'nobody there')
-  const create = await client.call(apis.createTopics, 7, {
-    topics: [newTopic('a')],
-    timeoutMs: 1,
-    validateOnly: false,
-  })
+  const create = await createTopics([newTopic('a')], { timeoutMs: 1 })
   expect(create.topics[0]?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
-  const remove = await client.call(apis.deleteTopics, 6, {
-    topics: [{ name: 'a', topicId: zeroUuid }],
-    timeoutMs: 1,
-  })
+  const remove = await deleteTopics([{ name: 'a', topicId: zeroUuid }], 1)
   expect(remove.responses[0]?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
   const grow = await client.call(apis.createPartitions, 3, {
     topics: [{ name: 'orders', count: 2, assignments: null }],
@@ -167,25 +149,19 @@ test('topics are deleted by name and by id, each once', async () => {
     ['b', 0],
     ['nope', errorCodes.UNKNOWN_TOPIC_OR_PARTITION],
   ])
-  const answer = await client.call(apis.deleteTopics, 6, {
-    topics: [
-      { name: null, topicId: a.id },
-      { name: 'c', topicId: c.id },
-      { name: null, topicId: zeroUuid },
-    ],
-    timeoutMs: 1000,
-  })
+  const answer = await deleteTopics([
+    { name: null, topicId: a.id },
+    { name: 'c', topicId: c.id },
+    { name: null, topicId: zeroUuid },
+  ])
   const codes = new Map(answer.responses.map(r => [r.name ?? r.topicId, r.errorCode]))
   expect(codes.get('a')).toBe(0)
   expect(codes.get('c')).toBe(errorCodes.INVALID_REQUEST)
   expect(codes.get(zeroUuid)).toBe(errorCodes.INVALID_REQUEST)
-  const twice = await client.call(apis.deleteTopics, 6, {
-    topics: [
-      { name: 'c', topicId: zeroUuid },
-      { name: null, topicId: c.id },
-    ],
-    timeoutMs: 1000,
-  })
+  const twice = await deleteTopics([
+    { name: 'c', topicId: zeroUuid },
+    { name: null, topicId: c.id },
+  ])
   expect(twice.responses.map(r => r.errorCode)).toEqual([errorCodes.INVALID_REQUEST])
   expect(cluster.controller.image.topicsByName.has('c')).toBe(true)
 })

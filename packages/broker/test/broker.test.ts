@@ -12,7 +12,7 @@ const identity = {
 }
 
 test('a broker knows its state, and metrics show it', async () => {
-  const cluster = await TestCluster.start({ brokerCount: 2 })
+  await using cluster = await TestCluster.start({ brokerCount: 2 })
   await cluster.addTopic('orders', [[1, 2], [2]])
   expect(cluster.broker(1).status()).toMatchObject({
     brokerId: 1,
@@ -28,24 +28,17 @@ test('a broker knows its state, and metrics show it', async () => {
   expect(text).toContain(
     'kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation="Fetch"} 0\n',
   )
-  await cluster.stop()
 })
 
 test('the metrics of a topic are deleted with it', async () => {
-  const cluster = await TestCluster.start()
+  await using cluster = await TestCluster.start()
   await cluster.addTopic('orders', [[1]])
   const client = cluster.client()
-  await client.call(apis.produce, 9, {
-    transactionalId: null,
-    acks: 1,
-    timeoutMs: 1000,
-    topicData: [{ name: 'orders', partitionData: [{ index: 0, records: batchOf(['a']) }] }],
-  })
+  await client.produce('orders', batchOf(['a']))
   const text = () => cluster.broker(1).metrics.registry.prometheusText()
   expect(text()).toContain('topic="orders"')
   await client.call(apis.deleteTopics, 5, { topicNames: ['orders'], timeoutMs: 1000 })
   expect(text()).not.toContain('topic="orders"')
-  await cluster.stop()
 })
 
 test('a broker completes a controlled shutdown', async () => {
@@ -60,7 +53,7 @@ test('a broker completes a controlled shutdown', async () => {
 })
 
 test('a topic that cannot be created is not requested again for every Metadata request', async () => {
-  const cluster = await TestCluster.start()
+  await using cluster = await TestCluster.start()
   cluster.controller.overrides.createTopics = ({ topics }) => ({
     topics: topics.map(({ name }) => ({
       name,
@@ -81,11 +74,10 @@ test('a topic that cannot be created is not requested again for every Metadata r
   await ask()
   await cluster.clock.run(0)
   expect(cluster.controller.count('createTopics')).toBe(2)
-  await cluster.stop()
 })
 
 test('a bug in a handler ends the connection, a broken invariant is told to the node', async () => {
-  const cluster = await TestCluster.start()
+  await using cluster = await TestCluster.start()
   const ask = () => cluster.client().call(apis.unregisterBroker, 0, { brokerId: 1 })
   for (const error of [new TypeError('a bug'), new RangeError('another')]) {
     cluster.controller.overrides.unregisterBroker = () => {
@@ -99,7 +91,6 @@ test('a bug in a handler ends the connection, a broken invariant is told to the 
   }
   await expect(ask()).rejects.toBeInstanceOf(AssertionError)
   delete cluster.controller.overrides.unregisterBroker
-  await cluster.stop()
 })
 
 test('the configuration has the defaults of Kafka and refuses invalid values', () => {

@@ -9,31 +9,24 @@ async function produced(
   key: string,
   values: readonly string[],
 ): Promise<void> {
-  const { id } = cluster.topic('latest')
   for (const value of values) {
-    const answer = await cluster.client(1).call(apis.produce, 13, {
-      transactionalId: null,
-      acks: 1,
-      timeoutMs: 1000,
-      topicData: [
-        {
-          name: 'latest',
-          topicId: id,
-          partitionData: [{ index: 0, records: batchOf([value.padEnd(400, '.')], { key }) }],
-        },
-      ],
-    })
+    const records = batchOf([value.padEnd(400, '.')], { key })
+    const answer = await cluster.client(1).produce('latest', records)
     expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
   }
 }
 
 /** Fetches once. An answer has batches of one segment only. */
-async function fetched(cluster: TestCluster, fetchOffset: number): Promise<Uint8Array> {
-  const partition = { partition: 0, fetchOffset, partitionMaxBytes: 10_000_000 }
+async function fetched(
+  cluster: TestCluster,
+  fetchOffset: number,
+  { maxWaitMs = 0, maxBytes = 10_000_000 } = {},
+): Promise<Uint8Array> {
+  const partition = { partition: 0, fetchOffset, partitionMaxBytes: maxBytes }
   const answer = await cluster.client(1).call(apis.fetch, 13, {
-    maxWaitMs: 0,
+    maxWaitMs,
     minBytes: 1,
-    maxBytes: 10_000_000,
+    maxBytes,
     isolationLevel: 0,
     topics: [{ topicId: cluster.topic('latest').id, partitions: [partition] }],
     rackId: '',
@@ -73,17 +66,15 @@ async function filled(properties: Readonly<Record<string, string>>): Promise<Tes
 }
 
 test('a compacted topic keeps the last value of each key, at its offset', async () => {
-  const cluster = await filled({})
+  await using cluster = await filled({})
   await cluster.clock.run(10_000)
   expect(await consumed(cluster)).toEqual(['a@2=3', 'b@4=2', 'c@5=1'])
-  await cluster.stop()
 })
 
 test('with log.cleaner.enable=false nothing is compacted', async () => {
-  const cluster = await filled({ 'log.cleaner.enable': 'false' })
+  await using cluster = await filled({ 'log.cleaner.enable': 'false' })
   await cluster.clock.run(10_000)
   expect(await consumed(cluster)).toHaveLength(6)
-  await cluster.stop()
 })
 
 /** Puts each record into a segment of its own and compacts the topic, which leaves nothing of the first one. */
@@ -94,12 +85,7 @@ async function emptied(last: string | null): Promise<TestCluster> {
   cluster.setTopicConfig('latest', 'segment.ms', '50')
   for (const key of last === null ? [null] : ['a', 'a', last]) {
     const records = batchOf(['x'.repeat(600_000)], key === null ? {} : { key })
-    const answer = await cluster.client(1).call(apis.produce, 9, {
-      transactionalId: null,
-      acks: 1,
-      timeoutMs: 1000,
-      topicData: [{ name: 'latest', partitionData: [{ index: 0, records }] }],
-    })
+    const answer = await cluster.client(1).produce('latest', records)
     expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
     await cluster.clock.run(600_000)
   }
@@ -115,32 +101,18 @@ const recordCounts = (records: Uint8Array): number[] => {
 }
 
 test('an answer never has emptied batches alone while records follow them', async () => {
-  const cluster = await emptied('b')
+  await using cluster = await emptied('b')
   expect(recordCounts(await fetched(cluster, 0))).toEqual([1])
-  await cluster.stop()
 })
 
 test('an emptied batch at the end of a log is served, but wakes no consumer', async () => {
-  const cluster = await emptied(null)
-  const { id } = cluster.topic('latest')
-  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
+  await using cluster = await emptied(null)
   let counts: number[] | null = null
-  void cluster
-    .client(1)
-    .call(apis.fetch, 13, {
-      maxWaitMs: 500,
-      minBytes: 1,
-      maxBytes: 1000,
-      isolationLevel: 0,
-      topics: [{ topicId: id, partitions }],
-      rackId: '',
-    })
-    .then(answer => {
-      counts = recordCounts(answer.responses[0]?.partitions[0]?.records ?? new Uint8Array())
-    })
+  void fetched(cluster, 0, { maxWaitMs: 500, maxBytes: 1000 }).then(records => {
+    counts = recordCounts(records)
+  })
   await cluster.clock.run(400)
   expect(counts).toBe(null)
   await cluster.clock.run(200)
   expect(counts).toEqual([0])
-  await cluster.stop()
 })

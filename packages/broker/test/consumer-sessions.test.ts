@@ -5,7 +5,6 @@ import { ConsumerSessions } from '../src/consumer-sessions.ts'
 import type { TestClient } from './support/client.ts'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
 
-
 let cluster: TestCluster
 let client: TestClient
 
@@ -58,14 +57,7 @@ async function ask(request: FetchRequest, by = client) {
 }
 
 const produce = (index: number): Promise<unknown> =>
-  client.call(apis.produce, 9, {
-    transactionalId: null,
-    acks: 1,
-    timeoutMs: 1000,
-    topicData: [
-      { name: 'orders', topicId: '', partitionData: [{ index, records: batchOf(['a']) }] },
-    ],
-  })
+  client.produce('orders', batchOf(['a']), { index })
 
 const inSession = (sessionId: number, sessionEpoch: number): Partial<FetchRequest> => ({
   sessionId,
@@ -116,7 +108,7 @@ test('a client that begins a session with each fetch holds one, and the number o
     sessions.add((await ask(fetchOf({ 0: 0 }, inSession(0, 0)))).sessionId)
   }
   expect(sessions.size).toBe(5)
-  const few = await TestCluster.start({
+  await using few = await TestCluster.start({
     properties: { 'max.incremental.fetch.session.cache.slots': '1' },
   })
   await few.addTopic('orders', [[1]])
@@ -129,7 +121,6 @@ test('a client that begins a session with each fetch holds one, and the number o
   expect(await begin(other)).toBe(0)
   await few.clock.run(121_000)
   expect(await begin(other)).not.toBe(0)
-  await few.stop()
 })
 
 test('idle sessions are also evicted at the limit of remembered partitions', async () => {
@@ -169,10 +160,9 @@ test('a consumer that says its rack is sent to a replica there that has the reco
   expect(await sentTo('b')).toBe(-1)
   await racked.stop()
 
-  const plain = await TestCluster.start({ brokerCount: 2, racks: ['a', 'b'] })
+  await using plain = await TestCluster.start({ brokerCount: 2, racks: ['a', 'b'] })
   await plain.addTopic('orders', [[1, 2]])
   await plain.clock.run(1000)
   const { partitions } = await ask(fetchOf({ 0: 0 }, { rackId: 'b' }), plain.client(1))
   expect(partitions[0]?.preferredReadReplica).toBe(-1)
-  await plain.stop()
 })

@@ -24,6 +24,24 @@ async function started(): Promise<{
 const versions = (min: number, max: number) =>
   Array.from({ length: max - min + 1 }, (_, each) => [min + each] as const)
 
+const firstCode = ({ topics }: Awaited<ReturnType<GroupClient['commit']>>) =>
+  topics[0]?.partitions[0]?.errorCode
+
+/** Starts brokers that all have a replica of the only partition of `__consumer_offsets`. */
+async function replicated(brokerCount: number, more: Record<string, string> = {}) {
+  const cluster = await TestCluster.start({
+    brokerCount,
+    properties: {
+      ...properties,
+      'offsets.topic.num.partitions': '1',
+      'offsets.topic.replication.factor': `${brokerCount}`,
+      ...more,
+    },
+  })
+  await cluster.clock.run(5000)
+  return cluster
+}
+
 test('the first FindCoordinator has __consumer_offsets created, once, as it is configured, and waits for it', async () => {
   const cluster = await TestCluster.start({ properties })
   const consumer = new GroupClient(cluster, cluster.client(1, 'OUTSIDE'))
@@ -101,7 +119,7 @@ test.each(versions(0, 9))('a consumer takes part in a group with JoinGroup v%i',
   )
   const committing = { generationIdOrMemberEpoch: 1, memberId: joined.memberId }
   const committed = await consumer.commit(Math.max(version, 2), 42, committing)
-  expect(committed.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.NONE)
+  expect(firstCode(committed)).toBe(errorCodes.NONE)
   expect(await consumer.committed()).toBe(42)
   const leaving = { memberId: joined.memberId, groupInstanceId: null, reason: null }
   const left = await consumer.call(apis.leaveGroup, Math.min(version, 5), {
@@ -190,8 +208,7 @@ test.each(versions(2, 10))('OffsetCommit v%i: only the unknown partitions fail',
 test('a generation of a group that is not there: GROUP_ID_NOT_FOUND since OffsetCommit v9', async () => {
   const { consumer } = await started()
   const code = async (version: number) =>
-    (await consumer.commit(version, 1, { generationIdOrMemberEpoch: 5, memberId: 'm' })).topics[0]
-      ?.partitions[0]?.errorCode
+    firstCode(await consumer.commit(version, 1, { generationIdOrMemberEpoch: 5, memberId: 'm' }))
   expect(await code(8)).toBe(errorCodes.ILLEGAL_GENERATION)
   expect(await code(9)).toBe(errorCodes.GROUP_ID_NOT_FOUND)
 })
@@ -200,11 +217,8 @@ test.each(versions(1, 7))('OffsetFetch v%i answers one group', async version => 
   const { consumer } = await started()
   await consumer.commit(9, 11)
   const topics = [{ name: 'orders', partitionIndexes: [0, 5] }]
-  const fetched = await consumer.call(apis.offsetFetch, version, {
-    groupId: 'g',
-    topics,
-    requireStable: false,
-  })
+  const request = { groupId: 'g', topics, requireStable: false }
+  const fetched = await consumer.call(apis.offsetFetch, version, request)
   expect(fetched.errorCode).toBe(errorCodes.NONE)
   expect(
     fetched.topics[0]?.partitions.map(each => [
@@ -217,11 +231,7 @@ test.each(versions(1, 7))('OffsetFetch v%i answers one group', async version => 
     [5, -1, 0],
   ])
   if (version < 2) return
-  const all = await consumer.call(apis.offsetFetch, version, {
-    groupId: 'g',
-    topics: null,
-    requireStable: false,
-  })
+  const all = await consumer.call(apis.offsetFetch, version, { ...request, topics: null })
   expect(all.topics.map(topic => topic.name)).toEqual(['orders'])
 })
 
@@ -416,15 +426,7 @@ test('__consumer_offsets is readable by any consumer', async () => {
 })
 
 test('a group and its offsets survive the fail-over to another broker, members go on', async () => {
-  const cluster = await TestCluster.start({
-    brokerCount: 3,
-    properties: {
-      ...properties,
-      'offsets.topic.num.partitions': '1',
-      'offsets.topic.replication.factor': '3',
-    },
-  })
-  await cluster.clock.run(5000)
+  const cluster = await replicated(3)
   await cluster.addTopic('orders', [[2, 3]])
   const first = new GroupClient(cluster, cluster.client(1))
   const before = await first.ready()
@@ -432,9 +434,7 @@ test('a group and its offsets survive the fail-over to another broker, members g
   const joined = await old.join(9)
   await old.sync(5, joined)
   const member = { generationIdOrMemberEpoch: 1, memberId: joined.memberId }
-  expect((await old.commit(9, 42, member)).topics[0]?.partitions[0]?.errorCode).toBe(
-    errorCodes.NONE,
-  )
+  expect(firstCode(await old.commit(9, 42, member))).toBe(errorCodes.NONE)
   const after = before === 1 ? 2 : 1
   const { id: topicId } = cluster.topic(consumerOffsetsTopic)
   cluster.controller.commit([
@@ -446,30 +446,19 @@ test('a group and its offsets survive the fail-over to another broker, members g
   expect(await now.committed()).toBe(42)
   const beat = { groupId: 'g', generationId: 1, memberId: joined.memberId, groupInstanceId: null }
   expect((await now.call(apis.heartbeat, 4, beat)).errorCode).toBe(errorCodes.NONE)
-  expect((await now.commit(9, 43, member)).topics[0]?.partitions[0]?.errorCode).toBe(
-    errorCodes.NONE,
-  )
+  expect(firstCode(await now.commit(9, 43, member))).toBe(errorCodes.NONE)
   expect(await now.committed()).toBe(43)
 })
 
 test('a commit that the replicas do not get in time is answered, stays invisible, and counts when they are back', async () => {
-  const cluster = await TestCluster.start({
-    brokerCount: 2,
-    properties: {
-      ...properties,
-      'offsets.topic.num.partitions': '1',
-      'offsets.topic.replication.factor': '2',
-      'replica.lag.time.max.ms': '600000',
-    },
-  })
-  await cluster.clock.run(5000)
+  const cluster = await replicated(2, { 'replica.lag.time.max.ms': '600000' })
   await cluster.addTopic('orders')
   const leader = await new GroupClient(cluster, cluster.client(1)).ready()
   const consumer = new GroupClient(cluster, cluster.client(leader))
   await consumer.commit(9, 1)
   cluster.unreachable.add(leader === 1 ? 2 : 1)
   const late = await consumer.commit(9, 2)
-  expect(late.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
+  expect(firstCode(late)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   expect(await consumer.committed()).toBe(1)
   await cluster.clock.run(60_000)
   expect(await consumer.committed()).toBe(1)

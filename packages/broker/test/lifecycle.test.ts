@@ -6,6 +6,17 @@ import type { ControllerChannel } from '../src/channels.ts'
 import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle.ts'
 import { StandInController } from './support/stand-in-controller.ts'
 
+const registration = {
+  brokerId: 1,
+  clusterId: 'cluster',
+  endpoints: [],
+  nodeHost: 'node1',
+  nodePort: 9093,
+  rack: null,
+  logDirs: [zeroUuid],
+}
+const caughtUp = { errorCode: errorCodes.NONE, errorMessage: null, isCaughtUp: true }
+
 function given() {
   const clock = new SimClock()
   const controller = new StandInController()
@@ -17,15 +28,7 @@ function given() {
       clock,
       random: new Prng(1),
       controller,
-      registration: {
-        brokerId: 1,
-        clusterId: 'cluster',
-        endpoints: [],
-        nodeHost: 'node1',
-        nodePort: 9093,
-        rack: null,
-        logDirs: [zeroUuid],
-      },
+      registration,
       previousBrokerEpoch: -1,
       heartbeatIntervalMs: 2000,
       sessionTimeoutMs: 9000,
@@ -41,10 +44,15 @@ function given() {
   return { clock, controller, fatal, states, registered, lifecycle }
 }
 
+async function started() {
+  const parts = given()
+  parts.lifecycle.start()
+  await parts.clock.run(0)
+  return parts
+}
+
 test('a broker registers, catches up and runs without waiting for an interval', async () => {
-  const { clock, controller, states, registered, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
+  const { controller, states, registered, lifecycle } = await started()
   expect(registered).toEqual([0])
   expect(lifecycle.state).toBe('running')
   expect(states).toEqual(['starting', 'running'])
@@ -67,13 +75,7 @@ test('a new controller hears of a broker at once, and not an interval later', as
 test('a broker that has caught up but is still fenced is in recovery', async () => {
   const { clock, controller, states, lifecycle } = given()
   let isFenced = true
-  controller.overrides.heartbeat = () => ({
-    errorCode: errorCodes.NONE,
-    errorMessage: null,
-    isCaughtUp: true,
-    isFenced,
-    shouldShutDown: false,
-  })
+  controller.overrides.heartbeat = () => ({ ...caughtUp, isFenced, shouldShutDown: false })
   lifecycle.start()
   await clock.run(0)
   expect(lifecycle.state).toBe('recovery')
@@ -83,9 +85,7 @@ test('a broker that has caught up but is still fenced is in recovery', async () 
 })
 
 test('heartbeats go on every interval, one at a time', async () => {
-  const { clock, controller, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
+  const { clock, controller } = await started()
   const before = controller.count('heartbeat')
   await clock.run(10_000)
   expect(controller.count('heartbeat') - before).toBe(5)
@@ -116,9 +116,7 @@ test('without a controller a broker asks again, ever more slowly but at least ea
 })
 
 test('a broker whose place was taken registers anew with the same incarnation', async () => {
-  const { clock, controller, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
+  const { clock, controller, lifecycle } = await started()
   controller.commit([{ kind: 'unregisterBroker', brokerId: 1, brokerEpoch: 0 }])
   controller.overrides.heartbeat = () => ({
     errorCode: errorCodes.BROKER_ID_NOT_REGISTERED,
@@ -154,17 +152,9 @@ test('a broker of another cluster stops', async () => {
 })
 
 test('a controlled shutdown ends when the controller has moved everything away', async () => {
-  const { clock, controller, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
+  const { clock, controller, lifecycle } = await started()
   let leads = true
-  controller.overrides.heartbeat = () => ({
-    errorCode: errorCodes.NONE,
-    errorMessage: null,
-    isCaughtUp: true,
-    isFenced: false,
-    shouldShutDown: !leads,
-  })
+  controller.overrides.heartbeat = () => ({ ...caughtUp, isFenced: false, shouldShutDown: !leads })
   let done = false
   void lifecycle.controlledShutdown().then(() => (done = true))
   await clock.run(500)
@@ -177,9 +167,7 @@ test('a controlled shutdown ends when the controller has moved everything away',
 })
 
 test('a controlled shutdown does not wait for a controller for ever', async () => {
-  const { clock, controller, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
+  const { clock, controller, lifecycle } = await started()
   controller.failure = new ClusterError('RPC_UNAVAILABLE', 'gone')
   let done = false
   void lifecycle.controlledShutdown().then(() => (done = true))
@@ -199,21 +187,15 @@ test('a broker that never became a member leaves at once', async () => {
 })
 
 test('while another broker leaves, this one reports its metadata offset at once, because the shutdown waits for that', async () => {
-  const { clock, controller, lifecycle } = given()
-  lifecycle.start()
-  await clock.run(0)
-  const registration = {
+  const { clock, controller } = await started()
+  const other = {
+    ...registration,
     brokerId: 2,
-    clusterId: 'cluster',
     incarnationId: 'incarnationBBBBBBBBBBB',
     previousBrokerEpoch: -1,
-    endpoints: [],
     nodeHost: 'node2',
-    nodePort: 9093,
-    rack: null,
-    logDirs: [zeroUuid],
   }
-  const { brokerEpoch } = await controller.request('registerBroker', registration)
+  const { brokerEpoch } = await controller.request('registerBroker', other)
   await clock.run(100)
   const change = { kind: 'brokerChange', brokerId: 2, brokerEpoch } as const
   const toldAfter = async (

@@ -1,5 +1,5 @@
 import { zeroUuid } from '@trimaran/common'
-import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { clusterOperations, notAsked, topicOperations } from '../src/authorized-operations.ts'
 import { TestCluster } from './support/test-cluster.ts'
@@ -12,6 +12,16 @@ beforeEach(async () => {
 afterEach(() => cluster.stop())
 
 const everything = { topics: null, allowAutoTopicCreation: false }
+
+type Cursor = { topicName: string; partitionIndex: number } | null
+const describePartitions = (
+  topics: { name: string }[],
+  cursor: Cursor = null,
+  responsePartitionLimit = 10,
+) =>
+  cluster.client().call(apis.describeTopicPartitions, 0, { topics, responsePartitionLimit, cursor })
+const listReassignments = (topics: { name: string; partitionIndexes: number[] }[] | null) =>
+  cluster.client().call(apis.listPartitionReassignments, 0, { timeoutMs: 100, topics })
 
 test('brokers are listed with their endpoints on the listener the client came in on', async () => {
   const inside = await cluster.client(1, 'PLAINTEXT').call(apis.metadata, 12, everything)
@@ -104,9 +114,7 @@ test('v0 hides replicas that are down, since it cannot mark them', async () => {
 
 test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
   const topic = await cluster.addTopic('orders', [[1, 2]])
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId: topic.id, partition: 0, leader: -1 },
-  ])
+  cluster.changePartition(topic, 0, { leader: -1 })
   const answer = await cluster.client().call(apis.metadata, 12, everything)
   expect(answer.topics[0]?.partitions[0]).toMatchObject({
     errorCode: errorCodes.LEADER_NOT_AVAILABLE,
@@ -129,11 +137,10 @@ test('an unknown topic is created once however many clients ask, and exists at t
 })
 
 test('a topic that a client names gets the number of partitions that is set for the broker that it asked', async () => {
-  const own = await TestCluster.start({ properties: { 'num.partitions': '5' } })
+  await using own = await TestCluster.start({ properties: { 'num.partitions': '5' } })
   await own.client().call(apis.metadata, 1, { topics: [{ name: 'fresh', topicId: zeroUuid }] })
   await own.clock.run(10)
   expect(own.topic('fresh').partitions).toHaveLength(5)
-  await own.stop()
 })
 
 test('nothing is created when the client or the broker says no, or the name is invalid', async () => {
@@ -150,14 +157,15 @@ test('nothing is created when the client or the broker says no, or the name is i
     expect((await asked(name, true)).topics[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
     expect((await asked(name, false)).topics[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
   }
-  const closed = await TestCluster.start({ properties: { 'auto.create.topics.enable': 'false' } })
+  await using closed = await TestCluster.start({
+    properties: { 'auto.create.topics.enable': 'false' },
+  })
   const answer = await closed
     .client()
     .call(apis.metadata, 1, { topics: [{ name: 'fresh', topicId: zeroUuid }] })
   expect(answer.topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   await closed.clock.run(10)
   expect(closed.controller.count('createTopics') + cluster.controller.count('createTopics')).toBe(0)
-  await closed.stop()
 })
 
 test('topics that only a quorum or transactions could fill are not created', async () => {
@@ -247,16 +255,10 @@ test('DescribeCluster shows brokers, and fenced ones on request', async () => {
 test('DescribeTopicPartitions pages through sorted topics with a cursor', async () => {
   await cluster.addTopic('b', [[1], [2], [3]])
   await cluster.addTopic('a', [[1], [2]])
-  const client = cluster.client()
   const pages: [string | null, number[]][][] = []
-  let cursor: { topicName: string; partitionIndex: number } | null = null
+  let cursor: Cursor = null
   do {
-    const request = { topics: [], responsePartitionLimit: 2, cursor }
-    const page: IncomingResponseOf<typeof apis.describeTopicPartitions> = await client.call(
-      apis.describeTopicPartitions,
-      0,
-      request,
-    )
+    const page = await describePartitions([], cursor, 2)
     pages.push(page.topics.map(t => [t.name, t.partitions.map(p => p.partitionIndex)]))
     cursor = page.nextCursor
   } while (cursor !== null)
@@ -264,16 +266,9 @@ test('DescribeTopicPartitions pages through sorted topics with a cursor', async 
 })
 
 test('DescribeTopicPartitions shows the replicas that are eligible to lead without being in sync (KIP-966)', async () => {
-  await cluster.addTopic('orders', [[1, 2, 3]])
-  const topicId = cluster.topic('orders').id
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId, partition: 0, isr: [1], elr: [2] },
-  ])
-  const answer = await cluster.client().call(apis.describeTopicPartitions, 0, {
-    topics: [{ name: 'orders' }],
-    responsePartitionLimit: 10,
-    cursor: null,
-  })
+  const topic = await cluster.addTopic('orders', [[1, 2, 3]])
+  cluster.changePartition(topic, 0, { isr: [1], elr: [2] })
+  const answer = await describePartitions([{ name: 'orders' }])
   expect(answer.topics[0]?.partitions[0]).toMatchObject({
     isrNodes: [1],
     eligibleLeaderReplicas: [2],
@@ -283,28 +278,18 @@ test('DescribeTopicPartitions shows the replicas that are eligible to lead witho
 
 test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outside the request', async () => {
   await cluster.addTopic('a', [[1]])
-  const client = cluster.client()
   const topics = [{ name: 'nope' }, { name: 'a/b' }, { name: 'a' }, { name: 'a' }]
-  const answer = await client.call(apis.describeTopicPartitions, 0, {
-    topics,
-    responsePartitionLimit: 10,
-    cursor: null,
-  })
+  const answer = await describePartitions(topics)
   expect(answer.topics.map(t => [t.name, t.errorCode])).toEqual([
     ['a', errorCodes.NONE],
     ['a/b', errorCodes.INVALID_TOPIC_EXCEPTION],
     ['nope', errorCodes.UNKNOWN_TOPIC_OR_PARTITION],
   ])
-  const elsewhere = await client.call(apis.describeTopicPartitions, 0, {
-    topics: [{ name: 'a' }],
-    responsePartitionLimit: 10,
-    cursor: { topicName: 'b', partitionIndex: 0 },
-  })
+  const elsewhere = await describePartitions([{ name: 'a' }], { topicName: 'b', partitionIndex: 0 })
   expect(elsewhere.topics[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
-  const beyond = await client.call(apis.describeTopicPartitions, 0, {
-    topics: [{ name: 'a' }],
-    responsePartitionLimit: 10,
-    cursor: { topicName: 'a', partitionIndex: 2_000_000_000 },
+  const beyond = await describePartitions([{ name: 'a' }], {
+    topicName: 'a',
+    partitionIndex: 2_000_000_000,
   })
   expect(beyond.topics[0]?.partitions).toEqual([])
   expect(beyond.nextCursor).toBeNull()
@@ -312,18 +297,12 @@ test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outsi
 
 test('ListPartitionReassignments lists what an earlier target added with those that leave', async () => {
   const topic = await cluster.addTopic('a', [[1]])
-  cluster.controller.commit([
-    {
-      kind: 'partitionChange',
-      topicId: topic.id,
-      partition: 0,
-      replicas: [3, 2, 1],
-      addingReplicas: [3, 2],
-      removingReplicas: [2, 1],
-    },
-  ])
-  const asked = { timeoutMs: 100, topics: null }
-  const listed = await cluster.client().call(apis.listPartitionReassignments, 0, asked)
+  cluster.changePartition(topic, 0, {
+    replicas: [3, 2, 1],
+    addingReplicas: [3, 2],
+    removingReplicas: [2, 1],
+  })
+  const listed = await listReassignments(null)
   expect(listed.topics[0]?.partitions).toEqual([
     { partitionIndex: 0, replicas: [3, 2, 1], addingReplicas: [3], removingReplicas: [2, 1] },
   ])
@@ -332,21 +311,9 @@ test('ListPartitionReassignments lists what an earlier target added with those t
 test('ListPartitionReassignments lists what is being moved and nothing else', async () => {
   const topic = await cluster.addTopic('a', [[1], [2]])
   await cluster.addTopic('b', [[1]])
-  const client = cluster.client()
-  const none = await client.call(apis.listPartitionReassignments, 0, {
-    timeoutMs: 100,
-    topics: null,
-  })
+  const none = await listReassignments(null)
   expect(none).toMatchObject({ errorCode: errorCodes.NONE, topics: [] })
-  cluster.controller.commit([
-    {
-      kind: 'partitionChange',
-      topicId: topic.id,
-      partition: 1,
-      replicas: [2, 3],
-      addingReplicas: [3],
-    },
-  ])
+  cluster.changePartition(topic, 1, { replicas: [2, 3], addingReplicas: [3] })
   const moving = [
     {
       name: 'a',
@@ -355,18 +322,12 @@ test('ListPartitionReassignments lists what is being moved and nothing else', as
       ],
     },
   ]
-  const all = await client.call(apis.listPartitionReassignments, 0, {
-    timeoutMs: 100,
-    topics: null,
-  })
+  const all = await listReassignments(null)
   expect(all.topics).toEqual(moving)
   const asked = [
     { name: 'a', partitionIndexes: [0, 1, 7] },
     { name: 'nope', partitionIndexes: [0] },
   ]
-  const some = await client.call(apis.listPartitionReassignments, 0, {
-    timeoutMs: 100,
-    topics: asked,
-  })
+  const some = await listReassignments(asked)
   expect(some.topics).toEqual(moving)
 })

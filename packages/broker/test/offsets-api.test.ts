@@ -13,12 +13,7 @@ beforeEach(async () => {
   topic = await cluster.addTopic('orders', [[1]])
   client = cluster.client()
   for (const value of ['a', 'b', 'c']) {
-    await client.call(apis.produce, 9, {
-      transactionalId: null,
-      acks: -1,
-      timeoutMs: 1000,
-      topicData: [{ name: 'orders', partitionData: [{ index: 0, records: batchOf([value]) }] }],
-    })
+    await client.produce('orders', batchOf([value]), { acks: -1 })
   }
 })
 afterEach(() => cluster.stop())
@@ -79,12 +74,8 @@ test('each unknown partition gets an error, and one that is named twice is refus
 })
 
 test('the end of a leader epoch is reported, after a check of the epoch that the client knows', async () => {
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId: topic.id, partition: 0, leader: -1 },
-  ])
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId: topic.id, partition: 0, leader: 1 },
-  ])
+  cluster.changePartition(topic, 0, { leader: -1 })
+  cluster.changePartition(topic, 0, { leader: 1 })
   const ask = async (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0) => {
     const answer = await client.call(apis.offsetForLeaderEpoch, 4, {
       topics: [{ topic: 'orders', partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }],
@@ -102,15 +93,16 @@ test('the end of a leader epoch is reported, after a check of the epoch that the
   expect((await ask(0, -1, 5))?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
+async function remove(offset: number, name = 'orders') {
+  const answered = client.call(apis.deleteRecords, 2, {
+    topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
+    timeoutMs: 1000,
+  })
+  await cluster.clock.run(1500)
+  return (await answered).topics[0]?.partitions[0]
+}
+
 test('DeleteRecords moves the log start and refuses invalid requests', async () => {
-  const remove = async (offset: number, name = 'orders') => {
-    const answered = client.call(apis.deleteRecords, 2, {
-      topics: [{ name, partitions: [{ partitionIndex: 0, offset }] }],
-      timeoutMs: 1000,
-    })
-    await cluster.clock.run(1500)
-    return (await answered).topics[0]?.partitions[0]
-  }
   expect(await remove(2)).toMatchObject({ errorCode: errorCodes.NONE, lowWatermark: 2 })
   expect(await offsetAt(5, -2)).toMatchObject({ offset: 2 })
   expect((await remove(100))?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
@@ -122,25 +114,20 @@ test('DeleteRecords moves the log start and refuses invalid requests', async () 
 })
 
 test('DeleteRecords refuses a topic that only compacts, but not one that also deletes', async () => {
-  const remove = async (policy: string) => {
+  const removeUnder = async (policy: string) => {
     cluster.setTopicConfig('orders', 'cleanup.policy', policy)
     await cluster.clock.run(10)
-    const answered = client.call(apis.deleteRecords, 2, {
-      topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: -1 }] }],
-      timeoutMs: 1000,
-    })
-    await cluster.clock.run(1500)
-    return (await answered).topics[0]?.partitions[0]
+    return remove(-1)
   }
   const before = await offsetAt(5, -2)
-  expect(await remove('compact')).toMatchObject({
+  expect(await removeUnder('compact')).toMatchObject({
     errorCode: errorCodes.POLICY_VIOLATION,
     lowWatermark: -1,
   })
   expect(await offsetAt(5, -2)).toEqual(before)
   const end = (await offsetAt(5, -1))?.offset
   expect(end).toBeGreaterThan(before?.offset as number)
-  expect(await remove('compact,delete')).toMatchObject({
+  expect(await removeUnder('compact,delete')).toMatchObject({
     errorCode: errorCodes.NONE,
     lowWatermark: end,
   })

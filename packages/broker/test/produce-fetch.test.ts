@@ -83,6 +83,11 @@ const fetchOf = (
   }
 }
 
+const produce = (...request: Parameters<typeof produceOf>) =>
+  client.call(apis.produce, 9, produceOf(...request))
+const consume = (options?: Parameters<typeof fetchOf>[0]) =>
+  client.call(apis.fetch, 12, fetchOf(options))
+
 async function calledInTime<T>(answer: Promise<T>): Promise<T> {
   await cluster.clock.run(50)
   return answer
@@ -129,7 +134,7 @@ test('a request is given back when its records are in the log, before its answer
   expect(frame.length).toBe(0)
   expect(await calledInTime(answer)).not.toBeNull()
   await cluster.clock.run(1000)
-  const fetched = await client.call(apis.fetch, 12, fetchOf())
+  const fetched = await consume()
   const records = firstFetched(fetched)?.records as Uint8Array
   expect(decodeBatch(records, 0).records[0]?.value?.length).toBe(value.length)
 })
@@ -155,9 +160,7 @@ for (const version of [3, 5, 7, 8, 9, 12, 13]) {
 }
 
 test('requests of one connection are appended in their order although none waits for the one before', async () => {
-  const answers = ['a', 'b', 'c', 'd'].map(value =>
-    client.call(apis.produce, 9, produceOf(batchOf([value]), { acks: -1 })),
-  )
+  const answers = ['a', 'b', 'c', 'd'].map(value => produce(batchOf([value]), { acks: -1 }))
   const offsets = (await calledInTime(Promise.all(answers))).map(
     answer => firstProduced(answer)?.baseOffset,
   )
@@ -172,7 +175,7 @@ test('acks 0 has no answer, and an error closes the connection', async () => {
 
 test('other acks than 0, 1 and all are refused', async () => {
   for (const acks of [2, -2]) {
-    const answer = await client.call(apis.produce, 9, produceOf(batchOf(['a']), { acks }))
+    const answer = await produce(batchOf(['a']), { acks })
     expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_REQUIRED_ACKS)
   }
 })
@@ -182,6 +185,8 @@ const corrupt = (): Uint8Array => {
   batch[batch.length - 1] = (batch[batch.length - 1] ?? 0) ^ 1
   return batch
 }
+const transactional = (): Uint8Array =>
+  batchOf(['a'], { isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 })
 const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
   ['no records', () => produceOf(null), errorCodes.INVALID_RECORD],
   ['an empty record set', () => produceOf(new Uint8Array(0)), errorCodes.INVALID_RECORD],
@@ -219,21 +224,12 @@ const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
   ],
   [
     'a transactional batch without a transactional id',
-    () =>
-      produceOf(
-        batchOf(['a'], { isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 }),
-      ),
+    () => produceOf(transactional()),
     errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ],
   [
     'a transactional batch',
-    () =>
-      produceOf(
-        batchOf(['a'], { isTransactional: true, producerId: 1, producerEpoch: 0, baseSequence: 0 }),
-        {
-          transactionalId: 't',
-        },
-      ),
+    () => produceOf(transactional(), { transactionalId: 't' }),
     errorCodes.INVALID_TXN_STATE,
   ],
 ]
@@ -241,7 +237,7 @@ for (const [what, request, errorCode] of refusals) {
   test(`${what} is refused and nothing is appended`, async () => {
     const answer = await client.call(apis.produce, 9, request())
     expect(firstProduced(answer)).toMatchObject({ errorCode, baseOffset: -1 })
-    const read = await calledInTime(client.call(apis.fetch, 12, fetchOf()))
+    const read = await calledInTime(consume())
     expect(firstFetched(read)?.highWatermark).toBe(0)
     const text = cluster.broker(1).metrics.registry.prometheusText()
     expect(text).toContain('kafka_server_brokertopicmetrics_failedproducerequests_total 1\n')
@@ -266,11 +262,7 @@ test('v13 finds topics by id and refuses unknown ones as such', async () => {
 
 test('internal topics are written by brokers alone', async () => {
   await cluster.addTopic('__consumer_offsets', [[1]])
-  const answer = await client.call(
-    apis.produce,
-    9,
-    produceOf(batchOf(['a'], { key: 'k' }), { name: '__consumer_offsets' }),
-  )
+  const answer = await produce(batchOf(['a'], { key: 'k' }), { name: '__consumer_offsets' })
   expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
 })
 
@@ -286,25 +278,23 @@ test('records of a compacted topic need keys, and the faulty ones are listed fro
 test('timestamps out of bounds are refused', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.before.max.ms', '1000')
   await cluster.clock.run(10_000)
-  const answer = await client.call(apis.produce, 9, produceOf(batchOf(['a'])))
+  const answer = await produce(batchOf(['a']))
   expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_TIMESTAMP)
 })
 
 test('a topic of LogAppendTime tells the time of the append', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.type', 'LogAppendTime')
-  const answer = await client.call(apis.produce, 9, produceOf(batchOf(['a'])))
+  const answer = await produce(batchOf(['a']))
   expect(firstProduced(answer)?.logAppendTimeMs).toBe(cluster.clock.wallMs())
 })
 
 test('compression.type of the topic decides what is stored', async () => {
   cluster.setTopicConfig('orders', 'compression.type', 'gzip')
-  await calledInTime(client.call(apis.produce, 9, produceOf(batchOf(['a', 'b']), { acks: -1 })))
+  await calledInTime(produce(batchOf(['a', 'b']), { acks: -1 }))
   cluster.setTopicConfig('orders', 'compression.type', 'uncompressed')
-  await calledInTime(
-    client.call(apis.produce, 9, produceOf(batchOf(['c'], { compression: 'gzip' }), { acks: -1 })),
-  )
+  await calledInTime(produce(batchOf(['c'], { compression: 'gzip' }), { acks: -1 }))
   await cluster.clock.run(1000)
-  const read = firstFetched(await calledInTime(client.call(apis.fetch, 12, fetchOf())))
+  const read = firstFetched(await calledInTime(consume()))
   expect(valuesIn(read?.records)).toEqual(['a', 'b', 'c'])
   const first = readBatchHeader(read?.records ?? new Uint8Array(0), 0)
   expect(first.compression).toBe('gzip')
@@ -315,24 +305,16 @@ test('compression.type of the topic decides what is stored', async () => {
 
 test('an idempotent producer that repeats itself gets the first offset again', async () => {
   const batch = () => batchOf(['a'], { producerId: 9, producerEpoch: 0, baseSequence: 0 })
-  const first = await client.call(apis.produce, 9, produceOf(batch()))
-  const again = await client.call(apis.produce, 9, produceOf(batch()))
+  const first = await produce(batch())
+  const again = await produce(batch())
   expect([firstProduced(first)?.baseOffset, firstProduced(again)?.baseOffset]).toEqual([0, 0])
-  const gap = await client.call(
-    apis.produce,
-    9,
-    produceOf(batchOf(['b'], { producerId: 9, producerEpoch: 0, baseSequence: 5 })),
-  )
+  const gap = await produce(batchOf(['b'], { producerId: 9, producerEpoch: 0, baseSequence: 5 }))
   expect(firstProduced(gap)?.errorCode).toBe(errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
 test('a leader tells once what it remembers of each producer', async () => {
   for (const baseSequence of [0, 1])
-    await client.call(
-      apis.produce,
-      9,
-      produceOf(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence })),
-    )
+    await produce(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence }))
   const request = { topics: [{ name: 'orders', partitionIndexes: [0, 0, 7] }] }
   const { topics } = await client.call(apis.describeProducers, 0, request)
   expect(topics[0]?.partitions).toMatchObject([
@@ -356,9 +338,7 @@ test('a client that asks a follower is told the leader and where it is (KIP-951)
   expect(produced.nodeEndpoints).toEqual([
     { nodeId: 1, host: 'outside1', port: 19_092, rack: null },
   ])
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId: topic.id, partition: 0, leader: 3 },
-  ])
+  cluster.changePartition(topic, 0, { leader: 3 })
   const moved = await client.call(apis.fetch, 16, fetchOf({ leaderEpoch: 0 }))
   expect(firstFetched(moved)?.currentLeader).toEqual({ leaderId: 3, leaderEpoch: 1 })
   expect(moved.nodeEndpoints.map(node => node.nodeId)).toEqual([3])
@@ -379,16 +359,14 @@ test('a broker without a replica sends clients to the leader', async () => {
 
 test('acks=all is refused while too few replicas are in sync', async () => {
   cluster.setTopicConfig('orders', 'min.insync.replicas', '2')
-  cluster.controller.commit([
-    { kind: 'partitionChange', topicId: topic.id, partition: 0, isr: [1] },
-  ])
-  const answer = await client.call(apis.produce, 9, produceOf(batchOf(['a']), { acks: -1 }))
+  cluster.changePartition(topic, 0, { isr: [1] })
+  const answer = await produce(batchOf(['a']), { acks: -1 })
   expect(firstProduced(answer)?.errorCode).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
 })
 
 test('a fetch waits for data and is answered as soon as there is some', async () => {
   let done = false
-  const waiting = client.call(apis.fetch, 12, fetchOf({ maxWaitMs: 30_000 })).then(answer => {
+  const waiting = consume({ maxWaitMs: 30_000 }).then(answer => {
     done = true
     return answer
   })
@@ -403,7 +381,7 @@ test('a fetch waits for data and is answered as soon as there is some', async ()
 })
 
 test('a fetch that waits in vain is answered empty after maxWaitMs', async () => {
-  const waiting = client.call(apis.fetch, 12, fetchOf({ maxWaitMs: 500 }))
+  const waiting = consume({ maxWaitMs: 500 })
   await cluster.clock.run(500)
   expect(firstFetched(await waiting)).toMatchObject({
     errorCode: errorCodes.NONE,
@@ -412,7 +390,7 @@ test('a fetch that waits in vain is answered empty after maxWaitMs', async () =>
 })
 
 test('a connection that closes lets go of its parked fetch', async () => {
-  const waiting = client.call(apis.fetch, 12, fetchOf({ maxWaitMs: 300_000 }))
+  const waiting = consume({ maxWaitMs: 300_000 })
   await settled()
   client.connection.close()
   await settled()
@@ -422,30 +400,24 @@ test('a connection that closes lets go of its parked fetch', async () => {
 
 test('offsets outside the log are out of range, and leader epochs are checked', async () => {
   for (const fetchOffset of [-1, 1, 1_000_000]) {
-    const answer = await client.call(apis.fetch, 12, fetchOf({ fetchOffset }))
+    const answer = await consume({ fetchOffset })
     expect(firstFetched(answer)?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   }
-  const unknown = await client.call(apis.fetch, 12, fetchOf({ leaderEpoch: 5 }))
+  const unknown = await consume({ leaderEpoch: 5 })
   expect(firstFetched(unknown)?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
 
 test('the first batch is whole however little was asked for', async () => {
-  await calledInTime(
-    client.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(1000)]), { acks: -1 })),
-  )
+  await calledInTime(produce(batchOf(['x'.repeat(1000)]), { acks: -1 }))
   await cluster.clock.run(1000)
-  const answer = await calledInTime(
-    client.call(apis.fetch, 12, fetchOf({ maxBytes: 1, partitionMaxBytes: 1 })),
-  )
+  const answer = await calledInTime(consume({ maxBytes: 1, partitionMaxBytes: 1 }))
   expect(valuesIn(firstFetched(answer)?.records)).toHaveLength(1)
-  const nothing = await calledInTime(
-    client.call(apis.fetch, 12, fetchOf({ maxBytes: -1, minBytes: -5, maxWaitMs: -7 })),
-  )
+  const nothing = await calledInTime(consume({ maxBytes: -1, minBytes: -5, maxWaitMs: -7 }))
   expect(firstFetched(nothing)?.errorCode).toBe(errorCodes.NONE)
 })
 
 test('fetch.max.bytes caps what one answer holds', async () => {
-  const small = await TestCluster.start({ properties: { 'fetch.max.bytes': '5000' } })
+  await using small = await TestCluster.start({ properties: { 'fetch.max.bytes': '5000' } })
   const bulk = await small.addTopic('orders', [[1]])
   const asking = small.client()
   for (let at = 0; at < 10; at++) {
@@ -454,11 +426,10 @@ test('fetch.max.bytes caps what one answer holds', async () => {
   const answer = await asking.call(apis.fetch, 12, fetchOf({ maxBytes: 1 << 30 }))
   expect(bulk.name).toBe('orders')
   expect(valuesIn(firstFetched(answer)?.records).length).toBeLessThan(5)
-  await small.stop()
 })
 
 test('no answer is so large that reading it keeps everybody else waiting', async () => {
-  const large = await TestCluster.start({})
+  await using large = await TestCluster.start({})
   await large.addTopic('orders', [[1]])
   const asking = large.client()
   for (let at = 0; at < 6; at++)
@@ -471,11 +442,10 @@ test('no answer is so large that reading it keeps everybody else waiting', async
     await asking.call(apis.fetch, 12, fetchOf({ ...wanted, fetchOffset: 4 })),
   )
   expect(valuesIn(rest?.records).length).toBe(2)
-  await large.stop()
 })
 
 test('a small answer keeps no large buffer alive while it waits for its client', async () => {
-  const small = await TestCluster.start({})
+  await using small = await TestCluster.start({})
   await small.addTopic('orders', [[1]])
   const asking = small.client()
   for (let at = 0; at < 30; at++)
@@ -484,7 +454,6 @@ test('a small answer keeps no large buffer alive while it waits for its client',
   const parts = await asking.raw(requestFrame(apis.fetch, 12, request, 99))
   const records = parts?.find(part => part.length > 5000)
   expect(records?.buffer.byteLength).toBeLessThan(20_000)
-  await small.stop()
 })
 
 test('a fetch in a session that was never made is told so', async () => {
@@ -492,15 +461,15 @@ test('a fetch in a session that was never made is told so', async () => {
     [0, 1],
     [77, 3],
   ] as const) {
-    const answer = await client.call(apis.fetch, 12, fetchOf({ sessionId, sessionEpoch }))
+    const answer = await consume({ sessionId, sessionEpoch })
     expect(answer.errorCode).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
   }
-  const fresh = await client.call(apis.fetch, 12, fetchOf({ sessionId: 77, sessionEpoch: 0 }))
+  const fresh = await consume({ sessionId: 77, sessionEpoch: 0 })
   expect(fresh.errorCode).toBe(errorCodes.NONE)
 })
 
 test('a client cannot pass for a replica', async () => {
-  await calledInTime(client.call(apis.produce, 9, produceOf(batchOf(['a']))))
+  await calledInTime(produce(batchOf(['a'])))
   const old = await client.call(apis.fetch, 11, fetchOf({ replicaId: 2 }))
   expect(firstFetched(old)?.errorCode).toBe(errorCodes.TOPIC_AUTHORIZATION_FAILED)
   const newer = await client.call(
@@ -512,7 +481,7 @@ test('a client cannot pass for a replica', async () => {
 })
 
 test('consumers of v11 and later may read from followers, older ones may not', async () => {
-  await calledInTime(client.call(apis.produce, 9, produceOf(batchOf(['a']), { acks: -1 })))
+  await calledInTime(produce(batchOf(['a']), { acks: -1 }))
   await cluster.clock.run(2000)
   const follower = cluster.client(2)
   const newer = await calledInTime(follower.call(apis.fetch, 11, fetchOf()))
@@ -524,9 +493,9 @@ test('consumers of v11 and later may read from followers, older ones may not', a
 test('bytes and messages in and out are counted per topic and in all', async () => {
   const batch = batchOf(['a', 'b'])
   const sizeBytes = batch.length
-  await calledInTime(client.call(apis.produce, 9, produceOf(batch, { acks: -1 })))
+  await calledInTime(produce(batch, { acks: -1 }))
   await cluster.clock.run(1000)
-  await calledInTime(client.call(apis.fetch, 12, fetchOf()))
+  await calledInTime(consume())
   const text = cluster.broker(1).metrics.registry.prometheusText()
   for (const line of [
     'kafka_server_brokertopicmetrics_messagesin_total{topic="orders"} 2',
@@ -548,9 +517,9 @@ test('histograms tell how large batches and answers are, and how long replicatio
   cluster.unreachable.clear()
   await cluster.clock.run(5000)
   await answer
-  await client.call(apis.produce, 9, produceOf(batchOf(['d']), { acks: 1 }))
+  await produce(batchOf(['d']), { acks: 1 })
   await cluster.clock.run(1000)
-  const fetched = await calledInTime(client.call(apis.fetch, 12, fetchOf()))
+  const fetched = await calledInTime(consume())
   const { replication, consumerFetchBytes, registry } = cluster.broker(1).metrics
   const { batchBytes, batchRecords, appendTime, replicationTime } = replication
   expect([batchBytes.count, batchRecords.count, appendTime.count]).toEqual([2, 2, 2])
@@ -571,7 +540,7 @@ test('histograms tell how large batches and answers are, and how long replicatio
 
 test('a produce that was not replicated in time is no measurement of replication', async () => {
   cluster.unreachable.add(1)
-  const answer = client.call(apis.produce, 9, produceOf(batchOf(['a']), { acks: -1 }))
+  const answer = produce(batchOf(['a']), { acks: -1 })
   await cluster.clock.run(1500)
   expect(firstProduced(await answer)?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
   expect(cluster.broker(1).metrics.replication.replicationTime.count).toBe(0)

@@ -66,10 +66,7 @@ export function electLeader(partition: Electable, rules: ElectionRules): Electio
   return { kind: 'offline', why: isSomeComplete ? 'eligibleReplicasDown' : 'copiesInDoubt' }
 }
 
-/**
- * The result is positive if `a` has more than `b`. A damaged copy is the last choice, because its true length is
- * unknown.
- */
+/** The result is positive if `a` has more than `b`. A damaged copy comes last: its true length is unknown. */
 function compareCopies(a: Copy, b: Copy): number {
   if (a.isDamaged !== b.isDamaged) return a.isDamaged ? -1 : 1
   return a.latestEpoch - b.latestEpoch || a.logEndOffset - b.logEndOffset

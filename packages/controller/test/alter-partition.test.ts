@@ -7,6 +7,8 @@ const orders = async (minInsync = 1): Promise<TestCluster> => {
   return cluster
 }
 
+const asCreated = { leaderEpoch: 0, partitionEpoch: 0, recovering: false }
+
 test('the leader shrinks and grows its ISR; every change raises the partition epoch alone', async () => {
   const cluster = await orders()
   expect(await cluster.alterIsr('orders', [1, 2])).toBe('NONE')
@@ -52,14 +54,7 @@ test.each([
 ] as const)('an unknown partition is answered %s', async (error, topicId, partition) => {
   const cluster = await orders()
   const id = cluster.image.topicsByName.get('orders')?.id ?? ''
-  const item = {
-    topicId: topicId ?? id,
-    partition,
-    leaderEpoch: 0,
-    partitionEpoch: 0,
-    newIsr: [],
-    recovering: false,
-  }
+  const item = { ...asCreated, topicId: topicId ?? id, partition, newIsr: [] }
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1), partitions: [item] }
   const { partitions } = await cluster.ask('alterPartition', request)
   expect(nameOf(partitions[0]?.errorCode ?? -2)).toBe(error)
@@ -76,12 +71,10 @@ test('a partition named twice in a request is changed once', async () => {
   const cluster = await orders()
   const topicId = cluster.image.topicsByName.get('orders')?.id ?? ''
   const item = {
+    ...asCreated,
     topicId,
     partition: 0,
-    leaderEpoch: 0,
-    partitionEpoch: 0,
     newIsr: [1, 2].map(brokerId => ({ brokerId, brokerEpoch: -1 })),
-    recovering: false,
   }
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1), partitions: [item, item] }
   const { partitions } = await cluster.ask('alterPartition', request)
@@ -110,7 +103,7 @@ test('a replica whose process has started again since the leader saw it does not
 
 test('the last in-sync replica stays in the ISR when it goes, and leads again when it is back', async () => {
   const cluster = await orders()
-  for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
+  cluster.kill(3, 2, 1)
   expect(cluster.describe('orders')).toBe('-1/1')
   await cluster.beat(2)
   expect(cluster.describe('orders')).toBe('-1/1')
@@ -143,7 +136,7 @@ test('the effective min.insync.replicas is never more than there are replicas', 
 /** Broker 1, the last one in sync, has stopped uncleanly, and broker 2 waits to lead. */
 async function oneGaveWay(): Promise<TestCluster> {
   const cluster = await orders(2)
-  for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
+  cluster.kill(3, 2, 1)
   await cluster.start(1)
   expect(cluster.describe('orders')).toBe('-1/2 last 1')
   return cluster
@@ -151,7 +144,7 @@ async function oneGaveWay(): Promise<TestCluster> {
 
 test('the last replica standing that restarts uncleanly gives way to an eligible one (B07)', async () => {
   const cluster = await orders(2)
-  for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
+  cluster.kill(3, 2, 1)
   expect(cluster.describe('orders')).toBe('-1/1 elr 2')
   await cluster.start(1)
   expect(cluster.describe('orders')).toBe('-1/2 last 1')
@@ -225,9 +218,8 @@ test('a leader that finds its log damaged gives way to a replica with a shorter 
 const nothing = { latestEpoch: -1, logEndOffset: 0 }
 
 test('if the last complete replica comes back empty, the election waits for all replicas and takes the best', async () => {
-  const cluster = await TestCluster.of([1, 2, 3])
-  await cluster.topic('orders', [[1, 2, 3]])
-  for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
+  const cluster = await TestCluster.withOrders([1, 2, 3])
+  cluster.kill(3, 2, 1)
   await cluster.start(1)
   await cluster.report(1, nothing)
   await cluster.start(2)
@@ -241,12 +233,10 @@ test('if the last complete replica comes back empty, the election waits for all 
 })
 
 test('an empty disk in the place of the last complete replica leads only if no replica has records', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   await cluster.topic('quiet', [[1, 2]])
   await cluster.topic('alone', [[1]])
-  cluster.kill(2)
-  cluster.kill(1)
+  cluster.kill(2, 1)
   await cluster.start(1, { logDirs: [uuid(77)] })
   expect(cluster.describe('orders')).toBe('-1/1 last 1 recovering')
   await cluster.report(1, nothing)
@@ -272,9 +262,8 @@ test('a new disk counts for nothing where others are in doubt', async () => {
 })
 
 test('an unclean election takes the best copy that is up', async () => {
-  const cluster = await TestCluster.of([1, 2, 3])
-  await cluster.topic('orders', [[1, 2, 3]])
-  for (const brokerId of [3, 2, 1]) cluster.kill(brokerId)
+  const cluster = await TestCluster.withOrders([1, 2, 3])
+  cluster.kill(3, 2, 1)
   for (const brokerId of [1, 2, 3]) await cluster.start(brokerId)
   await cluster.report(1, { latestEpoch: -1, logEndOffset: 0 })
   await cluster.report(2, { logEndOffset: 800 })
@@ -286,21 +275,13 @@ test('an unclean election takes the best copy that is up', async () => {
 })
 
 test('after all brokers have died together, one that lost nothing leads, and not one that lost its disk', async () => {
-  const before = await TestCluster.of([1, 2, 3])
-  await before.topic('orders', [[1, 2, 3]])
+  const before = await TestCluster.withOrders([1, 2, 3])
   const previousBrokerEpochs = { 2: before.epoch(2), 3: before.epoch(3) }
   before.controller.resign()
   // The former controller saw no broker die: the metadata name all of them as active, and broker 1 as the leader.
-  const cluster = new TestCluster({ after: before })
-  cluster.activate()
-  await cluster.ask(
-    'registerBroker',
-    cluster.registration(2, { previousBrokerEpoch: previousBrokerEpochs[2] }),
-  )
-  await cluster.ask(
-    'registerBroker',
-    cluster.registration(3, { previousBrokerEpoch: previousBrokerEpochs[3] }),
-  )
+  const cluster = before.successor()
+  await cluster.register(2, { previousBrokerEpoch: previousBrokerEpochs[2] })
+  await cluster.register(3, { previousBrokerEpoch: previousBrokerEpochs[3] })
   expect(cluster.describe('orders')).toBe('-1/1,2,3')
   await cluster.start(1)
   await cluster.report(1, { latestEpoch: -1, logEndOffset: 0 })
@@ -310,12 +291,10 @@ test('after all brokers have died together, one that lost nothing leads, and not
 })
 
 test('a leader that a new controller has not heard of yet leads again with its first heartbeat', async () => {
-  const before = await TestCluster.of([1, 2])
-  await before.topic('orders', [[1, 2]])
+  const before = await TestCluster.withOrders([1, 2])
   before.controller.resign()
-  const cluster = new TestCluster({ after: before })
-  cluster.activate()
-  await cluster.ask('registerBroker', cluster.registration(2))
+  const cluster = before.successor()
+  await cluster.register(2)
   expect(cluster.describe('orders')).toBe('-1/1 last 2')
   await cluster.beat(1)
   expect(cluster.describe('orders')).toBe('1/1')
@@ -336,7 +315,7 @@ test('a partition never goes back to a broker that is gone for good', async () =
 
 test('a replica stays eligible across a clean stop', async () => {
   const cluster = await orders(2)
-  for (const brokerId of [3, 2]) cluster.kill(brokerId)
+  cluster.kill(3, 2)
   const epoch = cluster.epoch(1)
   cluster.kill(1)
   await cluster.start(1, { previousBrokerEpoch: epoch })
@@ -345,7 +324,7 @@ test('a replica stays eligible across a clean stop', async () => {
 
 test('an unclean restart ends the eligibility of a replica', async () => {
   const cluster = await orders(2)
-  for (const brokerId of [3, 2]) cluster.kill(brokerId)
+  cluster.kill(3, 2)
   expect(cluster.describe('orders')).toBe('1/1 elr 2')
   await cluster.start(2)
   expect(cluster.describe('orders')).toBe('1/1')
@@ -354,8 +333,7 @@ test('an unclean restart ends the eligibility of a replica', async () => {
 test('an unclean leader recovers alone, then its ISR grows again', async () => {
   const cluster = await TestCluster.of([1, 2])
   await cluster.topic('logs', [[1, 2]], { 'unclean.leader.election.enable': 'true' })
-  cluster.kill(2)
-  cluster.kill(1)
+  cluster.kill(2, 1)
   expect(cluster.describe('logs')).toBe('-1/1')
   await cluster.start(2)
   expect(cluster.describe('logs')).toBe('2/2 recovering')

@@ -4,7 +4,7 @@ import { nameOf, TestCluster } from './harness.ts'
 test('a broker registers fenced, its epoch being the offset of its registration', async () => {
   const cluster = await TestCluster.of([])
   const offset = cluster.log.nextOffset
-  const answer = await cluster.ask('registerBroker', cluster.registration(1))
+  const answer = await cluster.register(1)
   expect(answer).toMatchObject({ errorCode: 0, brokerEpoch: offset })
   expect(cluster.image.brokers.get(1)).toMatchObject({ epoch: offset, fenced: true })
 })
@@ -45,16 +45,15 @@ test('another process under the id of a living broker is refused until that one 
 
 test('a second process is refused even if the living broker with its id is fenced', async () => {
   const cluster = await TestCluster.of([])
-  await cluster.ask('registerBroker', cluster.registration(1))
+  await cluster.register(1)
   const refused = await cluster.ask('registerBroker', cluster.twinOf(1))
   expect(nameOf(refused.errorCode)).toBe('DUPLICATE_BROKER_REGISTRATION')
 })
 
 test('a broker that is started again on its own data directory need not wait for its former session', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   const before = cluster.epoch(1)
-  const successor = await cluster.ask('registerBroker', cluster.registration(1))
+  const successor = await cluster.register(1)
   expect(successor.errorCode).toBe(0)
   expect(successor.brokerEpoch).toBeGreaterThan(before)
   expect(cluster.describe('orders')).toBe('2/2')
@@ -64,10 +63,8 @@ test('a broker that is started again on its own data directory need not wait for
 })
 
 test('after a crash of all nodes brokers need not wait for sessions that their former incarnations were granted', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
-  const next = new TestCluster({ after: cluster })
-  next.activate()
+  const cluster = await TestCluster.withOrders([1, 2])
+  const next = cluster.successor()
   await next.beat(2)
   const restarted = await next.ask('registerBroker', next.twinOf(1))
   expect(restarted.errorCode).toBe(0)
@@ -78,7 +75,7 @@ test('after a crash of all nodes brokers need not wait for sessions that their f
 
 test('a broker is unfenced when it has applied its own registration, and not before', async () => {
   const cluster = await TestCluster.of([])
-  const { brokerEpoch } = await cluster.ask('registerBroker', cluster.registration(1))
+  const { brokerEpoch } = await cluster.register(1)
   expect(await cluster.beat(1, { metadataOffset: Number(brokerEpoch) })).toMatchObject({
     isCaughtUp: false,
     isFenced: true,
@@ -146,8 +143,7 @@ test('a silent broker is fenced when its session ends, and its partitions get ot
 })
 
 test('brokers whose sessions end at once all stay in the ISR', async () => {
-  const cluster = await TestCluster.of([1, 2, 3])
-  await cluster.topic('orders', [[1, 2, 3]])
+  const cluster = await TestCluster.withOrders([1, 2, 3])
   await cluster.topic('pairs', [[1, 2]])
   cluster.clock.advance(5_000)
   await cluster.beat(3)
@@ -158,8 +154,7 @@ test('brokers whose sessions end at once all stay in the ISR', async () => {
 })
 
 test('a broker whose link is broken is fenced at once', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   cluster.kill(1)
   expect(cluster.describe('orders')).toBe('2/2')
   cluster.kill(9)
@@ -188,15 +183,14 @@ test('a controller that stood still fences no broker for its own silence', async
 })
 
 test('a broker process that starts again leads nothing until it has registered and caught up', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   await cluster.topic('solo', [[1]])
   cluster.clock.advance(5_000)
   await cluster.beat(2)
   cluster.clock.advance(3_999)
   // The broker registers in the moment in which its session ends, before it is fenced.
   cluster.clock.nowMs += 1
-  await cluster.ask('registerBroker', cluster.registration(1))
+  await cluster.register(1)
   expect(cluster.describe('orders')).toBe('2/2')
   expect(cluster.describe('solo')).toBe('-1/1 last 1')
   await cluster.beat(1)
@@ -205,8 +199,7 @@ test('a broker process that starts again leads nothing until it has registered a
 })
 
 test('controlled shutdown moves leaders first, then waits until all others know, then lets go', async () => {
-  const cluster = await TestCluster.of([1, 2, 3])
-  await cluster.topic('orders', [[1, 2, 3]])
+  const cluster = await TestCluster.withOrders([1, 2, 3])
   await cluster.topic('pairs', [[2, 1]])
   await cluster.topic('solo', [[1]])
   for (const brokerId of [2, 3]) await cluster.beat(brokerId)
@@ -228,11 +221,9 @@ test('controlled shutdown moves leaders first, then waits until all others know,
 })
 
 test('controlled shutdown ends under a new controller, too', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   await cluster.beat(1, { wantShutDown: true })
-  const next = new TestCluster({ after: cluster })
-  next.activate()
+  const next = cluster.successor()
   expect(await next.beat(1, { wantShutDown: true })).toMatchObject({ shouldShutDown: false })
   await next.beat(2)
   expect(await next.beat(1, { wantShutDown: true })).toMatchObject({ shouldShutDown: true })
@@ -245,8 +236,7 @@ test('a fenced broker may stop at once', async () => {
 })
 
 test('an unregistered broker is forgotten', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   await cluster.topic('solo', [[1]])
   expect(await cluster.ask('unregisterBroker', { brokerId: 1 })).toMatchObject({ errorCode: 0 })
   expect(cluster.image.brokers.has(1)).toBe(false)
@@ -265,8 +255,7 @@ test('producer ids are given out in blocks, once', async () => {
   const ask = () => cluster.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
   expect(await ask()).toMatchObject({ errorCode: 0, firstProducerId: 0, count: 1000 })
   expect(await ask()).toMatchObject({ firstProducerId: 1000, count: 1000 })
-  const next = new TestCluster({ after: cluster })
-  next.activate()
+  const next = cluster.successor()
   const answer = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
   expect(answer.firstProducerId).toBe(2000)
   const stale = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch: brokerEpoch - 1 })

@@ -142,8 +142,7 @@ test.each([['topic:orders'], ['broker:']])(
   'allowing unclean elections for %s elects at once',
   async key => {
     const cluster = await orders()
-    cluster.kill(2)
-    cluster.kill(1)
+    cluster.kill(2, 1)
     await cluster.start(2)
     expect(cluster.describe('orders')).toBe('-1/1')
     await alter(cluster, [resource(key, 'unclean.leader.election.enable set true')])

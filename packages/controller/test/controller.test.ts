@@ -11,6 +11,7 @@ const createOrders = {
     { name: 'orders', partitionCount: 1, replicationFactor: 1, assignments: [], configs: [] },
   ],
 } as const
+const create = ({ controller }: TestCluster) => controller.request('createTopics', createOrders)
 
 const codeOf = async (answer: Promise<unknown>): Promise<string> => {
   try {
@@ -30,15 +31,13 @@ async function isSettled(answer: Promise<unknown>): Promise<boolean> {
 test('a controller that is not active answers nothing', async () => {
   const cluster = new TestCluster()
   expect(cluster.controller.isActive).toBe(false)
-  expect(await codeOf(cluster.controller.request('createTopics', createOrders))).toBe(
-    'NOT_CONTROLLER',
-  )
+  expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
   expect(cluster.controller.metrics.activeControllerCount).toBe(0)
 })
 
 test('an answer waits until what it says is committed', async () => {
   const cluster = await TestCluster.of([1])
-  const answer = cluster.controller.request('createTopics', createOrders)
+  const answer = create(cluster)
   expect(await isSettled(answer)).toBe(false)
   expect(cluster.controller.metrics.pendingAnswerCount).toBe(1)
   cluster.commit()
@@ -47,8 +46,8 @@ test('an answer waits until what it says is committed', async () => {
 
 test('an answer that is based on what is not committed yet waits, too', async () => {
   const cluster = await TestCluster.of([1])
-  const first = cluster.controller.request('createTopics', createOrders)
-  const second = cluster.controller.request('createTopics', createOrders)
+  const first = create(cluster)
+  const second = create(cluster)
   expect(await isSettled(second)).toBe(false)
   cluster.commit()
   await first
@@ -64,12 +63,10 @@ test('an answer without records is given at once when all is committed', async (
 test('losing leadership fails what is parked and forgets what was pending', async () => {
   const cluster = await TestCluster.of([1])
   const { endOffset } = cluster.image
-  const answer = cluster.controller.request('createTopics', createOrders)
+  const answer = create(cluster)
   cluster.controller.resign()
   expect(await codeOf(answer), 'whether it took effect is unknown').toBe('RPC_UNAVAILABLE')
-  expect(await codeOf(cluster.controller.request('createTopics', createOrders))).toBe(
-    'NOT_CONTROLLER',
-  )
+  expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
   // The entry was lost with the leadership: the next leader's log ends before it.
   cluster.log.entries.pop()
   cluster.log.nextOffset = endOffset
@@ -82,9 +79,7 @@ test('losing leadership fails what is parked and forgets what was pending', asyn
 test('an append that the log refuses ends the term', async () => {
   const cluster = await TestCluster.of([1])
   cluster.log.isLeading = false
-  expect(await codeOf(cluster.controller.request('createTopics', createOrders))).toBe(
-    'NOT_CONTROLLER',
-  )
+  expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
   expect(cluster.controller.isActive).toBe(false)
 })
 
@@ -92,8 +87,7 @@ test('a new controller gives every unfenced broker a full session', async () => 
   const cluster = await TestCluster.of([1, 2])
   cluster.clock.advance(8_000)
   cluster.controller.resign()
-  const next = new TestCluster({ after: cluster })
-  next.activate()
+  const next = cluster.successor()
   next.clock.advance(8_999)
   next.commit()
   expect(next.image.brokers.get(1)?.fenced).toBe(false)
@@ -103,8 +97,7 @@ test('a new controller gives every unfenced broker a full session', async () => 
 })
 
 test('a new controller fences brokers that it knows to be gone as soon as it has heard the others', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
+  const cluster = await TestCluster.withOrders([1, 2])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
   next.controller.peerGone(1)
@@ -118,8 +111,7 @@ test('a new controller fences brokers that it knows to be gone as soon as it has
 })
 
 test('a new controller does not wait long for a silent broker', async () => {
-  const cluster = await TestCluster.of([1, 2, 3])
-  await cluster.topic('orders', [[1, 2, 3]])
+  const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
   next.controller.peerGone(1)
@@ -134,10 +126,8 @@ test('a new controller does not wait long for a silent broker', async () => {
 })
 
 test('a new controller holds the elections that its own configuration allows', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
-  cluster.kill(2)
-  cluster.kill(1)
+  const cluster = await TestCluster.withOrders([1, 2])
+  cluster.kill(2, 1)
   await cluster.start(2)
   cluster.controller.resign()
   const staticBrokerConfig = new Map([['unclean.leader.election.enable', 'true']])
@@ -155,9 +145,7 @@ test('a stopped controller wakes no more', async () => {
   expect(cluster.log.nextOffset).toBe(end)
 })
 
-/**
- * Two brokers with partitions on both, all led by the first one: so many that more than two turns decide about them.
- */
+/** Starts two brokers. The first leads so many partitions that deciding about them takes more than two turns. */
 async function largeCluster(): Promise<TestCluster> {
   const cluster = await TestCluster.of([1, 2])
   const assignments = Array.from({ length: 1_200 }, () => [1, 2])
@@ -226,7 +214,7 @@ test('a broker that returns is elected in turns; a new controller goes on with w
     recordsByTurn(cluster)
   }
   const previousBrokerEpoch = cluster.epoch(2)
-  await cluster.ask('registerBroker', cluster.registration(2, { previousBrokerEpoch }))
+  await cluster.register(2, { previousBrokerEpoch })
   cluster.log.appended = []
   void cluster.beat(2)
   // The broker's own record, and elections.
@@ -246,14 +234,8 @@ test('an unfinished change for a broker does not affect its next incarnation', a
   const cluster = await largeCluster()
   cluster.controller.peerGone(1)
   cluster.commit()
-  const { brokerEpoch } = await cluster.ask('registerBroker', cluster.registration(1))
-  await cluster.ask('heartbeat', {
-    brokerId: 1,
-    brokerEpoch,
-    metadataOffset: cluster.image.endOffset,
-    wantFence: false,
-    wantShutDown: false,
-  })
+  const { brokerEpoch } = await cluster.register(1)
+  await cluster.beat(1, { brokerEpoch })
   recordsByTurn(cluster)
   expect(cluster.image.brokers.get(1)).toMatchObject({ epoch: brokerEpoch, fenced: false })
 })

@@ -120,8 +120,7 @@ test('a deletion survives the controller', async () => {
   const topicId = await cluster.topic('orders', [[1, 2]])
   await remove(cluster, 'orders')
   await acknowledge(cluster, 1, topicId)
-  const next = new TestCluster({ after: cluster })
-  next.activate()
+  const next = cluster.successor()
   await acknowledge(next, 2, topicId)
   expect(deletions(next)).toEqual([])
 })
@@ -132,8 +131,7 @@ test.each([
   ['INVALID_REQUEST', { name: null, topicId: null }],
   ['INVALID_REQUEST', { name: 'orders', topicId: zeroUuid }],
 ])('deleting is answered %s: %j', async (error, topic) => {
-  const cluster = await TestCluster.of([1])
-  await cluster.topic('orders', [[1]])
+  const cluster = await TestCluster.withOrders([1])
   const { topics } = await cluster.ask('deleteTopics', { topics: [topic] })
   expect(topics.map(each => nameOf(each.errorCode))).toEqual([error])
   expect(cluster.image.topicsById.size).toBe(1)

@@ -19,8 +19,7 @@ async function shaken(): Promise<TestCluster> {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
   await cluster.topic('alone', [[3]])
-  cluster.kill(3)
-  cluster.kill(1)
+  cluster.kill(3, 1)
   await cluster.start(1)
   await cluster.alterIsr('orders', [2, 1])
   return cluster
@@ -55,10 +54,8 @@ test.each([
 })
 
 test('an unclean election takes a live replica, and is reported as unclean', async () => {
-  const cluster = await TestCluster.of([1, 2])
-  await cluster.topic('orders', [[1, 2]])
-  cluster.kill(2)
-  cluster.kill(1)
+  const cluster = await TestCluster.withOrders([1, 2])
+  cluster.kill(2, 1)
   await cluster.start(2)
   expect(await elect(cluster, 'unclean', asked('orders'))).toEqual(['orders-0 NONE'])
   expect(cluster.describe('orders')).toBe('2/2 recovering')

@@ -34,6 +34,7 @@ export class SimulatedLog implements MetadataLog {
 export const uuid = (number: number): string => `${number}`.padStart(21, 'U') + 'A'
 
 type Requests = ControllerRequests
+type Registration = Requests['registerBroker']['request']
 
 /** One controller on simulated ports, and a loader behind its log. */
 export class TestCluster {
@@ -100,6 +101,20 @@ export class TestCluster {
     return cluster
   }
 
+  /** Starts the brokers, and creates the topic `orders` with one partition on all of them. */
+  static async withOrders(brokerIds: readonly number[]): Promise<TestCluster> {
+    const cluster = await TestCluster.of(brokerIds)
+    await cluster.topic('orders', [brokerIds])
+    return cluster
+  }
+
+  /** Activates another controller on the same log. */
+  successor(): TestCluster {
+    const next = new TestCluster({ after: this })
+    next.activate()
+    return next
+  }
+
   get image(): Image {
     return this.loader.image
   }
@@ -132,14 +147,11 @@ export class TestCluster {
   }
 
   /** Another process that says it is this broker, on a data directory of its own. */
-  twinOf(brokerId: number): Requests['registerBroker']['request'] {
+  twinOf(brokerId: number): Registration {
     return this.registration(brokerId, { logDirs: [uuid(1000 + brokerId)] })
   }
 
-  registration(
-    brokerId: number,
-    change: Partial<Requests['registerBroker']['request']> = {},
-  ): Requests['registerBroker']['request'] {
+  registration(brokerId: number, change: Partial<Registration> = {}): Registration {
     return {
       brokerId,
       clusterId: 'cluster',
@@ -154,12 +166,13 @@ export class TestCluster {
     }
   }
 
+  register(brokerId: number, change: Partial<Registration> = {}) {
+    return this.ask('registerBroker', this.registration(brokerId, change))
+  }
+
   /** Registers the broker, unfences it, and returns its epoch. */
-  async start(
-    brokerId: number,
-    change: Partial<Requests['registerBroker']['request']> = {},
-  ): Promise<number> {
-    const { brokerEpoch } = await this.ask('registerBroker', this.registration(brokerId, change))
+  async start(brokerId: number, change: Partial<Registration> = {}): Promise<number> {
+    const { brokerEpoch } = await this.register(brokerId, change)
     await this.beat(brokerId)
     return brokerEpoch
   }
@@ -208,10 +221,12 @@ export class TestCluster {
     })
   }
 
-  /** The process dies, and the controller notices it. */
-  kill(brokerId: number): void {
-    this.controller.peerGone(brokerId)
-    this.commit()
+  /** The processes die one after the other, and the controller notices each. */
+  kill(...brokerIds: readonly number[]): void {
+    for (const brokerId of brokerIds) {
+      this.controller.peerGone(brokerId)
+      this.commit()
+    }
   }
 
   async topic(

@@ -158,7 +158,7 @@ async function happen(cluster: TestCluster, random: Prng): Promise<void> {
       return
     case 3: {
       const previousBrokerEpoch = random.chance(1, 2) ? (broker?.epoch ?? -1) : -1
-      await cluster.ask('registerBroker', cluster.registration(brokerId, { previousBrokerEpoch }))
+      await cluster.register(brokerId, { previousBrokerEpoch })
       return
     }
     case 4:

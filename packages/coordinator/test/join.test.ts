@@ -1,13 +1,17 @@
 import { errorCodes } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { beating, subscription, text } from './requests.ts'
 import { joinWithId, stableGroup, World } from './world.ts'
+
+let world: World
+beforeEach(async () => {
+  world = await new World().start()
+})
 
 const range = { name: 'range', metadata: subscription('a') }
 const sticky = { name: 'sticky', metadata: subscription('b') }
 
 test('a member without an id is given one and joins with it', async () => {
-  const world = await new World().start()
   const first = await world.join()
   expect(first.errorCode).toBe(errorCodes.MEMBER_ID_REQUIRED)
   expect(first.memberId).toMatch(
@@ -25,13 +29,11 @@ test('a member without an id is given one and joins with it', async () => {
 })
 
 test('a client of JoinGroup v3 and older is taken in one step', async () => {
-  const world = await new World().start()
   const joined = await world.join({ requireKnownMemberId: false })
   expect(joined).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
 
 test('a member id that was never given out, or has expired, is unknown', async () => {
-  const world = await new World().start()
   const guessed = await world.join({ memberId: 'guessed' })
   expect(guessed.errorCode).toBe(errorCodes.UNKNOWN_MEMBER_ID)
   const { memberId } = await world.join()
@@ -88,7 +90,6 @@ test.each([
     errorCodes.INVALID_REQUEST,
   ],
 ])('JoinGroup with %s is refused', async (_what, change, errorCode) => {
-  const world = await new World().start()
   const response = await world.join(change)
   expect(response.errorCode).toBe(errorCode)
   expect(world.coordinator.status().groupsByState.Empty).toBe(0)
@@ -98,13 +99,11 @@ test.each([
   ['is empty', text('')],
   ['is no subscription', text('?')],
 ])('a member whose subscription %s joins all the same', async (_what, metadata) => {
-  const world = await new World().start()
   const { joined } = await joinWithId(world, { protocols: [{ name: 'range', metadata }] })
   expect(await world.wait(joined)).toMatchObject({ errorCode: errorCodes.NONE, generationId: 1 })
 })
 
 test('a member that shares no protocol with the others, or is of another type, is refused', async () => {
-  const world = await new World().start()
   await stableGroup(world, 1, { protocols: [range] })
   const other = await world.join({ protocols: [sticky] })
   expect(other.errorCode).toBe(errorCodes.INCONSISTENT_GROUP_PROTOCOL)
@@ -113,7 +112,7 @@ test('a member that shares no protocol with the others, or is of another type, i
 })
 
 test('the protocol that most members like best, of those that all know, is selected', async () => {
-  const world = await new World({ config: { initialRebalanceDelayMs: 100 } }).start()
+  world = await new World({ config: { initialRebalanceDelayMs: 100 } }).start()
   const offers = [
     [{ name: 'new', metadata: subscription('c') }, sticky, range],
     [sticky, range],
@@ -131,7 +130,7 @@ test('the protocol that most members like best, of those that all know, is selec
 })
 
 test('the first rebalance waits while members keep coming, but not beyond the rebalance timeout', async () => {
-  const world = await new World({ config: { initialRebalanceDelayMs: 3000 } }).start()
+  world = await new World({ config: { initialRebalanceDelayMs: 3000 } }).start()
   const members = [await joinWithId(world, { rebalanceTimeoutMs: 7000 })]
   await world.clock.run(2000)
   members.push(await joinWithId(world, { rebalanceTimeoutMs: 7000 }))
@@ -147,7 +146,6 @@ test('the first rebalance waits while members keep coming, but not beyond the re
 })
 
 test('a second member makes the first one join again; both are in the next generation', async () => {
-  const world = await new World().start()
   const { memberId: first } = await stableGroup(world, 1)
   const second = await joinWithId(world)
   await world.clock.run(10)
@@ -162,7 +160,6 @@ test('a second member makes the first one join again; both are in the next gener
 })
 
 test('members that do not join in time are dropped, and the group goes on without them', async () => {
-  const world = await new World().start()
   const { memberIds } = await stableGroup(world, 2, {
     sessionTimeoutMs: 60_000,
     rebalanceTimeoutMs: 20_000,
@@ -177,7 +174,6 @@ test('members that do not join in time are dropped, and the group goes on withou
 })
 
 test('a member whose session expires leaves a stable group to the others', async () => {
-  const world = await new World().start()
   const { memberId: first } = await stableGroup(world, 2)
   for (let beat = 0; beat < 4; beat++) {
     await world.clock.run(3000)
@@ -189,7 +185,7 @@ test('a member whose session expires leaves a stable group to the others', async
 })
 
 test('a client that vanishes between JoinGroup and SyncGroup does not hold the others up', async () => {
-  const world = await new World({ config: { initialRebalanceDelayMs: 100 } }).start()
+  world = await new World({ config: { initialRebalanceDelayMs: 100 } }).start()
   const leader = await joinWithId(world, { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 15_000 })
   const follower = await joinWithId(world, { sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 15_000 })
   const { generationId } = await world.wait(follower.joined)
@@ -202,7 +198,6 @@ test('a client that vanishes between JoinGroup and SyncGroup does not hold the o
 })
 
 test('a JoinGroup that is repeated because its answer got lost changes nothing', async () => {
-  const world = await new World().start()
   const { memberId, joined } = await joinWithId(world)
   const answer = await world.wait(joined)
   expect(await world.join({ memberId })).toEqual(answer)
@@ -210,7 +205,6 @@ test('a JoinGroup that is repeated because its answer got lost changes nothing',
 })
 
 test('in a stable group a follower that joins again unchanged gets its generation, a leader a new one', async () => {
-  const world = await new World().start()
   const { memberIds, generationId, leader } = await stableGroup(world, 2)
   const follower = memberIds.find(memberId => memberId !== leader) ?? ''
   const unchanged = await world.join({ memberId: follower })
@@ -221,7 +215,6 @@ test('in a stable group a follower that joins again unchanged gets its generatio
 })
 
 test('a follower with changed metadata brings about a rebalance', async () => {
-  const world = await new World().start()
   const { memberIds, leader } = await stableGroup(world, 2)
   const follower = memberIds.find(memberId => memberId !== leader) ?? ''
   void world.sendJoin({ memberId: follower, protocols: [range] })
@@ -230,14 +223,14 @@ test('a follower with changed metadata brings about a rebalance', async () => {
 })
 
 test('a full group refuses new members', async () => {
-  const world = await new World({ config: { maxSize: 2 } }).start()
+  world = await new World({ config: { maxSize: 2 } }).start()
   await stableGroup(world, 2)
   const third = await world.join()
   expect(third).toMatchObject({ errorCode: errorCodes.GROUP_MAX_SIZE_REACHED, memberId: '' })
 })
 
 test('of too many members that join at once, some are turned away and the rest get a generation', async () => {
-  const world = await new World({ config: { maxSize: 2, initialRebalanceDelayMs: 1000 } }).start()
+  world = await new World({ config: { maxSize: 2, initialRebalanceDelayMs: 1000 } }).start()
   const members = []
   for (let each = 0; each < 4; each++) members.push(await world.join())
   const responses = await world.wait(
@@ -249,7 +242,6 @@ test('of too many members that join at once, some are turned away and the rest g
 })
 
 test('ids that are asked for and not used are bounded', async () => {
-  const world = await new World().start()
   const codes = new Map<number, number>()
   for (let each = 0; each < 10_001; each++) {
     const { errorCode } = await world.sendJoin()
@@ -262,7 +254,6 @@ test('ids that are asked for and not used are bounded', async () => {
 })
 
 test('a new member that is parked for five minutes is told to begin anew', async () => {
-  const world = await new World().start()
   const slow = { sessionTimeoutMs: 1_800_000, rebalanceTimeoutMs: 1_800_000 }
   await stableGroup(world, 1, slow)
   const { joined } = await joinWithId(world, slow)
@@ -272,7 +263,6 @@ test('a new member that is parked for five minutes is told to begin anew', async
 })
 
 test('no member learns of a generation that the log refused', async () => {
-  const world = await new World().start()
   const { memberId } = await world.join()
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
   const refused = await world.join({ memberId })
@@ -286,7 +276,6 @@ test('no member learns of a generation that the log refused', async () => {
 })
 
 test('requests time out while the record of a generation is not committed, and the generation begins once it is', async () => {
-  const world = await new World().start()
   const { memberId } = await world.join()
   world.log.faults.delayMs = () => null
   const joined = world.sendJoin({ memberId })

@@ -1,24 +1,28 @@
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { encodeGroupRecord, encodeGroupRecords } from '../src/group/records.ts'
 import { beating, commitCode, committing, offsetRecord, text } from './requests.ts'
 import { joinWithId, stableGroup, World } from './world.ts'
 
+let world: World
+beforeEach(async () => {
+  world = await new World().start()
+})
+
 const dayMs = 24 * 3_600_000
 
-function fetched(world: World, groupId = 'g', topic = 'orders', partition = 0): number | undefined {
+function fetched(groupId = 'g', topic = 'orders', partition = 0): number | undefined {
   const topics = [{ name: topic, partitions: [partition] }]
   const response = world.coordinator.fetchOffsets({ groupId, topics, requireStable: true })
   return response.topics[0]?.partitions[0]?.offset
 }
 
-const allOffsets = (world: World, groupId = 'g') =>
+const allOffsets = (groupId = 'g') =>
   world.coordinator.fetchOffsets({ groupId, topics: null, requireStable: false }).topics
 
 test('a consumer without group management commits into a group that is empty', async () => {
-  const world = await new World().start()
   expect(await world.commit(42, { metadata: 'note' })).toBe(errorCodes.NONE)
-  expect(allOffsets(world)).toEqual([
+  expect(allOffsets()).toEqual([
     {
       name: 'orders',
       partitions: [
@@ -32,7 +36,6 @@ test('a consumer without group management commits into a group that is empty', a
 })
 
 test('where nothing was committed the offset is −1 and no error', async () => {
-  const world = await new World().start()
   const topics = [{ name: 'orders', partitions: [0, 7] }]
   const response = world.coordinator.fetchOffsets({ groupId: 'new', topics, requireStable: true })
   expect(response).toEqual({
@@ -53,18 +56,16 @@ test('where nothing was committed the offset is −1 and no error', async () => 
 })
 
 test('an offset cannot be fetched before it is committed in the log', async () => {
-  const world = await new World().start()
   world.log.faults.delayMs = () => null
   const committed = world.coordinator.commitOffsets(committing(42))
   await world.clock.run(100)
-  expect(fetched(world)).toBe(-1)
+  expect(fetched()).toBe(-1)
   world.log.replicate()
   await world.wait(committed)
-  expect(fetched(world)).toBe(42)
+  expect(fetched()).toBe(42)
 })
 
 test('commits take effect in the order of the calls, none waits for the one before', async () => {
-  const world = await new World().start()
   world.log.faults.delayMs = () => null
   const commits = [1, 2, 3].map(offset => world.coordinator.commitOffsets(committing(offset)))
   expect(
@@ -72,20 +73,18 @@ test('commits take effect in the order of the calls, none waits for the one befo
   ).toEqual([1, 2, 3])
   world.log.advance(2)
   await world.wait(Promise.all(commits.slice(0, 2)))
-  expect(fetched(world)).toBe(2)
+  expect(fetched()).toBe(2)
   world.log.replicate()
   await world.wait(Promise.all(commits))
-  expect(fetched(world)).toBe(3)
+  expect(fetched()).toBe(3)
 })
 
 test('any offset is taken, as with Kafka', async () => {
-  const world = await new World().start()
   expect(await world.commit(-5)).toBe(errorCodes.NONE)
-  expect(fetched(world)).toBe(-5)
+  expect(fetched()).toBe(-5)
 })
 
 test('metadata that is too long fails its partition alone', async () => {
-  const world = await new World().start()
   const topics = [
     {
       name: 'orders',
@@ -103,7 +102,6 @@ test('metadata that is too long fails its partition alone', async () => {
 })
 
 test('a commit that does not fit into a batch is too large', async () => {
-  const world = await new World().start()
   const partitions = Array.from({ length: 300 }, (_, partition) => ({
     partition,
     offset: 1,
@@ -136,13 +134,11 @@ test.each([
   ['of an unknown instance', { groupInstanceId: 'i' }, errorCodes.UNKNOWN_MEMBER_ID],
   ['of a member', {}, errorCodes.NONE],
 ])('with a stable group, a commit %s gets the matching code', async (_what, change, errorCode) => {
-  const world = await new World().start()
   const { memberId, generationId } = await stableGroup(world, 1)
   expect(await world.commit(1, { generationId, memberId, ...change })).toBe(errorCode)
 })
 
 test('members may commit while a rebalance is prepared, not while it completes', async () => {
-  const world = await new World().start()
   const { memberId, generationId } = await stableGroup(world, 1)
   await joinWithId(world)
   await world.clock.run(10)
@@ -154,7 +150,6 @@ test('members may commit while a rebalance is prepared, not while it completes',
 })
 
 test('a commit keeps the session of its member alive', async () => {
-  const world = await new World().start()
   const { memberId, generationId } = await stableGroup(world, 1)
   for (let each = 0; each < 5; each++) {
     await world.clock.run(8000)
@@ -163,7 +158,6 @@ test('a commit keeps the session of its member alive', async () => {
 })
 
 test('a commit that the log does not decide on is answered in time, and counts when it does', async () => {
-  const world = await new World().start()
   world.log.faults.delayMs = () => null
   const request = world.coordinator.commitOffsets(committing(1))
   await world.clock.run(4999)
@@ -173,18 +167,16 @@ test('a commit that the log does not decide on is answered in time, and counts w
   expect(commitCode(await world.wait(late, 5000))).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
   world.log.replicate()
   await world.clock.run(1)
-  expect([fetched(world), fetched(world, 'g', 'orders', 1)]).toEqual([1, 2])
+  expect([fetched(), fetched('g', 'orders', 1)]).toEqual([1, 2])
 })
 
 test('with too few replicas the coordinator is not available, and nothing is stored', async () => {
-  const world = await new World().start()
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
   expect(await world.commit(1)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
-  expect(allOffsets(world)).toEqual([])
+  expect(allOffsets()).toEqual([])
 })
 
 test('DeleteGroups deletes an empty group with its offsets, and no other', async () => {
-  const world = await new World().start()
   const remove = async (groupId: string) =>
     (await world.wait(world.coordinator.deleteGroup(groupId))).errorCode
   expect(await remove('g')).toBe(errorCodes.GROUP_ID_NOT_FOUND)
@@ -193,7 +185,7 @@ test('DeleteGroups deletes an empty group with its offsets, and no other', async
   await world.leave([{ memberId }])
   await world.commit(5)
   expect(await remove('g')).toBe(errorCodes.NONE)
-  expect(fetched(world)).toBe(-1)
+  expect(fetched()).toBe(-1)
   expect(world.coordinator.describeGroup('g')).toMatchObject({
     errorCode: errorCodes.GROUP_ID_NOT_FOUND,
     groupState: 'Dead',
@@ -211,7 +203,6 @@ test('DeleteGroups deletes an empty group with its offsets, and no other', async
 })
 
 test('a group with more offsets than fit into a batch is deleted whole', async () => {
-  const world = await new World().start()
   for (let topic = 0; topic < 5; topic++) {
     const partitions = Array.from({ length: 500 }, (_, partition) => ({
       partition,
@@ -222,21 +213,19 @@ test('a group with more offsets than fit into a batch is deleted whole', async (
     await world.commit(0, { topics: [{ name: `${'t'.repeat(240)}${topic}`, partitions }] })
   }
   expect((await world.wait(world.coordinator.deleteGroup('g'))).errorCode).toBe(errorCodes.NONE)
-  expect(allOffsets(world)).toEqual([])
+  expect(allOffsets()).toEqual([])
 })
 
 test('the deletion of a group waits for a commit under way, and deletes its offset too', async () => {
-  const world = await new World().start()
   await world.commit(1)
   world.log.faults.delayMs = () => 100
   const late = world.coordinator.commitOffsets(committing(2, { partition: 1 }))
   const removed = world.coordinator.deleteGroup('g')
   await world.wait(Promise.all([late, removed]))
-  expect(allOffsets(world)).toEqual([])
+  expect(allOffsets()).toEqual([])
 })
 
 test('OffsetDelete deletes the offsets of topics that no member subscribes to', async () => {
-  const world = await new World().start()
   const { memberId, generationId } = await stableGroup(world, 1)
   const partitions = [{ partition: 0, offset: 9, leaderEpoch: 0, metadata: '' }]
   const topics = ['orders', 'old'].map(name => ({ name, partitions }))
@@ -251,11 +240,10 @@ test('OffsetDelete deletes the offsets of topics that no member subscribes to', 
     errorCodes.NONE,
     errorCodes.NONE,
   ])
-  expect(allOffsets(world).map(topic => topic.name)).toEqual(['orders'])
+  expect(allOffsets().map(topic => topic.name)).toEqual(['orders'])
 })
 
 test('OffsetDelete refuses unknown groups, and groups of another type that have members', async () => {
-  const world = await new World().start()
   const request = { groupId: 'g', topics: [{ name: 'orders', partitions: [0] }] }
   const remove = async (groupId = 'g') =>
     (await world.wait(world.coordinator.deleteOffsets({ ...request, groupId }))).errorCode
@@ -267,7 +255,6 @@ test('OffsetDelete refuses unknown groups, and groups of another type that have 
 })
 
 test('the offsets of a deleted topic go in all groups, even if the log refuses at first', async () => {
-  const world = await new World().start()
   await world.commit(1)
   await world.commit(2, { groupId: 'h' })
   world.log.faults.refuse = () => errorCodes.NOT_ENOUGH_REPLICAS
@@ -275,31 +262,29 @@ test('the offsets of a deleted topic go in all groups, even if the log refuses a
   await world.clock.run(10)
   world.log.faults.refuse = () => errorCodes.NONE
   await world.clock.run(2000)
-  expect([allOffsets(world), allOffsets(world, 'h')]).toEqual([[], []])
+  expect([allOffsets(), allOffsets('h')]).toEqual([[], []])
   expect(world.coordinator.listGroups({ statesFilter: [], typesFilter: [] }).groups).toEqual([])
 })
 
 test('offsets without group management expire a while after their commit', async () => {
-  const world = await new World().start()
   await world.commit(1)
   await world.clock.run(6 * dayMs)
   await world.commit(2, { partition: 1 })
   await world.clock.run(1.5 * dayMs)
-  expect(allOffsets(world)[0]?.partitions.map(each => each.partition)).toEqual([1])
+  expect(allOffsets()[0]?.partitions.map(each => each.partition)).toEqual([1])
   await world.clock.run(8 * dayMs)
   expect(world.coordinator.status().groupsByState.Empty).toBe(0)
 })
 
 test("the retention time that an old client sends with a commit counts instead of the broker's", async () => {
-  const world = await new World().start()
   await world.commit(1, { retentionTimeMs: dayMs })
   await world.commit(2, { partition: 1, retentionTimeMs: 20 * dayMs })
   await world.clock.run(9 * dayMs)
-  expect([fetched(world), fetched(world, 'g', 'orders', 1)]).toEqual([-1, 2])
+  expect([fetched(), fetched('g', 'orders', 1)]).toEqual([-1, 2])
 })
 
 /** The member sends heartbeats for eight days. */
-async function eightDays(world: World, memberId: string, generationId: number): Promise<void> {
+async function eightDays(memberId: string, generationId: number): Promise<void> {
   for (let beat = 0; beat < 8 * 24; beat++) {
     await world.clock.run(dayMs / 24)
     await world.coordinator.heartbeat(beating({ generationId, memberId }))
@@ -310,17 +295,17 @@ const patient = { sessionTimeoutMs: 1_800_000 * 4, rebalanceTimeoutMs: 100 * day
 const patientWorld = () => new World({ config: { maxSessionTimeoutMs: 1_800_000 * 4 } }).start()
 
 test('offsets of a stable group do not expire while it subscribes to the topic; others do', async () => {
-  const world = await patientWorld()
+  world = await patientWorld()
   const { memberId, generationId } = await stableGroup(world, 1, patient)
   const partitions = [{ partition: 0, offset: 9, leaderEpoch: 0, metadata: '' }]
   const topics = ['orders', 'old'].map(name => ({ name, partitions }))
   await world.commit(0, { generationId, memberId, topics })
-  await eightDays(world, memberId, generationId)
-  expect(allOffsets(world).map(topic => topic.name)).toEqual(['orders'])
+  await eightDays(memberId, generationId)
+  expect(allOffsets().map(topic => topic.name)).toEqual(['orders'])
 })
 
 test('nothing expires while a rebalance is under way or while the subscriptions cannot be decoded', async () => {
-  const world = await patientWorld()
+  world = await patientWorld()
   const connect = {
     ...patient,
     protocolType: 'connect',
@@ -328,31 +313,31 @@ test('nothing expires while a rebalance is under way or while the subscriptions 
   }
   const { memberId, generationId } = await stableGroup(world, 1, connect)
   await world.commit(5, { generationId, memberId })
-  await eightDays(world, memberId, generationId)
-  expect(fetched(world)).toBe(5)
+  await eightDays(memberId, generationId)
+  expect(fetched()).toBe(5)
   void world.sendJoin({ ...connect, requireKnownMemberId: false })
   await world.clock.run(10)
   expect(world.groupState).toBe('PreparingRebalance')
-  await eightDays(world, memberId, generationId)
-  expect(fetched(world)).toBe(5)
+  await eightDays(memberId, generationId)
+  expect(fetched()).toBe(5)
 })
 
 test("the clock of a group's offsets runs from the moment that it became empty, also after a fail-over", async () => {
-  const world = await patientWorld()
+  world = await patientWorld()
   const { memberId, generationId } = await stableGroup(world, 1, patient)
   await world.commit(5, { generationId, memberId })
-  await eightDays(world, memberId, generationId)
+  await eightDays(memberId, generationId)
   await world.leave([{ memberId }])
   world.elect(0)
   await world.clock.run(6 * dayMs)
-  expect(fetched(world)).toBe(5)
+  expect(fetched()).toBe(5)
   await world.clock.run(1.1 * dayMs)
-  expect(fetched(world)).toBe(-1)
+  expect(fetched()).toBe(-1)
   expect(world.coordinator.describeGroup('g').errorCode).toBe(errorCodes.GROUP_ID_NOT_FOUND)
 })
 
 test('offsets of an undecided transaction are not stable', async () => {
-  const world = new World()
+  world = new World()
   const pending = (partition: number, producerId: number) =>
     encodeBatch({
       records: [{ ...encodeGroupRecord(offsetRecord(partition, 10 + partition)), timestampMs: 1 }],
@@ -383,7 +368,7 @@ test('offsets of an undecided transaction are not stable', async () => {
 })
 
 test('records of other kinds of groups are left alone', async () => {
-  const world = new World()
+  world = new World()
   const key = new Uint8Array([0, 3, 0, 1, 103])
   world.log.put(encodeBatch({ records: [{ key, value: null, timestampMs: 1 }] }))
   world.log.put(encodeGroupRecords([{ kind: 'group', groupId: 'never was', value: null }], 1))
@@ -393,14 +378,13 @@ test('records of other kinds of groups are left alone', async () => {
 })
 
 test('commits that the log does not decide on are bounded', async () => {
-  const world = await new World().start()
   world.log.faults.delayMs = () => null
   for (let each = 0; each < 10_000; each++) void world.coordinator.commitOffsets(committing(each))
   expect(await world.commit(1)).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
 })
 
 test('metadata that cannot be stored is too large, whatever the configuration says', async () => {
-  const world = await new World({ config: { offsetMetadataMaxBytes: 1_000_000 } }).start()
+  world = await new World({ config: { offsetMetadataMaxBytes: 1_000_000 } }).start()
   const metadata = '€'.repeat(11_000)
   expect(await world.commit(1, { metadata })).toBe(errorCodes.OFFSET_METADATA_TOO_LARGE)
   expect(await world.commit(1, { metadata: metadata.slice(0, 10_900) })).toBe(errorCodes.NONE)

@@ -22,6 +22,16 @@ const cutOff =
   ({ from, to }: { from: NodeId; to: NodeId }): boolean =>
     !nodeIds.includes(from) && !nodeIds.includes(to)
 
+/** Node 2 has lost its disk. The leader has taken it out of the voters, and cannot hear it to put it back. */
+function betweenTheChanges(): Lab {
+  const lab = cluster()
+  const isOut = (): boolean => lab.state(1).voters.current.length === 2
+  lab.passes = ({ from }) => from !== 2 || !isOut()
+  lab.wipe(2)
+  lab.run(fetchTimeoutMs)
+  return lab
+}
+
 test('the leader writes down the disk of each voter, once', () => {
   const lab = cluster()
   const end = lab.state(1).log.endOffset
@@ -93,11 +103,7 @@ test('a voter with a new disk is taken out and in again when it has everything, 
 })
 
 test('a leader elected between the two changes makes the second', () => {
-  const lab = cluster()
-  const isOut = (): boolean => lab.state(1).voters.current.length === 2
-  lab.passes = ({ from }) => from !== 2 || !isOut()
-  lab.wipe(2)
-  lab.run(fetchTimeoutMs)
+  const lab = betweenTheChanges()
   expect(lab.state(3).voters.current.map(({ nodeId }) => nodeId)).toEqual([1, 3])
   // Nodes 1 and 3 are the only voters, so node 3 needs the vote of node 1.
   lab.passes = cutOff(2)
@@ -135,11 +141,7 @@ test('a voter that was removed on purpose stays out, whatever disk it comes with
 })
 
 test('the log and its snapshots name the voters that may come back by themselves', () => {
-  const lab = cluster()
-  const isOut = (): boolean => lab.state(1).voters.current.length === 2
-  lab.passes = ({ from }) => from !== 2 || !isOut()
-  lab.wipe(2)
-  lab.run(fetchTimeoutMs)
+  const lab = betweenTheChanges()
   for (const nodeId of [1, 3]) {
     const { log, highWatermark } = lab.state(nodeId)
     expect(highWatermark).toBe(log.endOffset)
@@ -155,11 +157,7 @@ test('the log and its snapshots name the voters that may come back by themselves
 })
 
 test('a voter on its way back that is removed does not come back', () => {
-  const lab = cluster()
-  const isOut = (): boolean => lab.state(1).voters.current.length === 2
-  lab.passes = ({ from }) => from !== 2 || !isOut()
-  lab.wipe(2)
-  lab.run(fetchTimeoutMs)
+  const lab = betweenTheChanges()
   expect(lab.remove(1, 2)).toBe(null)
   lab.run(100)
   lab.passes = () => true

@@ -1,7 +1,4 @@
-/**
- * These tables list every request that clients may send. ApiVersions is added by the dispatcher, since it answers this
- * very table.
- */
+/** These tables list the requests of clients. The dispatcher adds ApiVersions, which answers with the table. */
 import { produce } from './00-produce.ts'
 import { fetch } from './01-fetch.ts'
 import { listOffsets } from './02-list-offsets.ts'

@@ -2,7 +2,7 @@
 import { type BrokerId, ClusterError } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { type Cluster, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
+import { type Cluster, startedCluster, topicId } from '../support/replica-cluster.ts'
 
 const rot = new ClusterError('CORRUPT', 'simulated: checksum mismatch')
 
@@ -78,9 +78,7 @@ test('a damaged follower of an idle partition leaves the ISR at once, and then b
   await cluster.clock.run(1)
   expect(cluster.replica(1)?.isr).toEqual([1, 2])
   expect(cluster.node(3).retired('stray')).toBe(1)
-  const appended = watch(cluster.append(1))
-  await cluster.clock.run(100)
-  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(100, 1)).toBe(errorCodes.NONE)
   resolve()
   await cluster.clock.run(1_000)
   expect(cluster.replica(3)).toMatchObject({ logEndOffset: 4 })

@@ -64,10 +64,11 @@ function fetched(
   fetchOffset: number,
   nowMs = 0,
   partitionEpoch = newest,
+  brokerEpoch = epochOf(brokerId),
 ): boolean {
   return leader.onFollowerFetch(
     brokerId,
-    { brokerEpoch: epochOf(brokerId), partitionEpoch, fetchOffset, logStartOffset: 0 },
+    { brokerEpoch, partitionEpoch, fetchOffset, logStartOffset: 0 },
     nowMs,
   )
 }
@@ -83,6 +84,15 @@ const answer = (
   isr,
 })
 
+const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
+
+/** Returns a leader whose followers have both fetched at the end of its log. */
+function caughtUp(setup?: Setup): LeaderState {
+  const leader = leaderOf(setup)
+  for (const brokerId of [2, 3]) fetched(leader, brokerId, 10)
+  return leader
+}
+
 test('the high watermark moves when the last member of the ISR has fetched past it in this epoch', () => {
   const leader = leaderOf()
   expect(leader.highWatermark).toBe(5)
@@ -95,14 +105,8 @@ test('the high watermark moves when the last member of the ISR has fetched past 
 })
 
 test('the high watermark never falls, even when a follower comes back with less', () => {
-  const leader = leaderOf()
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
-  leader.onFollowerFetch(
-    3,
-    { brokerEpoch: 500, partitionEpoch: newest, fetchOffset: 0, logStartOffset: 0 },
-    1,
-  )
+  const leader = caughtUp()
+  fetched(leader, 3, 0, 1, newest, 500)
   expect(leader.highWatermark).toBe(10)
 })
 
@@ -130,9 +134,7 @@ test('a leader counts its own log only as far as it is durable', () => {
 })
 
 test('a replica that was silent for the lag time leaves, and counts until the controller agrees', () => {
-  const leader = leaderOf()
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp()
   leader.onAppend(20, 20, 100)
   fetched(leader, 2, 20, 101)
   leader.tick(100 + lagTimeMaxMs)
@@ -182,9 +184,7 @@ test('under a load without a rest, a replica that is some fetches behind stays, 
 })
 
 test('a replica that had everything before a long silence is not late the moment something is appended', () => {
-  const leader = leaderOf()
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp()
   const laterMs = 100 * lagTimeMaxMs
   leader.onAppend(11, 11, laterMs)
   leader.tick(laterMs + 1)
@@ -215,9 +215,7 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
 })
 
 test('a replica that loses its log on its way into the ISR leaves it again at once', () => {
-  const leader = leaderOf({ image: { isr: [1, 2] } })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2] } })
   const joining = leader.takeProposal()!
   fetched(leader, 3, 0, 1)
   expect(leader.onAnswer(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
@@ -278,9 +276,7 @@ test('a replica that left before the leader learned of its election joins only w
 })
 
 test('a replica in the ISR that has lost its log leaves it at once', () => {
-  const leader = leaderOf({ image: { isr: [1, 2, 3] } })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2, 3] } })
   fetched(leader, 3, 0, 1)
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
@@ -312,28 +308,16 @@ test('a fenced replica joins once it is unfenced (B08)', () => {
 
 test('a fetch from an earlier incarnation does not count (B09)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
-  expect(
-    leader.onFollowerFetch(
-      3,
-      { brokerEpoch: 200, partitionEpoch: newest, fetchOffset: 3, logStartOffset: 0 },
-      0,
-    ),
-  ).toBe(true)
+  expect(fetched(leader, 3, 3, 0, newest, 200)).toBe(true)
   expect(fetched(leader, 3, 10)).toBe(false)
   expect(leader.progress.find(({ brokerId }) => brokerId === 3)?.logEndOffset).toBe(3)
   // The newer incarnation is not in the metadata yet.
-  leader.onFollowerFetch(
-    3,
-    { brokerEpoch: 200, partitionEpoch: newest, fetchOffset: 10, logStartOffset: 0 },
-    0,
-  )
+  fetched(leader, 3, 10, 0, newest, 200)
   expect(leader.isrState.kind).toBe('committed')
 })
 
 test('a proposal carries the incarnations that the leader saw', () => {
-  const leader = leaderOf({ image: { isr: [1, 2] } })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2] } })
   expect(leader.takeProposal()?.newIsr).toEqual([
     { brokerId: 1, brokerEpoch: -1 },
     { brokerId: 2, brokerEpoch: 102 },
@@ -342,13 +326,10 @@ test('a proposal carries the incarnations that the leader saw', () => {
 })
 
 test('a rejected change rolls back to the committed ISR', () => {
-  const leader = leaderOf({ image: { isr: [1, 2] } })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2] } })
   leader.onAppend(12, 12, 1)
   fetched(leader, 2, 12, 1)
   const proposal = leader.takeProposal()!
-  const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
   expect(leader.onAnswer(proposal, rejected, true, 2 + lagTimeMaxMs)).toBe('rejected')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2]) })
   expect(leader.highWatermark).toBe(12)
@@ -358,7 +339,6 @@ test('a refusal settles nothing while an earlier attempt may still be accepted',
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
   expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
@@ -370,7 +350,6 @@ test('a refusal settles a proposal when the incarnation that was to join is over
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
   epoch++
-  const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
   expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
 })
 
@@ -379,7 +358,6 @@ test('a refused shrink rolls back at once: a smaller ISR that comes true later i
   fetched(leader, 2, 10)
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
-  const rejected = answer([], -1, errorCodes.INELIGIBLE_REPLICA)
   expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
 })
 
@@ -439,9 +417,7 @@ test('one ISR change is pending at a time', () => {
 
 test('a replica about to join is waited for, so that it does not chase the high watermark for ever', () => {
   const fenced = new Set([3])
-  const leader = leaderOf({ image: { isr: [1, 2] }, fenced })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2] }, fenced })
   leader.onAppend(20, 20, 1)
   fenced.clear()
   fetched(leader, 2, 20, 2)
@@ -452,9 +428,7 @@ test('a replica about to join is waited for, so that it does not chase the high 
 
 test('a replica that stopped on its way into the ISR is waited for no longer than the lag time', () => {
   const fenced = new Set([3])
-  const leader = leaderOf({ image: { isr: [1, 2] }, fenced })
-  fetched(leader, 2, 10)
-  fetched(leader, 3, 10)
+  const leader = caughtUp({ image: { isr: [1, 2] }, fenced })
   leader.onAppend(20, 20, 1)
   fenced.clear()
   fetched(leader, 2, 20, 2)

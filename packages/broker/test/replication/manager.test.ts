@@ -7,6 +7,7 @@ import { highWatermarkLingerMs } from '../../src/replication/leader/fetch-sessio
 import {
   Cluster,
   replicaConfig,
+  clusterWithRecord,
   startedCluster,
   topicId,
   watch,
@@ -150,9 +151,7 @@ test('a log that fails takes only its partition offline', async () => {
   expect(await cluster.append(1)).toMatchObject({ errorCode: errorCodes.KAFKA_STORAGE_ERROR })
   expect(await cluster.read(1, 0)).toMatchObject({ errorCode: errorCodes.KAFKA_STORAGE_ERROR })
   expect(cluster.replica(1)?.role).toBe('offline')
-  const other = watch(cluster.append(1, { partition: 1 }))
-  await cluster.clock.run(1)
-  expect(other.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(1, 1, { partition: 1 })).toBe(errorCodes.NONE)
   expect(cluster.node(1).manager.status().offlineReplicaCount).toBe(1)
 })
 
@@ -171,9 +170,7 @@ test('a leader whose log failed gives its leadership up, however often it has to
     leaderEpoch: 1,
     isr: [2, 3],
   })
-  const produce = watch(cluster.append(2))
-  await cluster.clock.run(10)
-  expect(produce.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(10, 2)).toBe(errorCodes.NONE)
   const asked = cluster.controller.log.length
   await cluster.clock.run(20_000)
   expect(cluster.controller.log.length).toBe(asked)
@@ -217,9 +214,7 @@ test('a fetch names what changed, whatever else is followed', async () => {
   const cluster = await startedCluster(replicaConfig(), 50)
   await cluster.clock.run(1_000)
   cluster.fetches.length = 0
-  const appended = watch(cluster.append(1, { partition: 17 }))
-  await cluster.clock.run(1)
-  expect(appended.value?.errorCode).toBe(errorCodes.NONE)
+  expect(await cluster.appendWithin(1, 1, { partition: 17 })).toBe(errorCodes.NONE)
   for (const { request, response } of cluster.fetches) {
     expect(request.partitions.length).toBeLessThanOrEqual(1)
     expect(response?.partitions.length ?? 0).toBeLessThanOrEqual(1)
@@ -228,9 +223,7 @@ test('a fetch names what changed, whatever else is followed', async () => {
 
 test('followers hear of the high watermark without waiting for records', async () => {
   const cluster = await startedCluster()
-  const appended = watch(cluster.append(1))
-  await cluster.clock.run(10)
-  expect(appended.value?.errorCode).toBe(errorCodes.NONE)
+  expect(await cluster.appendWithin(10, 1)).toBe(errorCodes.NONE)
   await cluster.clock.run(highWatermarkLingerMs)
   for (const { manager } of cluster.nodes)
     expect(manager.partition(topicId, 0)?.highWatermark).toBe(1)
@@ -240,9 +233,9 @@ test('a new partition does not wait for the long poll of the others', async () =
   const cluster = await startedCluster()
   await cluster.clock.run(100)
   cluster.controller.createTopic('secondAAAAAAAAAAAAAAAA', 'second', [[1, 2, 3]])
-  const appended = watch(cluster.append(1, { topicId: 'secondAAAAAAAAAAAAAAAA' }))
-  await cluster.clock.run(1)
-  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(1, 1, { topicId: 'secondAAAAAAAAAAAAAAAA' })).toBe(
+    errorCodes.NONE,
+  )
 })
 
 test('a follower that knows of an election before its leader is served as soon as the leader knows', async () => {
@@ -254,9 +247,7 @@ test('a follower that knows of an election before its leader is served as soon a
   expect(appendsTo3).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   for (const deliver of cluster.node(3).held ?? []) deliver()
   cluster.node(3).held = null
-  const appended = watch(cluster.append(3))
-  await cluster.clock.run(1)
-  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(1, 3)).toBe(errorCodes.NONE)
 })
 
 test('one corrupt partition does not keep a fetcher from the others (B18)', async () => {
@@ -267,9 +258,7 @@ test('one corrupt partition does not keep a fetcher from the others (B18)', asyn
     throw new ClusterError('CORRUPT', 'simulated')
   }
   const damaged = watch(cluster.append(1, { timeoutMs: 60_000 }))
-  const sound = watch(cluster.append(1, { partition: 1 }))
-  await cluster.clock.run(5)
-  expect(sound.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(5, 1, { partition: 1 })).toBe(errorCodes.NONE)
   expect(damaged.value).toBeUndefined()
   log.appendAsFollower = append
   await cluster.clock.run(3_000)
@@ -282,9 +271,7 @@ test('records that were fetched for an earlier position are not appended again',
     ...response,
     partitions: response.partitions.flatMap(result => [result, result]),
   })
-  const appended = watch(cluster.append(1))
-  await cluster.clock.run(10)
-  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(10, 1)).toBe(errorCodes.NONE)
   expect(cluster.log(2).logEndOffset).toBe(1)
 })
 
@@ -441,9 +428,7 @@ test('a broker reports its copy of a leaderless partition at once, and again unt
 })
 
 test('a removed topic leaves the disk, and the controller hears of it even when it was away', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   cluster.controller.log.length = 0
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'simulated')
   const parked = watch(cluster.read(1, 1, { maxWaitMs: 60_000 }))
@@ -459,9 +444,7 @@ test('a removed topic leaves the disk, and the controller hears of it even when 
 })
 
 test('a topic that was removed and created again has nothing of the old one (B72)', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   const newId = 'againAAAAAAAAAAAAAAAAA'
   const creation = cluster.controller.topicRecords('orders', [[2, 3, 1]], newId)
   cluster.commit(...removalOfTopic(cluster), ...creation)
@@ -534,9 +517,7 @@ test('a damaged replica stays offline while it is in the ISR, and begins anew wh
 })
 
 test('the description of the log directory has every replica', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   const log = cluster.log(2)
   expect(await cluster.node(2).manager.describeLogDirs()).toEqual({
     errorCode: errorCodes.NONE,

@@ -3,7 +3,20 @@ import type { PartitionLog } from '@trimaran/log'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { highWatermarkLingerMs } from '../../src/replication/leader/fetch-sessions.ts'
-import { batchOf, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
+import {
+  batchOf,
+  clusterWithRecord,
+  startedCluster,
+  topicId,
+  watch,
+} from '../support/replica-cluster.ts'
+
+const asked = {
+  topicId,
+  partition: 0,
+  currentLeaderEpoch: -1,
+  isolation: 'readUncommitted',
+} as const
 
 test('a consumer sees nothing at or above the high watermark, and gets it as soon as it is committed', async () => {
   const cluster = await startedCluster()
@@ -59,14 +72,7 @@ test('a fetch whose connection closes is parked no more', async () => {
       return () => {}
     },
   }
-  const part = {
-    topicId,
-    partition: 0,
-    fetchOffset: 0,
-    currentLeaderEpoch: -1,
-    lastFetchedEpoch: -1,
-    maxBytes: 1,
-  }
+  const part = { ...asked, fetchOffset: 0, lastFetchedEpoch: -1, maxBytes: 1 }
   const limits = { maxWaitMs: 1e6, minBytes: 1, maxBytes: 1, allowFollower: false }
   void cluster
     .node(1)
@@ -98,81 +104,41 @@ test('a request with another leader epoch is fenced or told to wait (P9)', async
     errorCode: errorCodes.UNKNOWN_LEADER_EPOCH,
   })
   const { manager } = cluster.node(1)
-  const asked = { topicId, partition: 0, isolation: 'readUncommitted' as const, timestamp: -1 }
-  expect(manager.reads.listOffset({ ...asked, currentLeaderEpoch: 0 }).errorCode).toBe(
-    errorCodes.FENCED_LEADER_EPOCH,
-  )
   expect(
-    manager.reads.offsetForLeaderEpoch({
-      topicId,
-      partition: 0,
-      currentLeaderEpoch: 2,
-      leaderEpoch: 0,
-    }).errorCode,
+    manager.reads.listOffset({ ...asked, timestamp: -1, currentLeaderEpoch: 0 }).errorCode,
+  ).toBe(errorCodes.FENCED_LEADER_EPOCH)
+  expect(
+    manager.reads.offsetForLeaderEpoch({ ...asked, currentLeaderEpoch: 2, leaderEpoch: 0 })
+      .errorCode,
   ).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
 })
 
 test('a new leader does not say where the log ends before its high watermark has reached its epoch (KIP-207)', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   cluster.node(1).isCutOff = true
   void cluster.append(1)
   const { manager } = cluster.node(3)
-  const latest = {
-    topicId,
-    partition: 0,
-    isolation: 'readUncommitted' as const,
-    timestamp: -1,
-    currentLeaderEpoch: -1,
-  }
+  const offsetAt = (timestamp: number) => manager.reads.listOffset({ ...asked, timestamp })
   cluster.node(1).isCutOff = false
   await cluster.clock.run(1)
   // Broker 3 has the second record, and has not heard that it is committed.
   expect(manager.partition(topicId, 0)).toMatchObject({ logEndOffset: 2, highWatermark: 1 })
   cluster.elect(3)
-  expect(manager.reads.listOffset(latest)).toMatchObject({
-    errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
-    offset: -1,
-  })
+  expect(offsetAt(-1)).toMatchObject({ errorCode: errorCodes.OFFSET_NOT_AVAILABLE, offset: -1 })
   await cluster.clock.run(10)
-  expect(manager.reads.listOffset(latest)).toMatchObject({
-    errorCode: errorCodes.NONE,
-    offset: 2,
-    leaderEpoch: 1,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: -2 })).toMatchObject({
-    offset: 0,
-    leaderEpoch: 0,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: -3 })).toMatchObject({
-    offset: 0,
-    timestampMs: 1_000,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: 1_000 })).toMatchObject({
-    offset: 0,
-    timestampMs: 1_000,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: 9_999 })).toMatchObject({
-    errorCode: errorCodes.NONE,
-    offset: -1,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: -5 })).toMatchObject({
-    errorCode: errorCodes.NONE,
-    offset: -1,
-  })
-  expect(manager.reads.listOffset({ ...latest, timestamp: -9 }).errorCode).toBe(
-    errorCodes.UNSUPPORTED_VERSION,
-  )
+  expect(offsetAt(-1)).toMatchObject({ errorCode: errorCodes.NONE, offset: 2, leaderEpoch: 1 })
+  expect(offsetAt(-2)).toMatchObject({ offset: 0, leaderEpoch: 0 })
+  expect(offsetAt(-3)).toMatchObject({ offset: 0, timestampMs: 1_000 })
+  expect(offsetAt(1_000)).toMatchObject({ offset: 0, timestampMs: 1_000 })
+  expect(offsetAt(9_999)).toMatchObject({ errorCode: errorCodes.NONE, offset: -1 })
+  expect(offsetAt(-5)).toMatchObject({ errorCode: errorCodes.NONE, offset: -1 })
+  expect(offsetAt(-9).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
 })
 
 test('the end of an epoch is known even when it left no record', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   cluster.elect(1)
   cluster.elect(1)
-  const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
   const { manager } = cluster.node(1)
   const endOf = (leaderEpoch: number) =>
     manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
@@ -183,22 +149,19 @@ test('the end of an epoch is known even when it left no record', async () => {
 })
 
 test('a leader whose log was emptied before its election knows where earlier epochs end, as with Kafka', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   cluster.elect(1)
   const { manager, logs } = cluster.node(3)
   // A follower that has lost its disk does this when its leader's log begins after deleted records.
   must(logs.log(topicId, 0), 'node 3 has the log').truncateFullyAndStartAt(1)
   cluster.elect(3)
-  const asked = { topicId, partition: 0, currentLeaderEpoch: -1 }
   const endOf = (leaderEpoch: number) =>
     manager.reads.offsetForLeaderEpoch({ ...asked, leaderEpoch })
   expect(endOf(0)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 1 })
   expect(endOf(1)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 1, endOffset: 1 })
   expect(endOf(2)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: 2, endOffset: 1 })
   expect(endOf(3)).toEqual({ errorCode: errorCodes.NONE, leaderEpoch: -1, endOffset: -1 })
-  const earliest = { ...asked, isolation: 'readUncommitted' as const, timestamp: -2 }
+  const earliest = { ...asked, timestamp: -2 }
   expect(manager.reads.listOffset(earliest)).toMatchObject({ offset: 1, leaderEpoch: 2 })
   expect(await cluster.read(3, 1, { lastFetchedEpoch: 0 })).toMatchObject({
     errorCode: errorCodes.NONE,
@@ -241,9 +204,7 @@ test('reads from far behind are loaded first, two fetches at a time, while other
 })
 
 test('old records that could not be loaded in advance are read all the same', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   makeCold(cluster.log(1), 5, () => Promise.reject(new ClusterError('DISK_FAILED', 'for once')))
   const read = watch(cluster.read(1, 0))
   await cluster.clock.run(0)

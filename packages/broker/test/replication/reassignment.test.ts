@@ -1,6 +1,12 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { Cluster, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
+import {
+  Cluster,
+  clusterWithRecord,
+  startedCluster,
+  topicId,
+  watch,
+} from '../support/replica-cluster.ts'
 
 const change = { kind: 'partitionChange' as const, topicId, partition: 0 }
 
@@ -21,9 +27,7 @@ test('a replica that is added gets a log, follows, and joins the ISR', async () 
 })
 
 test('a replica that is removed stops following and deletes its log; the leader goes on in its new epoch', async () => {
-  const cluster = await startedCluster()
-  void cluster.append(1)
-  await cluster.clock.run(10)
+  const cluster = await clusterWithRecord()
   cluster.commit({ ...change, replicas: [1, 2], isr: [1, 2], leader: 1 })
   await cluster.clock.run(10)
   expect(cluster.replica(3)).toBeUndefined()
@@ -46,9 +50,7 @@ test('a leader that is removed fails all parked requests, and the new one serves
   expect(cluster.replica(1)).toBeUndefined()
   expect(cluster.node(1).retired('delete')).toBe(1)
   expect(await cluster.append(1)).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
-  const appended = watch(cluster.append(2))
-  await cluster.clock.run(10)
-  expect(appended.value).toMatchObject({ errorCode: errorCodes.NONE })
+  expect(await cluster.appendWithin(10, 2)).toBe(errorCodes.NONE)
 })
 
 test('a replica that leaves and comes again begins with an empty log', async () => {

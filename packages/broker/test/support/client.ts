@@ -1,5 +1,6 @@
 import { concatBytes } from '@trimaran/common'
 import {
+  apis,
   decodeResponse,
   encodeRequest,
   responseReader,
@@ -49,6 +50,11 @@ export class TestClient {
   constructor(broker: Serving, connection = new TestConnection()) {
     this.#broker = broker
     this.connection = connection
+  }
+
+  produce(name: string, records: Uint8Array, { acks = 1, index = 0 } = {}) {
+    const topicData = [{ name, partitionData: [{ index, records }] }]
+    return this.call(apis.produce, 9, { transactionalId: null, acks, timeoutMs: 1000, topicData })
   }
 
   /** Resolves with null if the broker sends no answer. */

@@ -163,6 +163,13 @@ export class Cluster {
     return result as AppendResult
   }
 
+  /** Appends, lets `ms` pass, and returns the error code, or undefined if there is no answer by then. */
+  async appendWithin(ms: number, ...request: Parameters<Cluster['append']>) {
+    const appended = watch(this.append(...request))
+    await this.clock.run(ms)
+    return appended.value?.errorCode
+  }
+
   async read(
     id: BrokerId,
     fetchOffset: number,
@@ -235,5 +242,12 @@ export function watch<T>(promise: Promise<T>): { value: T | undefined } {
 export async function startedCluster(config?: ReplicaConfig, partitionCount = 1): Promise<Cluster> {
   const cluster = new Cluster(config)
   await cluster.start(Array.from({ length: partitionCount }, () => [1, 2, 3]))
+  return cluster
+}
+
+/** Starts a cluster in which broker 1 has committed one record. */
+export async function clusterWithRecord(): Promise<Cluster> {
+  const cluster = await startedCluster()
+  await cluster.appendWithin(10, 1)
   return cluster
 }

@@ -2,7 +2,7 @@ import { type BrokerId, ClusterError, type LogEvent, must, Prng } from '@trimara
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
-import type { TopicImage } from '@trimaran/metadata'
+import type { PartitionChangeRecord, TopicImage } from '@trimaran/metadata'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { Broker, brokerConfig, type ReplicaFetchChannel } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
@@ -60,6 +60,10 @@ export class TestCluster {
 
   setTopicConfig(resourceName: string, key: string, value: string | null): void {
     this.controller.commit([{ kind: 'config', resourceType: 'topic', resourceName, key, value }])
+  }
+
+  changePartition(topic: TopicImage, partition: number, change: Partial<PartitionChangeRecord>) {
+    this.controller.commit([{ kind: 'partitionChange', topicId: topic.id, partition, ...change }])
   }
 
   fence(brokerId: BrokerId): void {

@@ -4,7 +4,6 @@ import type { DescribeGroupResponse, ListGroupsRequest, ListGroupsResponse } fro
 import type { ClassicGroup } from './group.ts'
 import { metadataFor } from './member.ts'
 
-
 export function describeGroup(group: ClassicGroup): DescribeGroupResponse {
   // The protocol is not settled before the group is stable. Until then members keep their last assignment.
   const isStable = group.state === 'Stable'

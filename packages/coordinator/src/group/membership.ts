@@ -22,7 +22,6 @@ import {
   syncError,
 } from './rebalance.ts'
 
-
 export function sync(
   host: GroupHost,
   group: ClassicGroup,
