@@ -6,18 +6,16 @@ export class AssertionError extends Error {
   override readonly name = 'AssertionError'
 }
 
-/** Stays on in production. `message` names the invariant. */
+/** The check stays on in production. `message` names the invariant. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message)
 }
 
-/** Returns the value. Its absence would be a broken invariant. */
 export function must<T>(value: T | undefined | null, message: string): T {
   if (value === undefined || value === null) throw new AssertionError(message)
   return value
 }
 
-/** The end of a switch over a closed union. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${JSON.stringify(value)}`)
 }

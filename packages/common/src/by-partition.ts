@@ -23,7 +23,6 @@ export class ByPartition<Value> {
     ofTopic.set(partition, value)
   }
 
-  /** Returns false if there was none. */
   delete(topicId: TopicId, partition: number): boolean {
     const ofTopic = this.#byTopic.get(topicId)
     if (ofTopic?.delete(partition) !== true) return false

@@ -217,10 +217,8 @@ const table = {
 } as const satisfies Record<string, ErrorEntry>
 
 export type ErrorName = keyof typeof table
-/** A code of the table above, as a response carries it. */
 export type ErrorCode = number & { readonly __flavour?: 'ErrorCode' }
 
-/** Name to code, for `errorCodes.NOT_LEADER_OR_FOLLOWER`. */
 export const errorCodes = Object.fromEntries(
   Object.entries(table).map(([name, entry]) => [name, entry.code]),
 ) as { readonly [Name in ErrorName]: (typeof table)[Name]['code'] }
@@ -236,7 +234,7 @@ const byCode = new Map<number, ErrorInfo>(
   Object.entries(table).map(([name, entry]) => [entry.code, { name, ...entry }]),
 )
 
-/** What a code means. An unknown code may be that of a newer Kafka, and counts as not retriable. */
+/** Returns what a code means. An unknown code may be that of a newer Kafka, and counts as not retriable. */
 export function errorInfo(code: ErrorCode): ErrorInfo {
   return (
     byCode.get(code) ?? {

@@ -17,9 +17,9 @@ export const clusterErrorCodes = {
   CANNOT_LISTEN: { retriable: false },
   /** This node is not the active controller (any more). */
   NOT_CONTROLLER: { retriable: true },
-  /** No link to the peer, or it broke before the answer. The outcome is unknown. */
+  /** There is no link to the peer, or it broke before the answer. The outcome is unknown. */
   RPC_UNAVAILABLE: { retriable: true },
-  /** No answer in time. The outcome is unknown. */
+  /** No answer came in time. The outcome is unknown. */
   RPC_TIMEOUT: { retriable: true },
   /** The peer sent what no peer of this cluster sends. */
   RPC_INVALID: { retriable: false },
@@ -27,10 +27,8 @@ export const clusterErrorCodes = {
   STOPPING: { retriable: true },
 } as const
 
-/** What went wrong, for programs; the message is for people. */
 export type ClusterErrorCode = keyof typeof clusterErrorCodes
 
-/** An operation that failed: `code` says how, `cause` what led to it. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError'
   readonly code: ClusterErrorCode

@@ -17,7 +17,6 @@ export class Heap<Item extends HeapItem> {
     return this.#items.length
   }
 
-  /** The item that comes before all others. */
   get first(): Item | undefined {
     return this.#items[0]
   }

@@ -1,9 +1,6 @@
 import type { Random } from './ports.ts'
 
-/**
- * Types for the different kinds of numbers. A plain number fits all of them, but an epoch in place of an offset does
- * not compile.
- */
+/** These types tell kinds of numbers apart. A plain number fits all, but an epoch does not compile as an offset. */
 type Flavour<T, Name extends string> = T & { readonly __flavour?: Name }
 
 /** A node of the cluster, whatever its roles; a broker's id is its node's id. */
@@ -16,7 +13,6 @@ export type TopicId = Flavour<string, 'Uuid'>
 export type Offset = Flavour<number, 'Offset'>
 /** Epoch of the metadata quorum. Each has one leader at most. */
 export type QuorumEpoch = Flavour<number, 'QuorumEpoch'>
-/** Epoch of a partition's leadership. */
 export type LeaderEpoch = Flavour<number, 'LeaderEpoch'>
 /** Version of a partition's state; grows with every change. */
 export type PartitionEpoch = Flavour<number, 'PartitionEpoch'>
@@ -30,7 +26,6 @@ export const zeroUuid: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA'
 
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_'
 
-/** Sixteen bytes as base64url text. */
 export function uuidFromBytes(bytes: Uint8Array): Uuid {
   let text = ''
   for (let at = 0; at < 15; at += 3) {
@@ -46,8 +41,8 @@ export function uuidFromBytes(bytes: Uint8Array): Uuid {
 }
 
 /**
- * A random UUID of version 4 (RFC 9562), so that other tools accept it. None begins with a dash, because command line
- * tools would take it for an option.
+ * Returns a random UUID of version 4 (RFC 9562), so that other tools accept it. None begins with a dash, because
+ * command line tools would take it for an option.
  */
 export function randomUuid(random: Pick<Random, 'bytes'>): Uuid {
   for (;;) {
@@ -61,6 +56,5 @@ export function randomUuid(random: Pick<Random, 'bytes'>): Uuid {
 
 export const uuidPattern: RegExp = /^[A-Za-z0-9_-]{21}[AQgw]$/
 
-/** A topic's partition as a map key. */
 export const partitionKey = (topicId: TopicId, partition: number): string =>
   `${topicId}/${partition}`

@@ -7,7 +7,7 @@ export interface Field<T = unknown> {
   readonly number: number
   readonly type: FieldType
   readonly form: 'single' | 'nullable' | 'list'
-  /** For the compiler alone: the type of the value. */
+  /** This property only carries the type of the value for the compiler. */
   readonly __value?: T
 }
 
@@ -39,7 +39,7 @@ const repeated = <T>(number: number, type: FieldType): Field<readonly T[]> => ({
   form: 'list',
 })
 
-/** A safe integer. */
+/** The field holds a safe integer. */
 export const int = <T extends number>(number: number): Field<T> => single(number, 'int')
 export const bool = (number: number): Field<boolean> => single(number, 'bool')
 export const text = <T extends string>(number: number): Field<T> => single(number, 'text')

@@ -1,11 +1,9 @@
 import type { Offset } from './ids.ts'
 
-/**
- * Parked responses, in the order of their offsets. Each waits until the high watermark of a log has reached its offset.
- */
+/** Parks responses in the order of their offsets, each until the high watermark of a log has reached its offset. */
 export class OffsetWaiters<T> {
   readonly #settle: (value: T, outcome: 'passed' | 'failed') => void
-  /** Sorted by offset; equal offsets in the order of parking. */
+  /** The responses are sorted by offset, and those with equal offsets are in the order of parking. */
   readonly #parked: { readonly offset: Offset; readonly value: T }[] = []
 
   constructor(settle: (value: T, outcome: 'passed' | 'failed') => void) {
@@ -16,7 +14,6 @@ export class OffsetWaiters<T> {
     return this.#parked.length
   }
 
-  /** The response is settled once the high watermark is at or above `offset`. */
   park(offset: Offset, value: T): void {
     let at = this.#parked.length
     while (at > 0 && (this.#parked[at - 1] as { offset: Offset }).offset > offset) at--

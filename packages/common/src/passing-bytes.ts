@@ -24,7 +24,7 @@ export function passOn<T extends Uint8Array>(bytes: T): T {
   return bytes
 }
 
-/** Whether `giveBack` would free anything. */
+/** Returns whether `giveBack` would free anything. */
 export const isPassing = (bytes: Uint8Array): boolean =>
   bytes.length > 0 && passing.has(bytes.buffer)
 

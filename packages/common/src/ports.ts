@@ -13,7 +13,7 @@ export interface Clock {
 }
 
 export interface Random {
-  /** A whole number, both ends included. */
+  /** Returns a whole number, both ends included. */
   between(min: number, max: number): number
   bytes(count: number): Uint8Array
 }
@@ -27,7 +27,7 @@ export interface Random {
 export interface Disk {
   open(path: string, options?: OpenOptions): DiskFile
   exists(path: string): boolean
-  /** Names in a directory, sorted; empty if there is none, or a file. */
+  /** Returns the names in a directory, sorted; empty if there is none, or a file. */
   list(directory: string): readonly string[]
   /** Creates the directory and its parents, unless it exists. */
   makeDirectory(directory: string): void
@@ -42,7 +42,7 @@ export interface Disk {
   writeFileAtomic(path: string, content: Uint8Array): void
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(directory: string): void
-  /** Like `syncDirectory`, off the event loop. Covers every change of the directory that was made before the call. */
+  /** Works like `syncDirectory`, off the event loop. It covers every change that was made before the call. */
   syncDirectoryLater(directory: string): Promise<void>
   /**
    * Identifies a file together with the page cache that holds what was written to it. While the id is the same, nothing
@@ -79,7 +79,7 @@ export interface LaterDisk extends Disk {
 }
 
 export interface LaterFile extends DiskFile {
-  /** Like `append`. The parts must not change before it resolves. */
+  /** Works like `append`. The parts must not change before it resolves. */
   appendLater(parts: readonly Uint8Array[]): Promise<void>
   truncateLater(sizeBytes: number): Promise<void>
 }
@@ -103,14 +103,14 @@ export interface DiskFile {
    * absent if there is nothing to wait for.
    */
   readonly written?: Promise<void> | null
-  /** Up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
+  /** Returns up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
   read(position: number, lengthBytes: number): Uint8Array
-  /** Like `read`, off the event loop, for bytes that may be on the device alone. */
+  /** Works like `read`, off the event loop, for bytes that may be on the device alone. */
   readLater(position: number, lengthBytes: number): Promise<Uint8Array>
   truncate(sizeBytes: number): void
   /** Everything appended before the call is durable when it resolves. */
   sync(): Promise<void>
-  /** Like `sync`, but waits on the event loop. For shutdown and small checkpoints. */
+  /** Works like `sync`, but waits on the event loop. It is meant for shutdown and small checkpoints. */
   syncNow(): void
   close(): void
 }

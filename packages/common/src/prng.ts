@@ -1,6 +1,6 @@
 import type { Random } from './ports.ts'
 
-/** sfc32: 32-bit integer arithmetic alone, so one seed gives one sequence on every machine. */
+/** The sfc32 generator uses only 32-bit integer arithmetic, so one seed gives one sequence on every machine. */
 export class Prng implements Random {
   #a: number
   #b: number
@@ -34,7 +34,7 @@ export class Prng implements Random {
     return bytes
   }
 
-  /** True in `times` of `outOf` draws: ratios, no floats in decisions. */
+  /** Returns true in `times` of `outOf` draws. It takes a ratio, so that no decision depends on floats. */
   chance(times: number, outOf: number): boolean {
     return this.uint32() % outOf < times
   }
@@ -43,7 +43,7 @@ export class Prng implements Random {
     return from[this.uint32() % from.length] as T
   }
 
-  /** An independent stream, so that adding a draw in one concern does not reshuffle another. */
+  /** Returns an independent stream, so that adding a draw in one concern does not reshuffle another. */
   fork(stream: number): Prng {
     return new Prng(this.uint32(), stream)
   }

@@ -1,3 +1,3 @@
-/** The text as one word of a POSIX shell's command line. */
+/** Returns the text as one word of a POSIX shell's command line. */
 export const shellWord = (text: string): string =>
   /^[\w.,:/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`

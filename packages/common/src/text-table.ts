@@ -1,14 +1,12 @@
 export interface TextTableOptions {
   /** A column is aligned to the right if all its cells match this; by default if they are numbers. */
   readonly rightAligned?: RegExp
-  /** Wraps each padded title, for instance in a colour. */
   readonly paintTitle?: (title: string) => string
 }
 
 // oxlint-disable-next-line no-control-regex -- colour sequences take no room on the screen
 const visibleLength = (text: string): number => text.replaceAll(/\u001b\[\d+m/g, '').length
 
-/** Returns the lines of a table whose columns are as wide as their content. */
 export function textTable(
   head: readonly string[],
   rows: readonly (readonly (string | number)[])[],

@@ -1,9 +1,9 @@
-/** The command line and the libraries below it share these names. Every command loads this module, so it imports nothing. */
+/** The command line and its libraries share these names. Every command loads this module, so it imports nothing. */
 
 /** A test holds this equal to the version in the root manifest. */
 export const productVersion = '0.1.0'
 
-/** 0 done · 1 refused or failed · 2 wrong usage · 3 no cluster reached · 4 done in part (some items failed). */
+/** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
 export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partly: 4 } as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
@@ -18,14 +18,12 @@ export class CliError extends Error {
   }
 }
 
-/** The options or arguments are wrong. */
 export class UsageError extends CliError {
   constructor(message: string) {
     super(message, exitCodes.usage)
   }
 }
 
-/** Splits the `key=value` that was given to an option. */
 export function parseSetting(option: string, text: string): [key: string, value: string] {
   const at = text.indexOf('=')
   if (at <= 0) throw new UsageError(`${option} wants key=value, not "${text}".`)

@@ -1,6 +1,5 @@
 import type { NodeId, Uuid } from './ids.ts'
 
-/** The address of a listener. */
 export interface HostPort {
   readonly host: string
   readonly port: number
@@ -12,7 +11,7 @@ export const isEveryInterface = (host: string): boolean => ['', '0.0.0.0', '::']
 /** A member of the metadata quorum. A wiped disk is another voter: its directory id differs (KIP-853). */
 export interface Voter extends HostPort {
   readonly nodeId: NodeId
-  /** Null until the node has told it: until then, only the configuration names this voter. */
+  /** This is null until the node has told it: until then, only the configuration names this voter. */
   readonly directoryId: Uuid | null
 }
 
@@ -21,7 +20,6 @@ export type VoterChange =
   | { readonly kind: 'add'; readonly voter: Voter }
   | { readonly kind: 'remove'; readonly nodeId: NodeId; readonly directoryId: Uuid | null }
 
-/** Why a change cannot begin. */
 export type VoterRefusal =
   /** This node does not lead, or has not committed anything in its epoch yet. */
   | 'notLeading'

@@ -17,7 +17,6 @@ import { defaultLogConfig, unwritten } from '../src/testing/index.ts'
 const topicId = 'ordersAAAAAAAAAAAAAAAA'
 const topicName = 'orders'
 const mib = 1024 * 1024
-/** Where a batch has its base sequence. */
 const baseSequenceAt = 53
 
 const batchOf = (valueBytes: number, recordCount: number, producerId = -1): Uint8Array =>

@@ -10,18 +10,17 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   /** `segment.index.bytes`: a segment is rolled when an index would grow past this. */
   readonly segmentIndexBytes: number
-  /** `retention.ms`; −1 keeps for ever. */
+  /** The value of `retention.ms`. With −1, records of any age are kept. */
   readonly retentionMs: number
-  /** `retention.bytes`; −1 keeps everything. */
+  /** The value of `retention.bytes`. With −1, the log may have any size. */
   readonly retentionBytes: number
-  /** `cleanup.policy` as its two halves; both may be set, or neither. */
+  /** The two halves of `cleanup.policy`. Both may be set, or neither. */
   readonly cleanupDelete: boolean
   readonly cleanupCompact: boolean
   /** `flush.messages`: offsets appended before `flushDue` says so; 1 is fsync before acknowledgement. */
   readonly flushMessages: number
   /** `flush.ms`: age of the oldest unflushed append at which `flushDue` says so. */
   readonly flushMs: number
-  /** `message.timestamp.type`. */
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   /** `file.delete.delay.ms`: renamed files stay this long, so that reads under way can end. */
   readonly fileDeleteDelayMs: number

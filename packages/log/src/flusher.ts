@@ -8,10 +8,9 @@ import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 import { SharedSync } from './shared-sync.ts'
 
-/** How much of a log is durable when it is opened or created. */
 export interface Durability {
   readonly recoveryPoint: Offset
-  /** True if the log's directory and the identity in it may not be durable yet. */
+  /** This is true if the log's directory and the identity in it may not be durable yet. */
   readonly isNew: boolean
 }
 
@@ -27,7 +26,6 @@ export class Flusher {
   readonly #epochs: LeaderEpochs
   #recoveryPoint: Offset
   #logEndOffset: Offset
-  /** True while the log's directory and the identity in it may not be durable. */
   #isNew: boolean
   #isDirectoryDirty: boolean
   #isAbandoned = false
@@ -36,7 +34,7 @@ export class Flusher {
   #ends: readonly { end: Offset }[] = noFlushes
   /** The sync of names that is under way. Every flush waits for it, not only the one that began it. */
   #namesUnderWay: Promise<void> | null = null
-  /** Null until the first flush. */
+  /** This is null until the first flush. */
   #flushes: SharedSync | null = null
 
   constructor(segments: Segments, epochs: LeaderEpochs, logEndOffset: Offset, durable: Durability) {
@@ -49,7 +47,7 @@ export class Flusher {
     this.#isDirectoryDirty = durable.isNew
   }
 
-  /** Everything below is durable. */
+  /** Everything below this offset is durable. */
   get recoveryPoint(): Offset {
     return this.#recoveryPoint
   }
@@ -65,7 +63,6 @@ export class Flusher {
     for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)
   }
 
-  /** The log was emptied, durably, and begins at `offset`. */
   beganAt(offset: Offset): void {
     this.#logEndOffset = offset
     this.#recoveryPoint = offset
@@ -131,7 +128,7 @@ export class Flusher {
     return this.#segments.endOffset(number, target) > this.#recoveryPoint
   }
 
-  /** True if there was something to write. */
+  /** Returns true if there was something to write. */
   writeEpochs(): boolean {
     if (!this.#epochs.isDirty) return false
     const path = `${this.#segments.directory}/${epochsFileName}`

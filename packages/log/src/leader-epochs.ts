@@ -57,8 +57,9 @@ export class LeaderEpochs {
   }
 
   /**
-   * KIP-101 with KIP-279: the largest known epoch not above `epoch`, and where it ends. An epoch older than all known
-   * ones ends where the first known one begins, since its records are gone; one from the future is −1 and −1.
+   * Returns, as in KIP-101 and KIP-279, the largest known epoch not above `epoch`, and where it ends. An epoch older
+   * than all known ones ends where the first known one begins, since its records are gone; one from the future is −1
+   * and −1.
    */
   endOffset(epoch: LeaderEpoch, logEndOffset: Offset): { epoch: LeaderEpoch; endOffset: Offset } {
     const latest = this.#starts.at(-1)
@@ -73,7 +74,7 @@ export class LeaderEpochs {
     }
   }
 
-  /** Epoch of the record at `offset`; −1 if that is not known. */
+  /** Returns the epoch of the record at `offset`; −1 if that is not known. */
   epochAt(offset: Offset): LeaderEpoch {
     for (let at = this.#starts.length - 1; at >= 0; at--) {
       const start = this.#starts[at] as EpochStart

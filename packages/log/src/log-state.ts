@@ -15,11 +15,10 @@ export interface RecoveryReport {
   /** What was wrong with them; null if nothing was. */
   readonly problem: string | null
   readonly logEndOffset: Offset
-  /** True if the log ends below its checkpointed high watermark, so that this replica has lost replicated records. */
+  /** The log ends below its checkpointed high watermark, so this replica has lost replicated records. */
   readonly lostBelowHighWatermark: boolean
 }
 
-/** What recovery has found on the disk, or what a new log begins with. */
 interface LogContent {
   readonly segments: Segments
   readonly epochs: LeaderEpochs
@@ -40,7 +39,7 @@ export interface LogState extends LogContent {
   readonly log: LogOwner
   readonly flusher: Flusher
   readonly written: WrittenEnd
-  /** Null until something is appended as a leader. */
+  /** This is null until something is appended as a leader. */
   tail: TailCache | null
   sizeBytes: number
   /** Number of the latest compaction pass. Truncation and retention increase it too, which ends a pass under way. */

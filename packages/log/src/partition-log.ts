@@ -31,13 +31,12 @@ import type { ReadLimits } from './segment/segment.ts'
 import { TailCache } from './tail-cache.ts'
 import { cutAt, startOver } from './truncation.ts'
 
-/** The outcome of `appendAsLeader`. */
 export type AppendResult =
   | {
       readonly kind: 'appended' | 'duplicate'
       readonly baseOffset: Offset
       readonly lastOffset: Offset
-      /** −1 unless `message.timestamp.type` is LogAppendTime. */
+      /** The time is −1 unless `message.timestamp.type` is LogAppendTime. */
       readonly logAppendTimeMs: number
     }
   | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
@@ -89,7 +88,7 @@ export class PartitionLog {
     return this.#state.segments?.directory ?? this.#context.directoryOf(this)
   }
 
-  /** False until the log's directory is made, with the first record or a little later. */
+  /** This is false until the log's directory is made, with the first record or a little later. */
   get isOnDisk(): boolean {
     return this.#state.segments?.isOnDisk ?? false
   }
@@ -107,7 +106,7 @@ export class PartitionLog {
     return this.#state.written.unwritten
   }
 
-  /** True once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
+  /** This is true once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -125,7 +124,7 @@ export class PartitionLog {
     return this.#state.flusher?.recoveryPoint ?? 0
   }
 
-  /** −1 if the log knows no epoch. */
+  /** The epoch is −1 if the log knows no epoch. */
   get latestEpoch(): LeaderEpoch {
     return this.#state.epochs.latestEpoch
   }
@@ -142,7 +141,7 @@ export class PartitionLog {
     return this.#state.producers.count
   }
 
-  /** What the log remembers of each producer, the longest silent one first. */
+  /** Returns what the log remembers of each producer, the longest silent one first. */
   producers(): Iterable<Readonly<ProducerEntry>> {
     return this.#state.producers.entries()
   }
@@ -234,7 +233,7 @@ export class PartitionLog {
     return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }
   }
 
-  /** The only place where records get into a log. State changes after a successful write, and then nothing can fail. */
+  /** Every record gets into a log here. State changes after a successful write, and then nothing can fail. */
   #write(state: LogState, bytes: Uint8Array, batches: readonly MarkedBatch[]): void {
     const { header: last } = batches.at(-1) as MarkedBatch
     let maxTimestampMs = -1
@@ -272,8 +271,9 @@ export class PartitionLog {
   }
 
   /**
-   * Whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one that holds
-   * `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not change it.
+   * Returns whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one
+   * that holds `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not
+   * change it.
    * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array {
@@ -321,26 +321,24 @@ export class PartitionLog {
     guarded(state, () => startOver(state, offset))
   }
 
-  /** First record at or after the timestamp; null if there is none. One batch is decoded. */
+  /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */
   offsetForTimestamp(timestampMs: number): RecordPosition | null {
     const { segments } = this.#state
     return segments && findTimestamp(segments, { timestampMs, from: this.logStartOffset })
   }
 
-  /** The record with the largest timestamp (KIP-734); null if there is none. */
   maxTimestamp(): RecordPosition | null {
     const { segments } = this.#state
     return segments && findMaxTimestamp(segments, this.logStartOffset)
   }
 
-  /** Consumers with read_committed may read the records below this offset. */
   lastStableOffset(highWatermark: Offset): Offset {
     const firstUnstable = this.#state.producers.firstUnstableOffset(highWatermark)
     if (firstUnstable === null) return highWatermark
     return Math.min(highWatermark, Math.max(firstUnstable, this.logStartOffset))
   }
 
-  /** Aborted transactions that overlap [from, to). */
+  /** Returns aborted transactions that overlap [from, to). */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
     const { segments } = this.#state
     return segments === null ? [] : abortedBetween(segments, from, to)
@@ -378,10 +376,10 @@ export class PartitionLog {
   }
 
   /**
-   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Null if
-   * the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and transaction
-   * markers stay, whatever their age: a replica that has not copied them yet would keep the deleted records, or an open
-   * transaction, for ever. `config` replaces the log's own for this pass.
+   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Returns
+   * null if the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and
+   * transaction markers stay, whatever their age: a replica that has not copied them yet would keep the deleted
+   * records, or an open transaction, for ever. `config` replaces the log's own for this pass.
    */
   startCompaction(
     highWatermark: Offset,
@@ -417,7 +415,7 @@ export class PartitionLog {
     state.flusher.flushTo(state.logEndOffset).catch(() => undefined)
   }
 
-  /** True when `flush.messages` or `flush.ms` ask for a flush. */
+  /** Returns true when `flush.messages` or `flush.ms` ask for a flush. */
   flushDue(nowMonotonicMs: number): boolean {
     return this.#state.flusher?.isDue(this.config, nowMonotonicMs) ?? false
   }

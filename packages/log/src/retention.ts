@@ -4,8 +4,8 @@ import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 
 /**
- * How many of the oldest segments may be removed, for their age, the log's size or the log's start. None of them
- * reaches past the high watermark. If it is all of them, the active one is to be rolled first.
+ * Returns how many of the oldest segments may be removed, for their age, the log's size or the log's start. None of
+ * them reaches past the high watermark. If it is all of them, the active one is to be rolled first.
  */
 export function removableCount(state: LogState, highWatermark: Offset, nowWallMs: number): number {
   const { segments } = state

@@ -9,7 +9,7 @@ interface Incoming {
   readonly nowWallMs: number
 }
 
-/** Whether the next append needs a new segment. An empty segment is never rolled. */
+/** Returns whether the next append needs a new segment. An empty segment is never rolled. */
 export function needsRoll(segment: Segment, config: LogConfig, incoming: Incoming): boolean {
   if (segment.isEmpty) return false
   if (isTooOld(segment, config, incoming)) return true
@@ -17,8 +17,8 @@ export function needsRoll(segment: Segment, config: LogConfig, incoming: Incomin
 }
 
 /**
- * Whether the active segment is to be rolled for its age alone. It must be that old by the clock, too, or a replica
- * that copies records of last year would roll at every check.
+ * Returns whether the active segment is to be rolled for its age alone. It must be that old by the clock, too, or a
+ * replica that copies records of last year would roll at every check.
  */
 export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
   if (segment.isEmpty) return false
@@ -49,7 +49,7 @@ function isTooOld(
 const longestMs = ({ cleanupCompact, segmentMs, maxCompactionLagMs }: LogConfig): number =>
   cleanupCompact ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs
 
-/** Differs from segment to segment, but not from run to run: the FNV-1a hash of the file's path. */
+/** Derives the jitter from the FNV-1a hash of the file's path, so it differs between segments but not runs. */
 function jitterMs(segment: Segment, config: LogConfig): number {
   const rangeMs = Math.min(config.segmentJitterMs, longestMs(config))
   if (rangeMs <= 0) return 0

@@ -105,7 +105,7 @@ export class TailCache {
     })
   }
 
-  /** Null if the tail does not reach back to `offset`. The result is a view, unless it lies in several blocks. */
+  /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null {
     const batches = this.#batches
     const first = batches[this.#first]
@@ -129,7 +129,7 @@ export class TailCache {
     return this.#join(low, end)
   }
 
-  /** Index after the last batch that the limits allow, from the batch at `first` on. */
+  /** Returns the index after the last batch that the limits allow, from the batch at `first` on. */
   #endOf(first: number, limits: ReadLimits): number {
     let sizeBytes = 0
     let end = first

@@ -23,7 +23,6 @@ export class WrittenEnd {
     return this.#end
   }
 
-  /** Resolves when everything appended so far is in the files; null if it already is. */
   get unwritten(): Promise<void> | null {
     return this.#last?.written ?? null
   }
@@ -56,7 +55,6 @@ export class WrittenEnd {
     for (const group of this.#underWay) group.end = Math.min(group.end, end)
   }
 
-  /** The log was emptied and begins at `offset`. */
   beganAt(offset: Offset): void {
     this.cutTo(-1)
     this.#end = offset

@@ -29,7 +29,7 @@ export type Outcome = MessageOf<typeof outcome>
 const partitionOutcome = { ...outcome, topic: text(3), partition: int(4) }
 const resourceTypes = ['topic', 'broker'] as const
 const voter = {
-  /** Null if the cluster id does not matter. */
+  /** The cluster id is not checked if it is null. */
   clusterId: nullable(text(1)),
   nodeId: int<NodeId>(2),
   directoryId: text<Uuid>(3),
@@ -40,7 +40,7 @@ const replicaReport = {
   partition: int(2),
   /** The partition's leader epoch in the metadata that the broker has. */
   leaderEpoch: int<LeaderEpoch>(3),
-  /** The leader epoch of the last record; −1: there is none. */
+  /** The leader epoch of the last record, or −1 if there is none. */
   latestEpoch: int<LeaderEpoch>(4),
   logEndOffset: int<Offset>(5),
   /** The copy is damaged, so it is unknown how many records it had. */
@@ -56,7 +56,7 @@ const quorumReplica = {
   host: text(3),
   port: int(4),
   logEndOffset: int<Offset>(5),
-  /** Unix milliseconds; −1: never. */
+  /** The time is in Unix milliseconds, or −1 if the replica has never fetched. */
   lastFetchTimestampMs: int(6),
   lastCaughtUpTimestampMs: int(7),
 }
@@ -165,7 +165,7 @@ export const controllerCalls = {
       validateOnly: bool(1),
       topics: list(2, {
         name: text(1),
-        /** −1: the cluster's default. */
+        /** A count of −1 asks for the cluster's default. */
         partitionCount: int(2),
         replicationFactor: int(3),
         assignments: list(4, { partition: int(1), brokerIds: ints<BrokerId>(2) }),
@@ -233,7 +233,7 @@ export const controllerCalls = {
     number: 11,
     request: {
       kind: word(1, ['preferred', 'unclean']),
-      /** Null for every partition that needs an election. */
+      /** Null stands for every partition that needs an election. */
       partitions: nullable(list(2, { topic: text(1), partition: int(2) })),
     },
     response: { ...outcome, partitions: list(3, partitionOutcome) },

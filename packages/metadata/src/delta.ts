@@ -143,7 +143,6 @@ export class Delta {
     }
   }
 
-  /** Completes the delta and returns the image at `endOffset`. */
   apply(endOffset: Offset): Image {
     assert(endOffset >= this.base.endOffset, 'the metadata log does not go back')
     if (this.#image === null) {

@@ -9,7 +9,7 @@ import type {
 } from '@trimaran/common'
 import type { Endpoint } from './records.ts'
 
-/** Read side of a map that shares structure between versions. Iterates in an order that depends on its content alone. */
+/** The read side of a map whose versions share structure. Its order of iteration depends only on its content. */
 export interface ImageMap<K, V> {
   readonly size: number
   get(key: K): V | undefined
@@ -39,7 +39,7 @@ export interface PartitionImage {
   readonly isr: readonly BrokerId[]
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** −1: none (offline). */
+  /** The leader is −1 while the partition is offline. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
@@ -83,14 +83,13 @@ export interface Image {
   readonly brokers: ImageMap<BrokerId, BrokerImage>
   readonly topicsById: ImageMap<TopicId, TopicImage>
   readonly topicsByName: ImageMap<string, TopicImage>
-  /** Overrides only. The key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all brokers. */
+  /** The map has only overrides. A key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all. */
   readonly configs: ImageMap<string, ReadonlyMap<string, string>>
   readonly nextProducerId: number
   /** The key is `${topicId}/${brokerId}`. */
   readonly deletions: ImageMap<string, ReplicaDeletionImage>
 }
 
-/** What has changed, found by replaying records or by comparing two images. */
 export interface Changes {
   readonly topics: Set<TopicId>
   readonly partitions: Map<TopicId, Set<number>>
@@ -100,14 +99,10 @@ export interface Changes {
   readonly deletions: Set<string>
 }
 
-/** What one broker has to do because of a delta. */
 export interface LocalChanges {
   /** Partitions that the broker leads, for the first time or in a new leader or partition epoch. */
   readonly leaders: readonly LocalPartition[]
-  /**
-   * Partitions that the broker follows, for the first time or with another leader or epoch. The leader is −1 if there
-   * is none to follow.
-   */
+  /** Partitions that the broker follows anew, or with another leader or epoch. The leader is −1 if there is none. */
   readonly followers: readonly LocalPartition[]
   /** Partitions of which the broker is no replica any more, and partitions of removed topics. */
   readonly deletes: readonly {

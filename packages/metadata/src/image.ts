@@ -9,7 +9,6 @@ import type {
 } from './image-types.ts'
 import { type MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
 
-/** The image before the first record. */
 export const emptyImage: Image = Object.freeze({
   endOffset: 0,
   brokers: PersistentMap.empty<number, BrokerImage>(),
@@ -22,7 +21,6 @@ export const emptyImage: Image = Object.freeze({
 
 export const noConfigs: ReadonlyMap<string, string> = new Map()
 
-/** The key of a resource's overrides in `Image.configs`. */
 export const configKey = (resourceType: 'topic' | 'broker', resourceName: string): string =>
   `${resourceType}:${resourceName}`
 
@@ -32,6 +30,6 @@ export const partitionOf = (
   partition: number,
 ): PartitionImage | undefined => image.topicsById.get(topicId)?.partitions[partition]
 
-/** An editor on a map of an image. The map is a PersistentMap, unless the image was built by hand. */
+/** Returns an editor on a map of an image. The map is a PersistentMap, unless the image was built by hand. */
 export const editorOf = <K extends MapKey, V>(map: ImageMap<K, V>): MapEditor<K, V> =>
   (map instanceof PersistentMap ? (map as PersistentMap<K, V>) : PersistentMap.from(map)).edit()

@@ -26,7 +26,7 @@ export class MetadataLoader {
 
   constructor(options: {
     readonly publishers: readonly MetadataPublisher[]
-    /** The state-change log. Not called for what a snapshot brings, since a snapshot has no history. */
+    /** Receives the state-change log. It is not called for a snapshot, since a snapshot has no history. */
     readonly onTransition?: TransitionListener
   }) {
     this.#publishers = options.publishers

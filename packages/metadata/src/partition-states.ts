@@ -4,11 +4,10 @@ import { isLegal, legalPaths, type TransitionTable } from './transitions.ts'
 
 export type PartitionState =
   | 'nonExistent'
-  /** Assigned, but never had a leader: no in-sync replica yet. */
+  /** The partition is assigned, but has had neither a leader nor an in-sync replica yet. */
   | 'new'
-  /** Has a leader. */
   | 'online'
-  /** Had a leader; none of the replicas that may lead is up. */
+  /** The partition had a leader, but none of the replicas that may lead is up. */
   | 'offline'
 
 /** The 8 legal transitions of Kafka's PartitionStateMachine (kafka.controller, up to 3.x). */
@@ -22,7 +21,7 @@ export const partitionTransitions: TransitionTable<PartitionState> = Object.free
 export const isLegalPartitionTransition = (from: PartitionState, to: PartitionState): boolean =>
   isLegal(partitionTransitions, from, to)
 
-/** The hops between two states that records imply; throws AssertionError when there is no legal way. */
+/** Returns the hops between two states that records imply; throws AssertionError when there is no legal way. */
 export const partitionPath: (
   from: PartitionState,
   to: PartitionState,

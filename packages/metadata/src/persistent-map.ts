@@ -34,7 +34,7 @@ type Slot<K, V> = Tip<K, V> | Branch<K, V>
 const bitsPerLevel = 5
 const levelMask = 31
 
-/** Equal on every machine: 32-bit integer arithmetic alone (FNV-1a, then MurmurHash3's finalizer). */
+/** The hash (FNV-1a, then MurmurHash3's finalizer) uses only 32-bit integers, so it is equal on every machine. */
 function hashOf(key: MapKey): number {
   let hash = 0x811c9dc5
   if (typeof key === 'number') {
@@ -49,7 +49,7 @@ function hashOf(key: MapKey): number {
 
 const bitAt = (hash: number, shift: number): number => 1 << ((hash >>> shift) & levelMask)
 
-/** How many slots lie before the one of `bit`. */
+/** Returns how many slots lie before the one of `bit`. */
 function rank(bitmap: number, bit: number): number {
   let below = bitmap & (bit - 1)
   below -= (below >>> 1) & 0x55555555
@@ -125,7 +125,7 @@ abstract class TrieMap<K extends MapKey, V> implements ImageMap<K, V> {
   }
 }
 
-/** Immutable. `edit` starts a new version. */
+/** The map is immutable. `edit` starts a new version. */
 export class PersistentMap<K extends MapKey, V> extends TrieMap<K, V> {
   static empty<K extends MapKey, V>(): PersistentMap<K, V> {
     return new PersistentMap<K, V>(emptyBranch as Branch<K, V>, 0)
@@ -169,7 +169,7 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     return this.count < before
   }
 
-  /** The version as it is now; unchanged content gives the same object. Editing may go on. */
+  /** Returns the version as it is now; unchanged content gives the same object. Editing may go on. */
   freeze(): PersistentMap<K, V> {
     if (this.root !== this.#frozenRoot) {
       this.#frozenRoot = this.root
@@ -208,7 +208,6 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     return own
   }
 
-  /** Joins a tip and a leaf that meet in one slot of the branch at `shift`. */
   #join(tip: Tip<K, V>, leaf: Leaf<K, V>, shift: number): Slot<K, V> {
     if (tip.hash !== leaf.hash) {
       this.count++

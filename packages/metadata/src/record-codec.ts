@@ -188,7 +188,7 @@ function known<T>(values: readonly T[], at: number, what: string): T {
   return value
 }
 
-/** The payload of one committed entry of the quorum's log: applied whole or not at all. */
+/** Returns the payload of one committed entry of the quorum's log: applied whole or not at all. */
 export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
   const writer = new Writer()
   writer.uvarint(frameVersion)

@@ -31,7 +31,7 @@ export const registerBroker = record(0, 'RegisterBroker', {
       listener: string,
       host: string,
       port: uint16,
-      /** As in Kafka: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
+      /** The numbers are Kafka's: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL. */
       securityProtocol: int8,
     }),
   ),
@@ -46,7 +46,7 @@ export const unregisterBroker = record(1, 'UnregisterBroker', {
   brokerEpoch: int64,
 })
 
-/** Flags: -1 not changed, 0 false, 1 true. */
+/** A flag is -1 if it is unchanged, 0 for false and 1 for true. */
 export const brokerChange = record(17, 'BrokerChange', {
   brokerId: int32,
   brokerEpoch: int64,
@@ -89,7 +89,7 @@ export const partitionChange = record(5, 'PartitionChange', {
   lastKnownElr: tagged(7, '0+', nullable(brokerIds)),
 })
 
-/** Resource types as in Kafka: 2 topic, 4 broker. */
+/** Resource types have Kafka's numbers: 2 topic, 4 broker. */
 export const config = record(4, 'Config', {
   resourceType: int8,
   resourceName: string,

@@ -40,9 +40,8 @@ export interface RegisterBrokerRecord {
   readonly brokerId: BrokerId
   /** The offset of the entry that holds this record. */
   readonly brokerEpoch: BrokerEpoch
-  /** New with every start of the process. */
+  /** This is new with every start of the process. */
   readonly incarnationId: Uuid
-  /** Where clients reach the broker. */
   readonly endpoints: readonly Endpoint[]
   /** Where other nodes reach it (gRPC). */
   readonly nodeHost: string
@@ -68,15 +67,15 @@ export interface PartitionRecord {
   readonly isr: readonly BrokerId[]
   readonly addingReplicas: readonly BrokerId[]
   readonly removingReplicas: readonly BrokerId[]
-  /** −1: none. */
+  /** The leader is −1 if there is none. */
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
-  /** True after an unclean election until the leader has recovered. */
+  /** This is true after an unclean election until the leader has recovered. */
   readonly recovering: boolean
-  /** Eligible leader replicas (KIP-966). Absent: none. */
+  /** Eligible leader replicas (KIP-966). The list is absent if there are none. */
   readonly elr?: readonly BrokerId[]
-  /** The last known ELR, as in `PartitionImage`. Absent: none. */
+  /** The last known ELR, as in `PartitionImage`. The list is absent if there are none. */
   readonly lastKnownElr?: readonly BrokerId[]
 }
 

@@ -8,14 +8,14 @@ import { isLegal, legalPaths, type TransitionTable } from './transitions.ts'
  */
 export type ReplicaState =
   | 'nonExistent'
-  /** Assigned, and the partition has no in-sync replica yet. */
+  /** The replica is assigned, and the partition has no in-sync replica yet. */
   | 'new'
-  /** On a broker that is registered, unfenced and not shutting down. */
+  /** The replica is on a broker that is registered, unfenced and not shutting down. */
   | 'online'
   | 'offline'
   | 'deletionStarted'
   | 'deletionSuccessful'
-  /** Its broker is away; deletion starts again when it returns. */
+  /** The replica's broker is away; deletion starts again when it returns. */
   | 'deletionIneligible'
 
 /** The 14 legal transitions of Kafka's ReplicaStateMachine (kafka.controller, up to 3.x). */
@@ -33,9 +33,9 @@ export const isLegalReplicaTransition = (from: ReplicaState, to: ReplicaState): 
   isLegal(replicaTransitions, from, to)
 
 /**
- * The hops between two states that records imply; throws AssertionError when there is no legal way. A replica that a
- * reassignment removes passes through the deletion states at once, as in Kafka, without an acknowledgement of its
- * broker.
+ * Returns the hops between two states that records imply; throws AssertionError when there is no legal way. A replica
+ * that a reassignment removes passes through the deletion states at once, as in Kafka, without an acknowledgement of
+ * its broker.
  */
 export const replicaPath: (from: ReplicaState, to: ReplicaState) => readonly ReplicaState[] =
   legalPaths(replicaTransitions, 'nonExistent')
@@ -54,7 +54,7 @@ export function replicaStateOfDeletion(deletion: ReplicaDeletionImage): ReplicaS
   }
 }
 
-/** Whether replicas on the broker are online: it may lead and be in sync. */
+/** Returns whether replicas on the broker are online: it may lead and be in sync. */
 export const isBrokerActive = (broker: BrokerImage | undefined): boolean =>
   broker !== undefined && !broker.fenced && !broker.inControlledShutdown
 
@@ -68,7 +68,6 @@ export function derivedReplicaState(
   return isBrokerActive(broker) ? 'online' : 'offline'
 }
 
-/** The state of one replica in the image; `nonExistent` if there is no such replica. */
 export function replicaStateOf(
   image: Image,
   topicId: TopicId,
@@ -84,8 +83,8 @@ export function replicaStateOf(
 }
 
 /**
- * The hops between two states of a deletion. Brokers report these states one by one, so none of them may be skipped.
- * Only `offline` is passed without a record, when a broker returns and its deletion starts again.
+ * Returns the hops between two states of a deletion. Brokers report these states one by one, so none of them may be
+ * skipped. Only `offline` is passed without a record, when a broker returns and its deletion starts again.
  */
 export function deletionPath(from: ReplicaState, to: ReplicaState): readonly ReplicaState[] {
   const path = replicaPath(from, to)

@@ -24,9 +24,9 @@ class Shared<Value> {
   }
 }
 
-/** Each takes some 150 B: 600 KB at worst. */
+/** Each list takes about 150 B, which makes 600 KB at worst. */
 const lists = new Shared<readonly BrokerId[]>(4_096)
-/** Each takes some 500 B: 500 KB at worst. */
+/** Each map takes about 500 B, which makes 500 KB at worst. */
 const overrideMaps = new Shared<ReadonlyMap<string, string>>(1_024)
 const none: readonly BrokerId[] = []
 

@@ -35,7 +35,7 @@ function* configRecords(
   }
 }
 
-/** The records that build the image from an empty one, in an order that depends on the image alone. */
+/** Returns the records that build the image from an empty one, in an order that depends on the image alone. */
 function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)

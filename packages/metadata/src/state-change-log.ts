@@ -27,7 +27,7 @@ export type Transition =
       readonly from: ReplicaState
       readonly to: ReplicaState
     }
-  /** Every replica on the broker at once: a broker that comes or goes is one fact, however many partitions it hosts. */
+  /** This covers all replicas on a broker, since its coming or going is one fact, however many it hosts. */
   | {
       readonly kind: 'replicasOfBroker'
       readonly brokerId: BrokerId
@@ -44,12 +44,9 @@ type ReplicaName = {
   readonly brokerId: BrokerId
 }
 
-/**
- * Expands the changes of a record into legal hops and reports them one by one. Throws AssertionError if there is no
- * legal way.
- */
+/** Expands the changes of a record into legal hops and reports each. Throws AssertionError if no way is legal. */
 export class StateChangeLog {
-  /** Null if the hops are checked but not reported. */
+  /** The listener is null if the hops are checked but not reported. */
   readonly #tell: TransitionListener | null
 
   constructor(listener: TransitionListener | null = null) {

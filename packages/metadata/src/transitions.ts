@@ -12,8 +12,8 @@ export function isLegal<State extends string>(
 }
 
 /**
- * The shortest legal way from one state to another, without the start: [] when nothing changes, null when there is
- * none. Facts in the log may jump (a created partition is online at once); the state machine takes every hop. A path
+ * Returns the shortest legal way from one state to another, without the start: [] when nothing changes, null when there
+ * is none. Facts in the log may jump (a created partition is online at once); the state machine takes every hop. A path
  * never passes through `end`, the state that ends a life.
  */
 function legalPath<State extends string>(

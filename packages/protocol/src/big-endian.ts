@@ -11,7 +11,7 @@ export const int32At = (bytes: Uint8Array, at: number): number =>
 
 export const uint32At = (bytes: Uint8Array, at: number): number => int32At(bytes, at) >>> 0
 
-/** Exact within ±2^53, rounded beyond: good for comparing, which is all that may be done with such a value. */
+/** The result is exact within ±2^53. Beyond that it is rounded and may only be compared. */
 export const int64At = (bytes: Uint8Array, at: number): number =>
   int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
 

@@ -48,7 +48,6 @@ const fixedBytes: Readonly<Record<Scalar, number>> = {
 
 const variableLength: ReadonlySet<Scalar> = new Set(['string', 'bytes', 'records'])
 
-/** Source text under construction, for one version. */
 interface Context {
   readonly version: number
   readonly flexible: boolean
@@ -68,14 +67,14 @@ function untaggedFields(context: Context, fields: Struct): [string, Field][] {
   )
 }
 
-/** In order of their tags, as the wire wants them. */
+/** Returns the tagged fields in order of their tags, as the wire wants them. */
 function taggedFields(context: Context, fields: Struct): [string, Field][] {
   return Object.entries(fields)
     .filter(([, field]) => field.facts.tag !== undefined && onWire(context, field))
     .toSorted(([, a], [, b]) => a.facts.tag! - b.facts.tag!)
 }
 
-/** Name of the Reader's and Writer's method: `int32`, `compactNullableString`, … */
+/** Returns the name of the Reader's and Writer's method: `int32`, `compactNullableString`, … */
 function scalarMethod(context: Context, field: Field, wire: Scalar): string {
   if (!variableLength.has(wire)) return wire
   const words = [context.flexible ? 'Compact' : '', mayBeNull(context, field) ? 'Nullable' : '']
@@ -88,7 +87,7 @@ function lengthMethod(context: Context, nullable: boolean): string {
   return nullable ? 'nullableArrayLength' : 'arrayLength'
 }
 
-/** Least bytes a value takes on the wire: bounds how many elements an array can honestly claim. */
+/** Returns the least bytes a value takes on the wire: bounds how many elements an array can honestly claim. */
 function leastBytes(context: Context, field: Field): number {
   const { wire } = field
   if (typeof wire === 'string')
@@ -111,8 +110,6 @@ function fallbackSource(field: Field): string {
   )
   return `{ ${members.join(', ')} }`
 }
-
-// Decoding ------------------------------------------------------------------------------------------------------------
 
 /** Emits the code that reads a value, and returns the expression that holds it. */
 function decodeValue(context: Context, field: Field): string {
@@ -176,8 +173,6 @@ function decodeTagged(
   }
   lines.push('default:', 'r.closeTag(r.openTag())', '}', '}')
 }
-
-// Encoding ------------------------------------------------------------------------------------------------------------
 
 /** Emits the code that writes `value`, which is a name or a member of one, to the writer named `w`. */
 function encodeValue(context: Context, field: Field, value: string, w: string): void {
@@ -254,7 +249,7 @@ function encodeTagged(
   }
 }
 
-/** Condition under which a tagged field must be written: its value is not its fallback. */
+/** Returns the condition under which a tagged field must be written: its value is not its fallback. */
 function differsSource(field: Field, value: string): string {
   const { wire, facts } = field
   if (facts.fallback === null) return `${value} !== null`
@@ -270,9 +265,7 @@ function differsSource(field: Field, value: string): string {
   return `(${orNull}${members.join(' || ')})`
 }
 
-// Codecs --------------------------------------------------------------------------------------------------------------
-
-/** The bodies of the two functions, for reviews and snapshots. */
+/** Returns the bodies of the two functions, for reviews and snapshots. */
 export function codecSource(
   fields: Struct,
   version: number,
@@ -309,7 +302,7 @@ ${source.encode}
   return new Function('Writer', 'emptyBytes', text)(Writer, emptyBytes) as Codec<S>
 }
 
-/** Versions of one struct, compiled on first use. */
+/** Compiles each version of a message on its first use. */
 function lazily<S extends Struct>(definition: Message<S>): (version: number) => Codec<S> {
   const compiled: (Codec<S> | undefined)[] = []
   return version => {
@@ -329,7 +322,7 @@ function lazily<S extends Struct>(definition: Message<S>): (version: number) => 
 
 const known = new WeakMap<object, unknown>()
 
-/** Codecs of an api's versions; always the same object for the same api. */
+/** Returns the codecs of an api's versions; always the same object for the same api. */
 export function codecsOf<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
 ): ApiCodecs<Q, R> {
@@ -345,7 +338,6 @@ export function codecsOf<Q extends Struct, R extends Struct>(
   return codecs
 }
 
-/** Codec of one version of a message. */
 export function codecOf<S extends Struct>(definition: Message<S>, version: number): Codec<S> {
   let codecs = known.get(definition) as ((version: number) => Codec<S>) | undefined
   if (codecs === undefined) {

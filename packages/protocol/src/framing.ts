@@ -7,7 +7,6 @@ export const responseBytesMax = 256 * 1024 * 1024
 /** The bytes are no Kafka frame, so the connection must be closed. `message` tells the operator of a server why. */
 export class FramingError extends Error {
   override readonly name = 'FramingError'
-  /** The size that the first four bytes announced. */
   readonly frameBytes: number
 
   constructor(message: string, frameBytes: number) {
@@ -31,7 +30,6 @@ export class FrameReader {
     this.#frameBytesMax = frameBytesMax
   }
 
-  /** Bytes received and not given out. */
   get bufferedBytes(): number {
     return this.#bufferedBytes
   }
@@ -42,7 +40,7 @@ export class FrameReader {
     this.#bufferedBytes += chunk.length
   }
 
-  /** The next whole frame without its size, or null. Throws FramingError. */
+  /** Returns the next whole frame without its size, or null. Throws FramingError. */
   next(): Buffer | null {
     if (this.#frameBytes < 0) {
       if (this.#bufferedBytes < sizeBytes) return null

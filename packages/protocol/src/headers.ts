@@ -14,7 +14,7 @@ import { Writer } from './writer.ts'
 export interface RequestHeader {
   readonly apiKey: number
   readonly apiVersion: number
-  /** Echoed in the answer; any int32. */
+  /** The id may be any int32, and the response repeats it. */
   readonly correlationId: number
   readonly clientId: string | null
 }
@@ -71,11 +71,11 @@ export function encodeResponse<Q extends Struct, R extends Struct>(
   return writer.finishFrame()
 }
 
-/** For clients: a Reader of a response, without the frame's size, that allows responseElementsMax. */
+/** Returns a client's Reader for a response without the frame's size. It allows `responseElementsMax` elements. */
 export const responseReader = (frame: Uint8Array): Reader =>
   new Reader(frame, 0, frame.length, responseElementsMax)
 
-/** For clients: header and body of a response. The reader stands after the frame's size. */
+/** Decodes the header and body of a response. The reader stands after the frame's size. */
 export function decodeResponse<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
   version: number,

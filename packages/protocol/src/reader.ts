@@ -7,7 +7,7 @@ import { ProtocolError } from './errors.ts'
  * broker leads or one group reads, some ten thousand partitions; a hundred thousand still pass.
  */
 export const REQUEST_ELEMENTS_MAX = 128 * 1024
-/** Array elements in one response. Clients choose their servers: metadata of 1 M partitions with 3 replicas has 7 M. */
+/** The limit on array elements in a response. Clients choose their servers; 1 M partitions with 3 replicas are 7 M. */
 export const responseElementsMax = 64 * 1024 * 1024
 
 const int64HighMin = -(2 ** 21)
@@ -74,7 +74,7 @@ export class Reader {
     return this.int32() >>> 0
   }
 
-  /** Whole numbers within ±2^53 - 1: offsets, epochs, ids and times never leave it. */
+  /** Reads whole numbers within ±2^53 - 1: offsets, epochs, ids and times never leave it. */
   int64(): number {
     const at = this.#take(8)
     const b = this.#buffer
@@ -98,7 +98,7 @@ export class Reader {
     return this.#buffer.readDoubleBE(this.#take(8))
   }
 
-  /** Up to five bytes; longer than needed is fine, as in Kafka. */
+  /** Reads up to five bytes; longer than needed is fine, as in Kafka. */
   uvarint(): number {
     const b = this.#buffer
     const first = b[this.#take(1)]!
@@ -112,13 +112,13 @@ export class Reader {
     throw new ProtocolError('varint is longer than five bytes')
   }
 
-  /** Zigzag, as inside records. */
+  /** Reads a zigzag varint, as records have them. */
   varint(): number {
     const raw = this.uvarint()
     return (raw >>> 1) ^ -(raw & 1)
   }
 
-  /** Zigzag of 64 bits, up to ten bytes; values within ±2^52, since twice the value must be exact. */
+  /** Reads a 64-bit zigzag varint of up to ten bytes. It must be within ±2^52, since twice the value must be exact. */
   varlong(): number {
     let raw = 0
     let scale = 1
@@ -178,21 +178,21 @@ export class Reader {
     return length < 0 ? null : this.view(length)
   }
 
-  /** The next `lengthBytes` of the input itself. */
+  /** Returns the next `lengthBytes` of the input itself. */
   view(lengthBytes: number): Uint8Array {
     const at = this.#take(lengthBytes)
     return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset + at, lengthBytes)
   }
 
   /**
-   * Length of an array whose elements take at least `elementBytesMin` (≥ 1) each; the memory of what follows is then
-   * bounded by the bytes that are there.
+   * Reads the length of an array whose elements take at least `elementBytesMin` (≥ 1) each; the memory of what follows
+   * is then bounded by the bytes that are there.
    */
   arrayLength(elementBytesMin: number): number {
     return this.#elements(this.#notNull(this.int32()), elementBytesMin)
   }
 
-  /** The same; -1 is null, and so is any other negative length, as in Kafka. */
+  /** Works like `arrayLength`, but -1 stands for null, as does any other negative length in Kafka. */
   nullableArrayLength(elementBytesMin: number): number {
     const count = this.int32()
     return count < 0 ? -1 : this.#elements(count, elementBytesMin)

@@ -29,7 +29,7 @@ export type Scalar =
 export type Wire = Scalar | { readonly array: Field } | { readonly struct: Struct }
 
 export interface Facts {
-  /** Versions that have the field; all if absent. */
+  /** Versions that have the field. If this is absent, all have it. */
   readonly since?: VersionSpec
   /** Versions in which it may be null. */
   readonly nullable?: VersionSpec
@@ -80,17 +80,17 @@ export const int16 = scalar<number>('int16', 0)
 export const uint16 = scalar<number>('uint16', 0)
 export const int32 = scalar<number>('int32', 0)
 export const uint32 = scalar<number>('uint32', 0)
-/** A number within ±2^53; anything else on the wire is a ProtocolError. */
+/** The field holds a number within ±2^53; anything else on the wire is a ProtocolError. */
 export const int64 = scalar<number>('int64', 0)
 /** An int64 whose values beyond ±2^53 are clamped to that range. */
 export const saturatedInt64 = scalar<number>('saturatedInt64', 0)
 export const float64 = scalar<number>('float64', 0)
-/** 22 characters of base64url. */
+/** A UUID is represented as 22 characters of base64url. */
 export const uuid: Field<Uuid, string, false> = { wire: 'uuid', facts: { fallback: zeroUuid } }
 export const string = scalar<string>('string', '')
-/** Decoded as a view on the input. */
+/** Bytes are decoded as a view on the input. */
 export const bytes = scalar<Uint8Array>('bytes', emptyBytes)
-/** Record batches: decoded as a view on the input, encoded by reference. */
+/** Record batches are decoded as a view on the input, encoded by reference. */
 export const records: Field<Uint8Array | null, Uint8Array | null, false> = {
   wire: 'records',
   facts: { nullable: '0+', fallback: null },
@@ -125,7 +125,7 @@ export const withFallback = <In, Out>(
   facts: { ...field.facts, fallback },
 })
 
-/** On the wire only in `versions`; elsewhere it has the fallback, by default that of its type. */
+/** Puts a field on the wire only in `versions`. Elsewhere it has the fallback, by default that of its type. */
 export const since = <In, Out>(
   versions: VersionSpec,
   field: Field<In, Out>,
@@ -135,7 +135,7 @@ export const since = <In, Out>(
   facts: { ...field.facts, since: versions, ...(fallback === undefined ? {} : { fallback }) },
 })
 
-/** A tagged field (KIP-482): written only if it differs from the fallback. */
+/** A tagged field (KIP-482) is written only if it differs from the fallback. */
 export const tagged = <In, Out>(
   tag: number,
   versions: VersionSpec,
@@ -146,7 +146,6 @@ export const tagged = <In, Out>(
   facts: { ...field.facts, since: versions, tag, ...(fallback === undefined ? {} : { fallback }) },
 })
 
-/** One api key: both directions, all versions. */
 export interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
   readonly key: number
   /** Kafka's name, e.g. `OffsetForLeaderEpoch`. */
@@ -163,13 +162,13 @@ export const api = <const Q extends Struct, const R extends Struct>(
   definition: Api<Q, R>,
 ): Api<Q, R> => definition
 
-/** For servers: a request as it was decoded. */
+/** The request of an api, as a server has decoded it. */
 export type RequestOf<A> = A extends Api<infer Q, Struct> ? Decoded<Q> : never
-/** For servers: a response to encode. */
+/** The response of an api, as a server gives it to the encoder. */
 export type ResponseOf<A> = A extends Api<Struct, infer R> ? Encodable<R> : never
-/** For clients: a request to encode. */
+/** The request of an api, as a client gives it to the encoder. */
 export type OutgoingRequestOf<A> = A extends Api<infer Q, Struct> ? Encodable<Q> : never
-/** For clients: a response as it was decoded. */
+/** The response of an api, as a client has decoded it. */
 export type IncomingResponseOf<A> = A extends Api<Struct, infer R> ? Decoded<R> : never
 
 export interface VersionRange {

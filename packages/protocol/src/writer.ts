@@ -5,7 +5,7 @@ import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 const firstChunkBytesDefault = 512
 /** Chunks double up to this: less would mean more parts per write, more would leave more unused. */
 const chunkBytesMax = 64 * 1024
-/** From here on, handing the bytes over as a part of their own is cheaper than copying them. */
+/** From this size on, handing the bytes over as a part of their own is cheaper than copying them. */
 const passThroughBytesMin = 1024
 
 /** The most that an int16 length can say, in headers and for strings in versions that are not flexible. */
@@ -19,7 +19,6 @@ const varlongMax = 2 ** 52 - 1
  */
 export class Writer {
   #chunks: Uint8Array[] = []
-  /** Bytes in `#chunks`. */
   #chunksBytes = 0
   #buffer: Buffer
   /** `#buffer[#start, #at)` is written and not yet in `#chunks`. */
@@ -61,7 +60,7 @@ export class Writer {
     this.int32(value)
   }
 
-  /** A whole number within ±2^53. */
+  /** Writes a whole number within ±2^53. */
   int64(value: number): void {
     const at = this.#take(8)
     setInt64(this.#buffer, at, value)
@@ -91,12 +90,11 @@ export class Writer {
     this.#at = at
   }
 
-  /** Zigzag, as inside records. */
   varint(value: number): void {
     this.uvarint((value << 1) ^ (value >> 31))
   }
 
-  /** Zigzag of 64 bits; `value` is within ±2^52, since twice the value must be exact. */
+  /** Writes a 64-bit zigzag varint. `value` is within ±2^52, since twice the value must be exact. */
   varlong(value: number): void {
     assert(Math.abs(value) <= varlongMax, `varlong of ${value}`)
     let rest = value >= 0 ? value * 2 : -value * 2 - 1
@@ -107,7 +105,6 @@ export class Writer {
     this.int8(rest)
   }
 
-  /** 22 characters of base64url. */
   uuid(value: string): void {
     const at = this.#take(16)
     const written = value.length === 22 ? this.#buffer.write(value, at, 16, 'base64url') : 0
@@ -160,7 +157,7 @@ export class Writer {
     else this.compactBytes(value)
   }
 
-  /** Length prefix of an array; -1 is null. */
+  /** Writes the length prefix of an array; -1 is null. */
   arrayLength(count: number): void {
     this.int32(count)
   }
@@ -169,7 +166,7 @@ export class Writer {
     this.uvarint(count + 1)
   }
 
-  /** The bytes as they are, no length before them. */
+  /** Writes the bytes as they are, no length before them. */
   raw(value: Uint8Array): void {
     if (value.length >= passThroughBytesMin) {
       this.#flush()
@@ -181,27 +178,27 @@ export class Writer {
     }
   }
 
-  /** One tagged field (KIP-482); the caller writes them in order of their tags, after their count. */
+  /** Writes one tagged field (KIP-482); the caller writes them in order of their tags, after their count. */
   taggedField(tag: number, content: Writer): void {
     this.uvarint(tag)
     this.uvarint(content.sizeBytes)
     for (const chunk of content.finish()) this.raw(chunk)
   }
 
-  /** All that was written, in order. The writer is not to be used again. */
+  /** Returns all that was written, in order. The writer is not to be used again. */
   finish(): readonly Uint8Array[] {
     this.#flush()
     return this.#chunks
   }
 
-  /** The same, with its size at the start, for which the first thing written must have been an int32. */
+  /** Works like `finish`, and puts the size at the start. The first thing written must have been an int32. */
   finishFrame(): readonly Uint8Array[] {
     this.#flush()
     setInt32(this.#chunks[0]!, 0, this.#chunksBytes - 4)
     return this.#chunks
   }
 
-  /** The same as one piece of exactly its size, which keeps no larger buffer alive. */
+  /** Returns all that was written as one piece of exactly its size, which keeps no larger buffer alive. */
   finishOne(): Uint8Array {
     const whole = new Uint8Array(this.sizeBytes)
     let at = 0
@@ -226,7 +223,7 @@ export class Writer {
     this.#start = this.#at
   }
 
-  /** Position of `count` free bytes in `#buffer`. */
+  /** Returns the position of `count` free bytes in `#buffer`. */
   #take(count: number): number {
     let at = this.#at
     if (at + count > this.#buffer.length) {
@@ -241,7 +238,6 @@ export class Writer {
   }
 }
 
-/** Bytes of `value` in UTF-8. */
 function textBytes(value: string): number {
   return Buffer.byteLength(value, 'utf8')
 }

@@ -18,7 +18,7 @@ const host = '127.0.0.1'
 const warmUps = 8_000
 const records = 600
 const rounds = 3
-/** Far more than one record takes, so that records never overlap. */
+/** This gap is far longer than one record takes, so that records never overlap. */
 const gapMs = 10
 /** Timers fire late, so the last part of the wait for a record blocks the thread instead, as in `trimaran perf`. */
 const sleptMs = 1.5

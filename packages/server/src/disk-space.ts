@@ -3,7 +3,7 @@ import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 
 /** With less free space, the next segment of a partition does not fit. */
 const lowBytes = 1024 ** 3
-/** With this much the warning is armed again, so that a disk near the limit does not repeat it all the time. */
+/** This much free space arms the warning again, so that a disk near the limit does not repeat it all the time. */
 const enoughBytes = 2 * lowBytes
 const lookEveryMs = 30_000
 
@@ -31,7 +31,6 @@ export class DiskSpace {
     gauge('VolumeUsableBytes', 'Bytes of the data disk that this node can still use', 'usableBytes')
   }
 
-  /** Looks at the disk regularly, for as long as the process lives. */
   watch(): void {
     setInterval(() => void this.look(), lookEveryMs).unref()
     void this.look()

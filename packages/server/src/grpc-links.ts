@@ -34,7 +34,7 @@ export interface GrpcLinksOptions {
   readonly clock: Clock
   readonly clusterId: string
   readonly nodeId: NodeId
-  /** New with every start of the process. */
+  /** This is new with every start of the process. */
   readonly incarnationId: Uuid
   readonly listen: HostPort
   /** Receives the connections to this port that are not from nodes. */
@@ -54,10 +54,10 @@ interface Link {
 interface Peer {
   readonly nodeId: NodeId
   address: PeerAddress | null
-  /** The first is in use; another may exist when both sides dialled at the same time. */
+  /** The first link is in use; another may exist when both sides dialled at the same time. */
   links: Link[]
   dialing: LinkStream | null
-  /** True from the break of the last link until a dial has shown whether the peer is gone. */
+  /** This is true from the break of the last link until a dial has shown whether the peer is gone. */
   suspect: boolean
   backoffMs: number
   wantedUntilMs: number
@@ -203,8 +203,6 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  // Outgoing.
-
   #dial(peer: Peer): void {
     peer.cancelRedial?.()
     peer.cancelRedial = null
@@ -300,8 +298,6 @@ export class GrpcLinks implements PeerLinks {
     stream.write(this.#hello(anyNodeId))
   }
 
-  // Incoming.
-
   #accept(stream: LinkStream): void {
     if (this.#closed) {
       stream.destroy()
@@ -330,8 +326,6 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  // Both.
-
   #firstFrame(stream: LinkStream, greeted: (hello: Hello) => void): void {
     stream.onMessage(message => {
       try {
@@ -349,7 +343,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /**
-   * Why the sender of this hello is refused, or null. `expected` is the node that this side has dialled, if it knows.
+   * Returns why the sender of this hello is refused, or null. `expected` is the node that this side has dialled, if it
+   * knows.
    */
   #objection(hello: Hello, expected: NodeId | null): string | null {
     const { clusterId, nodeId } = this.#options

@@ -9,18 +9,14 @@ import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
 import { NodePort } from './listener/node-port.ts'
 import { sizeOf } from './rpc/wire.ts'
 
-/**
- * HTTP/2 windows, per stream and per connection. With Node's 64 KiB, a message of that size takes three times as long.
- */
+/** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
 const windowBytes = 4 * 1024 * 1024
 /** Chunks are 1 MiB (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
 const messageBytesMax = 2 * 1024 * 1024
-/**
- * Half-open connections, as after a pulled cable, are found within the sum of the two. Session timeouts are near 9 s.
- */
+/** A half-open connection (a pulled cable) is found within the sum of these two. Session timeouts are near 9 s. */
 const keepaliveTimeMs = 5_000
 const keepaliveTimeoutMs = 4_000
-/** One link per peer and direction, and dials that are about to be refused. */
+/** This leaves room for one link per peer and direction, and dials that are about to be refused. */
 const streamsPerConnectionMax = 16
 /** MB that one HTTP/2 session of a peer may hold: windows, and frames written but not sent. */
 const sessionMemoryMbMax = 64
@@ -41,10 +37,8 @@ const commonOptions: Grpc.ChannelOptions = {
   'grpc.enable_channelz': 0,
 }
 
-/** What receives the connections to a port. */
 export interface Visitors {
   readonly accept: (stream: LinkStream) => void
-  /** Receives connections that do not speak gRPC. */
   readonly clients: (socket: Socket) => void
   readonly logEvent: LogEvent
 }

@@ -44,15 +44,11 @@ const quietLooksMin = 4
  * serves a hundred requests a second uses twice as much.
  */
 const quietShare = 0.03
-/**
- * How much the heap must have grown since the last collection. An idle node produces that much garbage in some minutes.
- */
+/** The heap must have grown by this much since the last collection. An idle node takes some minutes for that. */
 const grownBytesMin = 6 * 1024 * 1024
 /** Up to this size the heap is collected thoroughly: several collections in a row, which take 2 ms per MB in use. */
 const thoroughBytesMax = 32 * 1024 * 1024
-/**
- * Up to this size there is a single collection, after which V8 gives pages back gradually. Larger heaps are V8's own.
- */
+/** A heap up to this size is collected once, and V8 gives pages back gradually. Larger heaps are left to V8. */
 const heapBytesMax = 64 * 1024 * 1024
 
 /**

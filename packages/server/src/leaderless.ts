@@ -6,7 +6,6 @@ import type { NodeStatus, PartitionStatus } from './node/node-status.ts'
  * node, because the CLI needs it for tables of any Kafka cluster.
  */
 
-/** What is known of a partition that has no leader. */
 export interface LeaderlessPartition {
   readonly topic: string
   readonly partition: number
@@ -14,11 +13,11 @@ export interface LeaderlessPartition {
   readonly isr: readonly BrokerId[]
   readonly elr?: readonly BrokerId[]
   readonly lastKnownElr?: readonly BrokerId[]
-  /** Absent if it is unknown: Kafka's protocol does not tell it. */
+  /** This flag may be absent, because Kafka's protocol does not report it. */
   readonly recovering?: boolean
   /** The brokers that the controller counts as alive. */
   readonly up: readonly BrokerId[]
-  /** False if there is no active controller, so that no leader can be elected. */
+  /** This is false if there is no active controller, so that no leader can be elected. */
   readonly hasController?: boolean
   readonly copies: readonly KnownCopy[]
 }
@@ -26,13 +25,12 @@ export interface LeaderlessPartition {
 /** What a node reports of its replica, even if it is cut off from the controller. */
 export interface KnownCopy {
   readonly nodeId: BrokerId
-  /** Absent if only the size is known, as in Kafka's protocol. */
+  /** The offset is absent if only the size is known, as in Kafka's protocol. */
   readonly logEndOffset?: Offset
   readonly highWatermark?: Offset
   readonly sizeBytes: number
 }
 
-/** Why a partition has no leader. */
 export type LeaderlessState =
   /** The cluster has no active controller. */
   | 'noController'
@@ -45,14 +43,12 @@ export type LeaderlessState =
   /** No replica leads before an operator has chosen one. */
   | 'needsChoice'
 
-/** A partition without a leader: why, and what an operator may choose. */
 export interface LeaderlessAccount {
   readonly topic: string
   readonly partition: number
   readonly state: LeaderlessState
-  /** The explanation, in whole sentences. */
   readonly why: string
-  /** Null while no replica is up that could be chosen. */
+  /** This is null while no replica is up that could be chosen. */
   readonly choice: {
     /** What is kept, and what is lost. */
     readonly means: string
@@ -60,7 +56,7 @@ export interface LeaderlessAccount {
   } | null
 }
 
-/** `bootstrapServers` is what the command needs to find the cluster; null: it finds it by itself. */
+/** `bootstrapServers` goes into the suggested command. It is null if the command finds the cluster by itself. */
 export function explainLeaderless(
   partition: LeaderlessPartition,
   bootstrapServers: string | null,
@@ -95,7 +91,7 @@ export function explainStatus(options: {
 /** With more partitions than this, only the first are explained, and there is one command for each topic. */
 const explainedMax = 3
 
-/** The lines that stand below a table; empty if there is nothing to say. */
+/** Returns the lines that stand below a table; empty if there is nothing to say. */
 export function leaderlessLines(
   accounts: readonly LeaderlessAccount[],
   bootstrapServers: string | null,
@@ -134,7 +130,7 @@ function commandsByTopic(
 
 const rank = ({ state }: LeaderlessAccount): number => (state === 'needsChoice' ? 0 : 1)
 
-/** An unclean election of one partition, or of all of a topic that have no leader. */
+/** Returns an unclean election of one partition, or of all of a topic that have no leader. */
 function electCommand(
   topic: string,
   partition: number | null,
@@ -152,7 +148,7 @@ interface Diagnosis {
   readonly state: LeaderlessState
   /** Continues the sentence after "has no leader". */
   readonly why: string
-  /** What would be lost; null: there is nothing to choose. */
+  /** What an election would lose, or null if there is nothing to choose. */
   readonly loss: string | null
 }
 
@@ -230,7 +226,7 @@ function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[
   }
 }
 
-/** What an unclean election would do; null if there is no replica to elect. */
+/** Returns what an unclean election would do; null if there is no replica to elect. */
 function meansOf(partition: LeaderlessPartition, loss: string): string | null {
   const { replicas, up } = partition
   const electable = replicas.filter(id => up.includes(id))
@@ -248,13 +244,13 @@ function meansOf(partition: LeaderlessPartition, loss: string): string | null {
 const copyOf = ({ copies }: LeaderlessPartition, id: BrokerId): KnownCopy | undefined =>
   copies.find(({ nodeId }) => nodeId === id)
 
-/** Null if that is unknown. */
+/** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
   const copy = copyOf(partition, id)
   return copy === undefined ? null : (copy.logEndOffset ?? copy.sizeBytes) > 0
 }
 
-/** A sentence on the copies that are up, as far as they are known. */
+/** Returns a sentence on the copies that are up, as far as they are known. */
 function othersHave(partition: LeaderlessPartition, except: readonly BrokerId[]): string {
   const told = partition.replicas
     .filter(id => partition.up.includes(id) && !except.includes(id))
@@ -273,8 +269,8 @@ function amountOf({ logEndOffset, sizeBytes }: KnownCopy): string {
 }
 
 /**
- * The offsets that are certainly lost. They are known if some node reports a high watermark, and if only one replica
- * can be elected: what lies between the end of its log and the high watermark.
+ * Returns the offsets that are certainly lost. They are known if some node reports a high watermark, and if only one
+ * replica can be elected: what lies between the end of its log and the high watermark.
  */
 function knownLoss(partition: LeaderlessPartition): string {
   const { copies, up } = partition

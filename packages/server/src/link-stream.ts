@@ -5,7 +5,6 @@
  * send each other more than the kernel buffers, each then waits for the other to read, until the keepalive ends the link.
  */
 
-/** One end of a stream between two nodes. */
 export interface LinkStream {
   /** Sends a message. Its pieces must not change from then on; those that were passed on (`passOn`) are given back. */
   write(message: readonly Uint8Array[]): void
@@ -15,7 +14,7 @@ export interface LinkStream {
   destroy(reason?: string): void
   /** Replaces the receiver. Nothing is read before the first one is set. */
   onMessage(receive: (message: Buffer) => void): void
-  /** Called once, whatever the reason; null for a plain end. Replaces the listener. */
+  /** Replaces the listener, which is called once when the stream ends. The reason is null for a plain end. */
   onClose(closed: (reason: string | null) => void): void
 }
 

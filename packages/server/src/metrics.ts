@@ -23,7 +23,7 @@ const sampleIntervalMs = 100
 /** Kafka updates the rates of its beans as often. */
 const ratesIntervalMs = 5_000
 const idleWindowMs = 60_000
-/** Seconds: 1 ms … 16 s. */
+/** The buckets are in seconds and range from 1 ms to 16 s. */
 const delayBounds = { smallest: 0.001, count: 15 }
 
 /**
@@ -33,7 +33,7 @@ const delayBounds = { smallest: 0.001, count: 15 }
 class LoopDelay {
   readonly seconds = new Histogram(delayBounds)
   maxSeconds = 0
-  /** The part of the last minute in which the loop waited for events; 1: nothing to do. */
+  /** The part of the last minute in which the loop waited for events. It is 1 if the loop had nothing to do. */
   idleShare = 1
   #utilization = performance.eventLoopUtilization()
   readonly #samples = new Set<() => void>()
@@ -74,9 +74,7 @@ const loopDelay = new LoopDelay()
 
 const startSeconds = performance.timeOrigin / msPerSecond
 
-/**
- * Registers metrics of the node's clients, and measures the delay of the event loop from now on. The result ends this.
- */
+/** Registers metrics of the node's clients, and measures the event loop's delay until the result is called. */
 export function watchNode(registry: MetricsRegistry, listener: KafkaListener): () => void {
   const server = (name: string, help: string) => bean('kafka.network', 'SocketServer', name, help)
   const held = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
@@ -147,7 +145,7 @@ export function registerProcessGauges(registry: MetricsRegistry): void {
 
 const cpuMicroseconds = new Meter(0)
 
-/** The share of all processors that the process has used in the last minute. */
+/** Returns the share of all processors that the process has used in the last minute. */
 export const cpuLoad = (): number =>
   cpuMicroseconds.oneMinuteRate / microsecondsPerSecond / availableParallelism()
 
@@ -165,7 +163,7 @@ export function keepRates(clock: Clock, registries: () => readonly MetricsRegist
   return () => cancel()
 }
 
-/** Metrics of the process, under the usual names of Prometheus clients. */
+/** Returns the metrics of the process, under the usual names of Prometheus clients. */
 export function processMetricsText(): string {
   const { rss, heapUsed, external, arrayBuffers } = process.memoryUsage()
   const { user, system } = process.cpuUsage()

@@ -19,7 +19,6 @@ import type { PeerLinks } from './rpc/peer-links.ts'
 export interface NodeStorage {
   readonly identity: DirectoryIdentity
   readonly disk: Disk
-  /** The directory of the partition logs on `disk`. */
   readonly logDirectory: string
   readonly durable: DurableState
   readonly store: QuorumStore
@@ -167,7 +166,6 @@ export class NodeHost {
     })
   }
 
-  /** Where nodes connect. */
   get nodeAddress(): HostPort {
     const { host, port } = this.#options.config.nodeAdvertised
     return { host, port: port === 0 ? this.#links.port : port }
@@ -177,7 +175,7 @@ export class NodeHost {
     return { clients: this.#bound.map(({ port }) => port), nodes: this.#links.port }
   }
 
-  /** The size of the data disk and how full it is; null if that is unknown. */
+  /** Returns the size of the data disk and how full it is; null if that is unknown. */
   async volume(): Promise<VolumeSize | null> {
     return (await this.#storage.disk.volume?.()) ?? null
   }
@@ -218,9 +216,7 @@ export class NodeHost {
     return node
   }
 
-  /**
-   * Stops in order: hands over leaderships, closes the logs, answers clients, closes the links and then the storage.
-   */
+  /** Stops in order: hands over leaderships, closes the logs, answers clients, closes the links and the storage. */
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     await this.#node?.shutdown(options)
     // Responses that are being written get a moment. Clients that do not read them do not hold up the stop.
@@ -231,7 +227,7 @@ export class NodeHost {
     await this.#storage.close()
   }
 
-  /** Ends the node as `kill -9` would, but within the process: no other node is told, and unsynced data may be lost. */
+  /** Ends the node within the process as `kill -9` would: no other node is told, and unsynced data may be lost. */
   async kill(): Promise<void> {
     this.#node?.halt()
     this.#links.close()

@@ -8,7 +8,6 @@ import { MemoryDisk } from './ports/memory-disk.ts'
 import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
 import { NodeDisk } from './ports/node-disk.ts'
 
-/** Storage on a real disk, whose calls may take long. */
 export interface StorageOnDisk extends NodeStorage {
   readonly disk: LaterDisk
 }

@@ -191,8 +191,6 @@ export class ClusterNode {
     return nodeStatus({ config, raft, image, broker, diskWaitMs: this.#lateDisk?.waitMs ?? 0 })
   }
 
-  // Stopping.
-
   #haltParts(): void {
     this.raft.stop()
     this.#disk.halt()
@@ -227,7 +225,7 @@ export class ClusterNode {
     })
   }
 
-  /** True if so many voters are gone that no majority can form. */
+  /** Returns true if so many voters are gone that no majority can form. */
   #isMajorityGone(): boolean {
     const { voters } = this.raft.status
     if (voters.length === 0) return false
@@ -239,8 +237,6 @@ export class ClusterNode {
     this.#logs?.distrustPageCache()
     this.#failStop.fail(error)
   }
-
-  // Construction.
 
   #makeRaft(settings: Settings): RaftDriver {
     const { config, durable, store, links } = this.#options
@@ -323,8 +319,6 @@ export class ClusterNode {
     })
   }
 
-  // Metadata.
-
   readonly #publish = (delta: Delta, image: Image): void => {
     this.#addresses.learnBrokers(delta, image)
     this.broker?.onMetadata(delta, image)
@@ -350,8 +344,6 @@ export class ClusterNode {
       votersChanged: voters => this.#addresses.learnVoters(voters),
     }
   }
-
-  // Peers.
 
   #frame(from: NodeId, frame: Uint8Array): void {
     let envelope

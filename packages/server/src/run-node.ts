@@ -16,15 +16,14 @@ import type { Logger } from './ports/logger.ts'
 import { textOfFile } from './text-file.ts'
 
 export interface RunNodeOptions {
-  /** Path of a server.properties file; null: environment and overrides alone. */
+  /** The path of a server.properties file. If it is null, only the environment and the overrides count. */
   readonly configFile: string | null
   readonly overrides: Readonly<Record<string, string>>
   readonly environment: Environment
   /** A file that gets every line of the log as well. */
   readonly logFile?: string
-  /** Called when the HTTP listener answers, which is long before a node with large logs is open. */
+  /** This is called when the HTTP listener answers, which is long before a node with large logs is open. */
   readonly onHttp?: (address: HostPort) => void
-  /** Called once, when the node is open. */
   readonly onStarted?: (node: StartedNode) => void
 }
 
@@ -32,7 +31,6 @@ export interface RunNodeOptions {
 export interface StartedNode {
   readonly config: ServerConfig
   readonly clusterId: string
-  /** Where clients connect, as the node tells them. */
   readonly endpoints: readonly HostPort[]
   readonly logEvent: LogEvent
   /** Resolves when the controller has let the broker serve clients. */
@@ -63,7 +61,7 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
   await runConfiguredNode(config, options)
 }
 
-/** As `runNode`, for a caller that looks at the configuration first. */
+/** Works like `runNode`, for a caller that looks at the configuration first. */
 export async function runConfiguredNode(
   config: ServerConfig,
   options: Pick<RunNodeOptions, 'logFile' | 'onHttp' | 'onStarted'>,
@@ -235,7 +233,6 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
   onHttp?.({ host: httpListener.host, port })
 }
 
-/** Sets up the memory of the process, and the watch on its disk, once the node is open. */
 async function watchMemoryAndDisk(random: Random, disk: DiskSpaceOptions): Promise<void> {
   const [{ letHeapGrow, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([
     import('./heap-memory.ts'),

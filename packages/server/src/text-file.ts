@@ -1,7 +1,6 @@
-/** Encodings that the first bytes of a text tell: PowerShell's `>` writes UTF-16, editors may add a byte-order mark. */
+/** The first bytes of a text tell its encoding: PowerShell's `>` writes UTF-16, editors may add a byte-order mark. */
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-/** The encoding according to the byte-order mark at the start. */
 export function markedEncoding(start: Uint8Array): TextEncoding {
   if (start[0] === 0xff && start[1] === 0xfe) return 'utf-16le'
   if (start[0] === 0xfe && start[1] === 0xff) return 'utf-16be'
@@ -15,7 +14,7 @@ function encodingOf(bytes: Uint8Array): TextEncoding {
   return first === 0 && second !== 0 ? 'utf-16be' : markedEncoding(bytes)
 }
 
-/** The text of a file however people save it, without a byte-order mark. What is not Unicode is taken for Latin-1. */
+/** Decodes a file in any usual encoding and drops its byte-order mark. What is not Unicode is read as Latin-1. */
 export function textOfFile(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
   if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)

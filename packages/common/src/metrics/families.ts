@@ -5,10 +5,10 @@ export type MetricKind = 'counter' | 'gauge' | 'histogram'
 export type MetricLabels = Readonly<Record<string, string>>
 
 export interface MetricName {
-  /** `kafka.server`, `kafka.network`, `kafka.controller`, … */
+  /** The bean's domain, such as `kafka.server`, `kafka.network` or `kafka.controller`. */
   readonly domain: string
   readonly type: string
-  /** As the bean's `name`; a counter's ends in `PerSec`. */
+  /** The bean's `name`. That of a counter ends in `PerSec`. */
   readonly name: string
   /** What is counted, with the unit. The text of the family's first series is shown. */
   readonly help: string
@@ -29,7 +29,6 @@ export class Counter {
   }
 }
 
-/** All series of one bean. */
 export interface Family {
   readonly name: MetricName
   readonly kind: MetricKind
@@ -38,11 +37,10 @@ export interface Family {
 export interface Series {
   readonly labels: MetricLabels
   readonly metric: Counter | Histogram | (() => number)
-  /** Null until the first look after the counter began to count. */
+  /** This is null until the first look after the counter began to count. */
   meter: Meter | null
   recent: RecentValues | null
 }
 
-/** The present value of a counter or a gauge. */
 export const valueOf = (metric: Counter | (() => number)): number =>
   metric instanceof Counter ? metric.value : metric()

@@ -4,13 +4,13 @@ export interface Bounds {
   readonly count: number
 }
 
-/** Milliseconds: 62.5 µs … 33 s. */
+/** The buckets are in milliseconds and range from 62.5 µs to 33 s. */
 export const timeBounds: Bounds = { smallest: 1 / 16, count: 20 }
-/** Milliseconds, for what stays within a process: 4 µs … 2 s. */
+/** The buckets are in milliseconds and range from 4 µs to 2 s, for work that stays within a process. */
 export const shortTimeBounds: Bounds = { smallest: 1 / 256, count: 20 }
-/** Bytes: 64 B … 64 MiB. */
+/** The buckets are in bytes and range from 64 B to 64 MiB. */
 export const sizeBounds: Bounds = { smallest: 64, count: 21 }
-/** 1 … 1,048,576. */
+/** The buckets range from 1 to 1,048,576. */
 export const countBounds: Bounds = { smallest: 1, count: 21 }
 
 /** Counts values by size. Recording is two additions and a bucket that is computed, not looked for. */
@@ -44,7 +44,7 @@ export class Histogram {
     return this.bounds.smallest * 2 ** bucket
   }
 
-  /** End of the bucket that holds the percentile, so up to twice its value; infinite above every end, 0 if empty. */
+  /** Returns the end of the percentile's bucket (up to twice its value), Infinity above all buckets, 0 if empty. */
   percentile(percent: number): number {
     if (this.count === 0) return 0
     let below = 0

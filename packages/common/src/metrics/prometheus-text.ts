@@ -82,7 +82,7 @@ export function pushHead(
   lines.push(`# TYPE ${name} ${kind}`)
 }
 
-/** Prometheus text of a histogram that has no Kafka bean name. */
+/** Returns the Prometheus text of a histogram that has no Kafka bean name. */
 export function histogramText(name: string, help: string, histogram: Histogram): string {
   const lines: string[] = []
   pushHead(lines, name, 'histogram', help)

@@ -47,7 +47,7 @@ export class Meter {
   }
 }
 
-/** Per second: a value of five minutes ago counts for a hundredth of a new one, as in Yammer's biased histograms. */
+/** The decay per second. A five-minute-old value weighs a hundredth of a new one, as in Yammer's biased histograms. */
 const forgetting = 0.015
 
 /**
@@ -81,7 +81,7 @@ export class RecentValues {
     this.#lastMs = nowMs
   }
 
-  /** Interpolates within the bucket, as PromQL's histogram_quantile does. 0: there is no value yet. */
+  /** Interpolates within the bucket, as PromQL's histogram_quantile does. Returns 0 if there is no value yet. */
   quantile(share: number): number {
     const { bounds } = this.#histogram
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)

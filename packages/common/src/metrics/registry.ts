@@ -39,7 +39,6 @@ export class MetricsRegistry {
     return histogram
   }
 
-  /** `read` is called whenever the metrics are read. */
   gauge(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
     this.#keep(this.#family(name, 'gauge'), labelText(labels), labels, read)
   }
@@ -58,7 +57,7 @@ export class MetricsRegistry {
     }
   }
 
-  /** The rates of a counter without labels; null: nothing was counted yet. */
+  /** Returns the rates of a counter without labels, or null if nothing was counted yet. */
   meterOf({ domain, type, name }: MetricName): Meter | null {
     return this.#families.get(`${domain}:${type}:${name}`)?.series.get('')?.meter ?? null
   }
@@ -90,7 +89,7 @@ export class MetricsRegistry {
     this.#lookedAtMs = nowMs
   }
 
-  /** Prometheus text exposition format, families and series in the order of their creation. */
+  /** Returns the metrics in Prometheus's text format, with families and series in the order of their creation. */
   prometheusText(): string {
     return familiesText(this.#families.values())
   }

@@ -17,7 +17,7 @@ export interface Directive {
   readonly input: string
 }
 
-/** The script with each block's output as `handle` gives it; an empty output reads `ok`. */
+/** Returns the script with each block's output as `handle` gives it; an empty output reads `ok`. */
 export function runScript(script: string, handle: (directive: Directive) => string): string {
   const blocks = script.trimEnd().split(/\n{2,}/)
   return `${blocks.map(block => runBlock(block, handle)).join('\n\n')}\n`

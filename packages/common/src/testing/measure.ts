@@ -26,7 +26,6 @@ export interface Contest {
 /** One micro-benchmark of a package's `bench/*.bench.ts`, which exports them as `measures`. */
 export interface Measure {
   readonly name: string
-  /** What the naive loop does. */
   readonly naive: string
   /** The least ratio of our speed to that of the naive loop. */
   readonly must: number

@@ -1,4 +1,3 @@
-/** One line of numbers, as a Prometheus server would take it in. */
 export interface Sample {
   readonly name: string
   readonly labels: ReadonlyMap<string, string>
@@ -67,10 +66,7 @@ function readSample(line: string): Sample | null {
   return { name, labels, value: Number(valueText.replace('Inf', 'Infinity')) }
 }
 
-/**
- * Checks each series: its buckets are in order and never fall, the last one is infinite and equal to the count, and
- * there is a sum.
- */
+/** Checks that each series has a sum and ordered buckets that never fall, the last infinite and equal to the count. */
 function checkHistogram({ name, samples }: PrometheusFamily): void {
   const series = new Map<string, Sample[]>()
   for (const sample of samples.filter(each => !each.labels.has('quantile'))) {

@@ -7,13 +7,9 @@ interface Wake extends HeapItem {
   readonly wake: () => void
 }
 
-/** The Unix time at which simulated clocks begin. */
 export const simStartWallMs = 1_700_000_000_000
 
-/**
- * Time that stands still until a test moves it. Wakes of the same instant come in the order in which they were asked
- * for.
- */
+/** Time stands still until a test moves it. Wakes of the same instant come in the order of their requests. */
 export class SimClock implements Clock {
   nowMs = 0
   readonly #wakes = new Heap<Wake>((a, b) =>
@@ -54,14 +50,13 @@ export class SimClock implements Clock {
     return true
   }
 
-  /** Lets the time pass, and wakes what is due on the way. */
   advance(byMs: number): void {
     const untilMs = this.nowMs + byMs
     while (this.step(untilMs));
     this.nowMs = untilMs
   }
 
-  /** Like `advance`, but promises that a wake has settled run to their end before the next wake. */
+  /** Works like `advance`, but promises that a wake has settled run to their end before the next wake. */
   async run(ms: number): Promise<void> {
     const untilMs = this.nowMs + ms
     do await settled()

@@ -34,7 +34,6 @@ export class NewestByKey {
 const textOf = (key: Uint8Array): string =>
   Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
 
-/** Aborted transactions by producer. */
 export class AbortedData {
   readonly #byProducer = new Map<ProducerId, AbortedTransaction[]>()
 
@@ -76,11 +75,11 @@ export interface FilterRules {
   readonly withData: Set<ProducerId>
 }
 
-/** Whether readers have had the time to see the tombstones or the marker in the batch. */
+/** Returns whether readers have had the time to see the tombstones or the marker in the batch. */
 const isPast = (header: BatchHeader, rules: FilterRules): boolean =>
   rules.deletionsMayGo && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
-/** What is left of a batch: itself, a smaller one with the same offsets, or nothing. */
+/** Returns what is left of a batch: itself, a smaller one with the same offsets, or nothing. */
 export function filterBatch(
   bytes: Uint8Array,
   header: BatchHeader,
@@ -119,8 +118,8 @@ function filterMarker(
 }
 
 /**
- * What is left of a batch without records. The last five batches of a producer stay as empty ones, because any of them
- * may be sent again, and because the producer's expiration counts from their time.
+ * Returns what is left of a batch without records. The last five batches of a producer stay as empty ones, because any
+ * of them may be sent again, and because the producer's expiration counts from their time.
  */
 function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {
   const producer = header.producerId < 0 ? undefined : rules.producers.get(header.producerId)
@@ -141,9 +140,10 @@ function endOfEpoch(
 }
 
 /**
- * An empty batch at the last offset of a leader epoch, or of a compacted segment, whose own last batch is gone. With it
- * a segment always ends where the next one begins, so that a log tells by itself whether a part of it is missing, and a
- * follower that copies it reaches its end. It has the time of the batch that is gone, since retention counts from it.
+ * Returns an empty batch at the last offset of a leader epoch, or of a compacted segment, whose own last batch is gone.
+ * With it a segment always ends where the next one begins, so that a log tells by itself whether a part of it is
+ * missing, and a follower that copies it reaches its end. It has the time of the batch that is gone, since retention
+ * counts from it.
  */
 export const closingBatch = (
   lastOffset: Offset,

@@ -30,7 +30,7 @@ interface CompactionLimits {
   /** Only records below this offset are compacted: they are replicated, and every transaction there is decided. */
   readonly stableOffset: Offset
   readonly nowWallMs: number
-  /** True if every replica has the tombstones and markers, so that old ones may go. */
+  /** This is true if every replica has the tombstones and markers, so that old ones may go. */
   readonly deletionsMayGo: boolean
 }
 
@@ -264,7 +264,6 @@ function* inSteps(
   }
 }
 
-/** Groups neighbouring segments that fit into one. */
 function groupsOf(
   sources: readonly Segment[],
   limits: { readonly ends: readonly Offset[]; readonly segmentBytes: number },

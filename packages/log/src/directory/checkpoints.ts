@@ -21,7 +21,7 @@ function format(lines: readonly string[]): Uint8Array {
   return bytesOf(`0\n${lines.length}\n${lines.map(line => `${line}\n`).join('')}`)
 }
 
-/** Null if this is not a whole checkpoint of version 0. */
+/** Returns null if this is not a whole checkpoint of version 0. */
 function linesOf(bytes: Uint8Array): string[] | null {
   const lines = textOf(bytes).split('\n')
   const [version, count, ...entries] = lines
@@ -42,7 +42,7 @@ export function formatOffsets(entries: Iterable<CheckpointEntry>): Uint8Array {
   return format(lines)
 }
 
-/** Null if the file is damaged. It is always safe to go without a checkpoint. */
+/** Returns null if the file is damaged. It is always safe to go without a checkpoint. */
 export function parseOffsets(bytes: Uint8Array): CheckpointEntry[] | null {
   const lines = linesOf(bytes)
   if (lines === null) return null
@@ -61,7 +61,7 @@ export function formatEpochs(starts: readonly EpochStart[]): Uint8Array {
   return format(starts.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`))
 }
 
-/** Null if the file is damaged or its entries do not ascend. */
+/** Returns null if the file is damaged or its entries do not ascend. */
 export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
   const lines = linesOf(bytes)
   if (lines === null) return null

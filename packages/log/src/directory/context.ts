@@ -59,17 +59,14 @@ export interface LogOwner extends NewLog {
   readonly firstDirtyOffset: Offset
 }
 
-/** What a log reports to its LogDirectory. */
 interface DirectoryEvents {
   /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
   directoryNeeded(path: string, log: LogIdentity): void
-  /** A read has met damaged bytes in the log. */
   damaged(log: LogIdentity, error: ClusterError): void
   /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
   recoveryPointFell(log: LogOwner): void
   /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
   startMoved(): void
-  /** An fsync of a segment took this long. */
   flushed(elapsedMs: number): void
 }
 

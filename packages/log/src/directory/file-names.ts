@@ -1,6 +1,6 @@
 import type { Offset, TopicId } from '@trimaran/common'
 
-/** Kafka's file and directory names. */
+/** These names of files and directories are Kafka's. */
 export const epochsFileName = 'leader-epoch-checkpoint'
 export const metadataFileName = 'partition.metadata'
 export const recoveryPointsFileName = 'recovery-point-offset-checkpoint'
@@ -36,7 +36,7 @@ export function segmentFilePath(directory: string, offset: Offset, kind: Segment
 
 const segmentFilePattern = /^(\d{20})\.(log|index|timeindex|txnindex|snapshot)$/
 
-/** Null if this is no segment file. No broker has ever written offsets past 2^53. */
+/** Returns null if this is no segment file. No broker has ever written offsets past 2^53. */
 export function parseSegmentFileName(
   name: string,
 ): { baseOffset: Offset; kind: SegmentFileKind } | null {
@@ -51,9 +51,7 @@ export function partitionDirectoryName(topicName: string, partition: number): st
   return `${topicName}-${partition}`
 }
 
-/**
- * Null for other names. A topic name has no `/` and is neither `.` nor `..`, so no path leads outside the directory.
- */
+/** Returns null for other names. A topic name has no `/` and is not `.` or `..`, so no path leaves the directory. */
 export function parsePartitionDirectoryName(
   name: string,
 ): { topicName: string; partition: number } | null {
@@ -64,7 +62,7 @@ export function parsePartitionDirectoryName(
   return { topicName, partition: Number(match[2]) }
 }
 
-/** Name of a deleted or set-aside directory. File systems take 255 bytes, so long topic names are cut, as in Kafka. */
+/** Names a deleted or set-aside directory. File systems take 255 bytes, so long topic names are cut, as in Kafka. */
 export function retiredDirectoryName(options: {
   readonly topicName: string
   readonly partition: number

@@ -32,7 +32,7 @@ function ignoreFailure(error: unknown): void {
   if (!(error instanceof ClusterError)) throw error
 }
 
-/** The broker epoch of the last process if nothing that it wrote can be lost, or else null. */
+/** Returns the broker epoch of the last process if nothing that it wrote can be lost, or else null. */
 export function readLife(disk: Disk, directory: string): BrokerEpoch | null {
   const path = `${directory}/${lifeFileName}`
   if (!disk.exists(path)) return null
@@ -47,7 +47,7 @@ function forgetLife(disk: Disk, directory: string): void {
   if (disk.exists(path)) disk.removeFile(path)
 }
 
-/** As `forgetLife`, but accepts that a failing disk may refuse this, too. */
+/** Works like `forgetLife`, but accepts that a failing disk may refuse this, too. */
 export function forgetLifeIfPossible(disk: Disk, directory: string): void {
   try {
     forgetLife(disk, directory)

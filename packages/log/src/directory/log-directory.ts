@@ -24,7 +24,6 @@ import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { forgetLifeIfPossible, readLife, writeLife } from './life-marker.ts'
 import * as names from './file-names.ts'
 
-/** Called when a read of an open log has met damage. */
 export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
 
 /** A log that could not be opened, because its stored bytes are damaged. `setAside` makes room for a new copy. */
@@ -44,7 +43,7 @@ const closesAtOnce = 16
 /** One data directory of a broker: its partition logs, checkpoints and the marker of a clean stop. */
 export class LogDirectory {
   readonly directory: string
-  /** True if the last process left the marker of a clean stop. */
+  /** This is true if the last process left the marker of a clean stop. */
   readonly wasCleanShutdown: boolean
   /**
    * The broker epoch of the last process that wrote here, if nothing of what it wrote can be lost: it stopped cleanly
@@ -82,7 +81,7 @@ export class LogDirectory {
     this.#previousBrokerEpoch = brokerEpoch ?? readLife(disk, directory) ?? noEpoch
   }
 
-  /** The volume that holds this directory; null if the disk cannot tell its size. */
+  /** Returns the volume that holds this directory; null if the disk cannot tell its size. */
   async volume(): Promise<VolumeSize | null> {
     return (await this.#disk.volume?.()) ?? null
   }
@@ -110,7 +109,6 @@ export class LogDirectory {
     return false
   }
 
-  /** The first failed write or fsync; no log here takes an append any more. */
   get failed(): ClusterError | null {
     return this.#context.failed
   }
@@ -205,7 +203,7 @@ export class LogDirectory {
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
 
-  /** The last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
+  /** Returns the last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
   highWatermark(topicName: string, partition: number): Offset {
     return this.#checkpoints.highWatermark(topicName, partition)
   }

@@ -47,13 +47,12 @@ const epochsFlag = 2
 export interface ProducerSnapshot {
   readonly entries: readonly ProducerEntry[]
   readonly undetermined: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
-  /** Null if no segment ends here, or if Kafka wrote the file. */
+  /** The summary is null if no segment ends here, or if Kafka wrote the file. */
   readonly summary: SegmentSummary | null
   /** CRC-32C of `leader-epoch-checkpoint` at a clean stop; null at other times. */
   readonly epochsCrc: number | null
 }
 
-/** What the snapshot vouches for, beside the producers that it holds. */
 export interface Vouched {
   readonly summary: SegmentSummary | null
   readonly epochsCrc: number | null
@@ -140,7 +139,7 @@ function writeSummary(bytes: Uint8Array, at: number, summary: SegmentSummary): v
   setInt32(bytes, at + 52, summary.abortedCrc)
 }
 
-/** Null if the bytes are damaged. The checksum comes first, so that no length from a damaged file is believed. */
+/** Returns null if the bytes are damaged. The checksum is verified first, so that no damaged length is believed. */
 export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | null {
   if (bytes.length < headBytes) return null
   if (int16At(bytes, 0) !== snapshotVersion) return null

@@ -14,7 +14,6 @@ const silenceMs = 5 * 60_000
 export interface ProducedBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
-  /** The last offset of the batch minus its base offset. */
   readonly offsetDelta: number
   readonly timestampMs: number
 }
@@ -27,9 +26,9 @@ export interface ProducerEntry {
   /** Where the open transaction begins; −1 if none is open. */
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
-  /** True if no batch has come since `expire` last looked. */
+  /** This is true if no batch has come since `expire` last looked. */
   isSilent: boolean
-  /** Oldest first, all of `producerEpoch`. */
+  /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
 }
 
@@ -65,7 +64,7 @@ const next: ProducerVerdict = { kind: 'next' }
  * a fold over the batches of the log; nothing here decides what is in the log except through `check`.
  */
 export class ProducerStates {
-  /** In order of their last append, so that the longest silent one is found first. */
+  /** The producers are in order of their last append, so that the longest silent one is found first. */
   #entries: Map<ProducerId, ProducerEntry> = noEntries
   /** First offsets of open transactions; in the order they began, so the first is the smallest. */
   #open: Map<ProducerId, Offset> = noneOpen
@@ -95,7 +94,7 @@ export class ProducerStates {
     return this.#undetermined
   }
 
-  /** The leader's check before it writes a batch. It changes nothing. */
+  /** Checks a batch before the leader writes it, and changes nothing. */
   check(header: BatchHeader, marker: TransactionMarker | null): ProducerVerdict {
     const entry = this.#entries.get(header.producerId)
     if (marker !== null) return checkMarker(entry, header, marker)
@@ -197,8 +196,8 @@ export class ProducerStates {
   }
 
   /**
-   * The first offset of a transaction that is open, or whose marker is not below the high watermark; null if there is
-   * none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
+   * Returns the first offset of a transaction that is open, or whose marker is not below the high watermark; null if
+   * there is none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
    */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
     let replicated = 0

@@ -12,7 +12,7 @@ const commitType = 1
 /** A marker is one record of a few bytes; anything larger is not one. */
 const markerBytesMax = 1024
 
-/** Reads one whole control batch. Null if it is not the marker of a transaction. */
+/** Reads one whole control batch. Returns null if it is not the marker of a transaction. */
 export function readMarker(batch: Uint8Array): TransactionMarker | null {
   const record = decodeBatch(batch, 0, { maxDecompressedBytes: markerBytesMax }).records[0]
   if (record === undefined || record.key === null || record.key.length < 4) return null
@@ -49,7 +49,7 @@ export function applyScanned(
   applyBatch(states, batch.header, marker, indexes)
 }
 
-/** The producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
+/** Returns the producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
 export function replayProducers(
   disk: Disk,
   directory: string,

@@ -48,7 +48,7 @@ export function disclaimSegment(disk: Disk, directory: string, offset: Offset): 
   disk.writeFileAtomic(pathOf(directory, offset), bytes)
 }
 
-/** Offsets of the snapshot files, newest first. */
+/** Returns the offsets of the snapshot files, newest first. */
 export function snapshotOffsets(disk: Disk, directory: string): Offset[] {
   const offsets: Offset[] = []
   for (const name of disk.list(directory)) {

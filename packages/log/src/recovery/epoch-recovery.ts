@@ -37,7 +37,7 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
     : rebuildEpochs(segments, range.from)
 }
 
-/** Whether there are records before the first epoch in the file. Compaction may have removed them. */
+/** Returns whether there are records before the first epoch in the file. Compaction may have removed them. */
 function isCutOff(epochs: LeaderEpochs, segments: Segments, logStartOffset: Offset): boolean {
   const first = epochs.starts[0]?.startOffset ?? 0
   if (first <= logStartOffset) return false

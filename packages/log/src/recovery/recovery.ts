@@ -23,7 +23,7 @@ export interface LogCheckpoints {
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
   readonly firstDirtyOffset: Offset
-  /** True if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
+  /** This is true if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
   readonly isClean: boolean
 }
 

@@ -38,7 +38,7 @@ interface ScanRange {
   readonly to: number
   /** A batch with a lower offset is a problem. */
   readonly minOffset: Offset
-  /** True: the checksum of every batch is verified before it is visited. */
+  /** If this is true, the checksum of every batch is verified before it is visited. */
   readonly verify: boolean
 }
 
@@ -105,8 +105,8 @@ export function plausibleHeader(
 }
 
 /**
- * Position of the first batch with a good checksum after damage at `from`. If there is one, bytes in the middle are
- * lost; if there is none (null), the tail is torn. Checksums are computed only where a header is plausible.
+ * Returns the position of the first batch with a good checksum after damage at `from`. If there is one, bytes in the
+ * middle are lost; if there is none (null), the tail is torn. Checksums are computed only where a header is plausible.
  */
 export function positionOfBatchAfter(
   file: ScannableFile,

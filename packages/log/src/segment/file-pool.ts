@@ -75,7 +75,7 @@ const nothingLoaded: readonly LoadedBytes[] = []
 /** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
 export class PooledFile {
   readonly #pool: FilePool
-  /** Null once the file exists. It is created at its first use, or perhaps a little later if that is an append. */
+  /** This is null once the file exists: from its first use on, or perhaps a little later if that is an append. */
   #pending: PendingFile | null = null
   /** Resolves when the last append is in the file; null if it was there at once. */
   #written: Promise<void> | null = null

@@ -1,6 +1,6 @@
 import { assert, type Disk } from '@trimaran/common'
 
-/** Entries of the first buffer; it doubles from there. */
+/** The first buffer holds this many entries, and doubles from there. */
 const firstCapacity = 8
 
 /**
@@ -88,7 +88,7 @@ export class IndexEntries {
     }
   }
 
-  /** The number of leading entries for which `holds` is true. It is false for all entries after them. */
+  /** Returns the number of leading entries for which `holds` is true. It is false for all entries after them. */
   countWhile(holds: (at: number) => boolean): number {
     let low = 0
     let high = this.#count

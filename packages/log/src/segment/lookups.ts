@@ -11,7 +11,7 @@ export interface RecordPosition {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** The first record from `from` on with a timestamp at or after the one given. */
+/** Returns the first record from `from` on with a timestamp at or after the one given. */
 export function findTimestamp(
   segments: Segments,
   wanted: { readonly timestampMs: number; readonly from: Offset },
@@ -37,7 +37,6 @@ export function findTimestamp(
   return null
 }
 
-/** The first of the records with the largest timestamp. */
 export function findMaxTimestamp(segments: Segments, from: Offset): RecordPosition | null {
   let largestMs = -1
   for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
@@ -49,8 +48,8 @@ export function findMaxTimestamp(segments: Segments, from: Offset): RecordPositi
 }
 
 /**
- * The largest timestamp of the records from `from` on. The largest one that the segment knows may lie below the log's
- * start, or in a batch whose records were compacted away; then all headers from `from` on are looked at.
+ * Returns the largest timestamp of the records from `from` on. The largest one that the segment knows may lie below the
+ * log's start, or in a batch whose records were compacted away; then all headers from `from` on are looked at.
  */
 function largestTimestampFrom(segment: Segment, from: Offset): number {
   const header = segment.headerAt(segment.positionOf(segment.offsetOfMaxTimestamp))
@@ -98,7 +97,7 @@ function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs:
   }
 }
 
-/** Every transaction that overlaps [from, to) and was aborted, for the answer to a read_committed fetch. */
+/** Returns every transaction that overlaps [from, to) and was aborted, for the answer to a read_committed fetch. */
 export function abortedBetween(
   segments: Segments,
   from: Offset,

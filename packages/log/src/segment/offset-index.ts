@@ -2,10 +2,10 @@ import type { Offset } from '@trimaran/common'
 import { int32At, setInt32 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
-/** Entry: offset relative to the segment's base (int32), position in the log file (int32). Kafka's `.index`. */
+/** An entry of Kafka's `.index` has an offset relative to the segment's base and a file position, both int32. */
 export const offsetEntryBytes = 8
 
-/** Where a scan for `offset` may begin: the newest indexed batch that ends at or before it, else the file's start. */
+/** Returns the position of the newest indexed batch that ends at or before `offset`, or else the file's start. */
 export function floorPosition(index: IndexEntries, baseOffset: Offset, offset: Offset): number {
   const relative = offset - baseOffset
   const { bytes } = index
@@ -24,7 +24,6 @@ export function appendOffsetEntry(
   setInt32(index.bytes, at + 4, position)
 }
 
-/** Drops the entries of batches that begin at or after `position`. */
 export function truncateOffsetIndex(index: IndexEntries, position: number): void {
   const { bytes } = index
   index.truncateTo(index.countWhile(at => int32At(bytes, at + 4) < position))

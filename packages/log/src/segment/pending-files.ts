@@ -26,7 +26,7 @@ export class PendingFiles {
     this.#left = perTurn
   }
 
-  /** Whether a new file must wait for a later turn: this turn has no room for it, but memory has some for its bytes. */
+  /** A new file waits for a later turn if this turn has no room for it, but memory has room for its bytes. */
   mustWait(sizeBytes: number): boolean {
     const isFull = this.#waiting.size > 0 || this.#isTurnUsedUp
     return isFull && this.#waitingBytes + sizeBytes <= waitingBytesMax
@@ -85,10 +85,8 @@ export class PendingFiles {
   }
 }
 
-/** How the first file of a log comes to the disk. */
 export interface FileCreation {
   readonly queue: PendingFiles
-  /** Makes the log's directory and the file in it. */
   open(): DiskFile
   /** Fails the data directory, and returns the error to throw. */
   fail(error: unknown): ClusterError

@@ -6,7 +6,6 @@ import { offsetEntryBytes } from './offset-index.ts'
 import { timeEntryBytes } from './time-index.ts'
 import { abortedEntryBytes } from './transaction-index.ts'
 
-/** The three indexes of one segment, in memory. */
 export interface SegmentIndexes {
   readonly offsets: IndexEntries
   readonly times: IndexEntries

@@ -70,15 +70,15 @@ export class Segment {
   /** Timestamp of the first batch, from which `segment.ms` counts. Null if it is not read yet or there is no batch. */
   #firstTimestampMs: number | null = null
   readonly openedAtWallMs: number
-  /** True if an earlier process began the segment. */
+  /** This is true if an earlier process began the segment. */
   readonly wasThere: boolean
   /** When records were last appended; null if that is not known yet. */
   writtenAtWallMs: number | null = null
-  /** Null while the indexes are not in memory. */
+  /** This is null while the indexes are not in memory. */
   indexes: SegmentIndexes | null = null
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null = null
-  /** True while compaction writes the segment. Its indexes stay in memory, because a source still has their names. */
+  /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
   isDetached = false
   #notesKnown = true
   #hints: readonly ReadHint[] = noHints
@@ -96,7 +96,7 @@ export class Segment {
     return this.file.sizeBytes
   }
 
-  /** False until a scan or `restoreNotes` has told what is in the file. */
+  /** This is false until a scan or `restoreNotes` has told what is in the file. */
   get notesKnown(): boolean {
     return this.#notesKnown
   }
@@ -105,7 +105,7 @@ export class Segment {
     return this.file.sizeBytes === 0
   }
 
-  /** −1 if the first batch has no timestamp or is damaged; damage there must not keep the log from taking appends. */
+  /** Returns −1 if the first batch has no timestamp or is damaged, because damage there must not stop appends. */
   firstTimestampMs(): number | null {
     if (this.#firstTimestampMs === null && !this.isEmpty) {
       this.#firstTimestampMs = -1
@@ -118,7 +118,7 @@ export class Segment {
     return this.#firstTimestampMs
   }
 
-  /** Whether the file, its relative offsets or one of its indexes has no room for a batch. */
+  /** Returns whether the file, its relative offsets or one of its indexes has no room for a batch. */
   isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean {
     if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true
     if (lastOffset - this.baseOffset > relativeOffsetMax) return true
@@ -183,7 +183,6 @@ export class Segment {
     return this.#bytesSinceIndexEntry
   }
 
-  /** Writes the indexes to their files and frees them. */
   unload(): void {
     if (this.indexes === null || this.isDetached) return
     if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this)
@@ -191,8 +190,8 @@ export class Segment {
   }
 
   /**
-   * Whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch; null if
-   * no batch of this segment reaches `offset`.
+   * Returns whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch;
+   * null if no batch of this segment reaches `offset`.
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null {
     const range = this.firstRange(offset, limits.maxBytes)
@@ -226,7 +225,7 @@ export class Segment {
     return this.#take(chunk, { at, start }, limits)
   }
 
-  /** The bytes that a read at `offset` reads first. They nearly always suffice. */
+  /** Returns the bytes that a read at `offset` reads first. They nearly always suffice. */
   firstRange(
     offset: Offset,
     maxBytes: number,
@@ -318,13 +317,13 @@ export class Segment {
     this.#hints = [{ offset, position }, ...this.#hints.slice(0, readHintsMax - 1)]
   }
 
-  /** Position of the first batch that reaches `offset`; the file's end if there is none. */
+  /** Returns the position of the first batch that reaches `offset`; the file's end if there is none. */
   positionOf(offset: Offset): number {
     const from = floorPosition(this.#owner.indexesOf(this).offsets, this.baseOffset, offset)
     return this.scan({ from }, batch => batch.header.lastOffset < offset)
   }
 
-  /** The first batch whose largest timestamp is at or after `timestampMs`. */
+  /** Returns the first batch whose largest timestamp is at or after `timestampMs`. */
   firstBatchAtOrAfter(timestampMs: number): ScannedBatch | null {
     const { times } = this.#owner.indexesOf(this)
     const older = lastOffsetOlderThan(times, this.baseOffset, timestampMs)
@@ -337,7 +336,7 @@ export class Segment {
     return found
   }
 
-  /** The header of the batch at `position`; null at the file's end. */
+  /** Returns the header of the batch at `position`; null at the file's end. */
   headerAt(position: number): BatchHeader | null {
     let header: BatchHeader | null = null
     this.scan({ from: position }, batch => {
@@ -402,7 +401,6 @@ function lastOffsetAt(bytes: Uint8Array, at: number): Offset {
   return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt)
 }
 
-/** The last indexed batch boundary before `position`. */
 function floorBefore(indexes: SegmentIndexes, position: number): number {
   const { bytes } = indexes.offsets
   const count = indexes.offsets.countWhile(at => int32At(bytes, at + 4) < position)

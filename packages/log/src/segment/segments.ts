@@ -66,7 +66,6 @@ export class Segments implements SegmentOwner {
     return sizeBytes
   }
 
-  /** Adds a segment that is on the disk. */
   adopt(baseOffset: Offset): Segment {
     const { files, disk } = this.context
     return this.#push(baseOffset, PooledFile.openExisting(files, disk, this.#pathOf(baseOffset)))
@@ -116,7 +115,7 @@ export class Segments implements SegmentOwner {
     return segment
   }
 
-  /** Number of the segment that holds `offset`, if any does; −1 below the first. */
+  /** Returns the number of the segment that holds `offset`, if any does; −1 below the first. */
   floor(offset: Offset): number {
     let low = -1
     let high = this.#list.length - 1
@@ -132,7 +131,7 @@ export class Segments implements SegmentOwner {
     return must(this.#list[number], `a log has segment ${number}`)
   }
 
-  /** Where the next segment begins; for the active one, the log's end. */
+  /** Returns where the next segment begins; for the active one, the log's end. */
   endOffset(number: number, logEndOffset: Offset): Offset {
     return this.#list[number + 1]?.baseOffset ?? logEndOffset
   }
@@ -161,7 +160,7 @@ export class Segments implements SegmentOwner {
     return this.#rebuild(segment)
   }
 
-  /** The summary in memory, or else the one in the snapshot at the segment's end. */
+  /** Returns the summary in memory, or else the one in the snapshot at the segment's end. */
   #summaryOf(segment: Segment): SegmentSummary | null {
     if (segment.summary !== null) return segment.summary
     const next = this.#list[this.#list.indexOf(segment) + 1]
@@ -214,7 +213,7 @@ export class Segments implements SegmentOwner {
     return segment.indexes
   }
 
-  /** The largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
+  /** Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
   largestTimestampMs(segment: Segment): number {
     this.#knowNotes(segment)
     return segment.maxTimestampMs
@@ -352,7 +351,6 @@ export class Segments implements SegmentOwner {
     }
   }
 
-  /** See PartitionLog.coldRead. */
   coldRead(offset: Offset, maxBytes: number): ColdRead | null {
     const number = this.floor(offset)
     if (number < 0) return null

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 
 /**
- * The records of a whole stored batch. A leader may store compressed records without looking at them
+ * Returns the records of a whole stored batch. A leader may store compressed records without looking at them
  * (docs/decisions.md, 7), so nothing has checked what is in them.
  * @throws ClusterError CORRUPT if the batch does not unpack within bounds, or holds offsets that are not its own
  */

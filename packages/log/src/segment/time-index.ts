@@ -3,14 +3,14 @@ import { int32At, int64At, setInt32, setInt64 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
 /**
- * Entry: largest timestamp so far (int64), last offset of the batch that bears it, relative to the base (int32). Both
- * grow from entry to entry. Kafka's `.timeindex`.
+ * An entry has the largest timestamp so far (int64), last offset of the batch that bears it, relative to the base
+ * (int32). Both grow from entry to entry. Kafka's `.timeindex`.
  */
 export const timeEntryBytes = 12
 
 /**
- * All batches up to this offset are older than `timestampMs`, so a search may begin after it; `baseOffset` − 1 if the
- * index knows of none.
+ * All batches up to this offset are older than `timestampMs`, so a search may begin after it. Returns `baseOffset` − 1
+ * if the index knows of none.
  */
 export function lastOffsetOlderThan(
   index: IndexEntries,

@@ -2,7 +2,7 @@ import type { Offset, ProducerId } from '@trimaran/common'
 import { int64At, setInt16, setInt64 } from '@trimaran/protocol'
 import type { IndexEntries } from './index-entries.ts'
 
-/** Entry of Kafka's `.txnindex`: version 0 (int16), producer id, first offset, marker's offset, last stable offset. */
+/** An entry of Kafka's `.txnindex` has version 0 (int16), producer id, and first, marker's and last stable offset. */
 export const abortedEntryBytes = 34
 
 export interface AbortedTransaction {
@@ -10,7 +10,7 @@ export interface AbortedTransaction {
   readonly firstOffset: Offset
   /** Offset of the abort marker. */
   readonly lastOffset: Offset
-  /** Everything below was decided when the marker was appended. */
+  /** Everything below this offset was decided when the marker was appended. */
   readonly lastStableOffset: Offset
 }
 

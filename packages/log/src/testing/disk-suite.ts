@@ -1,7 +1,6 @@
 import { assert, ClusterError, concatBytes, type Disk, equalBytes } from '@trimaran/common'
 
 export interface DiskCheck {
-  /** The test that runs the check takes this name. */
   readonly name: string
   readonly run: () => Promise<void>
 }

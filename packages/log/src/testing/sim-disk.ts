@@ -54,15 +54,15 @@ export class SimDisk implements LaterDisk {
   #nameOperations: NameOperation[] = []
   /** Bytes of all files together. A write that does not fit is cut short and fails with DISK_FULL. */
   capacityBytes: number = Infinity
-  /** Asked before every operation: a code makes it fail, an exception passes through as the end of the process. */
+  /** This is asked before every operation. A code makes it fail; an exception stands for the end of the process. */
   fault: (operation: DiskOperation, path: string) => ClusterErrorCode | null = () => null
   /** Number of the process that uses the disk. The handles of earlier ones are dead. */
   #life = 0
-  /** True from the first call off the event loop on: the process then serves clients, which must not wait for it. */
+  /** From its first call off the event loop on, the process serves clients, which must not wait for the disk. */
   #isServing = false
   #isOffLoop = false
   #hasFailed = false
-  /** Grows whenever something that was written may have been lost. */
+  /** This count grows whenever something that was written may have been lost. */
   #losses = 0
 
   constructor(options: SimDiskOptions) {
@@ -239,7 +239,6 @@ export class SimDisk implements LaterDisk {
     this.#root.crash(mode, this.#random, new Set())
   }
 
-  /** Puts an empty disk in the place of this one. */
   wipe(): void {
     this.#begin()
     this.#losses++
@@ -247,7 +246,6 @@ export class SimDisk implements LaterDisk {
     this.#nameOperations = []
   }
 
-  /** Returns to the state in which the copy was made. */
   restore(copy: SimDisk): void {
     this.#begin()
     this.#losses++
@@ -278,7 +276,7 @@ export class SimDisk implements LaterDisk {
     return this.#file(path).cache.slice()
   }
 
-  /** An independent copy of everything that is visible now, as if it had always been durable. */
+  /** Returns an independent copy of everything that is visible now, as if it had always been durable. */
   clone(random: Random = this.#random): SimDisk {
     const copy = new SimDisk({
       random,

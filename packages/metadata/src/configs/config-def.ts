@@ -22,10 +22,10 @@ export type Dynamic = 'readOnly' | 'perBroker' | 'clusterWide'
 export interface ConfigDef {
   readonly name: string
   readonly type: ConfigType
-  /** As it is written in a properties file; null: none. */
+  /** The default as it is written in a properties file, or null if there is none. */
   readonly defaultValue: string | null
   readonly doc: string
-  /** Returns what is wrong with a value of the right type, or null. Itself null if all such values are valid. */
+  /** Returns what is wrong with a value of the right type, or null. Without a validator all of them are valid. */
   readonly validator: ((value: ConfigValue) => string | null) | null
   /** What a valid value looks like, for people: `>=1`, `[a, b]`; empty if there is no limit. */
   readonly validText: string
@@ -143,14 +143,14 @@ export function parseConfigValue(def: ConfigDef, text: string): Parsed {
   return why === null ? parsed : invalid(def, trimmed, why)
 }
 
-/** Like `parseConfigValue`, but throws ClusterError BAD_CONFIG. */
+/** Works like `parseConfigValue`, but throws ClusterError BAD_CONFIG. */
 export function checkedConfigValue(def: ConfigDef, text: string): ConfigValue {
   const result = parseConfigValue(def, text)
   if (!result.ok) throw new ClusterError('BAD_CONFIG', result.error)
   return result.value
 }
 
-/** The value as Kafka writes it, however it was typed: ` 800 ` is `800`, and `TRUE` is `true`. */
+/** Returns the value as Kafka writes it, however it was typed: ` 800 ` is `800`, and `TRUE` is `true`. */
 export function configText(def: ConfigDef, text: string): string {
   // Most values are defaults, which the table has in Kafka's form. A console asks for those of every topic, so they
   // must be cheap.
@@ -177,7 +177,7 @@ export function configText(def: ConfigDef, text: string): string {
   }
 }
 
-/** As Java writes a double: with a point always, and an exponent below a thousandth and from ten million on. */
+/** Formats as Java does: always with a point, and with an exponent below a thousandth and from ten million on. */
 function javaDouble(value: number): string {
   const withPoint = (text: string): string => (text.includes('.') ? text : `${text}.0`)
   const size = Math.abs(value)

@@ -2,7 +2,7 @@ import type { BrokerId } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
 
-/** Numbers of the DescribeConfigs response. */
+/** The sources of a value, with their numbers in the DescribeConfigs response. */
 export const configSources = {
   UNKNOWN: 0,
   DYNAMIC_TOPIC_CONFIG: 1,
@@ -17,7 +17,6 @@ export const configSources = {
 
 export type ConfigSource = (typeof configSources)[keyof typeof configSources]
 
-/** Where a broker's values come from, the strongest first. */
 export interface BrokerConfigLayer {
   readonly source: ConfigSource
   readonly values: ReadonlyMap<string, string>

@@ -23,7 +23,7 @@ replica.alter.log.dirs.io.max.bytes.per.second | long | 9223372036854775807 | B 
 /** The `replica.selector.class` that Kafka comes with, and the only one that works here (KIP-392). */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
-/** The definition of a broker key; undefined for one of a plugin. `listener.name.<listener>.` may come before it. */
+/** Returns a broker key's definition, or undefined for a plugin's key. `listener.name.<listener>.` may precede it. */
 export function brokerConfigDef(name: string): ConfigDef | undefined {
   const plain = name.replace(
     /^listener\.name\.[^.]+\.(?:(?:gssapi|plain|scram-sha-256|scram-sha-512|oauthbearer)\.)?/,

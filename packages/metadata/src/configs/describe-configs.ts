@@ -16,7 +16,7 @@ import { topicConfigs } from './topic-config-table.ts'
 
 export interface DescribedConfig {
   readonly name: string
-  /** Null if there is none, or if it is sensitive. */
+  /** The value is null if there is none, or if it is sensitive. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly readOnly: boolean
@@ -69,7 +69,6 @@ function withDefaults(
   return all.some(({ name }) => name === names[0]) ? all : set
 }
 
-/** Every topic key, by name. */
 export function describeTopicConfigs(
   image: Image,
   staticConfig: ReadonlyMap<string, string>,
@@ -113,8 +112,8 @@ function describeBrokerKey(
 }
 
 /**
- * Every key of one broker, and the keys of plugins that were set dynamically. `brokerId` null stands for the default of
- * all brokers, and lists only what is set there.
+ * Returns every key of one broker, and the keys of plugins that were set dynamically. `brokerId` null stands for the
+ * default of all brokers, and lists only what is set there.
  */
 export function describeBrokerConfigs(
   image: Image,
@@ -133,7 +132,6 @@ export function describeBrokerConfigs(
     )
 }
 
-/** The text in force for one broker's key; null if there is none. */
 export function effectiveBrokerConfig(
   image: Image,
   staticConfig: ReadonlyMap<string, string>,

@@ -31,7 +31,7 @@ export class Settings {
     this.#given = given
   }
 
-  /** Null if the key is not given and has no default. */
+  /** Returns null if the key is not given and has no default. */
   text(key: string): string | null {
     return this.#given.get(key)?.trim() ?? defOf(key).defaultValue
   }

@@ -1,9 +1,6 @@
 import { parseTable } from './config-def.ts'
 
-/**
- * Every topic key of Kafka 4.3.1. The fourth column has the broker keys that give the default; hours and minutes are
- * scaled.
- */
+/** The topic keys of Kafka 4.3.1. Column 4 has the broker keys that give the default; hours and minutes are scaled. */
 export const topicConfigs = parseTable(
   `
 cleanup.policy | list | delete | log.cleanup.policy | [delete,compact] | What happens to old segments: delete them by age or size, compact them to the last value of each key, or both.

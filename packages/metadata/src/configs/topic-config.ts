@@ -38,7 +38,7 @@ export interface TopicConfig {
   readonly uncleanLeaderElectionEnable: boolean
 }
 
-/** `retention.ms` is `retentionMs`. */
+/** Turns `retention.ms` into `retentionMs`. */
 const propertyOf = (name: string): string =>
   name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
 
@@ -55,7 +55,7 @@ const scaleOf = (synonym: string): number =>
 /** A broker key takes any negative time as no limit, a topic key only this one. */
 const noLimit = '-1'
 
-/** The default of a topic key as text: what broker keys set, in the unit of the topic key. */
+/** Returns the default of a topic key as text: what broker keys set, in the unit of the topic key. */
 export function topicDefaultText(def: ConfigDef, layers: readonly BrokerConfigLayer[]): string {
   const [synonym] = synonymsOf(def.brokerSynonyms, layers)
   if (synonym === undefined) return must(def.defaultValue, `${def.name} has a default`)

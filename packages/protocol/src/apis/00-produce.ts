@@ -28,17 +28,13 @@ export const produce = api({
   versions: '3-13',
   flexible: '9+',
   request: {
-    /**
-     * Null unless the batches are transactional. TRANSACTIONAL_ID_AUTHORIZATION_FAILED if they are
-     * and it is missing or not allowed.
-     */
+    /** Only transactional batches have an id. A missing or forbidden one is TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
     transactionalId: nullable(string),
     /**
      * Which replicas must have the batch: -1 all in sync · 1 the leader · 0 none, and there is no response.
      * INVALID_REQUIRED_ACKS for anything else.
      */
     acks: int16,
-    /** How long to wait for the replicas before REQUEST_TIMED_OUT. */
     timeoutMs: int32,
     topicData: array(
       struct({
@@ -47,7 +43,7 @@ export const produce = api({
         partitionData: array(
           struct({
             index: int32,
-            /** Exactly one batch of format 2. */
+            /** The records are exactly one batch of format 2. */
             records,
           }),
         ),
@@ -63,17 +59,17 @@ export const produce = api({
           struct({
             index: int32,
             /**
-             * NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: refresh metadata · CORRUPT_MESSAGE:
-             * checksum · INVALID_RECORD, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE: see `recordErrors` and
-             * `errorMessage` · MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE: split the batch · NOT_ENOUGH_REPLICAS: nothing
-             * appended · NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT: appended, may yet be lost ·
-             * OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH: the producer is behind · KAFKA_STORAGE_ERROR: the
-             * disk failed
+             * The error may be NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID: refresh metadata ·
+             * CORRUPT_MESSAGE: checksum · INVALID_RECORD, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE: see
+             * `recordErrors` and `errorMessage` · MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE: split the batch ·
+             * NOT_ENOUGH_REPLICAS: nothing appended · NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT: appended,
+             * may yet be lost · OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH: the producer is behind ·
+             * KAFKA_STORAGE_ERROR: the disk failed.
              */
             errorCode: int16,
-            /** Offset of the first record; of the first copy if the batch was a duplicate. -1 with an error. */
+            /** The offset of the first record (of the first copy if the batch was a duplicate), or -1 with an error. */
             baseOffset: int64,
-            /** -1 unless the topic has message.timestamp.type=LogAppendTime. */
+            /** The time is -1 unless the topic has message.timestamp.type=LogAppendTime. */
             logAppendTimeMs: int64,
             logStartOffset: since('5+', int64, -1),
             /** Which records made the batch fail as a whole (KIP-467). */
@@ -81,14 +77,14 @@ export const produce = api({
               '8+',
               array(
                 struct({
-                  /** Index in the batch, not an offset. */
+                  /** This is index in the batch, not an offset. */
                   batchIndex: int32,
                   batchIndexErrorMessage: nullable(string),
                 }),
               ),
             ),
             errorMessage: since('8+', nullable(string)),
-            /** Set with NOT_LEADER_OR_FOLLOWER, so that the client need not ask for metadata (KIP-951). */
+            /** This is set with NOT_LEADER_OR_FOLLOWER, so that the client need not ask for metadata (KIP-951). */
             currentLeader: tagged(
               0,
               '10+',

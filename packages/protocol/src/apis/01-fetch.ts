@@ -31,9 +31,9 @@ export const fetch = api({
   versions: '4-18',
   flexible: '12+',
   request: {
-    /** Set by replicas of the metadata quorum only. */
+    /** This is set by replicas of the metadata quorum only. */
     clusterId: tagged(0, '12+', nullable(string)),
-    /** -1 a consumer · -2 a debugging tool that may read any replica up to its end · otherwise a follower. */
+    /** A consumer sends -1, a follower its id, and a debugging tool that may read any replica to its end -2. */
     replicaId: since('0-14', int32, -1),
     /** The follower and its incarnation; takes the place of `replicaId`. */
     replicaState: tagged(
@@ -44,21 +44,17 @@ export const fetch = api({
         replicaEpoch: withFallback(int64, -1),
       }),
     ),
-    /** How long to wait for `minBytes`. */
     maxWaitMs: int32,
     minBytes: int32,
     /** Limit of the whole response; the first batch comes even if it is larger (KIP-74). */
     maxBytes: int32,
-    /**
-     * 0 read_uncommitted, up to the high watermark · 1 read_committed, up to the last stable
-     * offset.
-     */
+    /** Level 0 (read_uncommitted) reads up to the high watermark, 1 (read_committed) to the last stable offset. */
     isolationLevel: int8,
-    /** 0 with epoch 0 asks for a new session, 0 with epoch -1 wants none. */
+    /** Id 0 with epoch 0 asks for a new session, 0 with epoch -1 wants none. */
     sessionId: since('7+', int32),
-    /** Counts up with every request of the session; -1 ends it. */
+    /** The epoch counts up with every request of the session; -1 ends it. */
     sessionEpoch: since('7+', int32, -1),
-    /** In a session, only the partitions that are new or have changed. */
+    /** In a session, the request has only the partitions that are new or have changed. */
     topics: array(
       struct({
         topic: since('0-12', string),
@@ -100,11 +96,14 @@ export const fetch = api({
   },
   response: {
     throttleTimeMs: int32,
-    /** FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR: begin a new session. */
+    /**
+     * The error may be FETCH_SESSION_ID_NOT_FOUND, INVALID_FETCH_SESSION_EPOCH, FETCH_SESSION_TOPIC_ID_ERROR: begin a
+     * new session.
+     */
     errorCode: since('7+', int16),
-    /** 0: no session. */
+    /** The id is 0 if there is no session. */
     sessionId: since('7+', int32),
-    /** In a session, only the partitions with news. */
+    /** In a session, the response has only the partitions with news. */
     responses: array(
       struct({
         topic: since('0-12', string),
@@ -113,18 +112,18 @@ export const fetch = api({
           struct({
             partitionIndex: int32,
             /**
-             * OFFSET_OUT_OF_RANGE: below the log start or above the end · NOT_LEADER_OR_FOLLOWER,
+             * The error may be OFFSET_OUT_OF_RANGE: below the log start or above the end · NOT_LEADER_OR_FOLLOWER,
              * UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, INCONSISTENT_TOPIC_ID: refresh metadata ·
              * FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH: see the request · OFFSET_NOT_AVAILABLE: the new leader does
-             * not know its high watermark yet · TOPIC_AUTHORIZATION_FAILED · KAFKA_STORAGE_ERROR
+             * not know its high watermark yet · TOPIC_AUTHORIZATION_FAILED · KAFKA_STORAGE_ERROR.
              */
             errorCode: int16,
-            /** Records below it are on every in-sync replica; -1 with an error. */
+            /** Records below this offset are on every in-sync replica; -1 with an error. */
             highWatermark: int64,
-            /** Below it, every transaction is decided. */
+            /** Below this offset, every transaction is decided. */
             lastStableOffset: int64,
             logStartOffset: since('5+', int64, -1),
-            /** Set if the follower's log diverges: an epoch, and where it ends in the leader's log. */
+            /** This is set if the follower's log diverges: an epoch, and where it ends in the leader's log. */
             divergingEpoch: tagged(
               0,
               '12+',
@@ -133,7 +132,7 @@ export const fetch = api({
                 endOffset: withFallback(int64, -1),
               }),
             ),
-            /** Set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
+            /** This is set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
             currentLeader: tagged(
               1,
               '12+',
@@ -142,7 +141,7 @@ export const fetch = api({
                 leaderEpoch: withFallback(int32, -1),
               }),
             ),
-            /** Metadata quorum only: fetch this snapshot instead. */
+            /** The snapshot to fetch instead. Only the metadata quorum uses it. */
             snapshotId: tagged(
               2,
               '12+',
@@ -162,7 +161,9 @@ export const fetch = api({
             ),
             /** The replica to fetch from instead; -1 to stay with this one. */
             preferredReadReplica: since('11+', int32, -1),
-            /** Whole batches; the first may begin before the offset asked for, the last may be cut off. */
+            /**
+             * The records are whole batches; the first may begin before the offset asked for, the last may be cut off.
+             */
             records,
           }),
         ),

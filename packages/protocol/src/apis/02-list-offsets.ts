@@ -24,9 +24,9 @@ export const listOffsets = api({
   versions: '1-11',
   flexible: '6+',
   request: {
-    /** -1 a consumer, otherwise a follower. */
+    /** A consumer sends -1, and a follower its id. */
     replicaId: int32,
-    /** 0: "latest" is the high watermark · 1: it is the last stable offset. */
+    /** The latest offset is the high watermark at level 0, and the last stable offset at level 1. */
     isolationLevel: since('2+', int8),
     topics: array(
       struct({
@@ -34,7 +34,7 @@ export const listOffsets = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** -1 unknown; checked as in Fetch. */
+            /** The epoch is checked as in Fetch. It is -1 if the client knows none. */
             currentLeaderEpoch: since('4+', int32, -1),
             /**
              * The first record at or after this time, or one of: -1 latest · -2 earliest · -3 the
@@ -46,7 +46,6 @@ export const listOffsets = api({
         ),
       }),
     ),
-    /** How long tiered storage may take. */
     timeoutMs: since('10+', int32),
   },
   response: {
@@ -58,16 +57,16 @@ export const listOffsets = api({
           struct({
             partitionIndex: int32,
             /**
-             * NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH,
-             * UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE,
-             * UNSUPPORTED_FOR_MESSAGE_FORMAT, TOPIC_AUTHORIZATION_FAILED, KAFKA_STORAGE_ERROR
+             * The error may be NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, FENCED_LEADER_EPOCH,
+             * UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE, LEADER_NOT_AVAILABLE, UNSUPPORTED_FOR_MESSAGE_FORMAT,
+             * TOPIC_AUTHORIZATION_FAILED, KAFKA_STORAGE_ERROR.
              */
             errorCode: int16,
             /** Timestamp of the record found; -1 for the ends of the log. */
             timestamp: int64,
-            /** -1: no record is that late. */
+            /** The offset is -1 if no record is that late. */
             offset: int64,
-            /** Leader epoch of the record found; -1 unknown. */
+            /** Leader epoch of the record found, or -1 if it is unknown. */
             leaderEpoch: since('4+', int32, -1),
           }),
         ),

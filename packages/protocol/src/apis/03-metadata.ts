@@ -12,7 +12,7 @@ import {
 } from '../schema.ts'
 
 /**
- * Metadata: brokers, topics, partitions and their leaders. It is what clients begin with.
+ * Metadata lists brokers, topics, partitions and their leaders. It is what clients begin with.
  *
  * v1 null asks for all, rack, controller · v2 cluster id · v4 creation can be refused · v5 offline
  * replicas (KIP-112) · v7 leader epoch (KIP-320) · v8 authorized operations (KIP-430) · v9 flexible
@@ -25,19 +25,19 @@ export const metadata = api({
   versions: '0-13',
   flexible: '9+',
   request: {
-    /** Null is all topics, empty is none; in v0 empty is all. */
+    /** Null asks for all topics and an empty list for none. In v0 an empty list asks for all. */
     topics: nullable(
       array(
         struct({
-          /** All zeros if the topic is asked for by name. */
+          /** The id is all zeros if the topic is asked for by name. */
           topicId: since('10+', uuid),
-          /** Null if the id is given. */
+          /** The name is null if the id is given. */
           name: nullable(string, '10+'),
         }),
       ),
       '1+',
     ),
-    /** Works only with auto.create.topics.enable. Before v4 it is as if true. */
+    /** The flag works only with auto.create.topics.enable. Before v4 it counts as true. */
     allowAutoTopicCreation: since('4+', boolean, true),
     includeClusterAuthorizedOperations: since('8-10', boolean),
     includeTopicAuthorizedOperations: since('8+', boolean),
@@ -54,33 +54,32 @@ export const metadata = api({
       }),
     ),
     clusterId: since('2+', nullable(string)),
-    /** A live broker that takes requests for the controller; -1 none. */
+    /** A live broker that takes requests for the controller, or -1 if there is none. */
     controllerId: since('1+', int32, -1),
     topics: array(
       struct({
         /**
-         * UNKNOWN_TOPIC_OR_PARTITION: it may just be being created · UNKNOWN_TOPIC_ID · LEADER_NOT_AVAILABLE ·
-         * INVALID_TOPIC_EXCEPTION: not a legal name · TOPIC_AUTHORIZATION_FAILED
+         * The error may be UNKNOWN_TOPIC_OR_PARTITION: it may just be being created · UNKNOWN_TOPIC_ID ·
+         * LEADER_NOT_AVAILABLE · INVALID_TOPIC_EXCEPTION: not a legal name · TOPIC_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
-        /** Null if an unknown id was asked for. */
+        /** The name is null if an unknown id was asked for. */
         name: nullable(string, '12+'),
         topicId: since('10+', uuid),
         isInternal: since('1+', boolean),
         partitions: array(
           struct({
             /**
-             * LEADER_NOT_AVAILABLE · LISTENER_NOT_FOUND: the leader has no such listener ·
+             * The error may be LEADER_NOT_AVAILABLE · LISTENER_NOT_FOUND: the leader has no such listener ·
              * REPLICA_NOT_AVAILABLE (v0 only).
              */
             errorCode: int16,
             partitionIndex: int32,
-            /** -1 none. */
+            /** The id is -1 if there is no leader. */
             leaderId: int32,
             leaderEpoch: since('7+', int32, -1),
-            /** In order of preference: the first is the preferred leader. */
+            /** The replicas are in order of preference: the first is the preferred leader. */
             replicaNodes: array(int32),
-            /** In-sync replicas. */
             isrNodes: array(int32),
             offlineReplicas: since('5+', array(int32)),
           }),
@@ -89,9 +88,9 @@ export const metadata = api({
         topicAuthorizedOperations: since('8+', int32, -2147483648),
       }),
     ),
-    /** The same for operations on the cluster. */
+    /** The bits of ACL operations on the cluster, or the least int32 if they were not asked for. */
     clusterAuthorizedOperations: since('8-10', int32, -2147483648),
-    /** REBOOTSTRAP_REQUIRED: this is no longer the cluster the client knew. */
+    /** The error may be REBOOTSTRAP_REQUIRED: this is no longer the cluster the client knew. */
     errorCode: since('13+', int16),
   },
 })

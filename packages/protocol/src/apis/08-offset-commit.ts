@@ -25,14 +25,12 @@ export const offsetCommit = api({
   request: {
     groupId: string,
     /**
-     * Generation of a classic group, or member epoch of a new one. Simple consumers and tools send -1 and an empty
-     * member id.
+     * A classic group's generation or a new one's member epoch. Simple consumers and tools send -1 and no member id.
      */
     generationIdOrMemberEpoch: int32,
     memberId: string,
-    /** Id of a static member (KIP-345). */
     groupInstanceId: since('7+', nullable(string)),
-    /** -1: offsets.retention.minutes decides. */
+    /** With -1, offsets.retention.minutes decides. */
     retentionTimeMs: since('2-4', int64, -1),
     topics: array(
       struct({
@@ -43,7 +41,7 @@ export const offsetCommit = api({
             partitionIndex: int32,
             /** The next offset to read. */
             committedOffset: int64,
-            /** Epoch of the record before it; -1 unknown. */
+            /** Epoch of the record before it, or -1 if it is unknown. */
             committedLeaderEpoch: since('6+', int32, -1),
             /** Any text of the client; OFFSET_METADATA_TOO_LARGE above offset.metadata.max.bytes. */
             committedMetadata: nullable(string),
@@ -62,10 +60,11 @@ export const offsetCommit = api({
           struct({
             partitionIndex: int32,
             /**
-             * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR: find the coordinator again ·
-             * ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS: the member is out ·
-             * STALE_MEMBER_EPOCH (v9) · GROUP_ID_NOT_FOUND (v9) · INVALID_GROUP_ID · OFFSET_METADATA_TOO_LARGE ·
-             * UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID · GROUP_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED
+             * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR: find the
+             * coordinator again · ILLEGAL_GENERATION, UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID, REBALANCE_IN_PROGRESS: the
+             * member is out · STALE_MEMBER_EPOCH (v9) · GROUP_ID_NOT_FOUND (v9) · INVALID_GROUP_ID ·
+             * OFFSET_METADATA_TOO_LARGE · UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID · GROUP_AUTHORIZATION_FAILED,
+             * TOPIC_AUTHORIZATION_FAILED.
              */
             errorCode: int16,
           }),

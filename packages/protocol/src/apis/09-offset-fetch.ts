@@ -26,7 +26,7 @@ export const offsetFetch = api({
   flexible: '6+',
   request: {
     groupId: since('0-7', string),
-    /** Null is every topic the group has offsets of. */
+    /** Null asks for every topic the group has offsets of. */
     topics: since(
       '0-7',
       nullable(
@@ -44,10 +44,10 @@ export const offsetFetch = api({
       array(
         struct({
           groupId: string,
-          /** Null from tools. Then neither the member nor its epoch is checked. */
+          /** This is null from tools. Then neither the member nor its epoch is checked. */
           memberId: since('9+', nullable(string)),
           memberEpoch: since('9+', int32, -1),
-          /** Null is every topic the group has offsets of. */
+          /** Null asks for every topic the group has offsets of. */
           topics: nullable(
             array(
               struct({
@@ -60,7 +60,7 @@ export const offsetFetch = api({
         }),
       ),
     ),
-    /** Asks for the error UNSTABLE_OFFSET_COMMIT while a transaction may still change the offset. */
+    /** This flag asks for the error UNSTABLE_OFFSET_COMMIT while a transaction may still change the offset. */
     requireStable: since('7+', boolean),
   },
   response: {
@@ -73,18 +73,18 @@ export const offsetFetch = api({
           partitions: array(
             struct({
               partitionIndex: int32,
-              /** -1 with error NONE: nothing is committed. */
+              /** The offset is -1, with error NONE, if nothing is committed. */
               committedOffset: int64,
               committedLeaderEpoch: since('5-7', int32, -1),
               metadata: nullable(string),
-              /** UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
+              /** The error may be UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · TOPIC_AUTHORIZATION_FAILED. */
               errorCode: int16,
             }),
           ),
         }),
       ),
     ),
-    /** As `groups[].errorCode`. */
+    /** The errors are those of `groups[].errorCode`. */
     errorCode: since('2-7', int16),
     groups: since(
       '8+',
@@ -98,12 +98,12 @@ export const offsetFetch = api({
               partitions: array(
                 struct({
                   partitionIndex: int32,
-                  /** -1 with error NONE: nothing is committed. */
+                  /** The offset is -1, with error NONE, if nothing is committed. */
                   committedOffset: int64,
                   committedLeaderEpoch: int32,
                   metadata: nullable(string),
                   /**
-                   * UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID ·
+                   * The error may be UNSTABLE_OFFSET_COMMIT · UNKNOWN_TOPIC_OR_PARTITION · UNKNOWN_TOPIC_ID ·
                    * TOPIC_AUTHORIZATION_FAILED.
                    */
                   errorCode: int16,
@@ -112,8 +112,9 @@ export const offsetFetch = api({
             }),
           ),
           /**
-           * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR · UNKNOWN_MEMBER_ID,
-           * STALE_MEMBER_EPOCH (v9) · INVALID_GROUP_ID · GROUP_ID_NOT_FOUND · GROUP_AUTHORIZATION_FAILED
+           * The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR ·
+           * UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH (v9) · INVALID_GROUP_ID · GROUP_ID_NOT_FOUND ·
+           * GROUP_AUTHORIZATION_FAILED.
            */
           errorCode: int16,
         }),

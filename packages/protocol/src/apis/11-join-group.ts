@@ -26,34 +26,31 @@ export const joinGroup = api({
   flexible: '6+',
   request: {
     groupId: string,
-    /** A member without a heartbeat for this long is removed. INVALID_SESSION_TIMEOUT outside the broker's bounds. */
+    /** A member without a heartbeat for this long is removed. A value out of bounds is INVALID_SESSION_TIMEOUT. */
     sessionTimeoutMs: int32,
     /** How long to wait for members to join again; before v1 the session timeout. */
     rebalanceTimeoutMs: since('1+', int32, -1),
-    /** Empty when the client joins for the first time. */
+    /** This is empty when the client joins for the first time. */
     memberId: string,
     groupInstanceId: since('5+', nullable(string)),
-    /** "consumer", "connect", …; all members have the same one. */
+    /** All members have the same type, such as "consumer" or "connect". */
     protocolType: string,
-    /**
-     * Protocols that the member supports, best first. If none is common to all members, INCONSISTENT_GROUP_PROTOCOL.
-     */
+    /** The member's protocols, best first. If the members share none, the error is INCONSISTENT_GROUP_PROTOCOL. */
     protocols: array(
       struct({
         name: string,
-        /** Opaque; for consumers a subscription (internal/consumer-protocol.ts). */
+        /** The bytes are opaque. Consumers send a subscription (internal/consumer-protocol.ts). */
         metadata: bytes,
       }),
     ),
-    /** Why the member joins, for the log. */
     reason: since('8+', nullable(string)),
   },
   response: {
     throttleTimeMs: since('2+', int32),
     /**
-     * MEMBER_ID_REQUIRED (v4): join again with `memberId` · UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID ·
+     * The error may be MEMBER_ID_REQUIRED (v4): join again with `memberId` · UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID ·
      * GROUP_MAX_SIZE_REACHED · INCONSISTENT_GROUP_PROTOCOL, INVALID_SESSION_TIMEOUT, INVALID_GROUP_ID,
-     * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+     * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
      */
     errorCode: int16,
     generationId: int32,

@@ -14,15 +14,14 @@ export const heartbeat = api({
     groupId: string,
     generationId: int32,
     memberId: string,
-    /** Id of a static member (KIP-345). */
     groupInstanceId: since('3+', nullable(string)),
   },
   response: {
     throttleTimeMs: since('1+', int32),
     /**
-     * REBALANCE_IN_PROGRESS: join again · UNKNOWN_MEMBER_ID: forget your id · ILLEGAL_GENERATION ·
-     * FENCED_INSTANCE_ID · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED ·
-     * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+     * The error may be REBALANCE_IN_PROGRESS: join again · UNKNOWN_MEMBER_ID: forget your id · ILLEGAL_GENERATION ·
+     * FENCED_INSTANCE_ID · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS,
+     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
      */
     errorCode: int16,
   },

@@ -18,10 +18,9 @@ export const leaveGroup = api({
       '3+',
       array(
         struct({
-          /** May be empty if the instance id is given. */
+          /** The member id may be empty if the instance id is given. */
           memberId: string,
           groupInstanceId: nullable(string),
-          /** Why the member leaves, for the log. */
           reason: since('5+', nullable(string)),
         }),
       ),
@@ -29,7 +28,10 @@ export const leaveGroup = api({
   },
   response: {
     throttleTimeMs: since('1+', int32),
-    /** NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, … · GROUP_AUTHORIZATION_FAILED · UNKNOWN_MEMBER_ID (before v3) */
+    /**
+     * The error may be NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, … · GROUP_AUTHORIZATION_FAILED · UNKNOWN_MEMBER_ID
+     * (before v3).
+     */
     errorCode: int16,
     members: since(
       '3+',
@@ -37,7 +39,7 @@ export const leaveGroup = api({
         struct({
           memberId: string,
           groupInstanceId: nullable(string),
-          /** UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID. */
+          /** The error may be UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID. */
           errorCode: int16,
         }),
       ),

@@ -15,14 +15,14 @@ export const syncGroup = api({
     generationId: int32,
     memberId: string,
     groupInstanceId: since('3+', nullable(string)),
-    /** INCONSISTENT_GROUP_PROTOCOL if this or the name differs from that of the generation. */
+    /** The error is INCONSISTENT_GROUP_PROTOCOL if this or the name differs from that of the generation. */
     protocolType: since('5+', nullable(string)),
     protocolName: since('5+', nullable(string)),
-    /** From the leader; empty from the others. */
+    /** Only the leader sends assignments. */
     assignments: array(
       struct({
         memberId: string,
-        /** Opaque; for consumers an assignment (internal/consumer-protocol.ts). */
+        /** The bytes are opaque. Consumers send an assignment (internal/consumer-protocol.ts). */
         assignment: bytes,
       }),
     ),
@@ -30,9 +30,9 @@ export const syncGroup = api({
   response: {
     throttleTimeMs: since('1+', int32),
     /**
-     * REBALANCE_IN_PROGRESS: join again · ILLEGAL_GENERATION · UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID ·
-     * INCONSISTENT_GROUP_PROTOCOL · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS,
-     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+     * The error may be REBALANCE_IN_PROGRESS: join again · ILLEGAL_GENERATION · UNKNOWN_MEMBER_ID · FENCED_INSTANCE_ID
+     * · INCONSISTENT_GROUP_PROTOCOL · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS,
+     * COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
      */
     errorCode: int16,
     protocolType: since('5+', nullable(string)),

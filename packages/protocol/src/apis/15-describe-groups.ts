@@ -12,7 +12,7 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeGroups: state and members of classic groups.
+ * DescribeGroups returns the state and members of classic groups.
  *
  * v1 throttle · v3 authorized operations (KIP-430) · v4 static members (KIP-345) · v5 flexible · v6
  * an unknown group is an error, with a message (KIP-1043)
@@ -31,13 +31,13 @@ export const describeGroups = api({
     groups: array(
       struct({
         /**
-         * GROUP_ID_NOT_FOUND (v6; before, an unknown group is in state "Dead") · INVALID_GROUP_ID ·
-         * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+         * The error may be GROUP_ID_NOT_FOUND (v6; before, an unknown group is in state "Dead") · INVALID_GROUP_ID ·
+         * GROUP_AUTHORIZATION_FAILED · COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
          */
         errorCode: int16,
         errorMessage: since('6+', nullable(string)),
         groupId: string,
-        /** PreparingRebalance, CompletingRebalance, Stable, Empty or Dead. */
+        /** The state is PreparingRebalance, CompletingRebalance, Stable, Empty or Dead. */
         groupState: string,
         protocolType: string,
         /** Name of the protocol in use; empty if the group is not stable. */
@@ -48,9 +48,8 @@ export const describeGroups = api({
             groupInstanceId: since('4+', nullable(string)),
             clientId: string,
             clientHost: string,
-            /** Its metadata for the protocol in use; for consumers a subscription. */
+            /** The member's metadata for the protocol in use, which for consumers is a subscription. */
             memberMetadata: bytes,
-            /** For consumers an assignment. */
             memberAssignment: bytes,
           }),
         ),

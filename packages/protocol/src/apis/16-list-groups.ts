@@ -1,7 +1,7 @@
 import { api, array, int16, int32, since, string, struct } from '../schema.ts'
 
 /**
- * ListGroups: the groups that this broker coordinates.
+ * ListGroups lists the groups that this broker coordinates.
  *
  * v1 throttle · v3 flexible · v4 states (KIP-518) · v5 types (KIP-848)
  */
@@ -11,19 +11,19 @@ export const listGroups = api({
   versions: '0-5',
   flexible: '3+',
   request: {
-    /** Empty: all. */
+    /** An empty list matches all states. */
     statesFilter: since('4+', array(string)),
-    /** "classic", "consumer", "share", "streams"; empty: all. */
+    /** The types are "classic", "consumer", "share" and "streams". An empty list matches all. */
     typesFilter: since('5+', array(string)),
   },
   response: {
     throttleTimeMs: since('1+', int32),
-    /** COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE. */
+    /** The error may be COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE. */
     errorCode: int16,
     groups: array(
       struct({
         groupId: string,
-        /** Empty for a group that only stores offsets. */
+        /** This is empty for a group that only stores offsets. */
         protocolType: string,
         groupState: since('4+', string),
         groupType: since('5+', string),

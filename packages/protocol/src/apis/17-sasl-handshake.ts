@@ -14,11 +14,10 @@ export const saslHandshake = api({
   },
   response: {
     /**
-     * UNSUPPORTED_SASL_MECHANISM: see `mechanisms` · ILLEGAL_SASL_STATE: the listener or the connection expects no
-     * handshake.
+     * The error may be UNSUPPORTED_SASL_MECHANISM: see `mechanisms` · ILLEGAL_SASL_STATE: the listener or the
+     * connection expects no handshake.
      */
     errorCode: int16,
-    /** The mechanisms that the broker offers. */
     mechanisms: array(string),
   },
 })

@@ -12,8 +12,8 @@ import {
 } from '../schema.ts'
 
 /**
- * ApiVersions: the requests and versions that this server speaks. It is answered before authentication, and in v0 if
- * the version of the request is unknown.
+ * ApiVersions lists the requests and versions that this server speaks. It is answered before authentication, and in v0
+ * if the version of the request is unknown.
  *
  * v1 throttle · v3 flexible, client software, features (KIP-511, KIP-584) · v4 supported features whose minimum is 0
  */
@@ -23,12 +23,12 @@ export const apiVersions = api({
   versions: '0-4',
   flexible: '3+',
   request: {
-    /** Letters, digits, "-" and "."; INVALID_REQUEST otherwise. */
+    /** The name may have letters, digits, "-" and ".". Anything else is an INVALID_REQUEST. */
     clientSoftwareName: since('3+', string),
     clientSoftwareVersion: since('3+', string),
   },
   response: {
-    /** UNSUPPORTED_VERSION: in v0, with the versions of this very api · INVALID_REQUEST: see the request. */
+    /** An UNSUPPORTED_VERSION comes in v0, with this api's versions. For INVALID_REQUEST, see the request. */
     errorCode: int16,
     apiKeys: array(
       struct({
@@ -38,7 +38,7 @@ export const apiVersions = api({
       }),
     ),
     throttleTimeMs: since('1+', int32),
-    /** Before v4 without features whose minimum is 0, which old clients cannot read. */
+    /** Before v4 the list leaves out features whose minimum is 0, which old clients cannot read. */
     supportedFeatures: tagged(
       0,
       '3+',
@@ -63,7 +63,7 @@ export const apiVersions = api({
         }),
       ),
     ),
-    /** Only for migrations from ZooKeeper, so always false. */
+    /** The flag is only for migrations from ZooKeeper, so it is always false. */
     zkMigrationReady: tagged(3, '3+', boolean),
   },
 })

@@ -14,7 +14,7 @@ import {
 } from '../schema.ts'
 
 /**
- * CreateTopics. Brokers pass it on to the controller.
+ * CreateTopics creates topics. Brokers pass it on to the controller.
  *
  * v2 throttle · v4 defaults for partitions and replication factor (KIP-464) · v5 flexible, the
  * answer tells what was made (KIP-525) · v6 THROTTLING_QUOTA_EXCEEDED (KIP-599) · v7 topic id
@@ -28,11 +28,11 @@ export const createTopics = api({
     topics: array(
       struct({
         name: string,
-        /** -1: num.partitions of the broker, or the number of `assignments`. */
+        /** -1 stands for num.partitions of the broker, or the number of `assignments`. */
         numPartitions: int32,
-        /** -1: default.replication.factor of the broker, or the number of replicas in `assignments`. */
+        /** -1 stands for default.replication.factor of the broker, or the number of replicas in `assignments`. */
         replicationFactor: int16,
-        /** Empty: the controller places the replicas. Otherwise all partitions from 0 on. */
+        /** The list has all partitions from 0 on. If it is empty, the controller places the replicas. */
         assignments: array(
           struct({
             partitionIndex: int32,
@@ -48,9 +48,7 @@ export const createTopics = api({
         ),
       }),
     ),
-    /** How long to wait for the controller. */
     timeoutMs: int32,
-    /** Check everything, make nothing. */
     validateOnly: boolean,
   },
   response: {
@@ -60,14 +58,14 @@ export const createTopics = api({
         name: string,
         topicId: since('7+', uuid),
         /**
-         * TOPIC_ALREADY_EXISTS · INVALID_TOPIC_EXCEPTION: the name · INVALID_PARTITIONS ·
-         * INVALID_REPLICATION_FACTOR · INVALID_REPLICA_ASSIGNMENT · INVALID_CONFIG ·
-         * INVALID_REQUEST: named twice · POLICY_VIOLATION · REQUEST_TIMED_OUT · NOT_CONTROLLER ·
-         * THROTTLING_QUOTA_EXCEEDED · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+         * The error may be TOPIC_ALREADY_EXISTS · INVALID_TOPIC_EXCEPTION: the name · INVALID_PARTITIONS ·
+         * INVALID_REPLICATION_FACTOR · INVALID_REPLICA_ASSIGNMENT · INVALID_CONFIG · INVALID_REQUEST: named twice ·
+         * POLICY_VIOLATION · REQUEST_TIMED_OUT · NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED ·
+         * TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),
-        /** TOPIC_AUTHORIZATION_FAILED: the configuration may not be seen, and is null. */
+        /** The error may be TOPIC_AUTHORIZATION_FAILED: the configuration may not be seen, and is null. */
         topicConfigErrorCode: tagged(0, '5+', int16),
         numPartitions: since('5+', int32, -1),
         replicationFactor: since('5+', int16, -1),
@@ -80,8 +78,7 @@ export const createTopics = api({
                 value: nullable(string),
                 readOnly: boolean,
                 /**
-                 * 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5
-                 * default.
+                 * The values are: 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5 default.
                  */
                 configSource: int8,
                 isSensitive: boolean,

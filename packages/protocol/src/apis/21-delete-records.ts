@@ -21,7 +21,6 @@ export const deleteRecords = api({
         ),
       }),
     ),
-    /** How long to wait for the replicas. */
     timeoutMs: int32,
   },
   response: {
@@ -35,9 +34,9 @@ export const deleteRecords = api({
             /** The least log start offset of all replicas; -1 with an error. */
             lowWatermark: int64,
             /**
-             * OFFSET_OUT_OF_RANGE: above the high watermark · POLICY_VIOLATION: the topic is not of
-             * cleanup.policy=delete · NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION ·
-             * REQUEST_TIMED_OUT · TOPIC_AUTHORIZATION_FAILED
+             * The error may be OFFSET_OUT_OF_RANGE: above the high watermark · POLICY_VIOLATION: the topic is not of
+             * cleanup.policy=delete · NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION · REQUEST_TIMED_OUT ·
+             * TOPIC_AUTHORIZATION_FAILED.
              */
             errorCode: int16,
           }),

@@ -12,13 +12,13 @@ export const initProducerId = api({
   versions: '0-6',
   flexible: '2+',
   request: {
-    /** Null for a producer that is only idempotent, which any broker answers. */
+    /** This is null for a producer that is only idempotent, which any broker answers. */
     transactionalId: nullable(string),
-    /** INVALID_TRANSACTION_TIMEOUT above transaction.max.timeout.ms or below 1. */
+    /** The error is INVALID_TRANSACTION_TIMEOUT above transaction.max.timeout.ms or below 1. */
     transactionTimeoutMs: int32,
-    /** -1, or the id whose epoch is to be bumped. */
+    /** The id is -1, or the id whose epoch is to be bumped. */
     producerId: since('3+', int64, -1),
-    /** INVALID_PRODUCER_EPOCH or PRODUCER_FENCED if it is not the last one. */
+    /** The error is INVALID_PRODUCER_EPOCH or PRODUCER_FENCED if it is not the last one. */
     producerEpoch: since('3+', int16, -1),
     enable2Pc: since('6+', boolean),
     keepPreparedTxn: since('6+', boolean),
@@ -26,12 +26,12 @@ export const initProducerId = api({
   response: {
     throttleTimeMs: int32,
     /**
-     * NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE · CONCURRENT_TRANSACTIONS: try again ·
-     * INVALID_TRANSACTION_TIMEOUT · INVALID_PRODUCER_EPOCH, PRODUCER_FENCED · INVALID_REQUEST: empty transactional id ·
-     * TRANSACTIONAL_ID_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+     * The error may be NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE ·
+     * CONCURRENT_TRANSACTIONS: try again · INVALID_TRANSACTION_TIMEOUT · INVALID_PRODUCER_EPOCH, PRODUCER_FENCED ·
+     * INVALID_REQUEST: empty transactional id · TRANSACTIONAL_ID_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
-    /** -1 with an error. */
+    /** The id is -1 with an error. */
     producerId: int64,
     producerEpoch: int16,
     ongoingTxnProducerId: since('6+', int64, -1),

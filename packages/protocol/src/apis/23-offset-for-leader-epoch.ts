@@ -1,8 +1,8 @@
 import { api, array, int16, int32, int64, since, string, struct } from '../schema.ts'
 
 /**
- * OffsetForLeaderEpoch: where an epoch ends in the leader's log, so that a reader finds divergence
- * (KIP-101, KIP-320).
+ * OffsetForLeaderEpoch tells where an epoch ends in the leader's log, so that a reader finds divergence (KIP-101,
+ * KIP-320).
  *
  * v2 current leader epoch · v3 replica id · v4 flexible
  */
@@ -12,7 +12,7 @@ export const offsetForLeaderEpoch = api({
   versions: '2-4',
   flexible: '4+',
   request: {
-    /** -1 a consumer · -2 from clients that do not say. */
+    /** A consumer sends -1. The id is -2 for clients that send none. */
     replicaId: since('3+', int32, -2),
     topics: array(
       struct({
@@ -20,9 +20,8 @@ export const offsetForLeaderEpoch = api({
         partitions: array(
           struct({
             partition: int32,
-            /** -1 unknown; checked as in Fetch. */
+            /** The epoch is checked as in Fetch. It is -1 if the client knows none. */
             currentLeaderEpoch: int32,
-            /** The epoch asked for. */
             leaderEpoch: int32,
           }),
         ),
@@ -37,14 +36,14 @@ export const offsetForLeaderEpoch = api({
         partitions: array(
           struct({
             /**
-             * NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION · FENCED_LEADER_EPOCH ·
+             * The error may be NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION · FENCED_LEADER_EPOCH ·
              * UNKNOWN_LEADER_EPOCH · TOPIC_AUTHORIZATION_FAILED.
              */
             errorCode: int16,
             partition: int32,
-            /** The largest epoch up to the one asked for; -1 none. */
+            /** The largest epoch up to the one asked for, or -1 if there is none. */
             leaderEpoch: int32,
-            /** Where it ends; -1 none. */
+            /** Where that epoch ends, or -1 if there is none. */
             endOffset: int64,
           }),
         ),

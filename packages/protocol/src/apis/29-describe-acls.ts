@@ -11,24 +11,24 @@ export const describeAcls = api({
   versions: '1-3',
   flexible: '2+',
   request: {
-    /** 1 any · 2 topic · 3 group · 4 cluster · 5 transactional id · 6 delegation token · 7 user. */
+    /** The values are: 1 any · 2 topic · 3 group · 4 cluster · 5 transactional id · 6 delegation token · 7 user. */
     resourceTypeFilter: int8,
     /** Null stands for every name. */
     resourceNameFilter: nullable(string),
-    /** 1 any · 2 whatever applies to the name · 3 literal · 4 prefixed. */
+    /** The values are: 1 any · 2 whatever applies to the name · 3 literal · 4 prefixed. */
     patternTypeFilter: int8,
     /** Null stands for everybody. */
     principalFilter: nullable(string),
     /** Null stands for every host. */
     hostFilter: nullable(string),
-    /** 1 any. */
+    /** The value 1 matches any operation. */
     operation: int8,
-    /** 1 any · 2 deny · 3 allow. */
+    /** The values are: 1 any · 2 deny · 3 allow. */
     permissionType: int8,
   },
   response: {
     throttleTimeMs: int32,
-    /** SECURITY_DISABLED: nothing is checked here. */
+    /** The error may be SECURITY_DISABLED: nothing is checked here. */
     errorCode: int16,
     errorMessage: nullable(string),
     resources: array(

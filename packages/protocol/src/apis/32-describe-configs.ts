@@ -12,8 +12,8 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeConfigs: configuration of topics, brokers, loggers, groups. That of a broker is answered
- * by that broker.
+ * DescribeConfigs returns the configuration of topics, brokers, loggers, groups. That of a broker is answered by that
+ * broker.
  *
  * v1 source and synonyms (KIP-226) · v3 type and documentation (KIP-569) · v4 flexible
  */
@@ -25,10 +25,10 @@ export const describeConfigs = api({
   request: {
     resources: array(
       struct({
-        /** 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
         resourceType: int8,
         resourceName: string,
-        /** Null: all. */
+        /** Null asks for all keys. */
         configurationKeys: nullable(array(string)),
       }),
     ),
@@ -40,8 +40,8 @@ export const describeConfigs = api({
     results: array(
       struct({
         /**
-         * UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · INVALID_REQUEST: no such broker,
-         * or a type that is not known · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+         * The error may be UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · INVALID_REQUEST: no such broker, or a
+         * type that is not known · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),
@@ -50,12 +50,12 @@ export const describeConfigs = api({
         configs: array(
           struct({
             name: string,
-            /** Null if sensitive or not set. */
+            /** The value is null if it is sensitive or not set. */
             value: nullable(string),
             readOnly: boolean,
             /**
-             * 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5 default ·
-             * 6 dynamic logger · 7 client metrics · 8 group; -1 unknown
+             * The values are: 1 topic · 2 dynamic broker · 3 dynamic default broker · 4 static broker · 5 default · 6
+             * dynamic logger · 7 client metrics · 8 group; -1 unknown
              */
             configSource: int8,
             isSensitive: boolean,
@@ -68,8 +68,8 @@ export const describeConfigs = api({
               }),
             ),
             /**
-             * 0 unknown · 1 boolean · 2 string · 3 int · 4 short · 5 long · 6 double · 7 list · 8
-             * class · 9 password.
+             * The values are: 0 unknown · 1 boolean · 2 string · 3 int · 4 short · 5 long · 6 double · 7 list · 8 class
+             * · 9 password.
              */
             configType: since('3+', int8),
             documentation: since('3+', nullable(string)),

@@ -12,7 +12,7 @@ export const alterConfigs = api({
   request: {
     resources: array(
       struct({
-        /** 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
         resourceType: int8,
         resourceName: string,
         configs: array(
@@ -23,7 +23,6 @@ export const alterConfigs = api({
         ),
       }),
     ),
-    /** Check everything, change nothing. */
     validateOnly: boolean,
   },
   response: {
@@ -31,8 +30,8 @@ export const alterConfigs = api({
     responses: array(
       struct({
         /**
-         * INVALID_CONFIG · INVALID_REQUEST: a resource named twice, a type that is not known ·
-         * UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+         * The error may be INVALID_CONFIG · INVALID_REQUEST: a resource named twice, a type that is not known ·
+         * UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),

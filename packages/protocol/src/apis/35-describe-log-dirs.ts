@@ -12,7 +12,7 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeLogDirs: what lies in a broker's log directories (KIP-113).
+ * DescribeLogDirs tells what lies in a broker's log directories (KIP-113).
  *
  * v2 flexible · v3 error for the whole answer · v4 disk sizes (KIP-827) · v5 cordoned directories
  * (KIP-1066)
@@ -23,7 +23,7 @@ export const describeLogDirs = api({
   versions: '1-5',
   flexible: '2+',
   request: {
-    /** Null: all. */
+    /** Null asks for all topics. */
     topics: nullable(
       array(
         struct({
@@ -35,11 +35,11 @@ export const describeLogDirs = api({
   },
   response: {
     throttleTimeMs: int32,
-    /** CLUSTER_AUTHORIZATION_FAILED. */
+    /** The error may be CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: since('3+', int16),
     results: array(
       struct({
-        /** KAFKA_STORAGE_ERROR: the directory is offline. */
+        /** The error may be KAFKA_STORAGE_ERROR: the directory is offline. */
         errorCode: int16,
         logDir: string,
         topics: array(
@@ -48,21 +48,24 @@ export const describeLogDirs = api({
             partitions: array(
               struct({
                 partitionIndex: int32,
-                /** Bytes of its segments. */
+                /** The size of the partition's segments in bytes. */
                 partitionSize: int64,
-                /** Records behind the high watermark; for a future replica, behind the current one. */
+                /**
+                 * The number of records that the replica is behind the high watermark, or a future one behind the
+                 * current.
+                 */
                 offsetLag: int64,
-                /** True if the replica is being moved here from another directory. */
+                /** This is true if the replica is being moved here from another directory. */
                 isFutureKey: boolean,
               }),
             ),
           }),
         ),
-        /** Size of the volume; -1 unknown. */
+        /** Size of the volume, or -1 if it is unknown. */
         totalBytes: since('4+', int64, -1),
-        /** Room on the volume for this process; -1 unknown. */
+        /** Room on the volume for this process, or -1 if it is unknown. */
         usableBytes: since('4+', int64, -1),
-        /** True if no new partitions are placed here. */
+        /** This is true if no new partitions are placed here. */
         isCordoned: since('5+', boolean),
       }),
     ),

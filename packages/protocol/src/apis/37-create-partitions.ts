@@ -16,7 +16,7 @@ export const createPartitions = api({
         name: string,
         /** The new total number of partitions. */
         count: int32,
-        /** Null: the controller places the replicas. Otherwise one entry per new partition. */
+        /** The list has one entry per new partition. If it is null, the controller places the replicas. */
         assignments: nullable(
           array(
             struct({
@@ -26,9 +26,7 @@ export const createPartitions = api({
         ),
       }),
     ),
-    /** How long to wait for the controller. */
     timeoutMs: int32,
-    /** Check everything, make nothing. */
     validateOnly: boolean,
   },
   response: {
@@ -37,9 +35,9 @@ export const createPartitions = api({
       struct({
         name: string,
         /**
-         * INVALID_PARTITIONS: not more than there are · INVALID_REPLICA_ASSIGNMENT · UNKNOWN_TOPIC_OR_PARTITION ·
-         * INVALID_REQUEST: named twice · REASSIGNMENT_IN_PROGRESS · POLICY_VIOLATION · REQUEST_TIMED_OUT ·
-         * NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED · TOPIC_AUTHORIZATION_FAILED
+         * The error may be INVALID_PARTITIONS: not more than there are · INVALID_REPLICA_ASSIGNMENT ·
+         * UNKNOWN_TOPIC_OR_PARTITION · INVALID_REQUEST: named twice · REASSIGNMENT_IN_PROGRESS · POLICY_VIOLATION ·
+         * REQUEST_TIMED_OUT · NOT_CONTROLLER · THROTTLING_QUOTA_EXCEEDED · TOPIC_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),

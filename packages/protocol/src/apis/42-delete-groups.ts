@@ -18,8 +18,8 @@ export const deleteGroups = api({
       struct({
         groupId: string,
         /**
-         * NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED ·
-         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR
+         * The error may be NON_EMPTY_GROUP · GROUP_ID_NOT_FOUND · INVALID_GROUP_ID · GROUP_AUTHORIZATION_FAILED ·
+         * COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
          */
         errorCode: int16,
       }),

@@ -7,11 +7,9 @@ export const electLeaders = api({
   versions: '0-2',
   flexible: '2+',
   request: {
-    /**
-     * 0 the preferred leader · 1 any replica that lives, at the cost of records. v0 is always 0.
-     */
+    /** Type 0 elects the preferred leader, and 1 any live replica, at the cost of records. v0 always means 0. */
     electionType: since('1+', int8),
-    /** Null: all partitions. */
+    /** Null asks for all partitions. */
     topicPartitions: nullable(
       array(
         struct({
@@ -20,12 +18,11 @@ export const electLeaders = api({
         }),
       ),
     ),
-    /** How long to wait for the elections. */
     timeoutMs: int32,
   },
   response: {
     throttleTimeMs: int32,
-    /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: since('1+', int16),
     replicaElectionResults: array(
       struct({
@@ -34,8 +31,8 @@ export const electLeaders = api({
           struct({
             partitionId: int32,
             /**
-             * ELECTION_NOT_NEEDED: it has that leader · PREFERRED_LEADER_NOT_AVAILABLE ·
-             * ELIGIBLE_LEADERS_NOT_AVAILABLE · UNKNOWN_TOPIC_OR_PARTITION
+             * The error may be ELECTION_NOT_NEEDED: it has that leader · PREFERRED_LEADER_NOT_AVAILABLE ·
+             * ELIGIBLE_LEADERS_NOT_AVAILABLE · UNKNOWN_TOPIC_OR_PARTITION.
              */
             errorCode: int16,
             errorMessage: nullable(string),

@@ -9,21 +9,20 @@ export const incrementalAlterConfigs = api({
   request: {
     resources: array(
       struct({
-        /** 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
+        /** The values are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. */
         resourceType: int8,
-        /** For brokers an id, or empty for the default of all. */
+        /** A broker's name is its id. An empty name stands for the default of all brokers. */
         resourceName: string,
         configs: array(
           struct({
             name: string,
-            /** 0 set · 1 delete · 2 append to a list · 3 subtract from a list. */
+            /** The values are: 0 set · 1 delete · 2 append to a list · 3 subtract from a list. */
             configOperation: int8,
             value: nullable(string),
           }),
         ),
       }),
     ),
-    /** Check everything, change nothing. */
     validateOnly: boolean,
   },
   response: {
@@ -31,8 +30,9 @@ export const incrementalAlterConfigs = api({
     responses: array(
       struct({
         /**
-         * INVALID_CONFIG · INVALID_REQUEST: a resource or key named twice, a type or operation that is not known ·
-         * UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED
+         * The error may be INVALID_CONFIG · INVALID_REQUEST: a resource or key named twice, a type or operation that is
+         * not known · UNKNOWN_TOPIC_OR_PARTITION · POLICY_VIOLATION · TOPIC_AUTHORIZATION_FAILED,
+         * CLUSTER_AUTHORIZATION_FAILED.
          */
         errorCode: int16,
         errorMessage: nullable(string),

@@ -10,9 +10,8 @@ export const alterPartitionReassignments = api({
   versions: '0-1',
   flexible: '0+',
   request: {
-    /** How long to wait for the controller. */
     timeoutMs: int32,
-    /** False: INVALID_REPLICATION_FACTOR for an assignment of another size. */
+    /** If this is false, an assignment of another size gets INVALID_REPLICATION_FACTOR. */
     allowReplicationFactorChange: since('1+', boolean, true),
     topics: array(
       struct({
@@ -20,7 +19,7 @@ export const alterPartitionReassignments = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** In order of preference; null stops the move under way. */
+            /** The target replicas, in order of preference. Null cancels the reassignment under way. */
             replicas: nullable(array(int32)),
           }),
         ),
@@ -30,7 +29,7 @@ export const alterPartitionReassignments = api({
   response: {
     throttleTimeMs: int32,
     allowReplicationFactorChange: since('1+', boolean, true),
-    /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: int16,
     errorMessage: nullable(string),
     responses: array(
@@ -40,8 +39,8 @@ export const alterPartitionReassignments = api({
           struct({
             partitionIndex: int32,
             /**
-             * INVALID_REPLICA_ASSIGNMENT · INVALID_REPLICATION_FACTOR ·
-             * NO_REASSIGNMENT_IN_PROGRESS: there is nothing to stop · UNKNOWN_TOPIC_OR_PARTITION
+             * The error may be INVALID_REPLICA_ASSIGNMENT · INVALID_REPLICATION_FACTOR · NO_REASSIGNMENT_IN_PROGRESS:
+             * there is nothing to stop · UNKNOWN_TOPIC_OR_PARTITION.
              */
             errorCode: int16,
             errorMessage: nullable(string),

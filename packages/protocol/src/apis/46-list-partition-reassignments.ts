@@ -1,15 +1,14 @@
 import { api, array, int16, int32, nullable, string, struct } from '../schema.ts'
 
-/** ListPartitionReassignments: partitions that are being moved (KIP-455). */
+/** ListPartitionReassignments lists the partitions that are being moved (KIP-455). */
 export const listPartitionReassignments = api({
   key: 46,
   name: 'ListPartitionReassignments',
   versions: '0',
   flexible: '0+',
   request: {
-    /** How long to wait for the controller. */
     timeoutMs: int32,
-    /** Null: all. */
+    /** Null asks for all topics. */
     topics: nullable(
       array(
         struct({
@@ -21,10 +20,10 @@ export const listPartitionReassignments = api({
   },
   response: {
     throttleTimeMs: int32,
-    /** CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
+    /** The error may be CLUSTER_AUTHORIZATION_FAILED · NOT_CONTROLLER · REQUEST_TIMED_OUT. */
     errorCode: int16,
     errorMessage: nullable(string),
-    /** Only partitions that are being moved. */
+    /** The response lists only partitions that are being moved. */
     topics: array(
       struct({
         name: string,

@@ -12,20 +12,19 @@ import {
   uuid,
 } from '../schema.ts'
 
-/** How far a replica of the quorum is. */
 const replicaState = struct({
   replicaId: int32,
   replicaDirectoryId: since('2+', uuid),
-  /** As last seen by the leader; -1 unknown. */
+  /** The end of the replica's log as last seen by the leader, or -1 if it is unknown. */
   logEndOffset: int64,
-  /** Unix milliseconds on the leader's clock; -1 unknown. */
+  /** Unix milliseconds on the leader's clock, or -1 if it is unknown. */
   lastFetchTimestamp: since('1+', int64, -1),
-  /** When the replica last had everything that the leader had; -1 unknown. */
+  /** When the replica last had everything that the leader had, or -1 if it is unknown. */
   lastCaughtUpTimestamp: since('1+', int64, -1),
 })
 
 /**
- * DescribeQuorum: leader, voters and observers of the metadata quorum (KIP-595).
+ * DescribeQuorum returns the leader, voters and observers of the metadata quorum (KIP-595).
  *
  * v1 times of the replicas (KIP-836) · v2 messages, directories, nodes (KIP-853)
  */
@@ -35,7 +34,7 @@ export const describeQuorum = api({
   versions: '0-2',
   flexible: '0+',
   request: {
-    /** One topic, `__cluster_metadata`, with its partition 0. */
+    /** The request names one topic, `__cluster_metadata`, with its partition 0. */
     topics: array(
       struct({
         topicName: string,
@@ -48,7 +47,10 @@ export const describeQuorum = api({
     ),
   },
   response: {
-    /** NOT_LEADER_OR_FOLLOWER: only the leader of the quorum knows · CLUSTER_AUTHORIZATION_FAILED · INVALID_REQUEST. */
+    /**
+     * The error may be NOT_LEADER_OR_FOLLOWER: only the leader of the quorum knows · CLUSTER_AUTHORIZATION_FAILED ·
+     * INVALID_REQUEST.
+     */
     errorCode: int16,
     errorMessage: since('2+', nullable(string)),
     topics: array(
@@ -57,10 +59,10 @@ export const describeQuorum = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** UNKNOWN_TOPIC_OR_PARTITION · NOT_LEADER_OR_FOLLOWER. */
+            /** The error may be UNKNOWN_TOPIC_OR_PARTITION · NOT_LEADER_OR_FOLLOWER. */
             errorCode: int16,
             errorMessage: since('2+', nullable(string)),
-            /** -1 none. */
+            /** The id is -1 if there is no leader. */
             leaderId: int32,
             leaderEpoch: int32,
             highWatermark: int64,
@@ -70,7 +72,6 @@ export const describeQuorum = api({
         ),
       }),
     ),
-    /** Endpoints of the voters. */
     nodes: since(
       '2+',
       array(

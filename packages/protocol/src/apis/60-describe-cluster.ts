@@ -12,7 +12,7 @@ import {
 } from '../schema.ts'
 
 /**
- * DescribeCluster: brokers, or controllers, and the cluster id (KIP-700).
+ * DescribeCluster returns the brokers, or controllers, and the cluster id (KIP-700).
  *
  * v1 endpoint type (KIP-919) · v2 fenced brokers (KIP-1073)
  */
@@ -23,18 +23,18 @@ export const describeCluster = api({
   flexible: '0+',
   request: {
     includeClusterAuthorizedOperations: boolean,
-    /** 1 brokers · 2 controllers. */
+    /** The values are: 1 brokers · 2 controllers. */
     endpointType: since('1+', int8, 1),
     includeFencedBrokers: since('2+', boolean),
   },
   response: {
     throttleTimeMs: int32,
-    /** MISMATCHED_ENDPOINT_TYPE: asked at the wrong kind of listener · UNSUPPORTED_ENDPOINT_TYPE: neither 1 nor 2. */
+    /** Another kind of listener answers MISMATCHED_ENDPOINT_TYPE; an unknown type gets UNSUPPORTED_ENDPOINT_TYPE. */
     errorCode: int16,
     errorMessage: nullable(string),
     endpointType: since('1+', int8, 1),
     clusterId: string,
-    /** A live broker that takes requests for the controller; among controllers, the active one. -1 none. */
+    /** A live broker that takes requests for the controller; among controllers, the active one, or -1. */
     controllerId: int32,
     brokers: array(
       struct({

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, nullable, string, struct } from '../schema.ts'
 
-/** DescribeProducers: what the leader of a partition remembers of its producers (KIP-664). */
+/** DescribeProducers returns what the leader of a partition remembers of its producers (KIP-664). */
 export const describeProducers = api({
   key: 61,
   name: 'DescribeProducers',
@@ -17,19 +17,19 @@ export const describeProducers = api({
         partitions: array(
           struct({
             partitionIndex: int32,
-            /** NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION. */
+            /** The error may be NOT_LEADER_OR_FOLLOWER · UNKNOWN_TOPIC_OR_PARTITION. */
             errorCode: int16,
             errorMessage: nullable(string),
             activeProducers: array(
               struct({
                 producerId: int64,
                 producerEpoch: int32,
-                /** -1 none. */
+                /** The sequence is -1 if there is none. */
                 lastSequence: int32,
                 lastTimestamp: int64,
-                /** Epoch in the last transaction marker; -1 none. */
+                /** Epoch in the last transaction marker, or -1 if there is none. */
                 coordinatorEpoch: int32,
-                /** Where the open transaction begins; -1 none is open. */
+                /** Where the open transaction begins, or -1 if none is open. */
                 currentTxnStartOffset: int64,
               }),
             ),

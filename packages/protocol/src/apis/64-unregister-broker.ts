@@ -11,7 +11,9 @@ export const unregisterBroker = api({
   },
   response: {
     throttleTimeMs: int32,
-    /** BROKER_ID_NOT_REGISTERED · NOT_CONTROLLER · REQUEST_TIMED_OUT · CLUSTER_AUTHORIZATION_FAILED. */
+    /**
+     * The error may be BROKER_ID_NOT_REGISTERED · NOT_CONTROLLER · REQUEST_TIMED_OUT · CLUSTER_AUTHORIZATION_FAILED.
+     */
     errorCode: int16,
     errorMessage: nullable(string),
   },

@@ -10,12 +10,12 @@ export const listConfigResources = api({
   versions: '0-1',
   flexible: '0+',
   request: {
-    /** 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. None: all of them. */
+    /** The types are: 2 topic · 4 broker · 8 broker logger · 16 client metrics · 32 group. An empty list means all. */
     resourceTypes: since('1+', array(int8)),
   },
   response: {
     throttleTimeMs: int32,
-    /** UNSUPPORTED_VERSION for a type that is none · CLUSTER_AUTHORIZATION_FAILED. */
+    /** The error may be UNSUPPORTED_VERSION for an unknown type · CLUSTER_AUTHORIZATION_FAILED. */
     errorCode: int16,
     configResources: array(
       struct({

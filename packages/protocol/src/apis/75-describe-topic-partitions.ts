@@ -1,13 +1,13 @@
 import { api, array, boolean, int16, int32, nullable, string, struct, uuid } from '../schema.ts'
 
-/** DescribeTopicPartitions: topics page by page, with their eligible leader replicas (KIP-966). */
+/** DescribeTopicPartitions lists topics page by page, with their eligible leader replicas (KIP-966). */
 export const describeTopicPartitions = api({
   key: 75,
   name: 'DescribeTopicPartitions',
   versions: '0',
   flexible: '0+',
   request: {
-    /** Empty: all, in order of their names. */
+    /** An empty list asks for all topics, in order of their names. */
     topics: array(
       struct({
         name: string,
@@ -27,25 +27,25 @@ export const describeTopicPartitions = api({
     throttleTimeMs: int32,
     topics: array(
       struct({
-        /** UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · TOPIC_AUTHORIZATION_FAILED. */
+        /** The error may be UNKNOWN_TOPIC_OR_PARTITION · INVALID_TOPIC_EXCEPTION · TOPIC_AUTHORIZATION_FAILED. */
         errorCode: int16,
         name: nullable(string),
         topicId: uuid,
         isInternal: boolean,
         partitions: array(
           struct({
-            /** LEADER_NOT_AVAILABLE · LISTENER_NOT_FOUND. */
+            /** The error may be LEADER_NOT_AVAILABLE · LISTENER_NOT_FOUND. */
             errorCode: int16,
             partitionIndex: int32,
-            /** -1 none. */
+            /** The id is -1 if there is no leader. */
             leaderId: int32,
             leaderEpoch: int32,
-            /** In order of preference. */
+            /** The replicas are in order of preference. */
             replicaNodes: array(int32),
             isrNodes: array(int32),
-            /** Out of sync, but sure to have every committed record; null if not known. */
+            /** Replicas that are out of sync, but sure to have every committed record; null if not known. */
             eligibleLeaderReplicas: nullable(array(int32)),
-            /** The last ones that were eligible, when none is left; null if not known. */
+            /** The last replicas that were eligible, when none is left; null if not known. */
             lastKnownElr: nullable(array(int32)),
             offlineReplicas: array(int32),
           }),

@@ -22,14 +22,12 @@ export const addRaftVoter = api({
   versions: '0-1',
   flexible: '0+',
   request: {
-    /** Null: not checked. */
+    /** The cluster id is not checked if it is null. */
     clusterId: nullable(string),
-    /** How long to wait until the replica is a voter. */
     timeoutMs: int32,
     voterId: int32,
     /** Id of the directory with the replica's metadata log. A replica with another disk is another voter. */
     voterDirectoryId: uuid,
-    /** Where the other voters reach the new one. */
     listeners: array(
       struct({
         name: string,
@@ -37,14 +35,14 @@ export const addRaftVoter = api({
         port: uint16,
       }),
     ),
-    /** False: the leader answers once it has written the change, committed or not. */
+    /** If this is false, the leader answers once it has written the change, committed or not. */
     ackWhenCommitted: since('1+', boolean, true),
   },
   response: {
     throttleTimeMs: int32,
     /**
-     * DUPLICATE_VOTER · REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not committed ·
-     * INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
+     * The error may be DUPLICATE_VOTER · REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not
+     * committed · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),

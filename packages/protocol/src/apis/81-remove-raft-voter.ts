@@ -7,17 +7,16 @@ export const removeRaftVoter = api({
   versions: '0',
   flexible: '0+',
   request: {
-    /** Null: not checked. */
+    /** The cluster id is not checked if it is null. */
     clusterId: nullable(string),
     voterId: int32,
-    /** The directory id that the quorum has recorded for the voter. */
     voterDirectoryId: uuid,
   },
   response: {
     throttleTimeMs: int32,
     /**
-     * VOTER_NOT_FOUND · REQUEST_TIMED_OUT: another change is not committed, or too few of the other voters are heard ·
-     * INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
+     * The error may be VOTER_NOT_FOUND · REQUEST_TIMED_OUT: another change is not committed, or too few of the other
+     * voters are heard · INCONSISTENT_CLUSTER_ID · INVALID_REQUEST · NOT_CONTROLLER · CLUSTER_AUTHORIZATION_FAILED.
      */
     errorCode: int16,
     errorMessage: nullable(string),

@@ -1,4 +1,3 @@
-/** The table of api keys. `ls` of this folder lists what this package speaks. */
 import type { Api } from '../schema.ts'
 import { produce } from './00-produce.ts'
 import { fetch } from './01-fetch.ts'
@@ -89,5 +88,4 @@ const byKey = new Map<number, Api>(
   Object.values(apis).map(definition => [definition.key, definition as Api]),
 )
 
-/** Undefined for a key that is not in the table. */
 export const apiByKey = (key: number): Api | undefined => byKey.get(key)

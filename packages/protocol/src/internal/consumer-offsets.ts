@@ -52,11 +52,11 @@ export const offsetCommitValue = message({
   fields: {
     /** Next offset the group will read. */
     offset: int64,
-    /** Epoch of the record before it; -1 unknown. */
+    /** Epoch of the record before it, or -1 if it is unknown. */
     leaderEpoch: since('3+', int32, -1),
     metadata: string,
     commitTimestamp: int64,
-    /** -1: the broker's offsets.retention.minutes decides. */
+    /** With -1, the broker's offsets.retention.minutes decides. */
     expireTimestamp: since('1', int64, -1),
     topicId: tagged(0, '4+', uuid),
   },
@@ -70,7 +70,7 @@ export const groupMetadataValue = message({
   fields: {
     protocolType: string,
     generation: int32,
-    /** Null while the group is empty, as is the leader. */
+    /** This is null while the group is empty, as is the leader. */
     protocol: nullable(string),
     leader: nullable(string),
     currentStateTimestamp: since('2+', int64, -1),
@@ -80,9 +80,9 @@ export const groupMetadataValue = message({
         groupInstanceId: since('3+', nullable(string)),
         clientId: string,
         clientHost: string,
-        /** Milliseconds; -1, from version 0, means the session timeout. */
+        /** The timeout is in milliseconds. Version 0 yields -1, which stands for the session timeout. */
         rebalanceTimeout: since('1+', int32, -1),
-        /** Milliseconds. */
+        /** The timeout is in milliseconds. */
         sessionTimeout: int32,
         subscription: bytes,
         assignment: bytes,

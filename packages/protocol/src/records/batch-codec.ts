@@ -1,4 +1,4 @@
-/** Whole batches from and to records, for clients, coordinators and tools. The produce path never needs it. */
+/** Encodes and decodes whole batches for clients, coordinators and tools. The produce path never needs this. */
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
 import {
@@ -37,7 +37,7 @@ export interface RecordToEncode {
   readonly value?: Uint8Array | null
   readonly headers?: readonly RecordHeader[]
   readonly timestampMs: number
-  /** By default one more than the record before. Compaction leaves gaps. */
+  /** The default is one more than the record before. Compaction leaves gaps. */
   readonly offsetDelta?: number
 }
 
@@ -46,7 +46,7 @@ export interface BatchToEncode {
   readonly baseOffset?: number
   readonly partitionLeaderEpoch?: number
   readonly compression?: Compression
-  /** In the codec's own scale, for gzip and zstd. */
+  /** The level is in the codec's own scale, for gzip and zstd. */
   readonly compressionLevel?: number
   readonly timestampType?: TimestampType
   readonly producerId?: number
@@ -54,11 +54,11 @@ export interface BatchToEncode {
   readonly baseSequence?: number
   readonly isTransactional?: boolean
   readonly isControl?: boolean
-  /** By default that of the last record; compaction keeps the original one when the last records are gone. */
+  /** The default is that of the last record; compaction keeps the original one when the last records are gone. */
   readonly lastOffsetDelta?: number
-  /** When tombstones and markers in it may go (KIP-534); becomes the base timestamp. */
+  /** When tombstones and markers in it may go (KIP-534). This becomes the base timestamp. */
   readonly deleteHorizonMs?: number
-  /** By default the largest of the records; compaction keeps the original one when no record is left. */
+  /** The default is the largest of the records; compaction keeps the original one when no record is left. */
   readonly maxTimestampMs?: number
 }
 
@@ -76,7 +76,6 @@ export interface DecodedBatch {
   readonly records: DecodedRecord[]
 }
 
-/** A batch in one piece, with its checksum. */
 export function encodeBatch(batch: BatchToEncode): Uint8Array {
   const { records, deleteHorizonMs } = batch
   const baseTimestampMs = deleteHorizonMs ?? records[0]?.timestampMs ?? batch.maxTimestampMs ?? -1
@@ -195,7 +194,7 @@ function writeVarlong(bytes: Uint8Array, start: number, value: number): number {
 }
 
 /**
- * The batch at `at` with its records unpacked. It does not check the checksum: see `verifyBatchCrc`.
+ * Returns the batch at `at` with its records unpacked. It does not check the checksum: see `verifyBatchCrc`.
  * @throws OutputTooLargeError if it unpacks to more than `maxDecompressedBytes`
  * @throws ProtocolError if it is cut off or not of the shape it must have
  */
@@ -232,8 +231,8 @@ export function decodeBatch(
 }
 
 /**
- * A cursor before the first record of the batch at `at`, which is unpacked if it is compressed. With `isTransient` the
- * caller keeps none of its bytes, and unpacks no other batch meanwhile.
+ * Returns a cursor before the first record of the batch at `at`, which is unpacked if it is compressed. With
+ * `isTransient` the caller keeps none of its bytes, and unpacks no other batch meanwhile.
  */
 export function recordCursor(
   bytes: Uint8Array,

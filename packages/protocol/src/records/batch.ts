@@ -15,7 +15,6 @@ import { int16At, int32At, int64At, setInt16, setInt32, setInt64, uint32At } fro
 import { ProtocolError } from '../errors.ts'
 import { crc32c } from './crc32c.ts'
 
-/** Bytes of a batch before its records. */
 export const BATCH_OVERHEAD = 61
 /** Base offset and length: what the length field does not count. */
 export const LOG_OVERHEAD = 12
@@ -43,50 +42,49 @@ const sequenceCount = 2 ** 31
 
 export interface BatchHeader {
   readonly baseOffset: number
-  /** As on the wire: bytes after the length field. */
+  /** The number of bytes after the length field, as on the wire. */
   readonly batchLength: number
-  /** The whole batch, header included. */
+  /** The size of the whole batch, header included. */
   readonly sizeBytes: number
   readonly partitionLeaderEpoch: number
   readonly magic: number
-  /** Unsigned. */
+  /** The checksum is unsigned. */
   readonly crc: number
   readonly attributes: number
   readonly compression: Compression | 'unknown'
   readonly timestampType: TimestampType
   readonly isTransactional: boolean
-  /** Transaction markers and the like: never shown to consumers. */
+  /** A control batch holds transaction markers and the like, and is never shown to consumers. */
   readonly isControl: boolean
-  /** Set by compaction: `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
+  /** Compaction sets this if `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
   readonly hasDeleteHorizon: boolean
   readonly lastOffsetDelta: number
   readonly lastOffset: number
   readonly baseTimestampMs: number
   /** The largest timestamp of the records, or the append time if the broker set that. */
   readonly maxTimestampMs: number
-  /** -1: not idempotent. */
+  /** The id is -1 if the producer is not idempotent. */
   readonly producerId: number
   readonly producerEpoch: number
   readonly baseSequence: number
-  /** Wraps after 2^31 - 1; -1 without a base sequence. */
+  /** The sequence wraps after 2^31 - 1. It is -1 if the batch has no base sequence. */
   readonly lastSequence: number
   readonly recordCount: number
 }
 
 export const batchBaseOffset = (bytes: Uint8Array, at: number): number => int64At(bytes, at)
 
-/** Size of the whole batch; reads only its first twelve bytes. */
+/** Returns the size of the whole batch; reads only its first twelve bytes. */
 export const batchSizeBytes = (bytes: Uint8Array, at: number): number =>
   int32At(bytes, at + 8) + LOG_OVERHEAD
 
-/** The sequence of the record `delta` after the one with `sequence`. */
 export function sequenceAfter(sequence: number, delta: number): number {
   return (sequence + delta) % sequenceCount
 }
 
 /**
- * The header of the batch at `at`. The records behind it may be cut off: compare `sizeBytes` with what is there.
- * 64-bit values are exact within ±2^53 and rounded beyond.
+ * Returns the header of the batch at `at`. The records behind it may be cut off: compare `sizeBytes` with what is
+ * there. 64-bit values are exact within ±2^53 and rounded beyond.
  * @throws ProtocolError if the header is cut off, is not of format 2 or claims less than its own size
  */
 export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
@@ -149,17 +147,17 @@ export function forEachBatch(
   return at
 }
 
-/** The checksum of the batch's bytes; `at + sizeBytes` must be within `bytes`. */
+/** Returns the checksum of the batch's bytes; `at + sizeBytes` must be within `bytes`. */
 export const batchCrc = (bytes: Uint8Array, at: number, sizeBytes: number): number =>
   crc32c(bytes, at + attributesAt, at + sizeBytes)
 
-/** False also if the batch is cut off or too small to be one. */
+/** Returns false also if the batch is cut off or too small to be one. */
 export function verifyBatchCrc(bytes: Uint8Array, at: number, sizeBytes: number): boolean {
   if (sizeBytes < BATCH_OVERHEAD || at + sizeBytes > bytes.length) return false
   return uint32At(bytes, at + crcAt) === batchCrc(bytes, at, sizeBytes)
 }
 
-/** What a leader writes into a batch it appends; the checksum does not cover it. */
+/** Writes the base offset and the leader epoch into a batch. The checksum covers neither. */
 export function stampBatch(
   bytes: Uint8Array,
   at: number,

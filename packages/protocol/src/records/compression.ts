@@ -190,6 +190,6 @@ function decompressSnappyBlock(block: Uint8Array, maxBytes: number): Uint8Array 
 const asBuffer = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
-/** A plain Uint8Array, so that callers get the same type from every codec. */
+/** Returns a plain Uint8Array, so that callers get the same type from every codec. */
 const asBytes = (buffer: Buffer): Uint8Array =>
   new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.length)

@@ -23,13 +23,13 @@ function buildTables(): Int32Array {
   return built
 }
 
-/** CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. */
+/** Returns the CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. */
 export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes.length): number {
   if (end - start >= nativeBytesMin) return nativeCrc32c(bytes.subarray(start, end)) >>> 0
   return crc32cByTable(bytes, start, end)
 }
 
-/** The same without native code; exported for the test that compares the two. */
+/** Computes the CRC-32C without native code. It is exported for the test that compares both ways. */
 export function crc32cByTable(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1
   let at = start

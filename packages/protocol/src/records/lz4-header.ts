@@ -3,7 +3,6 @@
  * a broker must not store it.
  */
 export const frameMagic = 0x184d2204
-/** Bits of the frame's flags. */
 export const flagContentSize = 0x08
 export const flagDictionary = 0x01
 const flagReserved = 0x02
@@ -41,7 +40,7 @@ export function lz4HeaderFault(frame: Uint8Array): string | null {
 
 const rotated = (value: number, bits: number): number => (value << bits) | (value >>> (32 - bits))
 
-/** XXH32 with seed 0, of less than 16 bytes. */
+/** Computes XXH32 with seed 0, of less than 16 bytes. */
 function shortXxHash32(bytes: Uint8Array, start: number, end: number): number {
   let hash = prime5 + (end - start)
   let at = start

@@ -54,7 +54,7 @@ class Output {
 }
 
 /**
- * The content of one frame. `isTransient` is that of `decompress`.
+ * Returns the content of one frame. `isTransient` is that of `decompress`.
  * @throws OutputTooLargeError if it is more than `maxBytes`
  * @throws ProtocolError if it is not a frame
  */

@@ -11,16 +11,15 @@ import { ProtocolError } from '../errors.ts'
  */
 export class RecordCursor {
   readonly bytes: Uint8Array
-  /** Relative to the batch's base timestamp; rounded beyond ±2^53. */
+  /** The delta is relative to the batch's base timestamp, and is rounded beyond ±2^53. */
   timestampDelta = 0
   offsetDelta = 0
-  /** Index of the first byte; the length is -1 for null. */
+  /** The index of the key's first byte. Its length is -1 if the key is null. */
   keyAt = 0
   keyLength = 0
   valueAt = 0
   valueLength = 0
   headerCount = 0
-  /** Where the headers begin; `forEachHeader` visits them. */
   headersAt = 0
   #at: number
   readonly #end: number
@@ -31,7 +30,6 @@ export class RecordCursor {
     this.#end = end
   }
 
-  /** Bytes after the current record. */
   get remaining(): number {
     return this.#end - this.#at
   }
@@ -70,7 +68,6 @@ export class RecordCursor {
       throw new ProtocolError(`the parts of a record are not of its length, ${length}`)
   }
 
-  /** Calls `visit` with each header of the current record, in order. */
   forEachHeader(
     visit: (keyAt: number, keyLength: number, valueAt: number, valueLength: number) => void,
   ): void {

@@ -34,22 +34,20 @@ const decompressedRatioMax = 32
 /** Record errors in one answer: enough to see the pattern, and about 10 KiB. */
 const recordErrorsMax = 100
 const maxTimestampAt = 35
-/** Length, attributes, timestamp and offset deltas, two lengths and a count, a byte each. */
+/** A record has at least its length, attributes, timestamp and offset deltas, two lengths and a count, a byte each. */
 const recordBytesMin = 7
 /** A timestamp of -1 or less is none, and is never refused. */
 const noTimestampMax = -1
 
 export interface ProduceRules {
   readonly apiVersion: number
-  /** Topic config max.message.bytes. */
   readonly maxMessageBytes: number
   /** Compacted topics need a key in every record. */
   readonly compactedTopic: boolean
-  /** message.timestamp.before.max.ms and .after.max.ms; only looked at for createTime. */
+  /** The values of message.timestamp.before.max.ms and .after.max.ms, which apply only to createTime. */
   readonly timestampBeforeMaxMs: number
   readonly timestampAfterMaxMs: number
   readonly nowMs: number
-  /** Topic config message.timestamp.type. */
   readonly timestampType: TimestampType
   /**
    * False stores compressed records without a look at them, if the header is plausible. Those of compacted topics are
@@ -60,9 +58,7 @@ export interface ProduceRules {
   readonly unpacking?: { leftBytes: number }
 }
 
-/** KIP-467: which records of the batch are to blame. */
 export interface RecordError {
-  /** Index of the record in its batch. */
   readonly batchIndex: number
   readonly batchIndexErrorMessage: string | null
 }
@@ -128,7 +124,6 @@ function checkFrame(records: Uint8Array | null): Refusal | undefined {
   return corrupt(`The record batch says it is ${sizeBytes} bytes long, which it is not.`)
 }
 
-/** Whether what begins at `at` may be a whole batch, by its lengths. */
 function isBatch(records: Uint8Array, at: number): boolean {
   if (at < BATCH_OVERHEAD || records.length - at < BATCH_OVERHEAD) return false
   const sizeBytes = batchSizeBytes(records, at)
@@ -219,7 +214,7 @@ function checkRecords(
 }
 
 /**
- * Whether the header of a compressed batch can be believed. Some clients leave the maximum timestamp at 0, and
+ * Returns whether the header of a compressed batch can be believed. Some clients leave the maximum timestamp at 0, and
  * retention goes by it. The records that are counted must also fit into what the batch may unpack to.
  */
 const isPlausible = (header: BatchHeader, unpackedBytesMax: number): boolean =>

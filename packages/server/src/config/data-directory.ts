@@ -8,11 +8,11 @@ import { parseProperties } from './properties-file.ts'
 export interface DirectoryIdentity {
   readonly clusterId: string
   readonly nodeId: NodeId
-  /** A wiped disk gets a new id, and so is another voter (KIP-853). */
+  /** A wiped disk gets a new directory id, which makes the node another voter (KIP-853). */
   readonly directoryId: Uuid
 }
 
-/** Kafka's meta.properties, version 1. */
+/** The file has the format of Kafka's meta.properties, version 1. */
 const identityFile = 'meta.properties'
 
 /**
@@ -38,7 +38,7 @@ export function claimDirectory(
   return identity
 }
 
-/** One or both are in every directory that Kafka has formatted for a quorum. */
+/** One or both of these names are in every directory that Kafka has formatted for a quorum. */
 const signsOfKafka = ['__cluster_metadata-0', 'bootstrap.checkpoint']
 
 /**
@@ -58,7 +58,7 @@ export function refuseKafkasData(directory: string): void {
   )
 }
 
-/** Null where there is no data yet. */
+/** Returns null where there is no data yet. */
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 

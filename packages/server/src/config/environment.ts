@@ -1,15 +1,13 @@
 import type { ConfigNotice } from './notices.ts'
 
-/**
- * Variables that begin with KAFKA_ and are for the JVM, the image's scripts or the orchestrator, not for the broker.
- */
+/** These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the broker. */
 const notSettings = new Set(
   `BASE_DIR CERTIFICATE_PASSWORD CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
    CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
    JMX_PORT JVM_PERFORMANCE_OPTS KRAFT_CLUSTER_ID LOG MOUNTED_CONF_DIR OPTS SCRAM_IMAGE SKIP_KRAFT_STORAGE_INIT
    VERSION VOLUME_DIR`.split(/\s+/),
 )
-/** Beginnings of such variables whose full names vary. */
+/** Variables with these prefixes are not for the broker either. */
 const notSettingPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE_', 'CMD_']
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -19,12 +17,12 @@ export interface FromEnvironment {
   readonly clusterId: string | null
   /** KAFKA_CREATE_TOPICS of the wurstmeister image, as written: `name:partitions:replicas[:policy],…` */
   readonly createTopics: string
-  /** KAFKA_CREATE_TOPICS_SEPARATOR; empty: a comma or a new line. */
+  /** The value of KAFKA_CREATE_TOPICS_SEPARATOR. If it is empty, commas and new lines separate the topics. */
   readonly createTopicsSeparator: string
   /** The listeners that follow from the advertised ones if none are given; null for the broker's own default. */
   readonly listeners: string | null
   readonly notices: readonly ConfigNotice[]
-  /** STORAGE_FORMAT_ARGS of the apache/kafka image: what `kafka-storage format` is given beside the configuration. */
+  /** The apache/kafka image's STORAGE_FORMAT_ARGS, which are further arguments of `kafka-storage format`. */
   readonly formatArguments: string
 }
 
@@ -87,8 +85,8 @@ const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
 })
 
 /**
- * Without `listeners`, the images of Apache and Confluent listen on every port that they advertise. Null in all other
- * cases: a broker by itself listens on 9092, and so does Bitnami's image.
+ * Without `listeners`, the images of Apache and Confluent listen on every port that they advertise. Returns null in all
+ * other cases: a broker by itself listens on 9092, and so does Bitnami's image.
  */
 function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
   const advertised = plain.get('advertised.listeners') ?? ''

@@ -6,14 +6,14 @@ import { rackAwareSelector } from '@trimaran/metadata'
  * that tunes machinery which does not exist here is only information.
  */
 const promised: readonly string[] = [
-  // Transactions.
+  // These keys are for transactions.
   'add.partitions.to.txn.',
   'transaction.abort.timed.out.transaction.cleanup.interval.ms',
   'transaction.max.timeout.ms',
   'transaction.partition.verification.enable',
   'transaction.two.phase.commit.enable',
   'transactional.id.expiration.ms',
-  // Security; a listener that needs it is refused.
+  // These keys are for security. A listener that needs it is refused.
   'connection.failed.authentication.delay.ms',
   'connections.max.reauth.ms',
   'delegation.token.',
@@ -22,25 +22,25 @@ const promised: readonly string[] = [
   'sasl.',
   'security.providers',
   'ssl.',
-  // Tiered storage, several log directories.
+  // These keys are for tiered storage and several log directories.
   'cordoned.log.dirs',
   'follower.fetch.last.tiered.offset.enable',
   'log.local.retention.bytes',
   'log.local.retention.ms',
   'remote.',
-  // The newer group protocols.
+  // These keys are for the newer group protocols.
   'group.consumer.',
   'group.coordinator.rebalance.protocols',
   'group.share.',
   'group.streams.',
-  // Quotas and limits.
+  // These keys set quotas and limits.
   'alter.log.dirs.replication.quota.',
   'controller.quota.',
   'log.cleaner.io.max.bytes.per.second',
   'max.connection.creation.rate',
   'quota.',
   'replication.quota.',
-  // Other features.
+  // These keys are for other features.
   'compression.lz4.level',
   'config.providers',
   'controlled.shutdown.enable',
@@ -100,7 +100,7 @@ const tuning: readonly string[] = [
 /** These keys are in the file of every cluster and need no notice, because nodes always speak gRPC to each other. */
 const usual: readonly string[] = ['inter.broker.listener.name', 'security.inter.broker.protocol']
 
-/** Null if the key has an effect or is not one of Kafka's. A few keys have an effect only with some of their values. */
+/** Returns null if the key has an effect or is not Kafka's. For a few keys this depends on the value. */
 export function inertKind(key: string, value = ''): 'promised' | 'tuning' | 'usual' | null {
   // All other replica selectors are Java classes, which cannot run here.
   if (key === 'replica.selector.class' && value !== '' && value !== rackAwareSelector) {

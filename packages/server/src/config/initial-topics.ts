@@ -29,7 +29,7 @@ function parseTopic(item: string): InitialTopic {
   return { name: name.trim(), partitionCount, replicationFactor, configs: configsOf(item, rest) }
 }
 
-/** `compact --config=retention.ms=60000 --config segment.bytes=1048576` */
+/** Parses text like `compact --config=retention.ms=60000 --config segment.bytes=1048576` */
 function configsOf(item: string, text: string): InitialTopic['configs'] {
   const words = text.trim().split(/\s+/).filter(Boolean)
   const policy = words[0]?.startsWith('--') === false ? words.shift() : undefined

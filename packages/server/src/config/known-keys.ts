@@ -34,7 +34,7 @@ export function kindOfKey(key: string): KeyKind {
   return 'unknown'
 }
 
-/** Whether the value may appear in logs and on screens. Passwords may not, and an unknown key may be one. */
+/** Returns whether the value may appear in logs and on screens. Passwords may not, and an unknown key may be one. */
 export const isPublic = (key: string): boolean =>
   olderKeys.has(key) || settingDef(key)?.sensitive === false
 
@@ -91,14 +91,12 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   return notices
 }
 
-/** The known key that was probably meant. */
 export function nearestKey(key: string): string | null {
   const synonym = topicConfigs.get(key)?.brokerSynonyms.find(name => brokerConfigs.has(name))
   if (synonym !== undefined) return synonym
   return nearestOf(key, [...brokerConfigs.keys(), ...ownConfigs.keys()])
 }
 
-/** The known word that was probably meant; null if none is similar. */
 export function nearestOf(word: string, known: Iterable<string>): string | null {
   let best: string | null = null
   // With more than a third of the letters wrong, it is another word.

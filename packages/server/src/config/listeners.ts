@@ -3,21 +3,20 @@ import { badConfig } from './notices.ts'
 
 export interface NamedAddress {
   readonly name: string
-  /** Empty: every interface. */
+  /** An empty host means every interface. */
   readonly host: string
   readonly port: number
   /** The node starts without this listener if another process has the port. */
   readonly isSpare?: boolean
 }
 
-/** Splits a list, trims its items and leaves out the empty ones. */
 export const itemsOf = (text: string, separator: string | RegExp = ','): readonly string[] =>
   text
     .split(separator)
     .map(item => item.trim())
     .filter(item => item !== '')
 
-/** `NAME://host:port,…` as Kafka writes it; hosts may be empty or `[v6]`. */
+/** Parses `NAME://host:port,…` as Kafka writes it; hosts may be empty or `[v6]`. */
 export function parseListeners(key: string, text: string): readonly NamedAddress[] {
   const names = new Set<string>()
   return itemsOf(text).map(item => {
@@ -39,7 +38,7 @@ export function parseListeners(key: string, text: string): readonly NamedAddress
   })
 }
 
-/** `host:port`, host may be empty or `[v6]`. */
+/** Parses `host:port`. The host may be empty or `[v6]`. */
 export function parseHostPort(key: string, text: string): HostPort {
   const parts = /^(?:\[(?<v6>[^\]]*)\]|(?<host>[^:/]*)):(?<port>\d{1,5})$/.exec(text.trim())?.groups
   const port = Number(parts?.['port'])
@@ -62,7 +61,7 @@ export interface VoterAddress {
 /** Ids may be as large as in Kafka, because some tools derive them from a hash. */
 export const nodeIdMax = 2 ** 31 - 1
 
-/** `id@host:port,…` */
+/** Parses `id@host:port,…` */
 export function parseVoters(
   text: string,
   key = 'controller.quorum.voters',

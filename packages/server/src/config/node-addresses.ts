@@ -66,14 +66,14 @@ export function addressesOf(given: ReadonlyMap<string, string>, place: Place): N
   }
 }
 
-/** The default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
+/** Returns the default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
 function freeNodePort(listeners: readonly NamedAddress[]): number {
   let port = defaultNodePort
   while (listeners.some(listener => listener.port === port)) port += 1000
   return port
 }
 
-/** The host that all listeners are bound to, or the empty one, which means every interface. */
+/** Returns the host that all listeners are bound to, or the empty one, which means every interface. */
 function commonHost(listeners: readonly NamedAddress[]): string {
   const [first] = listeners
   const isCommon = listeners.every(({ host }) => host === first?.host)

@@ -7,5 +7,4 @@ export interface ConfigNotice {
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-/** The error for a configuration with which the node does not start. */
 export const badConfig = (text: string): ClusterError => new ClusterError('BAD_CONFIG', text)

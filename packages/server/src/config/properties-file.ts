@@ -1,6 +1,7 @@
 /**
- * Java's .properties syntax: `#` and `!` comments, `=`, `:` or blanks between key and value, `\` continues a line and
- * escapes, `\uXXXX`. Values are trimmed, as Kafka's ConfigDef does. A key that is given twice has its last value.
+ * Parses the Java .properties syntax: `#` and `!` comments, `=`, `:` or blanks between key and value, `\` continues a
+ * line and escapes, `\uXXXX`. Values are trimmed, as Kafka's ConfigDef does. A key that is given twice has its last
+ * value.
  */
 export function parseProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>()

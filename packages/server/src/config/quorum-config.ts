@@ -9,9 +9,8 @@ import {
 } from './listeners.ts'
 import type { VoterAddress } from './listeners.ts'
 
-/** What the configuration says about the metadata quorum. */
 export interface QuorumConfig {
-  /** The voters that a new quorum begins with. Null: not configured. */
+  /** The voters that a new quorum begins with, or null if none are configured. */
   readonly voters: readonly VoterAddress[] | null
   /** Addresses of an existing quorum. If there are any, this node joins it as an observer and is no voter by itself. */
   readonly joins: readonly HostPort[]
@@ -45,9 +44,9 @@ export function quorumOf(
 }
 
 /**
- * The voters from `--initial-controllers 1@host1:9093:DIRECTORY,…` of `kafka-storage format`, which the apache/kafka
- * image gets in STORAGE_FORMAT_ARGS; null if the option is missing. The directories are left out: voters report theirs
- * themselves.
+ * Returns the voters from `--initial-controllers 1@host1:9093:DIRECTORY,…` of `kafka-storage format`, which the
+ * apache/kafka image gets in STORAGE_FORMAT_ARGS; null if the option is missing. The directories are left out: voters
+ * report theirs themselves.
  */
 function initialControllers(formatArguments: string): readonly VoterAddress[] | null {
   const [, list] = /(?:--initial-controllers|-I)[ =]["']?([^\s"']+)/.exec(formatArguments) ?? []
@@ -84,7 +83,7 @@ function ownAddress(given: ReadonlyMap<string, string>): {
   }
 }
 
-/** The listener for other nodes among those that the key lists; null if there is none. */
+/** Returns the listener for other nodes among those that the key lists; null if there is none. */
 export function controllerListener(
   given: ReadonlyMap<string, string>,
   key: 'listeners' | 'advertised.listeners',

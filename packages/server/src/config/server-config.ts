@@ -17,7 +17,7 @@ import { type QuorumConfig, quorumOf } from './quorum-config.ts'
 export interface ServerConfig extends NodeAddresses {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
-  /** Null if it is neither given nor follows from the voters. A lone node then makes up an id at its first start. */
+  /** The id is null unless it is given or follows from the voters. A lone node then makes one up at first start. */
   readonly clusterId: Uuid | null
   /** The voters that a new quorum begins with; empty for a node that joins one. */
   readonly voters: readonly VoterAddress[]
@@ -34,7 +34,6 @@ export interface ServerConfig extends NodeAddresses {
   readonly testFaults: boolean
   /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
   readonly testPeerAddresses: readonly VoterAddress[]
-  /** Topics to create once the node serves. */
   readonly initialTopics: readonly InitialTopic[]
   /** Notices to log as soon as the log is open. */
   readonly notices: readonly ConfigNotice[]
@@ -55,9 +54,7 @@ export interface ConfigSources {
 
 /** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
 const defaultDataDirectory = 'data'
-/**
- * Kafka's queued.max.request.bytes has no limit by default. Here it is two of the largest frames, or 5,000 of 50 KiB.
- */
+/** Kafka's queued.max.request.bytes has no default limit. This is two of the largest frames, or 5,000 of 50 KiB. */
 const defaultQueuedBytesMax = 256 * 1024 * 1024
 /**
  * Kafka's default is 2 s. Here a heartbeat is one small frame on an open stream, so it can be sent more often, and the
@@ -65,9 +62,7 @@ const defaultQueuedBytesMax = 256 * 1024 * 1024
  */
 const defaultHeartbeatIntervalMs = 500
 
-/**
- * Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and what would be valid.
- */
+/** Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its valid values. */
 export function loadConfig(sources: ConfigSources): ServerConfig {
   const { defaults = {}, file, environment, overrides } = sources
   const fromEnvironment = readEnvironment(environment ?? {})
@@ -209,7 +204,7 @@ function dataDirectoryOf(given: ReadonlyMap<string, string>): string {
   return first
 }
 
-/** Without a given id it follows from the voters, so that all nodes with the same voters have the same one. */
+/** Without a given id the id follows from the voters, so that all nodes with the same voters have the same one. */
 function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | null): Uuid | null {
   if (given !== null) {
     // Kafka and Bitnami's images accept any text, such as the output of `openssl rand -base64 16`.

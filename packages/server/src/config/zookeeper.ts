@@ -23,14 +23,14 @@ const countKeys = [
 ]
 /** Kafka itself assigns ids above this one, so such an id says nothing about other brokers. */
 const chosenIdMax = 1000
-/** Proposed for nodes: published files use 9092 to 9094 for clients, and the same with a 1, 2 or 3 before it. */
+/** This port is proposed for nodes because published files give clients 9092 to 9094, also after a 1, 2 or 3. */
 const proposedPort = 9193
 const fewestNodes = 3
 
 /**
- * Notices for a configuration that was written for ZooKeeper. Brokers found each other through ZooKeeper. Here each
- * node is given the voters, because it cannot know the names of the others. Several brokers without voters would each
- * be a cluster of their own, and clients would not find in one what they wrote to another. So a container does not
+ * Returns notices for a configuration that was written for ZooKeeper. Brokers found each other through ZooKeeper. Here
+ * each node is given the voters, because it cannot know the names of the others. Several brokers without voters would
+ * each be a cluster of their own, and clients would not find in one what they wrote to another. So a container does not
  * start if its settings suggest that there are several brokers.
  */
 export function zookeeperNotices(
@@ -62,7 +62,6 @@ function signOfNeighbours(given: ReadonlyMap<string, string>, nodeId: NodeId): s
   return nodeId > 1 && nodeId <= chosenIdMax ? `the id ${nodeId}` : null
 }
 
-/** The missing setting, as far as the node can know it. */
 function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
   const { nodeId, isContainer } = place
   const count = Math.max(fewestNodes, ...countKeys.map(key => Number(given.get(key) ?? 0)))
@@ -80,9 +79,7 @@ function votersLine(given: ReadonlyMap<string, string>, place: Place): string {
   return `${key}=${voters.join(',')}`
 }
 
-/**
- * The name under which other brokers reach this one. The hostname is of no use if a container engine has generated it.
- */
+/** Returns the name under which other brokers reach this one. A container's generated hostname is of no use. */
 function ownName({ advertised }: Place): string {
   const machine = hostname()
   if (!/^[0-9a-f]{12}$/.test(machine)) return machine

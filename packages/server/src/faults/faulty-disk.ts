@@ -17,7 +17,7 @@ export class DiskTrouble {
   /** The most by which an fsync, a read or a stalled write is delayed; 0 for no delay. */
   slowMaxMs = 0
   isFull = false
-  /** The most that the device writes. */
+  /** The device writes no faster than this. */
   bytesPerSecond = Infinity
   #busyUntilMs = 0
   readonly #random: Random
@@ -26,7 +26,6 @@ export class DiskTrouble {
     this.#random = random
   }
 
-  /** Waits without blocking the event loop. */
   async delay(): Promise<void> {
     if (this.slowMaxMs > 0) await sleep(this.#drawMs())
   }

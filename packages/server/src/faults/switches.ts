@@ -9,7 +9,7 @@ import { FaultyQuorumStore } from './faulty-quorum-store.ts'
 export interface FaultSwitchesOptions {
   readonly random: Random
   readonly logEvent: LogEvent
-  /** The node must stop: a write failed. */
+  /** This is called when a write has failed, so that the node must stop. */
   readonly onFailure: (error: ClusterError) => void
   /** Ends the process as `kill -9` does. */
   readonly die: () => void
@@ -110,6 +110,6 @@ export class FaultSwitches {
   }
 }
 
-/** 0 for what is no whole number. */
+/** Returns 0 if the text is not a whole number. */
 const numberIn = (text: string | number | null): number =>
   /^\d{1,5}$/.test(String(text)) ? Number(text) : 0

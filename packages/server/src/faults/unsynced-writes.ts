@@ -6,7 +6,6 @@ import type { Random } from '@trimaran/common'
 export class FileState {
   /** Bytes that an fsync has covered, or that were there when this process opened the file. */
   durableBytes: number
-  /** How much each fsync under way will cover. */
   readonly #syncing = new Set<{ coversBytes: number }>()
 
   constructor(durableBytes: number) {
@@ -91,7 +90,7 @@ export class UnsyncedWrites {
     this.#names = this.#names.filter(change => !isAt(change.path, path))
   }
 
-  /** The changes of names in a directory so far. Pass them to `directorySynced` when a sync that begins now is over. */
+  /** Returns a directory's name changes so far. Pass them to `directorySynced` after a sync that begins now. */
   namesIn(directory: string): ReadonlySet<NameChange> {
     return new Set(this.#names.filter(({ path }) => dirname(path) === directory))
   }

@@ -94,7 +94,7 @@ function answer(
   else send(404, textType, 'try /healthz, /livez, /metrics, /jolokia, /status or /profile\n')
 }
 
-/** Why the node does not serve clients; null if it does. */
+/** Returns why the node does not serve clients; null if it does. */
 function illness(node: ClusterNode): string | null {
   const { leaderId, role } = node.raft.status
   // A node that stands for election still remembers the leader that it has lost, so its role is checked first.

@@ -10,9 +10,7 @@ const secondsDefault = 10
 const chunkElements = 2000
 const textType = 'text/plain; charset=utf-8'
 
-/**
- * The inspector profiles the whole thread, so there is one profile at a time, whichever node of the process is asked.
- */
+/** The inspector profiles the whole thread, so all nodes of a process together take one profile at a time. */
 let isProfiling = false
 
 /** Answers with a CPU profile of this process over the next seconds, as a `.cpuprofile` file, to this machine only. */
@@ -77,7 +75,7 @@ async function send(response: ServerResponse, seconds: number): Promise<void> {
   }
 }
 
-/** Null if the client has disconnected. */
+/** Returns null if the client has disconnected. */
 async function take(
   session: Session,
   response: ServerResponse,

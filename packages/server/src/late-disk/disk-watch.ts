@@ -6,7 +6,7 @@ const slowMs = 1_000
 /** The least time between two warnings. */
 const quietMs = 10_000
 
-/** 1/16 ms … 8 s. */
+/** The buckets range from 1/16 ms to 8 s. */
 const timeBounds = { smallest: 0.0625, count: 18 }
 
 interface Work {
@@ -42,7 +42,7 @@ export class DiskWatch {
     )
   }
 
-  /** How long the oldest change has been under way; 0 if there is none. */
+  /** Returns how long the oldest change has been under way; 0 if there is none. */
   get waitMs(): number {
     const [oldest] = this.#underWay
     return oldest === undefined ? 0 : this.#clock.monotonicMs() - oldest.startedMs

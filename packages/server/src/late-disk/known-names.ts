@@ -29,7 +29,6 @@ export class KnownNames {
     this.#in(parentOf(path)).add(nameOf(path))
   }
 
-  /** Adds the directory and those above it that do not exist yet. */
   madeDirectory(directory: string): void {
     if (directory === '' || directory === this.#root || this.has(directory)) return
     this.madeDirectory(parentOf(directory))
@@ -63,7 +62,7 @@ export class KnownNames {
     return names
   }
 
-  /** The directories at and below a path, as far as their names are known. */
+  /** Returns the directories at and below a path, as far as their names are known. */
   #knownFrom(path: string): string[] {
     if (!this.#inDirectory.has(path)) return []
     return [path, ...[...this.#inDirectory.keys()].filter(each => isBelow(each, path))]

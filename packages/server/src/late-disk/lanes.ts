@@ -14,7 +14,6 @@ export class Lanes {
     this.#failed = failed
   }
 
-  /** Whether the work that ends with `done` is the last one in its lane. */
   isLast(lane: string, done: Promise<void>): boolean {
     return this.#last.get(lane) === done
   }

@@ -61,7 +61,6 @@ export class LateDisk implements Disk {
     this.#isLate = true
   }
 
-  /** See DiskWatch. */
   get waitMs(): number {
     return this.#watch?.waitMs ?? 0
   }
@@ -112,7 +111,7 @@ export class LateDisk implements Disk {
     return this.#known.list(directory)
   }
 
-  /** True for the root and the directories above it, which exist from the beginning. */
+  /** Returns true for the root and the directories above it, which exist from the beginning. */
   #holdsRoot(path: string): boolean {
     return path === this.#root || isBelow(this.#root, path)
   }
@@ -240,8 +239,6 @@ export class LateDisk implements Disk {
     return (await this.#disk.volume?.()) ?? null
   }
 
-  // For the handles of files.
-
   append(file: LateFile, parts: readonly Uint8Array[]): void {
     if (!this.#isLate) {
       const real = this.#realNow(file)
@@ -363,7 +360,7 @@ export class LateDisk implements Disk {
       try {
         return look(place)
       } catch {
-        // The disk has it at a later place.
+        // The disk has moved the path to one of the later places.
       }
     }
     return look(places.at(-1) ?? path)
@@ -447,7 +444,7 @@ class LateHandle implements DiskFile {
 const missing = (doing: string, path: string): ClusterError =>
   new ClusterError('DISK_FAILED', `${doing} ${path}: it is not there`)
 
-/** The range to read. The file itself has it up to `landedEnd`, and memory has the rest. */
+/** Returns the range to read. The file itself has it up to `landedEnd`, and memory has the rest. */
 function rangeOf(
   file: LateFile,
   position: number,
@@ -464,7 +461,7 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   return both
 }
 
-/** Null for a disk whose calls never wait for anything. */
+/** Returns null for a disk whose calls never wait for anything. */
 export function lateDiskFor(
   disk: Disk,
   options: {

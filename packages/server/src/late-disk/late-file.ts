@@ -21,13 +21,13 @@ export interface NextWrite extends LateWrite {
 export class LateFile {
   path: string
   #sizeBytes: number | (() => number)
-  /** Open handles, and changes under way. */
+  /** The number of open handles, and changes under way. */
   useCount = 0
   real: LaterFile | null = null
   nextWrite: NextWrite | null = null
   /** Resolves when everything that was appended is in the file; null if it is. */
   written: Promise<void> | null = null
-  /** In the order of their positions. */
+  /** The parts are in the order of their positions. */
   readonly #parts: Part[] = []
 
   /**

@@ -1,12 +1,10 @@
-/** The directory that a path lies in; empty for a name alone. */
+/** Returns the directory that a path lies in; empty for a name alone. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')))
 
 export const isBelow = (path: string, directory: string): boolean =>
   path.startsWith(`${directory}/`)
 
-/**
- * If `from` is null, the name is new and has nothing below it. If `to` is null, the name is removed with all below it.
- */
+/** A null `from` makes a new name with nothing below it. A null `to` removes the name with all below it. */
 interface NameChange {
   readonly from: string | null
   readonly to: string | null
@@ -14,7 +12,7 @@ interface NameChange {
 
 /** Changes of names that every caller sees already, but the disk perhaps does not. */
 export class LateNames {
-  /** In the order of the calls. */
+  /** The changes are in the order of the calls. */
   readonly #changes: NameChange[] = []
 
   /** Call the result when the change is made on the disk. */
@@ -38,7 +36,8 @@ export class LateNames {
   }
 
   /**
-   * The places where the disk may have a path, the oldest first: during a change it may have the old or the new name.
+   * Returns the places where the disk may have a path, the oldest first: during a change it may have the old or the new
+   * name.
    */
   placesOf(path: string): readonly string[] {
     let at = path

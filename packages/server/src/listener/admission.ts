@@ -4,40 +4,28 @@ import type { ByteBudget, UnreadBudget } from './byte-budget.ts'
 
 /** Requests that one connection may have in flight. */
 const inFlightMax = 64
-/**
- * Requests that each connection may always have in flight: as many as Kafka's clients do
- * (max.in.flight.requests.per.connection).
- */
+/** Each connection may always have as many in flight as Kafka's clients (max.in.flight.requests.per.connection). */
 const ownInFlight = 5
 /**
  * Requests that all clients together may have in flight beyond `ownInFlight` of each. All requests queue in the logs
  * and on the way to the followers, and the longer that queue, the later every response (docs/performance.md).
  */
 const pipelinedMax = 16
-/**
- * Bytes of responses that a client has not read. Beyond, its requests wait. One response of each api may exceed this.
- */
+/** A client's requests wait while it has more unread bytes than this. One response of each api may exceed it. */
 const unreadBytesMax = 1024 * 1024
-/**
- * Bytes of requests that one connection may have in flight. One frame may exceed this; the rest stays in the kernel.
- */
+/** A connection may have this many request bytes in flight. One frame may exceed it; the rest stays in the kernel. */
 const requestBytesMax = 8 * 1024 * 1024
 /** For so long a client must have had more requests waiting than it may have in flight to count as backlogged. */
 const backlogMs = 250
-/**
- * While others wait for room, a client that reads nothing for so long is disconnected. At worst, 5 MiB/s are too slow.
- */
+/** While others wait for room, a client that reads nothing for this long is closed. At worst, 5 MiB/s is too slow. */
 const unreadStallMs = 10_000
 /** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
 const produceKey = 0
 
-/** What the clients of a node share. */
 export interface SharedLimits {
-  /** Bytes of requests. */
   readonly requests: ByteBudget
   /** Bytes of responses that are written and that clients have not read. */
   readonly unread: UnreadBudget
-  /** Pauses for backlogged clients. */
   readonly pace: BacklogPace
   /** Requests in flight beyond those that each connection may always have. */
   pipelinedCount: number
@@ -73,7 +61,7 @@ export class Admission {
   #readMs: number
   /** Since when the client has always had more requests than it may have in flight; null if it has not. */
   #backlogSinceMs: number | null = null
-  /** Runs while the client has to pause. */
+  /** This timer runs while the client has to pause. */
   #pause: NodeJS.Timeout | null = null
   /** The client has had to pause and is still backlogged. */
   #isPaced = false
@@ -87,7 +75,6 @@ export class Admission {
     this.#readMs = nowMs()
   }
 
-  /** When the client last read a part of its responses, or began to have unread ones. */
   get readMs(): number {
     return this.#readMs
   }
@@ -97,7 +84,7 @@ export class Admission {
     return this.#shared.requests.isPrivileged(this)
   }
 
-  /** Whether the client reads nothing while others wait for the room that its responses take. */
+  /** Returns whether the client reads nothing while others wait for the room that its responses take. */
   isStalled(nowMs: number): boolean {
     if (this.#unreadBytes === 0 || this.#shared.unread.hasRoom) return false
     return nowMs - this.#readMs > unreadStallMs
@@ -108,7 +95,6 @@ export class Admission {
     this.#shared.requests.hold(byteCount)
   }
 
-  /** Counts what the client has not read yet. */
   countUnread(): void {
     const unreadBytes = this.#socket.destroyed ? 0 : this.#socket.writableLength
     const change = unreadBytes - this.#unreadBytes

@@ -5,14 +5,10 @@ interface Bounds {
   readonly waitMaxMs: number
 }
 
-/**
- * For a node without other active clients. It has limits as well, because it may follow a leader whose clients wait.
- */
+/** These apply without other active clients, because the node may follow a leader whose clients wait. */
 const boundsAlone: Bounds = { busyShare: 0.5, waitMaxMs: 20 }
 const boundsBesideOthers: Bounds = { busyShare: 0.25, waitMaxMs: 50 }
-/**
- * The pause is adjusted at most this often, because a shorter time says too little about how busy the event loop is.
- */
+/** The pause is adjusted at most this often: a shorter time says too little about how busy the event loop is. */
 const judgeEveryMs = 20
 /**
  * A pause is forgotten when no backlogged client has asked for it in this time. Other clients that were silent for this
@@ -44,17 +40,16 @@ export class BacklogPace {
     this.#judgedMs = nowMs()
   }
 
-  /** The current pause; 0 while no client has to pause. */
+  /** Returns the current pause; 0 while no client has to pause. */
   get presentWaitMs(): number {
     return this.#isForgotten(this.#nowMs()) ? 0 : this.#waitMs
   }
 
-  /** Notes a request of a client that is not backlogged. */
   servesOthers(nowMs: number): void {
     this.#othersMs = nowMs
   }
 
-  /** The pause for a backlogged client that asks now; 0 if it need not wait. */
+  /** Returns the pause for a backlogged client that asks now; 0 if it need not wait. */
   waitMs(): number {
     const nowMs = this.#nowMs()
     if (nowMs - this.#judgedMs >= judgeEveryMs) {

@@ -13,17 +13,15 @@ const framesPerTurn = 64
 const readAheadBytes = 64 * 1024
 /** A client that may finish its frame above the node's limit is closed if it sends nothing for this long. */
 const privilegedStallMs = 5_000
-/**
- * TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a long poll of 24 days open.
- */
+/** TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a 24-day long poll open. */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
 const lingerMs = 1_000
 
 export interface ConnectionLimits {
-  /** socket.request.max.bytes */
+  /** The value of `socket.request.max.bytes`. */
   readonly requestMaxBytes: number
-  /** connections.max.idle.ms; negative: never. */
+  /** The value of `connections.max.idle.ms`. If it is negative, idle connections stay open. */
   readonly connectionsMaxIdleMs: number
   /** How long a connection may be without progress after the client has sent FIN. */
   readonly halfClosedMaxMs?: number
@@ -91,7 +89,7 @@ export class KafkaConnection {
     socket.on('close', () => this.#gone())
   }
 
-  /** Whether the client has made no progress for longer than it may. */
+  /** Returns whether the client has made no progress for longer than it may. */
   isStalled(): boolean {
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#host.limits
     const nowMs = this.#host.nowMs()
@@ -152,7 +150,6 @@ export class KafkaConnection {
     else this.#admission.readOn()
   }
 
-  /** The next complete frame, or null. */
   #peek(): Uint8Array | null {
     if (this.#next !== null) return this.#next
     try {
@@ -204,7 +201,6 @@ export class KafkaConnection {
     this.#work()
   }
 
-  /** Writes the responses that are next in order. */
   #flush(): void {
     let done = 0
     let reason: string | null = null
@@ -304,7 +300,7 @@ function givenBack(part: Uint8Array, error: Error | null | undefined): void {
   if (error === null || error === undefined) giveBack(part)
 }
 
-/** The api key, with which the header begins; −1 if the frame is too short for one. */
+/** Returns the api key, with which the header begins; −1 if the frame is too short for one. */
 const apiKeyOf = (frame: Uint8Array): number =>
   frame.length < 2 ? -1 : ((frame[0] as number) << 8) | (frame[1] as number)
 

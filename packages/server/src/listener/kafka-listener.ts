@@ -11,13 +11,11 @@ import { eventLoopBusyShare } from '../ports/event-loop.ts'
 import { TcpPorts } from './tcp-ports.ts'
 
 export interface ListenerLimits extends ConnectionLimits {
-  /** queued.max.request.bytes: requests held by the node, unfinished ones included. */
+  /** The value of `queued.max.request.bytes`, which limits the requests held, unfinished ones included. */
   readonly queuedMaxBytes: number
-  /** Bytes of responses that all clients together have not read. By default seventy of the largest fetches. */
+  /** The limit on all clients' unread response bytes. The default is seventy of the largest fetches. */
   readonly unreadMaxBytes?: number
-  /** max.connections */
   readonly maxConnections: number
-  /** max.connections.per.ip */
   readonly maxConnectionsPerIp: number
 }
 
@@ -25,16 +23,15 @@ export interface KafkaListenerOptions {
   readonly listeners: readonly NamedAddress[]
   readonly limits: ListenerLimits
   readonly logEvent: LogEvent
-  /** The machine's clock by default. */
+  /** The default is the machine's clock. */
   readonly clock?: Pick<Clock, 'monotonicMs'>
   /** For which share of the time since the last call the event loop was busy; measured by default. */
   readonly busyShare?: () => number
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>
-  /** Reports an unexpected rejection of `handle`: a broken invariant, or a fault in this code. */
   failed(error: unknown): void
 }
 
-/** Seventy of the largest fetch answers (4 MiB), or five thousand of 55 KiB. */
+/** This is room for seventy of the largest fetch answers (4 MiB), or five thousand of 55 KiB. */
 const defaultUnreadBytesMax = 275 * 1024 * 1024
 const sweepIntervalMs = 1_000
 /** Refused connections are counted, not logged one by one. */
@@ -42,7 +39,6 @@ const refusalLogIntervalMs = 10_000
 
 const isNeeded = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
-/** Every client connection of a node, on any number of listeners. */
 export class KafkaListener {
   readonly #options: KafkaListenerOptions
   readonly #host: ConnectionHost
@@ -80,27 +76,22 @@ export class KafkaListener {
     return this.#connections.size
   }
 
-  /** Connections accepted since the start. */
   get accepted(): number {
     return this.#nextId - 1
   }
 
-  /** Connections refused since the start. */
   get refused(): number {
     return this.#refusedTotal
   }
 
-  /** Bytes of requests that are received or being handled. */
   get requestBytes(): number {
     return this.#host.shared.requests.heldBytes
   }
 
-  /** Bytes of responses that clients have not read. */
   get unreadBytes(): number {
     return this.#host.shared.unread.heldBytes
   }
 
-  /** The current pause between the requests of backlogged clients. */
   get backlogWaitMs(): number {
     return this.#host.shared.pace.presentWaitMs
   }
@@ -129,7 +120,6 @@ export class KafkaListener {
     if (this.#connections.size > 0) await this.#emptied.promise
   }
 
-  /** Closes the connections that are still open after this time. */
   destroyAfter(delayMs: number): void {
     setTimeout(() => this.destroy(), delayMs).unref()
   }

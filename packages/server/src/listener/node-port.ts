@@ -13,7 +13,6 @@ const silentMax = 256
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
-  /** Receives the connections of nodes. */
   readonly grpc: (socket: Socket) => void
   /** Receives all other connections: Kafka's protocol, silent ones, and unknown protocols. */
   readonly clients: (socket: Socket) => void

@@ -7,7 +7,6 @@ const acceptBacklog = 1024
 
 const absentAddressCodes: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT'])
 
-/** The server sockets of a node, either for clients or for nodes. */
 export class TcpPorts {
   readonly #logEvent: LogEvent
   readonly #servers: Server[] = []

@@ -33,7 +33,6 @@ const quorumRoles = [
   'resigned',
 ] as const satisfies readonly RaftStatus['role'][]
 
-/** Registers gauges of the quorum, and of the controller if the node has that role, whether it is active or not. */
 export function registerNodeGauges(
   registry: MetricsRegistry,
   raft: RaftDriver,

@@ -43,7 +43,6 @@ export interface NodeStatus {
   readonly partitions: readonly PartitionStatus[]
 }
 
-/** One partition as a node knows it: leader, epochs and replicas, and its own replica if it has one. */
 export interface PartitionStatus {
   readonly topic: string
   readonly topicId: TopicId
@@ -57,9 +56,7 @@ export interface PartitionStatus {
   readonly elr: readonly BrokerId[]
   /** Replicas that had every committed record, and may have lost what they wrote last. */
   readonly lastKnownElr: readonly BrokerId[]
-  /**
-   * The leader may lack records. Without a leader: the last replica that had all of them came back with an empty disk.
-   */
+  /** The leader may lack records. If there is no leader, the last complete replica came back with an empty disk. */
   readonly recovering: boolean
   /** The replica on this node; null where there is none. */
   readonly local: {
@@ -182,7 +179,7 @@ function localPart(hosted: HostedPartition | undefined): PartitionStatus['local'
   }
 }
 
-/** The quorum as in the response to DescribeQuorum. The quorum's leader gives it, with times of the wall clock. */
+/** Builds the response of the quorum's leader to DescribeQuorum, with times of the wall clock. */
 export function describeQuorum(
   status: RaftStatus,
   clock: Clock,

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 
 /**
- * The addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and
+ * Returns the addresses on which to listen for a host: all that its name has. On most machines `localhost` is ::1 and
  * 127.0.0.1. A server that is given the name listens on the first alone, while Java's clients try only the other. An
  * empty host, which means every interface, stays as it is. So does an unknown name, and listening on it then reports
  * the error.

@@ -1,8 +1,6 @@
 import { performance } from 'node:perf_hooks'
 
-/**
- * The result tells for which share of the time since its last call the event loop of this thread was busy, from 0 to 1.
- */
+/** Returns a function that tells how busy this thread's event loop was since its last call, from 0 to 1. */
 export function eventLoopBusyShare(): () => number {
   let before = performance.eventLoopUtilization()
   return () => {

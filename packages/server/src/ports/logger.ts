@@ -3,7 +3,6 @@ import type { LogEvent, LogLevel } from '@trimaran/common'
 
 export interface Logger {
   readonly logEvent: LogEvent
-  /** Writes out buffered lines now, before the process ends. */
   flush(): void
 }
 
@@ -17,7 +16,6 @@ export interface LoggerOptions {
   readonly descriptor?: number
 }
 
-/** Writes every event to several loggers, such as the standard output and a file. */
 export const joinLoggers = (loggers: readonly Logger[]): Logger => ({
   logEvent: (...event) => {
     for (const logger of loggers) logger.logEvent(...event)
@@ -40,9 +38,7 @@ const levels: Readonly<Record<LogLevel, number>> = {
 }
 /** pino writes these keys itself, and would write them twice. */
 const ownKeys = ['level', 'time', 'msg']
-/**
- * Tries of a tenth of a second each: a reader that has stopped reading delays the end of the process for 2 s at most.
- */
+/** Each try takes 0.1 s, so a reader that has stopped reading delays the end of the process by 2 s at most. */
 const lastTriesMax = 20
 
 /**

@@ -8,9 +8,7 @@ import { diskError } from './disk-errors.ts'
 
 /** Linux takes no more parts than this in one writev (IOV_MAX). */
 const partsPerWriteMax = 1024
-/**
- * Smaller reads use Node's pool. Larger ones get their own buffer, so that keeping one keeps nothing else in memory.
- */
+/** Smaller reads use Node's pool. Larger ones get their own buffer, so that keeping one retains nothing else. */
 const pooledReadBytes = 1024
 
 const fileMode = 0o644
@@ -25,7 +23,7 @@ const later = {
   ftruncate: promisify(fs.ftruncate),
 }
 
-/** Linux has an id for each boot, and a container has that of its host. Null on other systems. */
+/** Linux has an id for each boot, and a container has that of its host. Returns null on other systems. */
 function currentBootId(): string | null {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
@@ -34,7 +32,6 @@ function currentBootId(): string | null {
   }
 }
 
-/** The file system under `root`. */
 export class NodeDisk implements LaterDisk {
   readonly #root: string
 
@@ -363,7 +360,7 @@ function writeAll(fd: number, parts: readonly Uint8Array[], position: number): n
   return written
 }
 
-/** The rest of the parts after so many bytes of them are written. */
+/** Returns the rest of the parts after so many bytes of them are written. */
 function after(parts: readonly Uint8Array[], written: number): readonly Uint8Array[] {
   let count = written
   let done = 0

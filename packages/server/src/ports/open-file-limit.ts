@@ -6,9 +6,9 @@ const openSegmentFilesMin = 512
 const openSegmentFilesMax = 4096
 
 /**
- * An eighth of the files that the process may have open, because connections need descriptors as well, and several
- * nodes may share a process. With more busy partitions than this, each append opens its file anew, which costs several
- * times the write.
+ * Returns an eighth of the files that the process may have open, because connections need descriptors as well, and
+ * several nodes may share a process. With more busy partitions than this, each append opens its file anew, which costs
+ * several times the write.
  */
 export function openSegmentFiles(limit: number | null): number {
   if (limit === null) return openSegmentFilesMin
@@ -16,8 +16,8 @@ export function openSegmentFiles(limit: number | null): number {
 }
 
 /**
- * How many files the process may have open; null if unknown, as on other systems than Linux. Node has raised the soft
- * limit to the hard one when it started.
+ * Returns how many files the process may have open; null if unknown, as on other systems than Linux. Node has raised
+ * the soft limit to the hard one when it started.
  */
 export function openFileLimit(limitsFile = '/proc/self/limits'): number | null {
   try {

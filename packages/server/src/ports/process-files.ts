@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 
-/** Bytes read from disks and written to them by this process, without the page cache; null except on Linux. */
+/** Returns bytes read from disks and written to them by this process, without the page cache; null except on Linux. */
 export function diskBytes(
   ioFile = '/proc/self/io',
 ): { readonly read: number; readonly written: number } | null {
@@ -17,7 +17,7 @@ export function diskBytes(
   }
 }
 
-/** How many files and sockets are open; null except on Linux. */
+/** Returns how many files and sockets are open; null except on Linux. */
 export function openFileCount(directory = '/proc/self/fd'): number | null {
   try {
     // Linux 6.2 and later have the count as the size; listing thousands of them takes milliseconds.

@@ -19,7 +19,7 @@ export class DurableMarker {
   #written: number
   #writing: Promise<void> | null = null
 
-  /** Null if there is no marker. Throws CORRUPT when the file is there and holds no whole slot. */
+  /** Returns null if there is no marker. Throws CORRUPT when the file is there and holds no whole slot. */
   static read(path: string): number | null {
     let bytes: Buffer
     try {

@@ -16,13 +16,13 @@ import {
 } from './quorum-log-codec.ts'
 import type { StoredSnapshotId, StoredState } from './quorum-log-codec.ts'
 
-/** Keys: `e` + 16 digits (entries), `p` + generation and chunk (snapshot pieces), `state`. */
+/** The keys are `e` + 16 digits (entries), `p` + generation and chunk (snapshot pieces), `state`. */
 export const stateKey = 'state'
 const entryKey = (offset: Offset): string => `e${String(offset).padStart(16, '0')}`
 const chunkKey = (generation: number, chunk: number): string =>
   `p${String(generation).padStart(12, '0')}/${String(chunk).padStart(6, '0')}`
 
-/** Largest value of a snapshot: LevelDB copies values in blocks of 32 KiB, and keeps them in memory until flushed. */
+/** The largest value of a snapshot. LevelDB copies values in 32 KiB blocks and keeps them in memory until flushed. */
 const snapshotChunkBytes = 1024 * 1024
 /** Values per call of the iterator; one call is one hop to the thread pool. */
 const entriesAtOnce = 1000
@@ -103,7 +103,7 @@ export class LevelQuorumStore implements QuorumStore {
     await this.#db.close()
   }
 
-  /** Leaves the store as a killed process would: queued writes are dropped, and no caller is told anything any more. */
+  /** Leaves the store as a killed process would: queued writes are dropped, and no caller is told anything. */
   async abandon(): Promise<void> {
     this.#dead = true
     this.#queue = []
@@ -112,9 +112,7 @@ export class LevelQuorumStore implements QuorumStore {
     await this.#db.close()
   }
 
-  /**
-   * Turns a write into database operations. The next one builds on its state at once, because writes keep their order.
-   */
+  /** Turns a write into database operations. Writes keep their order, so the next builds on its state at once. */
   #plan({ vote, truncateTo, append, snapshot }: QuorumWrite): Operation[] {
     const operations: Operation[] = []
     if (vote !== undefined) this.#state = { ...this.#state, vote }
@@ -299,7 +297,7 @@ async function loadSnapshot(
   return { id: stored.id, ...content }
 }
 
-/** Null if the snapshot is damaged. */
+/** Returns null if the snapshot is damaged. */
 export async function snapshotContent(
   db: Database,
   { generation, chunkCount, votersBytes, stateBytes, crc }: StoredSnapshotId,

@@ -14,14 +14,14 @@ import type { Entry, SnapshotId } from '@trimaran/raft'
 import { type Database, openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
 import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
 
-/** What the directory of a quorum's log holds: its state, its snapshot and its entries, and problems between them. */
+/** An item of a quorum log's directory: its state, its snapshot, an entry, or a problem between them. */
 export type QuorumItem =
   | { readonly kind: 'state'; readonly state: StoredState }
   | {
       readonly kind: 'snapshot'
       readonly id: SnapshotId
       readonly voters: Uint8Array
-      /** Input of `decodeRecords` in the metadata package. */
+      /** `decodeRecords` of the metadata package reads these bytes. */
       readonly records: Uint8Array
     }
   | { readonly kind: 'entry'; readonly offset: Offset; readonly entry: Entry }

@@ -11,7 +11,6 @@ const defaultTimeoutMs = 30_000
 
 type Kind = keyof ControllerRequests
 
-/** The controller of this very node, if it has that role. */
 export interface LocalController {
   request<K extends Kind>(
     kind: K,

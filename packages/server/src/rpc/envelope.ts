@@ -29,7 +29,7 @@ export type PeerRequestKind = keyof PeerRequests
 const hello = {
   clusterId: text(1),
   nodeId: int<NodeId>(2),
-  /** New with every start of the process. */
+  /** This is new with every start of the process. */
   incarnationId: text<Uuid>(3),
   /** Where the sender can be dialled. */
   host: text(4),
@@ -39,13 +39,12 @@ const hello = {
 }
 export type Hello = MessageOf<typeof hello>
 
-/** The request was not carried out, or its outcome is unknown: the code of a ClusterError. */
+/** Carries the code of a ClusterError if the request was not carried out, or its outcome is unknown. */
 const failure = { id: int(1), code: text(2), message: text(3) }
 export type Failure = MessageOf<typeof failure>
 
-/** A piece of an envelope that is too large for one message. Pieces of one envelope follow each other on the stream. */
+/** A piece of an envelope that is too large for one message. Its pieces follow each other on the stream. */
 const chunk = {
-  /** Size of the whole envelope. */
   sizeBytes: int(1),
   piece: bytes(2),
 }
@@ -123,7 +122,6 @@ export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
   })
 }
 
-/** Encodes an envelope with a chunk of a frame of `sizeBytes`. The chunk is given as pieces. */
 export function encodeChunk(
   sizeBytes: number,
   pieces: readonly Uint8Array[],

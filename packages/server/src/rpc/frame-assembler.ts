@@ -2,7 +2,7 @@ import { ClusterError, giveBack, lend, passOn } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 import { sizeOf } from './wire.ts'
 
-/** Bytes of a frame in one gRPC message. With the header of a chunk this stays well below what a peer takes (2 MiB). */
+/** The bytes of a frame in one gRPC message. With a chunk's header they stay well below a peer's limit of 2 MiB. */
 export const pieceBytesMax = 1024 * 1024
 /**
  * Largest frame that is cut or put together: one fetch response of many partitions (replica.fetch.response.max.bytes,

@@ -1,16 +1,12 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 
-/** Where other nodes reach a node. */
 export interface PeerAddress extends HostPort {
   readonly nodeId: NodeId
 }
 
-/** Receives what other nodes send, and learns which of them are gone or reachable. */
 export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
-  /**
-   * The last stream to the node broke, and one dial was refused or unanswered within 200 ms (docs/decisions.md, 15).
-   */
+  /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/decisions.md, 15). */
   gone(nodeId: NodeId): void
   /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
   reachable(nodeId: NodeId): void
@@ -23,11 +19,10 @@ export interface PeerLinks {
    * frame is dropped, and the peer is dialled.
    */
   send(to: NodeId, frame: readonly Uint8Array[]): boolean
-  /** Tells where to dial a peer. */
   learn(peer: PeerAddress): void
   /** Addresses of nodes that are not known yet. They are dialled as long as there is no link at all. */
   seek?(servers: readonly HostPort[]): void
-  /** Null: not known. */
+  /** Returns null if the address of the node is unknown. */
   addressOf?(nodeId: NodeId): HostPort | null
   start(receiver: PeerReceiver): void
 }

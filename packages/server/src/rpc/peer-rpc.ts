@@ -89,7 +89,6 @@ export class PeerRpc {
     })
   }
 
-  /** A request, response or failure that came in. */
   receive(from: NodeId, envelope: Envelope): void {
     if (this.#stopped) return
     switch (envelope.kind) {

@@ -1,8 +1,7 @@
 /** Most messages between nodes fit into a buffer of this size, which comes from Node's own pool. */
 const firstBufferBytes = 256
-/** From here on, handing the bytes over as a piece of their own is cheaper than copying them. */
+/** From this size on, handing the bytes over as a piece of their own is cheaper than copying them. */
 const ownPieceBytesMin = 1024
-/** Continuation bit of a varint's byte. */
 const moreBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
 const lowRange = 2 ** 27

@@ -9,7 +9,6 @@ import type { PeerRpc } from './peer-rpc.ts'
 /** A response may take this much longer than its long poll: for the transfer, and for busy event loops. */
 const fetchMarginMs = 2_000
 
-/** Sends the fetches of followers over the links. Each has a timeout that follows from the wait of its long poll. */
 export class PeerReplicaChannel implements ReplicaFetchChannel {
   readonly #rpc: PeerRpc
 

@@ -104,7 +104,7 @@ export function writeInt(writer: Writer, value: number): void {
   else writer.sint64(value)
 }
 
-/** A zigzag varint as a number. The low 28 bits are kept apart: twice a safe integer is not safe. */
+/** Reads a zigzag varint as a number. The low 28 bits are kept apart: twice a safe integer is not safe. */
 export function readInt(reader: Reader): number {
   let low = 0
   let high = 0
@@ -177,7 +177,7 @@ const scalars = {
   }),
 }
 
-/** An enum on the wire. */
+/** A word travels as a protobuf enum. */
 function word(number: number, words: readonly string[]): FieldCodec<string> {
   return {
     absent: words[0] as string,
@@ -194,7 +194,7 @@ function word(number: number, words: readonly string[]): FieldCodec<string> {
   }
 }
 
-/** `optional` on the wire: its absence is null. */
+/** A nullable field travels as protobuf's `optional`, and is null when it is absent. */
 function nullable<T>(number: number, codec: FieldCodec<T>): FieldCodec<T | null> {
   return {
     absent: null,
@@ -264,7 +264,7 @@ const ints = (number: number): FieldCodec<readonly number[]> => ({
   },
 })
 
-/** The codec of a message that stands for its only field, a list. */
+/** Returns the codec of a message that stands for its only field, a list. */
 function itemsCodec(name: string, items: Field): MessageCodec<unknown> {
   const codec = codecOf<{ items: unknown }>(name, { items })
   return {

@@ -126,7 +126,7 @@ function readAll(
   return values
 }
 
-/** The part of a value that a path leads to. An asterisk stands for all keys that have the rest of the path. */
+/** Returns the part of a value that a path leads to. An asterisk stands for all keys that have the rest of the path. */
 function within(value: unknown, path: readonly string[]): unknown {
   const [part, ...rest] = path
   if (part === undefined) return value

@@ -18,7 +18,6 @@ const visitedMax = 300_000
 /** Beans that one pattern may find. Each is up to 300 bytes of the answer. */
 const foundMax = 20_000
 
-/** The beans for one HTTP request. They are made only where the request looks. */
 export class BeanTable {
   readonly #sources: readonly BeanSource[]
   readonly #beans = new Map<BeanSource, readonly Bean[]>()
@@ -48,7 +47,7 @@ export class BeanTable {
     return undefined
   }
 
-  /** The beans that match; null if there are too many. */
+  /** Returns the beans that match; null if there are too many. */
   select(pattern: ObjectName): readonly Bean[] | null {
     const found: Bean[] = []
     for (const source of this.#sources.filter(each => mayHave(each, pattern))) {
@@ -82,7 +81,7 @@ export class BeanTable {
   }
 }
 
-/** False if no bean of the source can match, so that its beans need not be made. */
+/** Returns false if no bean of the source can match, so that its beans need not be made. */
 function mayHave({ domain, common }: BeanSource, wanted: ObjectName): boolean {
   if (domain !== null && !isLike(domain, wanted.domain)) return false
   return wanted.properties.every(([key, value]) => {

@@ -49,7 +49,7 @@ export function parseObjectName(text: string): Parsed {
   return { ok: true, name }
 }
 
-/** The value as written, quotes included; null if it is not valid. */
+/** Returns the value as written, quotes included; null if it is not valid. */
 function valueAt(text: string, start: number): string | null {
   if (text[start] !== '"') {
     const value = /[^,]*/y
@@ -65,7 +65,7 @@ function valueAt(text: string, start: number): string | null {
 /** A wildcard after a backslash is a plain character. */
 const isWild = (text: string): boolean => /[*?]/.test(text.replaceAll(/\\./g, ''))
 
-/** A value as it stands in a name, in quotes if it needs them. */
+/** Returns a value as it stands in a name, in quotes if it needs them. */
 export function quoted(value: string): string {
   if (!/[,=:"*?\n\\]/.test(value)) return value
   return `"${value.replaceAll(/["\\*?]/g, String.raw`\$&`).replaceAll('\n', String.raw`\n`)}"`
@@ -93,8 +93,8 @@ export function matches(
 }
 
 /**
- * Whether a pattern with `*` and `?` covers the text. Only the last asterisk is ever tried again, so that no pattern
- * takes longer than the product of both lengths.
+ * Returns whether a pattern with `*` and `?` covers the text. Only the last asterisk is ever tried again, so that no
+ * pattern takes longer than the product of both lengths.
  */
 export function isLike(text: string, pattern: string): boolean {
   let [at, next, asterisk, resumeAt] = [0, 0, -1, 0]

@@ -2,7 +2,7 @@
 export interface JolokiaRequest {
   readonly type: string
   readonly mbean: string | null
-  /** Empty if all attributes are asked for. */
+  /** The list is empty if all attributes are asked for. */
   readonly attributes: readonly string[]
   /** One attribute was named by itself, so its value is the answer. */
   readonly isSingle: boolean
@@ -16,7 +16,7 @@ export interface Options {
   readonly canonicalNaming: boolean
   readonly includeRequest: boolean
   readonly ignoreErrors: boolean
-  /** 0: no limit. */
+  /** A depth of 0 means no limit. */
   readonly maxDepth: number
 }
 
@@ -48,7 +48,7 @@ export function requestOfPath(path: string, query: URLSearchParams): JolokiaRequ
   }
 }
 
-/** Null if the JSON is no request. */
+/** Returns null if the JSON is no request. */
 export function requestOfJson(json: unknown, query: URLSearchParams): JolokiaRequest | null {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return null
   const { type, mbean, attribute, path, config } = json as Readonly<Record<string, unknown>>
