@@ -26,7 +26,6 @@ interface Known {
   readonly headers: string
   readonly timestampMs: number
 }
-/** The last batch of a producer, and the offset that it got. */
 interface Sent {
   readonly bytes: Uint8Array
   readonly baseOffset: Offset
@@ -61,7 +60,6 @@ function readThrough(log: PartitionLog): {
   }
 }
 
-/** A compacted partition, and what may happen to it and to its topic. */
 class History {
   readonly prng: Prng
   readonly trace: string[] = []
@@ -74,7 +72,7 @@ class History {
   bench: Bench
   nowMs = startMs
   #epoch = 0
-  /** True once records were deleted from the log's start. */
+  /** This is true once records were deleted from the log's start. */
   #isTrimmed = false
 
   constructor(seed: number) {

@@ -61,6 +61,11 @@ function append(
   return bench.appendBytes(bytes, Math.max(0, bench.log.latestEpoch))
 }
 
+function appendAndRoll(...args: Parameters<typeof append>): void {
+  append(...args)
+  args[0].log.roll()
+}
+
 function compact(
   bench: Bench,
   nowWallMs = startMs,
@@ -78,10 +83,8 @@ function removeSnapshots(bench: Bench): void {
   }
 }
 
-interface Stored {
+interface Stored extends Put {
   readonly offset: number
-  readonly key: string | null
-  readonly value: string | null
 }
 function stored(bench: Bench): Stored[] {
   const found: Stored[] = []
@@ -107,8 +110,7 @@ test('only the newest record of each key is left below the active segment, at it
   const bench = new Bench({ config })
   append(bench, [put('a', '1'), put('b', '1'), put('a', '2')])
   append(bench, [put('c', '1'), put(null, 'no key')])
-  append(bench, [put('b', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('b', '2')])
   append(bench, [put('c', '2')])
   expect(compact(bench)).toBe(true)
   expect(brief(bench)).toBe('2:a=2 3:c=1 5:b=2 6:c=2')
@@ -121,8 +123,7 @@ test('only the newest record of each key is left below the active segment, at it
 
 test('a batch of which all is kept stays byte for byte', () => {
   const bench = new Bench({ config })
-  append(bench, [put('a', '1'), put('b', '1')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '1'), put('b', '1')])
   const before = bench.readAll()
   compact(bench)
   expect(Buffer.compare(bench.readAll(), before)).toBe(0)
@@ -130,13 +131,10 @@ test('a batch of which all is kept stays byte for byte', () => {
 
 test('nothing past the high watermark or an open transaction is compacted', () => {
   const bench = new Bench({ config })
-  append(bench, [put('a', '1')])
-  bench.log.roll()
-  append(bench, [put('a', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '1')])
+  appendAndRoll(bench, [put('a', '2')])
   expect(compact(bench, startMs, 0)).toBe(false)
-  append(bench, [put('a', '3')], { producerId: 1, baseSequence: 0, isTransactional: true })
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '3')], { producerId: 1, baseSequence: 0, isTransactional: true })
   append(bench, [put('a', '4')])
   compact(bench)
   expect(brief(bench)).toBe('1:a=2 2:a=3 3:a=4')
@@ -145,13 +143,11 @@ test('nothing past the high watermark or an open transaction is compacted', () =
 test('a tombstone outlives the first pass by delete.retention.ms', () => {
   const bench = new Bench({ config })
   append(bench, [put('a', '1')])
-  append(bench, [put('a', null), put('b', '1')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', null), put('b', '1')])
   compact(bench, startMs)
   expect(brief(bench)).toBe('1:a=null 2:b=1')
   const next = (nowWallMs: number): string => {
-    append(bench, [put('z', '1')])
-    bench.log.roll()
+    appendAndRoll(bench, [put('z', '1')])
     compact(bench, nowWallMs)
     return brief(bench)
   }
@@ -166,8 +162,7 @@ test('a tombstone stays while a replica may lack it, and goes after that', () =>
   append(bench, [put('a', '1')])
   append(bench, [put('a', null)])
   const pass = (deletionsMayGo: boolean): string => {
-    append(bench, [put('z', '1')])
-    bench.log.roll()
+    appendAndRoll(bench, [put('z', '1')])
     const { log } = bench
     const steps = log.startCompaction(log.logEndOffset, startMs + 10_000, deletionsMayGo)
     while (steps?.step());
@@ -187,23 +182,19 @@ test('data of aborted transactions goes at once, markers when their data is gone
   append(bench, [put('c', 'committed')], { producerId: 2, baseSequence: 0, isTransactional: true })
   bench.log.appendAsLeader(marker({ producerId: 1, committed: false }), 0)
   bench.log.appendAsLeader(marker({ producerId: 2, committed: true }), 0)
-  append(bench, [put('e', '1')], { producerId: 1, baseSequence: 1 })
-  bench.log.roll()
+  appendAndRoll(bench, [put('e', '1')], { producerId: 1, baseSequence: 1 })
   compact(bench)
   expect(brief(bench)).toBe('0:a=1 2:c=committed 5:e=1')
   const markers = () =>
     headersIn(bench.readAll()).flatMap(header => (header.isControl ? [header.baseOffset] : []))
   expect(markers()).toEqual([3, 4])
-  append(bench, [put('z', '1')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('z', '1')])
   compact(bench, startMs + 1000)
   expect(markers()).toEqual([4])
-  append(bench, [put('c', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('c', '2')])
   compact(bench, startMs + 2000)
   expect(markers()).toEqual([4])
-  append(bench, [put('z', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('z', '2')])
   compact(bench, startMs + 3000)
   expect(markers()).toEqual([])
 })
@@ -213,8 +204,7 @@ test('the last batches of a producer stay, if need be without records, so that a
   for (let sequence = 0; sequence < 6; sequence++) {
     append(bench, [put('a', '1')], { producerId: 9, baseSequence: sequence })
   }
-  append(bench, [put('a', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '2')])
   compact(bench)
   expect(brief(bench)).toBe('6:a=2')
   removeSnapshots(bench)
@@ -230,8 +220,7 @@ test('an idle producer is remembered from when it wrote last, though compaction 
   const expiring = { ...config, producerIdExpirationMs: 60_000 }
   const bench = new Bench({ config: expiring })
   append(bench, [put('a', '1')], { producerId: 9, baseSequence: 0 })
-  append(bench, [put('a', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '2')])
   compact(bench)
   removeSnapshots(bench)
   bench.kill('process')
@@ -244,8 +233,7 @@ test('a segment ends where the next one begins, whatever compaction takes from i
   const bench = new Bench({ config })
   append(bench, [put('a', '1')])
   // Records without a key are from before the topic was compacted, and compaction removes them.
-  append(bench, [put(null, 'x'), put(null, 'y')])
-  bench.log.roll()
+  appendAndRoll(bench, [put(null, 'x'), put(null, 'y')])
   compact(bench)
   // A replica that copies the log reaches its end, though nothing has been written since.
   const follower = new Bench({ config })
@@ -285,8 +273,7 @@ test('small compacted segments are merged into one', () => {
   compact(bench)
   expect(before).toBeGreaterThan(6)
   const second = bench.log.segmentCount
-  append(bench, [put('b', '1')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('b', '1')])
   compact(bench)
   expect(bench.log.segmentCount).toBeLessThan(second)
   expect(brief(bench)).toBe('59:a=59 60:b=1')
@@ -297,12 +284,10 @@ test('a pass begins only when enough of the log is dirty and old enough', () => 
   for (let number = 0; number < 10; number++) append(bench, [put(`${number}`, 'x'.repeat(50))])
   bench.log.roll()
   expect(compact(bench)).toBe(true)
-  append(bench, [put('0', 'x')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('0', 'x')])
   expect(compact(bench)).toBe(false)
   const young = new Bench({ config: { ...config, minCompactionLagMs: 100 } })
-  append(young, [put('a', '1')])
-  young.log.roll()
+  appendAndRoll(young, [put('a', '1')])
   expect(compact(young, startMs + 99)).toBe(false)
   expect(compact(young, startMs + 100)).toBe(true)
   expect(
@@ -459,8 +444,7 @@ test.each(['no lz4', 'offsets of other batches'] as const)(
 test('damage is not copied with a checksum that makes it look whole', async () => {
   const bench = new Bench({ config })
   append(bench, [put('a', 'one'), put('b', 'two')])
-  append(bench, [put('a', 'three')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', 'three')])
   append(bench, [put('c', 'four')])
   await bench.restart()
   bench.disk.damage(bench.path(), content => content.with(80, (content[80] ?? 0) ^ 1))
@@ -499,8 +483,7 @@ test('a batch that unpacks to more than 64 MiB is compacted like any other', () 
     compression: 'zstd',
   })
   bench.log.appendAsLeader(large, 0)
-  append(bench, [put('a', '2')])
-  bench.log.roll()
+  appendAndRoll(bench, [put('a', '2')])
   expect(compact(bench)).toBe(true)
   expect(brief(bench)).toBe('1:b=1 2:a=2')
 })

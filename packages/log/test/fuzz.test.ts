@@ -15,7 +15,7 @@ interface ModelBatch extends BatchHeader {
 interface Transaction {
   producerId: number
   first: Offset
-  /** Null while the transaction is open. */
+  /** This is null while the transaction is open. */
   markerOffset: Offset | null
   aborted: boolean
 }

@@ -1,6 +1,6 @@
 import type { Uuid } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
-import { expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { defaultLogConfig } from '../src/testing/index.ts'
 import { batch, Bench, errorWith, topicId, topicName } from './support.ts'
 
@@ -10,8 +10,12 @@ const create = (bench: Bench, name: string, partition: number, id: Uuid = otherI
 const text = (bench: Bench, path: string): string =>
   Buffer.from(bench.disk.content(path)).toString()
 
+let bench: Bench
+beforeEach(() => {
+  bench = new Bench()
+})
+
 test('a clean stop leaves a marker with the broker epoch, which the next start takes away', async () => {
-  const bench = new Bench()
   expect(bench.directory).toMatchObject({ wasCleanShutdown: false, previousBrokerEpoch: -1 })
   bench.append()
   await bench.directory.close({ brokerEpoch: 42 })
@@ -50,7 +54,6 @@ test('the files of a directory are those of Kafka', async () => {
 })
 
 test('topics with dots and dashes in their names keep them', async () => {
-  const bench = new Bench()
   create(bench, 'a-1.b_c-7', 3).appendAsLeader(batch(), 0)
   create(bench, '__consumer_offsets', 12).appendAsLeader(batch(), 0)
   await bench.restart()
@@ -59,7 +62,6 @@ test('topics with dots and dashes in their names keep them', async () => {
 })
 
 test('a deleted log frees its name at once and its bytes after the delay', () => {
-  const bench = new Bench()
   bench.append()
   bench.directory.delete(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
@@ -72,7 +74,6 @@ test('a deleted log frees its name at once and its bytes after the delay', () =>
 })
 
 test('a new topic of an old name inherits nothing from the checkpoints, not even through a crash', async () => {
-  const bench = new Bench()
   bench.appendMany(4)
   bench.log.incrementLogStartOffset(3)
   bench.checkpointHighWatermark(4)
@@ -86,7 +87,6 @@ test('a new topic of an old name inherits nothing from the checkpoints, not even
 })
 
 test('a deletion that a crash interrupts is completed by the next start', () => {
-  const bench = new Bench()
   bench.append()
   bench.directory.delete(topicId, 0)
   bench.kill('process')
@@ -94,7 +94,6 @@ test('a deletion that a crash interrupts is completed by the next start', () => 
 })
 
 test('deleting a log while it is flushed harms nothing', async () => {
-  const bench = new Bench()
   bench.append()
   const flushed = bench.log.flush()
   bench.directory.delete(topicId, 0)
@@ -104,7 +103,6 @@ test('deleting a log while it is flushed harms nothing', async () => {
 })
 
 test('logs that the metadata does not know are set aside and never served', () => {
-  const bench = new Bench()
   bench.append()
   create(bench, 'other', 1).appendAsLeader(batch(), 0)
   expect(bench.directory.strays(id => id === otherId)).toEqual([`data/orders-0.${topicId}-stray`])
@@ -115,7 +113,6 @@ test('logs that the metadata does not know are set aside and never served', () =
 })
 
 test('a directory without an identity is kept aside if it has records, else removed', () => {
-  const bench = new Bench()
   bench.append()
   create(bench, 'empty', 0).appendAsLeader(batch(), 0)
   bench.disk.damage('data/empty-0/00000000000000000000.log', () => new Uint8Array(0))
@@ -127,7 +124,6 @@ test('a directory without an identity is kept aside if it has records, else remo
 })
 
 test('an empty directory, left by a power loss, is removed', async () => {
-  const bench = new Bench()
   bench.disk.makeDirectory('data/orders-0')
   bench.kill('process')
   await settled()
@@ -135,7 +131,6 @@ test('an empty directory, left by a power loss, is removed', async () => {
 })
 
 test('what is not a log is left alone', () => {
-  const bench = new Bench()
   bench.disk.writeFileAtomic('data/meta.properties', Buffer.from('x'))
   bench.disk.writeFileAtomic('data/notes-1', Buffer.from('x'))
   bench.disk.makeDirectory('data/lost+found')
@@ -144,7 +139,6 @@ test('what is not a log is left alone', () => {
 })
 
 test('after a failed write no log of the directory takes an append, and the directory says so', () => {
-  const bench = new Bench()
   bench.append()
   const other = create(bench, 'other', 0)
   bench.disk.fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)
@@ -160,7 +154,6 @@ test('after a failed write no log of the directory takes an append, and the dire
 })
 
 test('a full disk leaves a torn tail that the next start cuts', () => {
-  const bench = new Bench()
   bench.append()
   bench.disk.capacityBytes = 300
   expect(() => bench.append({ valueBytes: 500 })).toThrow(errorWith('DISK_FULL'))
@@ -172,7 +165,6 @@ test('a full disk leaves a torn tail that the next start cuts', () => {
 })
 
 test('a killed broker has lost nothing as long as its machine runs on', async () => {
-  const bench = new Bench()
   const previous = (): number => bench.directory.previousBrokerEpoch
   bench.directory.beginLife(42)
   bench.append()
@@ -208,7 +200,6 @@ test('a killed broker has lost nothing as long as its machine runs on', async ()
 })
 
 test('a failed sync is never tried again: the directory gets no marker of a clean stop', async () => {
-  const bench = new Bench()
   bench.append()
   let failures = 1
   bench.disk.fault = operation => (operation === 'sync' && failures-- > 0 ? 'DISK_FAILED' : null)
@@ -221,7 +212,6 @@ test('a failed sync is never tried again: the directory gets no marker of a clea
 })
 
 test('a failed write behind a roll stops the next append', async () => {
-  const bench = new Bench()
   bench.append()
   bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
   bench.log.roll()
@@ -231,7 +221,6 @@ test('a failed write behind a roll stops the next append', async () => {
 })
 
 test('checkpoints are written only when something has moved', async () => {
-  const bench = new Bench()
   bench.append()
   await bench.log.flush()
   const writes = bench.count('writeFileAtomic')
@@ -244,7 +233,6 @@ test('checkpoints are written only when something has moved', async () => {
 })
 
 test('idle logs hold no open files, and a thousand busy ones no more than the bound', async () => {
-  const bench = new Bench()
   const openPaths = new Set<object>()
   const opened = bench.disk.open.bind(bench.disk)
   let most = 0
@@ -273,7 +261,6 @@ test('idle logs hold no open files, and a thousand busy ones no more than the bo
 })
 
 test('deleted records stay deleted when the process is killed a second later', () => {
-  const bench = new Bench()
   bench.appendMany(4)
   bench.log.incrementLogStartOffset(2)
   bench.clock.advance(500)

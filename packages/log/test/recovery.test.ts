@@ -176,7 +176,7 @@ test('a segment missing in the middle is noticed when the one before it is used'
   expect(bench.directory.failed).toBe(null)
 })
 
-/** Everything a client can see of a log with producers, transactions, epochs and timestamps. */
+/** Returns everything a client can see of a log with producers, transactions, epochs and timestamps. */
 function visible(bench: Bench): Record<string, unknown> {
   const { log } = bench
   const steps = Array.from({ length: 12 }, (_, number) => number)

@@ -138,7 +138,6 @@ export class Bench {
     this.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset }])
   }
 
-  /** Counts one kind of disk operation from now on. */
   count(counted: DiskOperation): () => number {
     let count = 0
     this.disk.fault = operation => {

@@ -1,17 +1,15 @@
 import { expect, test } from 'vitest'
 import { batch, Bench, marker, rejected } from './support.ts'
 
-const begin = (bench: Bench, producerId: number, baseSequence = 0): number => {
-  const bytes = batch({ producerId, producerEpoch: 0, baseSequence, isTransactional: true })
+function append(bench: Bench, bytes: Uint8Array): number {
   const result = bench.log.appendAsLeader(bytes, 0)
   if (result.kind !== 'appended') throw new Error(JSON.stringify(result))
   return result.baseOffset
 }
-const end = (bench: Bench, producerId: number, committed: boolean): number => {
-  const result = bench.log.appendAsLeader(marker({ producerId, committed }), 0)
-  if (result.kind !== 'appended') throw new Error(JSON.stringify(result))
-  return result.baseOffset
-}
+const begin = (bench: Bench, producerId: number, baseSequence = 0): number =>
+  append(bench, batch({ producerId, producerEpoch: 0, baseSequence, isTransactional: true }))
+const end = (bench: Bench, producerId: number, committed: boolean): number =>
+  append(bench, marker({ producerId, committed }))
 
 test('the last stable offset stops at the first open transaction', () => {
   const bench = new Bench()

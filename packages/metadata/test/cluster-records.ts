@@ -1,4 +1,5 @@
 import {
+  type BrokerChangeRecord,
   Delta,
   emptyImage,
   type Image,
@@ -8,7 +9,6 @@ import {
   type ReplicaDeletionRecord,
 } from '@trimaran/metadata'
 
-/** A topic id that shows its number. */
 export const topicId = (number: number): string => `${number}`.padStart(21, 'T') + 'A'
 export const incarnation = (number: number): string => `${number}`.padStart(21, 'I') + 'A'
 
@@ -36,7 +36,7 @@ export const registration = (
   ...change,
 })
 
-export const unfenced = (brokerId: number, brokerEpoch: number): MetadataRecord => ({
+export const unfenced = (brokerId: number, brokerEpoch: number): BrokerChangeRecord => ({
   kind: 'brokerChange',
   brokerId,
   brokerEpoch,
@@ -63,7 +63,6 @@ export const partition = (
   ...change,
 })
 
-/** Brokers 1, 2 and 3, registered at offsets 1, 2 and 3 and unfenced. */
 export const threeBrokers: readonly MetadataRecord[] = [1, 2, 3].flatMap(id => [
   registration(id, id),
   unfenced(id, id),
@@ -79,7 +78,7 @@ export const ordersOnThreeBrokers: readonly MetadataRecord[] = [
   partition(orders, 1, { replicas: [2, 3, 1], isr: [2, 3, 1], leader: 2 }),
 ]
 
-/** A copy of the image as plain objects, which `toEqual` can compare. */
+/** Returns a copy of the image as plain objects, which `toEqual` can compare. */
 export const plainImage = (image: Image): object =>
   structuredClone({
     ...image,
@@ -105,7 +104,6 @@ export const config = (resource: string, key: string, value: string | null): Met
   return { kind: 'config', resourceType, resourceName, key, value }
 }
 
-/** The state of the deletion of one broker's replicas of `orders`. */
 export const deletion = (state: ReplicaDeletionRecord['state'], brokerId = 1): MetadataRecord => ({
   kind: 'replicaDeletion',
   topicId: orders,

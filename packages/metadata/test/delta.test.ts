@@ -188,13 +188,7 @@ test.each<[string, readonly MetadataRecord[], string]>([
   [
     'a fenced leader',
     [
-      {
-        kind: 'brokerChange',
-        brokerId: 1,
-        brokerEpoch: 1,
-        fenced: true,
-        inControlledShutdown: null,
-      },
+      { ...unfenced(1, 1), fenced: true },
       { kind: 'partitionChange', topicId: orders, partition: 0, isr: [1, 2] },
     ],
     'unfenced',

@@ -21,9 +21,10 @@ import {
   ordersOnThreeBrokers,
   partition,
   threeBrokers,
+  unfenced,
 } from './cluster-records.ts'
 
-/** Rows: from; columns: to; in the order of kafka.controller.ReplicaState's numbers. */
+/** A transition leads from a row to a column. Both are in the order of kafka.controller.ReplicaState's numbers. */
 const replicaStates = [
   'new',
   'online',
@@ -142,23 +143,11 @@ test('a partition may wait in New for its first leader', () => {
 test('a broker that goes takes its replicas offline; elections are reported, with or without a new state', () => {
   expect(
     told(cluster, [
-      {
-        kind: 'brokerChange',
-        brokerId: 1,
-        brokerEpoch: 1,
-        fenced: true,
-        inControlledShutdown: null,
-      },
+      { ...unfenced(1, 1), fenced: true },
       { kind: 'partitionChange', topicId: orders, partition: 0, isr: [2, 3], leader: 2 },
       { kind: 'partitionChange', topicId: orders, partition: 1, isr: [2, 3] },
       { kind: 'partitionChange', topicId: orders, partition: 1, leader: -1 },
-      {
-        kind: 'brokerChange',
-        brokerId: 1,
-        brokerEpoch: 1,
-        fenced: false,
-        inControlledShutdown: null,
-      },
+      unfenced(1, 1),
     ]),
   ).toEqual([
     '*@1 online>offline',

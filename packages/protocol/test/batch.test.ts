@@ -38,7 +38,7 @@ const records = [
   },
 ]
 
-/** One record with a header, as another implementation wrote it down. */
+/** Another implementation wrote this batch, which has one record with a header. */
 const foreign = Uint8Array.from([
   0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 70, 0, 0, 0, 0, 2, 84, 121, 97, 253, 0, 0, 0, 0, 0, 0, 0, 0, 1,
   88, 141, 205, 89, 56, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,

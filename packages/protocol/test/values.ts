@@ -3,7 +3,7 @@ import { type Field, type Struct, inVersions } from '../src/index.ts'
 
 const texts = ['', 'a', 'orders', 'consumer-1', 'größe', '日本', '🦀', 'x'.repeat(200)]
 
-/** Any value that version `version` of the struct can carry; fields it does not carry have their fallbacks. */
+/** Returns any value that version `version` of the struct can carry; fields it does not carry have their fallbacks. */
 export function anyStruct(prng: Prng, fields: Struct, version: number): Record<string, unknown> {
   const value: Record<string, unknown> = {}
   for (const [name, field] of Object.entries(fields)) {
@@ -15,7 +15,6 @@ export function anyStruct(prng: Prng, fields: Struct, version: number): Record<s
   return value
 }
 
-/** What decoding yields for a field that is not on the wire. */
 function fallbackOf(field: Field): unknown {
   const { wire, facts } = field
   if (facts.fallback !== undefined) return facts.fallback

@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import { expect, test, vi } from 'vitest'
 import { echo, listening } from './support/listening.ts'
 
-/** As macOS, Fedora and Debian have it in /etc/hosts. */
+/** macOS, Fedora and Debian have both of these addresses in /etc/hosts. */
 const bothFamilies = [
   { address: '::1', family: 6 },
   { address: '127.0.0.1', family: 4 },

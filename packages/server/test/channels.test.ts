@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { beforeEach, expect, test } from 'vitest'
 import { ClusterError, concatBytes, type NodeId, Prng, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
@@ -72,11 +72,15 @@ const codeOf = (promise: Promise<unknown>): Promise<string> =>
     (error: unknown) => (error as ClusterError).code,
   )
 
-const unregister = (side: Side, to: NodeId = 2, timeoutMs = 1000): Promise<Unregistered> =>
-  side.rpc.request(to, 'unregisterBroker', { brokerId: 9 }, timeoutMs)
+const unregister = (from: Side, to: NodeId = 2, timeoutMs = 1000): Promise<Unregistered> =>
+  from.rpc.request(to, 'unregisterBroker', { brokerId: 9 }, timeoutMs)
+
+let side: Side
+beforeEach(() => {
+  side = new Side()
+})
 
 test('an answer goes to the request that it belongs to, whatever the order', async () => {
-  const side = new Side()
   const [first, second] = [unregister(side), unregister(side)]
   side.answer(1, { errorCode: 2, errorMessage: null })
   side.answer(0, { errorCode: 1, errorMessage: null })
@@ -84,7 +88,6 @@ test('an answer goes to the request that it belongs to, whatever the order', asy
 })
 
 test('an answer from another peer than the one that was asked is ignored', async () => {
-  const side = new Side()
   const asked = codeOf(unregister(side))
   const { id } = (side.sent[0] as SentCall).envelope
   side.rpc.receive(3, { kind: 'response', id, call: 'unregisterBroker', body: ok })
@@ -93,7 +96,6 @@ test('an answer from another peer than the one that was asked is ignored', async
 })
 
 test('a request fails with its link, and an unsent one is sent on the next link', async () => {
-  const side = new Side()
   const sent = codeOf(unregister(side))
   side.up.delete(2)
   const waiting = codeOf(unregister(side))
@@ -105,7 +107,6 @@ test('a request fails with its link, and an unsent one is sent on the next link'
 })
 
 test('everything asked of a peer that is gone fails at once', async () => {
-  const side = new Side()
   const toGone = codeOf(unregister(side, 2))
   const toOther = codeOf(unregister(side, 3))
   side.rpc.gone(2)
@@ -115,7 +116,6 @@ test('everything asked of a peer that is gone fails at once', async () => {
 })
 
 test('requests of peers are answered on their link, and errors travel by their code', async () => {
-  const side = new Side()
   side.rpc.receive(2, { kind: 'request', id: 7, call: 'unregisterBroker', body: { brokerId: 1 } })
   side.rpc.receive(3, { kind: 'request', id: 8, call: 'describeQuorum', body: {} })
   await nextTurn()
@@ -130,7 +130,6 @@ test('requests of peers are answered on their link, and errors travel by their c
 })
 
 test('a follower fetch waits for its long poll and a margin, no longer', async () => {
-  const side = new Side()
   const fetch = codeOf(
     new PeerReplicaChannel(side.rpc).fetch(2, {
       replicaId: 1,
@@ -152,7 +151,6 @@ test('a follower fetch waits for its long poll and a margin, no longer', async (
 })
 
 test('the controller of this node is asked without a detour', async () => {
-  const side = new Side()
   const channel = side.channel(() => Promise.resolve(ok))
   channel.leaderChanged(1)
   expect(await channel.request('unregisterBroker', { brokerId: 9 })).toEqual(ok)
@@ -160,7 +158,6 @@ test('the controller of this node is asked without a detour', async () => {
 })
 
 test('a request waits for a leader to be known, and follows it to the next one at once', async () => {
-  const side = new Side()
   const channel = side.channel()
   const asked = channel.request('unregisterBroker', { brokerId: 9 })
   expect(side.sent).toEqual([])
@@ -174,7 +171,6 @@ test('a request waits for a leader to be known, and follows it to the next one a
 })
 
 test('a node that is not the controller yet is asked again after a moment', async () => {
-  const side = new Side()
   const channel = side.channel()
   channel.leaderChanged(2)
   const asked = channel.request('unregisterBroker', { brokerId: 9 })
@@ -187,7 +183,6 @@ test('a node that is not the controller yet is asked again after a moment', asyn
 })
 
 test('finding its work done is success for a repeated request, and an error for a first one', async () => {
-  const side = new Side()
   const channel = side.channel()
   const gone = { errorCode: errorCodes.VOTER_NOT_FOUND, errorMessage: 'no voter' }
   const remove = () =>
@@ -211,7 +206,6 @@ test('finding its work done is success for a repeated request, and an error for 
 })
 
 test('a request that got NOT_CONTROLLER does not count as repeated', async () => {
-  const side = new Side()
   const channel = side.channel()
   channel.leaderChanged(2)
   const removed = channel.request(
@@ -228,7 +222,6 @@ test('a request that got NOT_CONTROLLER does not count as repeated', async () =>
 })
 
 test('without an answer in time the last reason is given, and nothing is sent afterwards', async () => {
-  const side = new Side()
   const channel = side.channel()
   const unknown = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 100))
   side.clock.advance(100)

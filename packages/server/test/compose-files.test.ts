@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { loadConfig, type ServerConfig } from '../src/config/server-config.ts'
 import type { Environment } from '../src/config/environment.ts'
 
-/** What the environments of published compose files mean. With Kafka, the scripts of the images see to it. */
+/** Tests how the environments of published compose files are read. With Kafka, the images' scripts do that. */
 
 const started = (environment: Environment): ServerConfig => loadConfig({ environment })
 const own = hostname()

@@ -27,7 +27,6 @@ beforeAll(async () => {
     for (const { name } of samples) names.add(name)
   client.close()
 }, 60_000)
-/** Commits offset 1 of partition 0 for the group billing. */
 async function commit(client: KafkaClient, name: string): Promise<void> {
   await client.request(apis.findCoordinator, 2, { key: 'billing', keyType: 0 })
   const partitions = [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }]

@@ -7,6 +7,7 @@ import { GuardedDisk } from '../src/node/guarded-disk.ts'
 import { LateDisk } from '../src/late-disk/late-disk.ts'
 import { MemoryDisk } from '../src/ports/memory-disk.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
+import { errorWith } from './support/errors.ts'
 import { scratchDirectory } from './support/scratch.ts'
 
 const lateDisks: LateDisk[] = []
@@ -85,20 +86,12 @@ test('a failed write is reported as a failure of the disk, a missing file is not
 
 test('a file system without room says DISK_FULL, one that fails otherwise DISK_FAILED (F15)', () => {
   const disk = new NodeDisk(newRoot())
-  const codeOf = (action: () => void): string => {
-    try {
-      action()
-    } catch (error) {
-      return (error as ClusterError).code
-    }
-    return 'none'
-  }
-  // Linux's device that is always full.
+  // This device of Linux is always full.
   const full = disk.open('/dev/full')
-  expect(codeOf(() => full.append([Buffer.from('x')]))).toBe('DISK_FULL')
+  expect(() => full.append([Buffer.from('x')])).toThrow(errorWith('DISK_FULL'))
   full.close()
-  expect(codeOf(() => disk.open('not-there'))).toBe('DISK_FAILED')
-  expect(codeOf(() => disk.readFile('not-there'))).toBe('DISK_FAILED')
+  expect(() => disk.open('not-there')).toThrow(errorWith('DISK_FAILED'))
+  expect(() => disk.readFile('not-there')).toThrow(errorWith('DISK_FAILED'))
 })
 
 test('closing during an fsync waits for it: its descriptor is not given to another file', async () => {

@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from 'vitest'
-import { ClusterError, type Disk, Prng } from '@trimaran/common'
+import { type Disk, Prng } from '@trimaran/common'
 import { diskSuite } from '@trimaran/log/testing'
 import { loadConfig } from '../src/config/server-config.ts'
 import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
@@ -12,6 +12,7 @@ import { serveHttp, type HttpServer } from '../src/http/http-server.ts'
 import type { NodeStorage } from '../src/node-host.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
 import { MemoryStorage } from '../src/node-storage.ts'
+import { errorWith } from './support/errors.ts'
 import { scratchDirectory } from './support/scratch.ts'
 
 const scratch = scratchDirectory()
@@ -21,14 +22,6 @@ function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskTrouble; root: strin
   const root = newRoot()
   const trouble = new DiskTrouble(new Prng(seed))
   return { disk: new FaultyDisk(new NodeDisk(root), root, trouble), trouble, root }
-}
-const codeOf = (action: () => unknown): string => {
-  try {
-    action()
-    return 'no error'
-  } catch (error) {
-    return error instanceof ClusterError ? error.code : String(error)
-  }
 }
 
 describe('a faulty disk with no fault switched on', () => {
@@ -109,12 +102,12 @@ test('a full disk takes half a write and says DISK_FULL, until it is repaired', 
   const { disk, trouble, root } = faulty()
   const file = disk.open('log', { create: true })
   trouble.isFull = true
-  expect(codeOf(() => file.append([Buffer.alloc(100), Buffer.alloc(7)]))).toBe('DISK_FULL')
+  expect(() => file.append([Buffer.alloc(100), Buffer.alloc(7)])).toThrow(errorWith('DISK_FULL'))
   expect(file.sizeBytes).toBe(50)
   expect(fs.statSync(join(root, 'log')).size).toBe(50)
-  expect(codeOf(() => disk.open('other', { create: true }))).toBe('DISK_FULL')
-  expect(codeOf(() => disk.makeDirectory('d'))).toBe('DISK_FULL')
-  expect(codeOf(() => disk.writeFileAtomic('x', Buffer.of(1)))).toBe('DISK_FULL')
+  expect(() => disk.open('other', { create: true })).toThrow(errorWith('DISK_FULL'))
+  expect(() => disk.makeDirectory('d')).toThrow(errorWith('DISK_FULL'))
+  expect(() => disk.writeFileAtomic('x', Buffer.of(1))).toThrow(errorWith('DISK_FULL'))
   trouble.isFull = false
   file.append([Buffer.alloc(3)])
   expect(file.sizeBytes).toBe(53)

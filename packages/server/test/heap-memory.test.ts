@@ -17,7 +17,7 @@ const quietProcess = `
   import { systemRandom } from '${new URL('../src/ports/random.ts', import.meta.url).href}'
   releaseMemoryWhenQuiet(systemRandom())
   const takes = () => getHeapStatistics().total_physical_size
-  // After the first look, which is for what loading left.
+  // This runs after the first look, which frees what loading has left.
   setTimeout(() => {
     let garbage = Array.from({ length: 300_000 }, (_, at) => ({ at, twice: [at, at] }))
     const before = takes()

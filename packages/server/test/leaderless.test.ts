@@ -31,9 +31,9 @@ const orders = (what: Partial<LeaderlessPartition>): LeaderlessPartition => ({
 interface Case extends Partial<LeaderlessPartition> {
   readonly it: string
   readonly state: string
-  /** After "orders-0 has no leader". */
+  /** The text after "orders-0 has no leader". */
   readonly why: string
-  /** After "To go on with"; null: there is nothing to choose. */
+  /** The text after "To go on with", or null if there is nothing to choose. */
   readonly means: string | null
 }
 

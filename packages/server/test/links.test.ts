@@ -89,11 +89,13 @@ async function peer(
 const frame = (epoch: number): readonly Uint8Array[] =>
   encodeEnvelope({ kind: 'quorum', message: { kind: 'beginQuorumEpoch', epoch } })
 
-async function linked(a: Peer, b: Peer): Promise<void> {
+async function linkedPair(): Promise<[Peer, Peer]> {
+  const [a, b] = [await peer(1), await peer(2)]
   const up = [a.next('reachable 2'), b.next('reachable 1')]
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: b.port })
   expect(a.links.send(2, frame(0))).toBe(false)
   await Promise.all(up)
+  return [a, b]
 }
 
 async function freePort(): Promise<number> {
@@ -105,8 +107,7 @@ async function freePort(): Promise<number> {
 }
 
 test('frames travel both ways, in order, on the link that the first sender dialled', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   const last = b.next('frame 1')
   for (let epoch = 1; epoch <= 100; epoch++) expect(a.links.send(2, frame(epoch))).toBe(true)
   await last
@@ -131,8 +132,7 @@ test('a peer with a detour is dialled there, whatever it says', async () => {
 })
 
 test('frames larger than a message and than the kernel’s buffers cross each other, and arrive whole', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   const large = systemRandom().bytes(5 * 1024 * 1024 + 17)
   large[0] = 0x12
   // Records that were read from a file are passed on, and must outlive the first chunk.
@@ -144,8 +144,7 @@ test('frames larger than a message and than the kernel’s buffers cross each ot
 })
 
 test('a link gives back the buffers that it has sent, and passes on those that it has received', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   for (const [from, to, toId, fromId] of [
     [a, b, 2, 1],
     [b, a, 1, 2],
@@ -169,8 +168,7 @@ test('a link gives back the buffers that it has sent, and passes on those that i
 })
 
 test('a peer whose stream breaks and whose port refuses is gone within the dial, not within a time-out', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   const gone = a.next('gone 2')
   const brokeAtMs = performance.now()
   b.links.close()
@@ -180,8 +178,7 @@ test('a peer whose stream breaks and whose port refuses is gone within the dial,
 })
 
 test('a peer that vanishes without answering a dial is gone after 200 ms', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   const gone = a.next('gone 2')
   b.links.close()
   // The port goes to a server that accepts connections and says nothing, like a black hole.
@@ -192,8 +189,7 @@ test('a peer that vanishes without answering a dial is gone after 200 ms', async
 })
 
 test('a peer that was gone is reachable again by itself when it comes back', async () => {
-  const [a, b] = [await peer(1), await peer(2)]
-  await linked(a, b)
+  const [a, b] = await linkedPair()
   const gone = a.next('gone 2')
   b.links.close()
   await gone

@@ -35,7 +35,7 @@ function run(script: string): Promise<End> {
   })
 }
 
-/** Keys in the order and number in which they stand in a flat line. */
+/** Returns keys in the order and number in which they stand in a flat line. */
 const keysOf = (line: string): string[] =>
   [...line.matchAll(/"(\w+)":/g)].map(([, key]) => key ?? '')
 

@@ -48,16 +48,15 @@ test.each([
   expect(result.ok ? 'parsed' : result.why).toContain(why)
 })
 
+const word = (prng: Prng, letters: string, lengthMax: number): string =>
+  Array.from({ length: prng.between(0, lengthMax) }, () => prng.pick(letters.split(''))).join('')
+
 test('any property is read as it was written, and found by patterns that cover it', () => {
   const prng = new Prng(11)
-  const letters = ['a', 'b', '.', '-', ',', '=', ':', '"', '*', '?', '\\', '\n', ' ', 'é']
-  const text = (from: readonly string[], max: number): string =>
-    Array.from({ length: prng.between(0, max) }, () => from[prng.between(0, from.length - 1)]).join(
-      '',
-    )
+  const letters = 'ab.-,=:"*?\\\n é'
   for (let round = 0; round < 5_000; round++) {
     const keys = new Set(Array.from({ length: prng.between(1, 4) }, () => `k${prng.between(0, 9)}`))
-    const properties = [...keys].map((key): Property => [key, quoted(text(letters, 8))])
+    const properties = [...keys].map((key): Property => [key, quoted(word(prng, letters, 8))])
     const name = parsed(nameText('kafka.x', properties))
     expect(name).toEqual({ domain: 'kafka.x', properties, isOpen: false, isPattern: false })
     expect(matches(name, 'kafka.x', canonical(properties))).toBe(true)
@@ -72,12 +71,8 @@ test('any property is read as it was written, and found by patterns that cover i
 
 test('wildcards cover what an expression of the same meaning covers', () => {
   const prng = new Prng(12)
-  const word = (from: string, max: number): string =>
-    Array.from({ length: prng.between(0, max) }, () => from[prng.between(0, from.length - 1)]).join(
-      '',
-    )
   for (let round = 0; round < 20_000; round++) {
-    const [text, pattern] = [word('ab', 9), word('ab*?', 6)]
+    const [text, pattern] = [word(prng, 'ab', 9), word(prng, 'ab*?', 6)]
     const expression = pattern.replaceAll('*', '.*').replaceAll('?', '.')
     expect([text, pattern, isLike(text, pattern)]).toEqual([
       text,
@@ -91,7 +86,7 @@ test('wildcards cover what an expression of the same meaning covers', () => {
 
 test('no text makes the parser fail in another way than by saying why', () => {
   const prng = new Prng(13)
-  const letters = 'ab:=,*?"\\\n'
+  const letters = 'ab.-,=:"*?\\\n é'
   for (let round = 0; round < 20_000; round++) {
     const text = Array.from(
       { length: prng.between(0, 14) },

@@ -15,7 +15,6 @@ async function serve(host: string): Promise<number> {
   return server.port
 }
 
-/** Work that the profile must show. */
 function spinForProfile(untilMs: number): number {
   let sum = 0
   while (performance.now() < untilMs) sum += Math.sqrt(sum + 1)

@@ -66,7 +66,6 @@ function oneOf<M extends { readonly number: number }>(
 const protoTypes = { int: 'sint64', bool: 'bool', text: 'string', bytes: 'bytes' }
 const protoRules = { single: '', nullable: 'optional ', list: 'repeated ' }
 
-/** A table in protobuf's own language, for protobufjs. */
 function protoOf(name: string, fields: Fields): string {
   const lines = Object.entries(fields).map(([key, { number, type, form }]) => {
     const field = (proto: string): string => `${protoRules[form]}${proto} ${key} = ${number};`
@@ -123,7 +122,6 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, plain(item)]))
 }
 
-/** One envelope of each content. */
 function randomEnvelopes(prng: Prng): Envelope[] {
   const { hello, failure, chunk } = envelopeMessages
   const envelopes: Envelope[] = [
@@ -184,7 +182,7 @@ test('numbers that a safe integer cannot hold are refused', () => {
 test('a frame is cut into pieces and put together, and a lie about its size is refused', () => {
   const frame = new Prng(3).bytes(3 * pieceBytesMax + 5)
   frame[0] = 0x1a
-  // However it is given: as one, or as pieces that begin and end anywhere.
+  // The frame may be given as one piece, or as pieces that begin and end anywhere.
   const cuts = [0, 1, 5, 5, 1030, pieceBytesMax - 1, 2 * pieceBytesMax, frame.length]
   const parts = cuts.slice(1).map((end, index) => frame.subarray(cuts[index], end))
   for (const given of [[frame], parts]) {

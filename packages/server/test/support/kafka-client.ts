@@ -70,7 +70,7 @@ export class KafkaClient {
     return answer
   }
 
-  /** Every value from `offset` on that a consumer may see now. */
+  /** Returns every value from `offset` on that a consumer may see now. */
   async consume(
     topic: string,
     partition: number,

@@ -51,7 +51,6 @@ export async function listening(
   return { listener, log, failures, port, dial: () => new Client(port) }
 }
 
-/** A raw client: writes bytes, waits for bytes. */
 export class Client {
   readonly socket: Socket
   readonly ended: Promise<void>

@@ -4,7 +4,6 @@ import { KafkaClient } from './kafka-client.ts'
 
 const processes = new Set<ChildProcess>()
 
-/** Kills all processes that were started here. */
 export function killNodes(): void {
   for (const child of processes) child.kill('SIGKILL')
   processes.clear()
@@ -15,7 +14,6 @@ export interface Line {
   readonly [field: string]: unknown
 }
 
-/** A node in a process of its own, with what it logs. */
 export class NodeProcess {
   readonly child: ChildProcess
   readonly exited: Promise<number | null>
@@ -59,7 +57,6 @@ export class NodeProcess {
   }
 }
 
-/** Where clients connect, from the line `node started`. */
 export const portOf = (line: Line): number =>
   Number(/:(\d+)$/.exec(String((line['endpoints'] as string[])[0]))?.[1])
 export const anyPorts = { listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0' }
