@@ -30,7 +30,7 @@ test('a clean stop leaves a marker with the broker epoch, which the next start t
 })
 
 test('the files of a directory are those of Kafka', async () => {
-  const bench = new Bench({ config: { indexIntervalBytes: 0 } })
+  bench = new Bench({ config: { indexIntervalBytes: 0 } })
   bench.append({ count: 3 }, 2)
   bench.append({ count: 2 }, 4)
   bench.checkpointHighWatermark(3)

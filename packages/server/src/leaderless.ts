@@ -130,7 +130,7 @@ function commandsByTopic(
 
 const rank = ({ state }: LeaderlessAccount): number => (state === 'needsChoice' ? 0 : 1)
 
-/** Returns an unclean election of one partition, or of all of a topic that have no leader. */
+/** Returns the command for an unclean election of one partition, or of all leaderless ones of a topic. */
 function electCommand(
   topic: string,
   partition: number | null,

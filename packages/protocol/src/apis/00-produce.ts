@@ -77,7 +77,7 @@ export const produce = api({
               '8+',
               array(
                 struct({
-                  /** This is index in the batch, not an offset. */
+                  /** This is the index in the batch, not an offset. */
                   batchIndex: int32,
                   batchIndexErrorMessage: nullable(string),
                 }),
