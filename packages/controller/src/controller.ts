@@ -85,8 +85,8 @@ interface ParkedAnswer {
 interface Term {
   readonly epoch: QuorumEpoch
   /**
-   * The metadata with everything that this controller has appended, committed or not. The committed image shares its
-   * structure.
+   * The metadata with everything that this controller has appended, committed or not. It shares its unchanged parts
+   * with the committed image.
    */
   view: Image
   readonly index: ClusterIndex

@@ -112,7 +112,7 @@ const keyOf = ({ topic, partition }: Item): string => `${topic}/${partition}`
  * Handles `AlterPartitionReassignments` (KIP-455), each partition by itself. If the whole target is in sync already,
  * the reassignment is done at once. Otherwise it is completed by the change that puts the last replica of the target in
  * sync (`changePartition`). The partition's metadata holds the whole state of a reassignment, so a new controller has
- * nothing to resume: the new replicas keep fetching, and their leader asks it to add them to the ISR.
+ * nothing to resume: the new replicas keep fetching, and their leader asks the controller to add them to the ISR.
  */
 export function alterPartitionReassignments(
   cluster: Cluster,
