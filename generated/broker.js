@@ -5855,14 +5855,18 @@ var LeaderState = class {
 		assert(fetch.fetchOffset <= this.#logEndOffset, "a follower is not ahead of its leader");
 		const isLost = fetch.fetchOffset < replica.logEndOffset;
 		if (isLost) replica.lastCaughtUpMs = -1e400;
+		const hasTarget = replica.logEndOffset >= 0 && replica.brokerEpoch === fetch.brokerEpoch;
+		const isAtTarget = hasTarget && fetch.fetchOffset >= replica.targetOffset;
 		if (fetch.fetchOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs;
-		else if (replica.brokerEpoch === fetch.brokerEpoch && fetch.fetchOffset >= replica.leaderEndAtLastFetch) replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.lastFetchMs);
+		else if (isAtTarget) replica.lastCaughtUpMs = Math.max(replica.lastCaughtUpMs, replica.targetMs);
+		if (isAtTarget || !hasTarget) {
+			replica.targetOffset = this.#logEndOffset;
+			replica.targetMs = nowMs;
+		}
 		replica.brokerEpoch = fetch.brokerEpoch;
 		replica.partitionEpoch = fetch.partitionEpoch;
 		replica.logEndOffset = fetch.fetchOffset;
 		replica.logStartOffset = fetch.logStartOffset;
-		replica.lastFetchMs = nowMs;
-		replica.leaderEndAtLastFetch = this.#logEndOffset;
 		if (isLost && this.#state.kind === "committed") this.#removeLost();
 		this.#expand(replica);
 		this.#advanceHighWatermark(nowMs);
@@ -6015,8 +6019,8 @@ const newProgress = (brokerId, isr, nowMs) => ({
 	partitionEpoch: -1,
 	leftInPartitionEpoch: -1,
 	lastCaughtUpMs: isr.includes(brokerId) ? nowMs : -1e400,
-	lastFetchMs: nowMs,
-	leaderEndAtLastFetch: 1e400
+	targetOffset: 1e400,
+	targetMs: nowMs
 });
 // packages/broker/src/replication/leader/leader-side.ts
 var LeaderSide = class {
@@ -6743,8 +6747,8 @@ var Cleaner = class {
 		return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync);
 	}
 	#step(pass, partition, next) {
-		if (this.#guarded(partition, () => pass.step()) ?? false) this.#after(0, () => this.#step(pass, partition, next));
-		else next();
+		const goOn = this.#guarded(partition, () => pass.step()) ?? false ? () => this.#step(pass, partition, next) : next;
+		pass.written().then(() => this.#after(0, goOn));
 	}
 	#guarded(partition, work) {
 		if (partition.failure) return null;

@@ -107,7 +107,7 @@ declare class Nemesis {
   /** Takes back the faults that a scenario left in place. All nodes start at once: a majority may be needed. */
   bringBack(): Promise<void>;
 }
-/** What a scenario sees of a run. */
+/** Says what a scenario sees of a run. */
 interface Scene {
   /** The nemesis injects faults and ends them. */
   readonly torture: Nemesis;
@@ -133,7 +133,7 @@ interface Scenario {
   readonly topicConfigs?: Settings;
   /** Adds topics, so that a third of all are compacted, with segments so small that they are always being cleaned. */
   readonly compacts?: boolean;
-  /** Called again and again while the run lasts. The run takes back the faults that a round leaves in place. */
+  /** This is called again and again while the run lasts. The run takes back the faults that a round leaves in place. */
   round(scene: Scene): Promise<void>;
 }
 /** To add a scenario, write a file like its neighbours and list it here, or run it with `--scenario ./file.ts`. */

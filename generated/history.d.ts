@@ -19,7 +19,7 @@ export interface Send {
   readonly atMostOnce: boolean;
   readonly invokedAt: number;
   endedAt: number;
-  /** `failed`: definitely not written. `unknown`: no answer, or one that leaves it open. */
+  /** A `failed` batch was definitely not written. An `unknown` one got no answer, or one that leaves it open. */
   status: 'open' | 'acked' | 'failed' | 'unknown';
   /** The offset of the first value; -1 if the client was not told. */
   baseOffset: number;
@@ -47,7 +47,7 @@ export interface Transaction {
   readonly process: string;
   readonly invokedAt: number;
   endedAt: number;
-  /** `failed`: aborted. */
+  /** A `failed` transaction was aborted. */
   status: 'open' | 'acked' | 'failed' | 'unknown';
 }
 /** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
@@ -64,20 +64,20 @@ export interface EndOffset {
   readonly invokedAt: number;
   readonly endedAt: number;
 }
-/** DeleteRecords of one partition. */
+/** A DeleteRecords request for one partition. */
 export interface Deletion {
   readonly process: string;
   readonly partition: PartitionName;
-  /** Every record below it is to be deleted; -1: every record that is committed when the leader is asked. */
+  /** Records below this offset are to be deleted; with -1, all that are committed when the leader is asked. */
   readonly offset: number;
   readonly invokedAt: number;
   endedAt: number;
-  /** `failed`: definitely not done. */
+  /** A `failed` deletion was definitely not carried out. */
   status: 'open' | 'acked' | 'failed' | 'unknown';
-  /** From the response: all replicas begin at this offset or later; -1 if the client was not told. */
+  /** All replicas begin at this offset or later, as the response says. It is -1 if the client was not told. */
   lowWatermark: number;
 }
-/** Where a partition begins, as its leader told it. */
+/** Says where a partition begins, as its leader told it. */
 export interface LogStart {
   readonly process: string;
   readonly partition: PartitionName;
@@ -111,7 +111,7 @@ export interface OffsetFetch {
   readonly process: string;
   readonly group: string;
   readonly partition: PartitionName;
-  /** -1: none committed. */
+  /** The offset is -1 if the group has committed none. */
   readonly offset: number;
   readonly invokedAt: number;
   readonly endedAt: number;
@@ -163,24 +163,23 @@ export type Finder = (history: History) => Iterable<Anomaly>;
 interface KeyedWrite {
   readonly value: number;
   readonly isTombstone: boolean;
-  /** Infinity if no acknowledgement and no read has shown the offset, so that the record may lie after any other. */
+  /** The offset is Infinity if no acknowledgement and no read has shown it. Then the record may lie after any other. */
   readonly offset: number;
   readonly process: string;
   readonly acks: Send['acks'];
   readonly status: Send['status'];
   readonly invokedAt: number;
 }
-/** Holds the writes to a compacted partition, by key. */
 declare class KeyedLog {
   #private;
   constructor({ retentionMs }: CompactedPartition);
   add(key: string, write: KeyedWrite): void;
   /** Must be called after the last `add`. */
   finish(): void;
-  /** Each key with its writes in the order of the log. Those of unknown offset come last. */
+  /** Yields each key with its writes in the order of the log. Those of unknown offset come last. */
   get writesByKey(): ReadonlyMap<string, readonly KeyedWrite[]>;
   expiresAt({ invokedAt }: KeyedWrite): number;
-  /** True if a reader at that time may have been given everything around the value, and not the value itself. */
+  /** Tells whether a reader at that time may have been given everything around the value, but not the value. */
   mayBeGone(value: number, at: number): boolean;
 }
 /**
@@ -205,7 +204,7 @@ export declare class SeenLog {
   /** Returns the first offset at which the value was seen. */
   offsetOf(value: number): number | undefined;
   knowsBetween(from: number, to: number): boolean;
-  /** The values that were seen between the two offsets, both of which are excluded. */
+  /** Yields the values that were seen between the two offsets, both of which are excluded. */
   between(from: number, to: number): Generator<number>;
   inOrder(): Generator<number>;
 }
@@ -247,13 +246,13 @@ export declare class HistoryReader {
   constructor(history: History);
   take(source: string): void;
 }
-/** What a fault cost: the longest time in which one partition acknowledged nothing before the next fault. */
+/** Says what a fault cost: the longest time in which one partition acknowledged nothing before the next fault. */
 export interface FaultCost {
   readonly fault: Fault;
   readonly partition: string;
   readonly silenceMs: number;
 }
-/** For each harmful fault, the longest time between two acknowledgements of one partition, until the next fault. */
+/** Returns for each harmful fault the longest gap in one partition's acknowledgements, until the next fault. */
 export declare function faultCosts({ sends, faults }: History): FaultCost[];
 /** Returns 0 if there are no numbers. */
 export declare function median(numbers: readonly number[]): number;
@@ -266,20 +265,20 @@ interface Staleness {
   readonly process: string;
   readonly partition: string;
 }
-/** Whether the promises were kept, with the counts and the evidence that it rests on. */
+/** Says whether the promises were kept, with the counts and the evidence that it rests on. */
 export interface Verdict {
-  /** True if there is no anomaly, and enough was written and read to trust that. */
+  /** This is true if there is no anomaly, and enough was written and read to trust that. */
   readonly kept: boolean;
   readonly records: {
     readonly acknowledged: number;
-    /** Those of the acknowledged records that only a leader has acknowledged (acks=1). */
+    /** Only a leader has acknowledged this many of the acknowledged records (acks=1). */
     readonly leaderOnly: number;
     /** The client never learned whether these records were written. */
     readonly unknown: number;
     readonly refused: number;
     readonly read: number;
   };
-  /** How much compaction had to do, and how much it did. */
+  /** Says how much compaction had to do, and how much it did. */
   readonly compaction: {
     readonly topics: number;
     /** Keys with an acknowledged record, in partitions that were read to their end. */
@@ -292,7 +291,7 @@ export interface Verdict {
   readonly reordered: number;
   /** The number of anomalies by name. */
   readonly anomalies: Readonly<Partial<Record<AnomalyName, number>>>;
-  /** Why the history does not show that the promises were kept, although it has no anomaly. */
+  /** Says why the history does not show that the promises were kept, although it has no anomaly. */
   readonly doubts: readonly string[];
   readonly progress: {
     readonly faults: number;
@@ -305,7 +304,7 @@ export interface Verdict {
   /** Some anomalies of each name, with the operations that show them. */
   readonly evidence: readonly Evidence[];
 }
-/** What counts as a broken promise. */
+/** Says what counts as a broken promise. */
 export interface VerdictOptions {
   /** The loss of a record counts even if only a leader had acknowledged it. */
   readonly countLeaderAcks: boolean;

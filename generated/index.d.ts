@@ -1,4 +1,4 @@
-/** What a test or a program takes from `trimaran`: a real cluster in its own process, and the types that go with it. */
+/** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
 import { S as PeerReceiver, _ as PartitionStatus, a as PartitionAccount, b as PeerAddress, c as ConfigValues, d as StartClusterOptions, f as LeaderlessAccount, g as NodeStatus, h as BrokerStateName, i as NodeAccount, l as NewTopicOptions, m as ClusterNode, n as ClusterAccount, o as Failure, p as LeaderlessState, r as FailingAccount, s as FailNextOptions, t as Cluster, u as OneWayCut, v as ClusterNodeOptions, x as PeerLinks, y as NodeConfig } from "./types-index2.js";
 import { a as Until, c as RecordBytes, d as Connect, i as TopicOptions, l as Seed, n as startCluster, o as WaitOptions, r as TestCluster, s as Content, t as LocalCluster, u as StoredRecord } from "./types-local-cluster.js";
 import { l as ClusterError, m as NodeId, u as ClusterErrorCode } from "./types-index.js";

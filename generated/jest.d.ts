@@ -4,6 +4,6 @@ import { r as Fixtures, t as ClusterTest } from "./types-lending-tests.js";
 import { r as TestCluster } from "./types-local-cluster.js";
 /** A test of Jest that has a cluster: `test('…', async ({ cluster }) => …)`. */
 export declare const test: ClusterTest;
-/** `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export declare const testWith: (options: StartClusterOptions) => ClusterTest;
 export { type ClusterTest, type Fixtures, type TestCluster, expect };

@@ -90,6 +90,10 @@ const valueMessage = (name, fields, versions = "0", flexible = "0+") => ({
 	flexible,
 	fields
 });
-export { keyMessage, messageText, valueMessage };
+const keyed = (type, name, key, value) => [type, {
+	key: keyMessage(`${name}Key`, key),
+	value: valueMessage(`${name}Value`, value)
+}];
+export { keyMessage, keyed, messageText, valueMessage };
 
 //# sourceMappingURL=keyed-messages.js.map

@@ -2303,6 +2303,9 @@ var Compaction = class {
 			return false;
 		});
 	}
+	async written() {
+		await this.#state.context.disk.settled?.(this.#state.segments.directory);
+	}
 	*#run(count, dirtyFrom, bytesBefore) {
 		const state = this.#state;
 		const { segments, producers, epochs } = state;

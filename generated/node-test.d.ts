@@ -8,9 +8,9 @@ export interface NodeFixtures extends Fixtures {
   readonly context: TestContext;
 }
 type Body = (fixtures: NodeFixtures) => unknown;
-/** As `test` of `node:test`: options may stand between the name and the function. */
+/** As with `test` of `node:test`, options may stand between the name and the function. */
 export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => Promise<void>;
-/** `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
+/** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export declare const testWith: (options: StartClusterOptions) => NodeTest;
 /** A test that has a cluster: `test('…', async ({ cluster }) => …)`. */
 export declare const test: NodeTest;

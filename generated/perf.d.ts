@@ -16,7 +16,7 @@ interface LatencySummary {
   readonly p999Ms: number;
   readonly maxMs: number;
 }
-/** Latencies in 25 KiB, however many: log-linear buckets, percentiles at most 0.4 % off. */
+/** Holds any number of latencies in 25 KiB. The buckets are log-linear, and percentiles are at most 0.4 % off. */
 export declare class LatencyHistogram {
   #private;
   get count(): number;
@@ -25,11 +25,11 @@ export declare class LatencyHistogram {
   record(latencyMs: number, times?: number): void;
   merge(other: HistogramData): void;
   data(): HistogramData;
-  /** 0 without values. */
+  /** Returns 0 if the histogram is empty. */
   percentileMs(percent: number): number;
   summary(): LatencySummary;
 }
-/** What every load needs: the cluster, the threads, the duration. */
+/** Says what every load needs: the cluster, the threads, the duration. */
 interface LoadOptions {
   readonly bootstrapServers: string;
   readonly clientId?: string;
@@ -37,17 +37,17 @@ interface LoadOptions {
   readonly workers?: number;
   /** Ends the load early; the report then says `aborted`. */
   readonly signal?: AbortSignal;
-  /** Called once a second. */
+  /** This is called once a second. */
   readonly onProgress?: (progress: Progress) => void;
 }
-/** What has moved since the last report. */
+/** Says what has moved since the last report. */
 interface Progress {
   readonly elapsedMs: number;
   /** Records and bytes since the last report. */
   readonly records: number;
   readonly bytes: number;
   readonly recordsPerSecond: number;
-  /** MB of 1024 × 1024 bytes, as Kafka's own tools count. */
+  /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
   readonly megabytesPerSecond: number;
   readonly averageMs: number;
   readonly maxMs: number;
@@ -55,22 +55,22 @@ interface Progress {
 /** A load of producers: what is written, how fast, and for how long. */
 interface ProduceOptions extends LoadOptions {
   readonly topic: string;
-  /** All partitions of the topic unless named. */
+  /** By default the load writes to all partitions of the topic. */
   readonly partitions?: readonly number[];
   /** Length of values that are random letters. The other choice is `payloadFile`. */
   readonly recordSizeBytes?: number;
-  /** One value per line, taken in turn. */
+  /** This file has one value per line. Records take the values in turn. */
   readonly payloadFile?: string;
   /** What stands between the values in the file, if not the end of a line. */
   readonly payloadDelimiter?: string;
-  /** Records per second by a schedule; −1: as fast as they are acknowledged. */
+  /** The schedule sends this many records per second. With −1 they go as fast as they are acknowledged. */
   readonly throughput?: number;
   readonly numRecords?: number;
-  /** Counted after the warm-up. */
+  /** The duration counts from the end of the warm-up. */
   readonly durationMs?: number;
   readonly warmUpMs?: number;
   readonly acks?: -1 | 0 | 1;
-  /** By default on with acks −1. */
+  /** Idempotence is on by default with acks −1. */
   readonly idempotence?: boolean;
   readonly compression?: Compression;
   readonly batchBytes?: number;
@@ -81,7 +81,7 @@ interface ProduceOptions extends LoadOptions {
   readonly partitionsPerRequest?: number;
   /** Number of producers, each with its own connections and producer id. */
   readonly producers?: number;
-  /** With a throughput: fill a batch for one partition, then for the next (KIP-794); or one record to each in turn. */
+  /** With a throughput, `sticky` fills one batch at a time (KIP-794); `round-robin` changes partition per record. */
   readonly partitioner?: 'sticky' | 'round-robin';
   readonly requestTimeoutMs?: number;
   /** A batch that is not acknowledged by then ends the load. */
@@ -98,7 +98,7 @@ interface ConsumeOptions extends LoadOptions {
   readonly fromBeginning?: boolean;
   readonly numRecords?: number;
   readonly durationMs?: number;
-  /** Up to the end of every partition as it was when reading began. */
+  /** Reads up to the end of every partition as it was when reading began. */
   readonly untilEnd?: boolean;
   readonly fetchMaxBytes?: number;
   readonly partitionMaxBytes?: number;
@@ -110,7 +110,7 @@ interface EndToEndOptions extends Omit<ProduceOptions, 'workers' | 'producers' |
   readonly throughput: number;
   readonly fetchMaxWaitMs?: number;
 }
-/** MB of 1024 × 1024 bytes, as Kafka's own tools count. */
+/** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
 export declare const MEGABYTE: number;
 /** Records and bytes in the measured time. */
 interface Moved {
@@ -130,7 +130,7 @@ interface LoadReport extends Moved {
   readonly requests: number;
   /** What went wrong and was tried again, by the error's name. */
   readonly errors: Readonly<Record<string, number>>;
-  /** What brokers asked the client to wait (quotas). */
+  /** Brokers asked the client to wait this long because of quotas. */
   readonly throttledMs: number;
   /** The load was ended by its signal. */
   readonly aborted: boolean;
@@ -141,21 +141,21 @@ interface LoadReport extends Moved {
 interface ProduceReport extends LoadReport {
   /** Batches that were sent again. */
   readonly retries: number;
-  /** From when a record was due, or else from when its batch was sent, to its acknowledgement. */
+  /** The time from when a record was due, or else from when its batch was sent, to its acknowledgement. */
   readonly latency: LatencySummary;
 }
 /** The result of a load of consumers. */
 interface ConsumeReport extends LoadReport {
-  /** From the first fetch to the first record; null if nothing was read. */
+  /** The time from the first fetch to the first record; null if nothing was read. */
   readonly firstRecordMs: number | null;
-  /** From the first join until every member had its partitions; null: no group, or it did not form. */
+  /** The time from the first join until every member had its partitions, or null if no group formed. */
   readonly groupFormedMs: number | null;
 }
 /** The result of a load whose records were followed to the consumer. */
 interface EndToEndReport extends LoadReport {
   readonly retries: number;
   readonly acknowledged: LatencySummary;
-  /** From when a record was due until it was read. */
+  /** The time from when a record was due until it was read. */
   readonly endToEnd: LatencySummary;
 }
 /**

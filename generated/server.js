@@ -3559,7 +3559,7 @@ var DiskWatch = class {
 var Lanes = class {
 	#last = new Map();
 	#failed;
-	#failure = Promise.withResolvers();
+	#waiters = new Set();
 	#hasFailed = false;
 	constructor(failed) {
 		this.#failed = failed;
@@ -3579,11 +3579,15 @@ var Lanes = class {
 		if (this.#last.size > 0) this.#add([lane], [...this.#last.values()], async () => {});
 	}
 	async settled(lane) {
-		if (lane !== void 0) {
-			await Promise.race([this.#failure.promise, this.#last.get(lane)]);
-			return;
-		}
-		while (this.#last.size > 0 && !this.#hasFailed) await Promise.race([this.#failure.promise, ...this.#last.values()]);
+		if (lane !== void 0) return this.#untilDoneOrFailed(this.#last.get(lane));
+		while (this.#last.size > 0 && !this.#hasFailed) await this.#untilDoneOrFailed(Promise.all(this.#last.values()));
+	}
+	async #untilDoneOrFailed(done) {
+		if (done === void 0 || this.#hasFailed) return;
+		const { promise: failure, resolve: wake } = Promise.withResolvers();
+		this.#waiters.add(wake);
+		await Promise.race([done, failure]);
+		this.#waiters.delete(wake);
 	}
 	#add(lanes, before, work) {
 		const done = (before.length === 0 ? this.#begin(work) : this.#after(before, work)).then(() => {
@@ -3602,7 +3606,7 @@ var Lanes = class {
 			return;
 		} catch (error) {
 			this.#hasFailed = true;
-			this.#failure.resolve();
+			for (const wake of this.#waiters) wake();
 			this.#failed(error);
 		}
 		await never;

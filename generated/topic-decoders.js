@@ -1,5 +1,5 @@
 import { ProtocolError, Reader, array, boolean, bytes, consumerProtocolAssignment, consumerProtocolSubscription, float64, int16, int32, int64, int8, nullable, since, string, struct, tagged, uint16, uuid } from "./protocol.js";
-import { keyMessage, messageText, valueMessage } from "./keyed-messages.js";
+import { keyed, messageText, valueMessage } from "./keyed-messages.js";
 import { groupMessages, transactionMessages } from "./transaction-messages.js";
 import { part } from "./record-decoders.js";
 // packages/cli/src/dump/messages/metadata-messages.ts
@@ -153,42 +153,33 @@ const metadataMessages = new Map([
 	[28, valueMessage("ClearElrRecord", { topicName: string })]
 ]);
 // packages/cli/src/dump/messages/share-messages.ts
+const ofPartition = {
+	groupId: string,
+	topicId: uuid,
+	partition: int32
+};
 const stateBatches = array(struct({
 	firstOffset: int64,
 	lastOffset: int64,
 	deliveryState: int8,
 	deliveryCount: int16
 }));
-const shareMessages = new Map([[0, {
-	key: keyMessage("ShareSnapshotKey", {
-		groupId: string,
-		topicId: uuid,
-		partition: int32
-	}),
-	value: valueMessage("ShareSnapshotValue", {
-		snapshotEpoch: int32,
-		stateEpoch: int32,
-		leaderEpoch: int32,
-		startOffset: int64,
-		deliveryCompleteCount: tagged(0, "0+", int32, -1),
-		createTimestamp: int64,
-		writeTimestamp: int64,
-		stateBatches
-	})
-}], [1, {
-	key: keyMessage("ShareUpdateKey", {
-		groupId: string,
-		topicId: uuid,
-		partition: int32
-	}),
-	value: valueMessage("ShareUpdateValue", {
-		snapshotEpoch: int32,
-		leaderEpoch: int32,
-		startOffset: int64,
-		deliveryCompleteCount: tagged(0, "0+", int32, -1),
-		stateBatches
-	})
-}]]);
+const shareMessages = new Map([keyed(0, "ShareSnapshot", ofPartition, {
+	snapshotEpoch: int32,
+	stateEpoch: int32,
+	leaderEpoch: int32,
+	startOffset: int64,
+	deliveryCompleteCount: tagged(0, "0+", int32, -1),
+	createTimestamp: int64,
+	writeTimestamp: int64,
+	stateBatches
+}), keyed(1, "ShareUpdate", ofPartition, {
+	snapshotEpoch: int32,
+	leaderEpoch: int32,
+	startOffset: int64,
+	deliveryCompleteCount: tagged(0, "0+", int32, -1),
+	stateBatches
+})]);
 // packages/cli/src/dump/topic-decoders.ts
 const coordinatorDecoder = (messages, finishValue = (_, value) => value) => (cursor, offset) => {
 	const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor;

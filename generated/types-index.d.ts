@@ -11,7 +11,7 @@ interface Clock {
   wakeAt(deadlineMs: number, wake: () => void): () => void;
 }
 interface Random {
-  /** A whole number, both ends included. */
+  /** Returns a whole number, both ends included. */
   between(min: number, max: number): number;
   bytes(count: number): Uint8Array;
 }
@@ -24,7 +24,7 @@ interface Random {
 interface Disk {
   open(path: string, options?: OpenOptions): DiskFile;
   exists(path: string): boolean;
-  /** Names in a directory, sorted; empty if there is none, or a file. */
+  /** Returns the names in a directory, sorted; empty if there is none, or a file. */
   list(directory: string): readonly string[];
   /** Creates the directory and its parents, unless it exists. */
   makeDirectory(directory: string): void;
@@ -39,7 +39,7 @@ interface Disk {
   writeFileAtomic(path: string, content: Uint8Array): void;
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(directory: string): void;
-  /** Like `syncDirectory`, off the event loop. Covers every change of the directory that was made before the call. */
+  /** Works like `syncDirectory`, off the event loop. It covers every change that was made before the call. */
   syncDirectoryLater(directory: string): Promise<void>;
   /**
    * Identifies a file together with the page cache that holds what was written to it. While the id is the same, nothing
@@ -81,24 +81,21 @@ interface DiskFile {
    * absent if there is nothing to wait for.
    */
   readonly written?: Promise<void> | null;
-  /** Up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
+  /** Returns up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
   read(position: number, lengthBytes: number): Uint8Array;
-  /** Like `read`, off the event loop, for bytes that may be on the device alone. */
+  /** Works like `read`, off the event loop, for bytes that may be on the device alone. */
   readLater(position: number, lengthBytes: number): Promise<Uint8Array>;
   truncate(sizeBytes: number): void;
   /** Everything appended before the call is durable when it resolves. */
   sync(): Promise<void>;
-  /** Like `sync`, but waits on the event loop. For shutdown and small checkpoints. */
+  /** Works like `sync`, but waits on the event loop. It is meant for shutdown and small checkpoints. */
   syncNow(): void;
   close(): void;
 }
 type LogLevel = 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'fatal';
 /** `phrase` is constant and in lower case; what varies is in `fields`, which are flat and in camelCase. */
 type LogEvent = (level: LogLevel, phrase: string, fields?: Readonly<Record<string, unknown>>) => void;
-/**
- * Types for the different kinds of numbers. A plain number fits all of them, but an epoch in place of an offset does
- * not compile.
- */
+/** These types tell kinds of numbers apart. A plain number fits all, but an epoch does not compile as an offset. */
 type Flavour<T, Name extends string> = T & {
   readonly __flavour?: Name;
 };
@@ -112,7 +109,6 @@ type TopicId = Flavour<string, 'Uuid'>;
 type Offset = Flavour<number, 'Offset'>;
 /** Epoch of the metadata quorum. Each has one leader at most. */
 type QuorumEpoch = Flavour<number, 'QuorumEpoch'>;
-/** Epoch of a partition's leadership. */
 type LeaderEpoch = Flavour<number, 'LeaderEpoch'>;
 /** Version of a partition's state; grows with every change. */
 type PartitionEpoch = Flavour<number, 'PartitionEpoch'>;
@@ -152,11 +148,11 @@ declare const clusterErrorCodes: {
   readonly NOT_CONTROLLER: {
     readonly retriable: true;
   };
-  /** No link to the peer, or it broke before the answer. The outcome is unknown. */
+  /** There is no link to the peer, or it broke before the answer. The outcome is unknown. */
   readonly RPC_UNAVAILABLE: {
     readonly retriable: true;
   };
-  /** No answer in time. The outcome is unknown. */
+  /** No answer came in time. The outcome is unknown. */
   readonly RPC_TIMEOUT: {
     readonly retriable: true;
   };
@@ -169,9 +165,7 @@ declare const clusterErrorCodes: {
     readonly retriable: true;
   };
 };
-/** What went wrong, for programs; the message is for people. */
 type ClusterErrorCode = keyof typeof clusterErrorCodes;
-/** An operation that failed: `code` says how, `cause` what led to it. */
 declare class ClusterError extends Error {
   readonly name = "ClusterError";
   readonly code: ClusterErrorCode;
@@ -188,17 +182,17 @@ interface HeapItem {
   /** The item's position in its heap; −1 if it is in none. Only the heap writes it. */
   place: number;
 }
-/** sfc32: 32-bit integer arithmetic alone, so one seed gives one sequence on every machine. */
+/** The sfc32 generator uses only 32-bit integer arithmetic, so one seed gives one sequence on every machine. */
 declare class Prng implements Random {
   #private;
   constructor(seed: number, stream?: number);
   uint32(): number;
   between(min: number, max: number): number;
   bytes(count: number): Uint8Array;
-  /** True in `times` of `outOf` draws: ratios, no floats in decisions. */
+  /** Returns true in `times` of `outOf` draws. It takes a ratio, so that no decision depends on floats. */
   chance(times: number, outOf: number): boolean;
   pick<T>(from: readonly T[]): T;
-  /** An independent stream, so that adding a draw in one concern does not reshuffle another. */
+  /** Returns an independent stream, so that adding a draw in one concern does not reshuffle another. */
   fork(stream: number): Prng;
 }
 /** Runs a limited number of tasks at a time. The others wait, in the order in which they came. */
@@ -228,7 +222,6 @@ declare class TimerQueue {
   /** No timer fires from now on, nor can one be armed. */
   stop(): void;
 }
-/** The address of a listener. */
 interface HostPort {
   readonly host: string;
   readonly port: number;
@@ -236,7 +229,7 @@ interface HostPort {
 /** A member of the metadata quorum. A wiped disk is another voter: its directory id differs (KIP-853). */
 interface Voter extends HostPort {
   readonly nodeId: NodeId;
-  /** Null until the node has told it: until then, only the configuration names this voter. */
+  /** This is null until the node has told it: until then, only the configuration names this voter. */
   readonly directoryId: Uuid | null;
 }
 /** A change that an operator asks for (KIP-853). `directoryId` is null if the voter has never told it. */
@@ -248,7 +241,6 @@ type VoterChange = {
   readonly nodeId: NodeId;
   readonly directoryId: Uuid | null;
 };
-/** Why a change cannot begin. */
 type VoterRefusal =
 /** This node does not lead, or has not committed anything in its epoch yet. */
 'notLeading' |

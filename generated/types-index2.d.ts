@@ -9,7 +9,7 @@ interface Field<T = unknown> {
   readonly number: number;
   readonly type: FieldType;
   readonly form: 'single' | 'nullable' | 'list';
-  /** For the compiler alone: the type of the value. */
+  /** This property only carries the type of the value for the compiler. */
   readonly __value?: T;
 }
 type FieldType = 'int' | 'bool' | 'text' | 'bytes' | {
@@ -137,7 +137,7 @@ declare const controllerCalls: {
       validateOnly: Field<boolean>;
       topics: Field<readonly MessageOf<{
         name: Field<string>;
-        /** −1: the cluster's default. */
+        /** A count of −1 asks for the cluster's default. */
         partitionCount: Field<number>;
         replicationFactor: Field<number>;
         assignments: Field<readonly MessageOf<{
@@ -227,7 +227,7 @@ declare const controllerCalls: {
     number: number;
     request: {
       kind: Field<"preferred" | "unclean">;
-      /** Null for every partition that needs an election. */
+      /** Null stands for every partition that needs an election. */
       partitions: Field<readonly MessageOf<{
         topic: Field<string>;
         partition: Field<number>;
@@ -270,7 +270,7 @@ declare const controllerCalls: {
         host: Field<string>;
         port: Field<number>;
         logEndOffset: Field<Offset>;
-        /** Unix milliseconds; −1: never. */
+        /** The time is in Unix milliseconds, or −1 if the replica has never fetched. */
         lastFetchTimestampMs: Field<number>;
         lastCaughtUpTimestampMs: Field<number>;
       }>[]>;
@@ -280,7 +280,7 @@ declare const controllerCalls: {
         host: Field<string>;
         port: Field<number>;
         logEndOffset: Field<Offset>;
-        /** Unix milliseconds; −1: never. */
+        /** The time is in Unix milliseconds, or −1 if the replica has never fetched. */
         lastFetchTimestampMs: Field<number>;
         lastCaughtUpTimestampMs: Field<number>;
       }>[]>;
@@ -313,7 +313,7 @@ declare const controllerCalls: {
   addRaftVoter: {
     number: number;
     request: {
-      /** Null if the cluster id does not matter. */
+      /** The cluster id is not checked if it is null. */
       clusterId: Field<string | null>;
       nodeId: Field<NodeId>;
       directoryId: Field<Uuid>;
@@ -332,7 +332,7 @@ declare const controllerCalls: {
   removeRaftVoter: {
     number: number;
     request: {
-      /** Null if the cluster id does not matter. */
+      /** The cluster id is not checked if it is null. */
       clusterId: Field<string | null>;
       nodeId: Field<NodeId>;
       directoryId: Field<Uuid>;
@@ -357,7 +357,7 @@ declare const controllerCalls: {
         partition: Field<number>;
         /** The partition's leader epoch in the metadata that the broker has. */
         leaderEpoch: Field<LeaderEpoch>;
-        /** The leader epoch of the last record; −1: there is none. */
+        /** The leader epoch of the last record, or −1 if there is none. */
         latestEpoch: Field<LeaderEpoch>;
         logEndOffset: Field<Offset>;
         /** The copy is damaged, so it is unknown how many records it had. */
@@ -410,9 +410,8 @@ interface RegisterBrokerRecord {
   readonly brokerId: BrokerId;
   /** The offset of the entry that holds this record. */
   readonly brokerEpoch: BrokerEpoch;
-  /** New with every start of the process. */
+  /** This is new with every start of the process. */
   readonly incarnationId: Uuid;
-  /** Where clients reach the broker. */
   readonly endpoints: readonly Endpoint[];
   /** Where other nodes reach it (gRPC). */
   readonly nodeHost: string;
@@ -436,15 +435,15 @@ interface PartitionRecord {
   readonly isr: readonly BrokerId[];
   readonly addingReplicas: readonly BrokerId[];
   readonly removingReplicas: readonly BrokerId[];
-  /** −1: none. */
+  /** The leader is −1 if there is none. */
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
-  /** True after an unclean election until the leader has recovered. */
+  /** This is true after an unclean election until the leader has recovered. */
   readonly recovering: boolean;
-  /** Eligible leader replicas (KIP-966). Absent: none. */
+  /** Eligible leader replicas (KIP-966). The list is absent if there are none. */
   readonly elr?: readonly BrokerId[];
-  /** The last known ELR, as in `PartitionImage`. Absent: none. */
+  /** The last known ELR, as in `PartitionImage`. The list is absent if there are none. */
   readonly lastKnownElr?: readonly BrokerId[];
 }
 /**
@@ -485,7 +484,7 @@ interface ReplicaDeletionRecord {
   readonly partitions: readonly number[];
   readonly state: 'started' | 'ineligible' | 'successful' | 'nonExistent';
 }
-/** Read side of a map that shares structure between versions. Iterates in an order that depends on its content alone. */
+/** The read side of a map whose versions share structure. Its order of iteration depends only on its content. */
 interface ImageMap<K, V> {
   readonly size: number;
   get(key: K): V | undefined;
@@ -513,7 +512,7 @@ interface PartitionImage {
   readonly isr: readonly BrokerId[];
   readonly addingReplicas: readonly BrokerId[];
   readonly removingReplicas: readonly BrokerId[];
-  /** −1: none (offline). */
+  /** The leader is −1 while the partition is offline. */
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
   readonly partitionEpoch: PartitionEpoch;
@@ -554,13 +553,12 @@ interface Image {
   readonly brokers: ImageMap<BrokerId, BrokerImage>;
   readonly topicsById: ImageMap<TopicId, TopicImage>;
   readonly topicsByName: ImageMap<string, TopicImage>;
-  /** Overrides only. The key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all brokers. */
+  /** The map has only overrides. A key is `topic:NAME`, `broker:ID`, or `broker:` for the default of all. */
   readonly configs: ImageMap<string, ReadonlyMap<string, string>>;
   readonly nextProducerId: number;
   /** The key is `${topicId}/${brokerId}`. */
   readonly deletions: ImageMap<string, ReplicaDeletionImage>;
 }
-/** What has changed, found by replaying records or by comparing two images. */
 interface Changes {
   readonly topics: Set<TopicId>;
   readonly partitions: Map<TopicId, Set<number>>;
@@ -569,14 +567,10 @@ interface Changes {
   readonly configs: Set<string>;
   readonly deletions: Set<string>;
 }
-/** What one broker has to do because of a delta. */
 interface LocalChanges {
   /** Partitions that the broker leads, for the first time or in a new leader or partition epoch. */
   readonly leaders: readonly LocalPartition[];
-  /**
-   * Partitions that the broker follows, for the first time or with another leader or epoch. The leader is −1 if there
-   * is none to follow.
-   */
+  /** Partitions that the broker follows anew, or with another leader or epoch. The leader is −1 if there is none. */
   readonly followers: readonly LocalPartition[];
   /** Partitions of which the broker is no replica any more, and partitions of removed topics. */
   readonly deletes: readonly {
@@ -597,22 +591,20 @@ interface LocalPartition {
   readonly image: PartitionImage;
 }
 type PartitionState = 'nonExistent' |
-/** Assigned, but never had a leader: no in-sync replica yet. */
-'new' |
-/** Has a leader. */
-'online' |
-/** Had a leader; none of the replicas that may lead is up. */
+/** The partition is assigned, but has had neither a leader nor an in-sync replica yet. */
+'new' | 'online' |
+/** The partition had a leader, but none of the replicas that may lead is up. */
 'offline';
 /**
  * What a replica (one broker's copy of one partition) can be. The first four states follow from the partition and the
  * broker; the deletion states are records of their own, since the topic that they belong to is gone.
  */
 type ReplicaState = 'nonExistent' |
-/** Assigned, and the partition has no in-sync replica yet. */
+/** The replica is assigned, and the partition has no in-sync replica yet. */
 'new' |
-/** On a broker that is registered, unfenced and not shutting down. */
+/** The replica is on a broker that is registered, unfenced and not shutting down. */
 'online' | 'offline' | 'deletionStarted' | 'deletionSuccessful' |
-/** Its broker is away; deletion starts again when it returns. */
+/** The replica's broker is away; deletion starts again when it returns. */
 'deletionIneligible';
 /** One hop of a state machine, as Kafka's state-change.log tells it. */
 type Transition = {
@@ -634,7 +626,7 @@ type Transition = {
   readonly from: ReplicaState;
   readonly to: ReplicaState;
 } |
-/** Every replica on the broker at once: a broker that comes or goes is one fact, however many partitions it hosts. */
+/** This covers all replicas on a broker, since its coming or going is one fact, however many it hosts. */
 {
   readonly kind: 'replicasOfBroker';
   readonly brokerId: BrokerId;
@@ -664,7 +656,6 @@ declare class Delta {
   /** The base with everything replayed so far; changes as replay goes on. */
   get view(): Image;
   replay(record: MetadataRecord): void;
-  /** Completes the delta and returns the image at `endOffset`. */
   apply(endOffset: Offset): Image;
   localChanges(brokerId: BrokerId): LocalChanges;
   /** Makes a delta that was found by comparing two images, and is complete from the start. */
@@ -703,22 +694,22 @@ interface GroupConfig {
 type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 interface CommittedOffset {
   readonly offset: Offset;
-  /** −1 if the client named no epoch. */
+  /** The epoch is −1 if the client named no epoch. */
   readonly leaderEpoch: LeaderEpoch;
   readonly metadata: string;
   readonly commitTimestampMs: number;
-  /** −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
+  /** The time is −1 if the broker's retention decides. Only commits of v2 to v4 may carry a time of their own. */
   readonly expireTimestampMs: number;
   /**
-   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Absent in old
-   * records.
+   * The topic that the offset was committed for. It may be deleted, and another topic may have its name. Old records
+   * lack it.
    */
   readonly topicId?: TopicId;
 }
 interface GroupMetadata {
   readonly protocolType: string;
   readonly generation: number;
-  /** Null if the group is empty. */
+  /** The name is null if the group is empty. */
   readonly protocolName: string | null;
   readonly leader: string | null;
   readonly currentStateTimestampMs: number;
@@ -730,7 +721,7 @@ interface MemberRecord {
   readonly groupInstanceId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
-  /** −1 in old records, which stands for the session timeout. */
+  /** Old records have −1, which stands for the session timeout. */
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
   /** Metadata of the selected protocol. */
@@ -756,11 +747,11 @@ interface OffsetsLog {
    */
   append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array): Promise<AppendOutcome>;
   /**
-   * Whole committed batches from `fromOffset` on, at least one if there is one. Null if they cannot be read at the
-   * moment.
+   * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
+   * at the moment.
    */
   read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>;
-  /** Null if this broker does not lead the partition in that epoch. */
+  /** Returns null if this broker does not lead the partition in that epoch. */
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null;
 }
 type AppendOutcome = {
@@ -783,14 +774,14 @@ interface LogBounds {
  */
 interface GroupProtocol {
   readonly name: string;
-  /** Opaque to the coordinator, except for the topics of the `consumer` type. */
+  /** The metadata is opaque to the coordinator, except for the topics of the `consumer` type. */
   readonly metadata: Uint8Array;
 }
 interface JoinGroupRequest {
   readonly groupId: string;
-  /** Empty if the client has none yet. */
+  /** The id is empty if the client has none yet. */
   readonly memberId: string;
-  /** Static membership (KIP-345). */
+  /** Only a static member has an instance id (KIP-345). */
   readonly groupInstanceId: string | null;
   readonly clientId: string;
   readonly clientHost: string;
@@ -798,24 +789,24 @@ interface JoinGroupRequest {
   /** −1 stands for the session timeout (v0). */
   readonly rebalanceTimeoutMs: number;
   readonly protocolType: string;
-  /** In the order of the member's preference. */
+  /** The protocols are in the order of the member's preference. */
   readonly protocols: readonly GroupProtocol[];
   readonly reason: string | null;
-  /** v4 and later (KIP-394): a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
+  /** From v4 on (KIP-394), a client without an id gets one with MEMBER_ID_REQUIRED and joins again. */
   readonly requireKnownMemberId: boolean;
-  /** v9 and later (KIP-814): a static leader that came back leads on without computing an assignment. */
+  /** From v9 on (KIP-814), a static leader that came back leads on without computing an assignment. */
   readonly supportsSkippingAssignment: boolean;
 }
 interface JoinGroupResponse {
   readonly errorCode: number;
-  /** −1 with an error. */
+  /** The generation is −1 if there is an error. */
   readonly generationId: number;
   readonly protocolType: string | null;
   readonly protocolName: string | null;
   readonly leader: string;
   readonly skipAssignment: boolean;
   readonly memberId: string;
-  /** All members if this member leads, else empty. */
+  /** The leader gets all members, and every other member an empty list. */
   readonly members: readonly {
     readonly memberId: string;
     readonly groupInstanceId: string | null;
@@ -827,7 +818,7 @@ interface SyncGroupRequest {
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** Null before v5; then it is not checked. */
+  /** The type is null before v5, and is then not checked. */
   readonly protocolType: string | null;
   readonly protocolName: string | null;
   /** Only the assignments that the leader sends count. */
@@ -851,7 +842,7 @@ interface HeartbeatRequest {
 interface LeaveGroupRequest {
   readonly groupId: string;
   readonly members: readonly {
-    /** Empty if an administrator removes a static member by its instance id. */
+    /** The id is empty if an administrator removes a static member by its instance id. */
     readonly memberId: string;
     readonly groupInstanceId: string | null;
     readonly reason: string | null;
@@ -867,11 +858,11 @@ interface LeaveGroupResponse {
 }
 interface CommitOffsetsRequest {
   readonly groupId: string;
-  /** −1 together with an empty member id: a consumer that uses no group management, or an administrator. */
+  /** An administrator, or a consumer that uses no group management, sends −1 and an empty member id. */
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId: string | null;
-  /** Only v2 to v4 have it. −1 stands for the broker's retention. */
+  /** Only v2 to v4 have this field. −1 stands for the broker's retention. */
   readonly retentionTimeMs: number;
   /** v9 and later get GROUP_ID_NOT_FOUND where older versions get ILLEGAL_GENERATION. */
   readonly knowsGroupIdNotFound: boolean;
@@ -898,12 +889,12 @@ interface CommitOffsetsResponse {
 }
 interface FetchOffsetsRequest {
   readonly groupId: string;
-  /** Null for all offsets that the group has. */
+  /** Null asks for all offsets that the group has. */
   readonly topics: readonly {
     readonly name: string;
     readonly partitions: readonly number[];
   }[] | null;
-  /** Answer UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
+  /** The client wants UNSTABLE_OFFSET_COMMIT where a transaction is undecided (KIP-447). */
   readonly requireStable: boolean;
 }
 interface FetchOffsetsResponse {
@@ -912,7 +903,7 @@ interface FetchOffsetsResponse {
     readonly name: string;
     readonly partitions: readonly {
       readonly partition: number;
-      /** −1 if no offset is committed. */
+      /** The offset is −1 if none is committed. */
       readonly offset: Offset;
       readonly leaderEpoch: LeaderEpoch;
       readonly metadata: string;
@@ -972,7 +963,7 @@ interface GroupCoordinatorOptions {
 interface GroupOffsets {
   readonly groupId: string;
   readonly memberCount: number;
-  /** By topic and partition. */
+  /** The offsets are keyed by topic and partition. */
   readonly offsets: StoredGroup['offsets'];
 }
 /**
@@ -1013,7 +1004,6 @@ declare class GroupCoordinator {
   topicDeleted(topic: string): void;
   /** The committed offsets of all groups here. The caller must read them at once. */
   committed(): Generator<GroupOffsets>;
-  /** Counts groups and partitions for the metrics. */
   status(): {
     readonly groupsByState: Readonly<Record<GroupState, number>>;
     readonly loadingPartitions: number;
@@ -1037,9 +1027,9 @@ interface ReplicaFetchChannel {
 interface ReplicaFetchRequest {
   readonly replicaId: BrokerId;
   readonly brokerEpoch: BrokerEpoch;
-  /** Chosen by the follower; a new one starts an empty session. */
+  /** The follower chooses this id. A new one starts an empty session. */
   readonly sessionId: number;
-  /** 0 starts the session, then 1, 2, …; any other number: the leader answers `sessionUnknown`. */
+  /** The epoch 0 starts the session, and 1, 2, … follow. The leader answers any other with `sessionUnknown`. */
   readonly sessionEpoch: number;
   readonly maxWaitMs: number;
   readonly minBytes: number;
@@ -1075,12 +1065,12 @@ interface ReplicaFetchResult {
   readonly leaderEpoch: LeaderEpoch;
   readonly highWatermark: Offset;
   readonly logStartOffset: Offset;
-  /** Largest epoch of the leader not above the follower's last one, and where it ends: truncate there. */
+  /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */
   readonly diverging: {
     readonly epoch: LeaderEpoch;
     readonly endOffset: Offset;
   } | null;
-  /** Whole batches, as on disk. */
+  /** The records are whole batches, as they are on disk. */
   readonly records: Uint8Array;
 }
 /**
@@ -1104,18 +1094,17 @@ interface LogConfig {
   readonly indexIntervalBytes: number;
   /** `segment.index.bytes`: a segment is rolled when an index would grow past this. */
   readonly segmentIndexBytes: number;
-  /** `retention.ms`; −1 keeps for ever. */
+  /** The value of `retention.ms`. With −1, records of any age are kept. */
   readonly retentionMs: number;
-  /** `retention.bytes`; −1 keeps everything. */
+  /** The value of `retention.bytes`. With −1, the log may have any size. */
   readonly retentionBytes: number;
-  /** `cleanup.policy` as its two halves; both may be set, or neither. */
+  /** The two halves of `cleanup.policy`. Both may be set, or neither. */
   readonly cleanupDelete: boolean;
   readonly cleanupCompact: boolean;
   /** `flush.messages`: offsets appended before `flushDue` says so; 1 is fsync before acknowledgement. */
   readonly flushMessages: number;
   /** `flush.ms`: age of the oldest unflushed append at which `flushDue` says so. */
   readonly flushMs: number;
-  /** `message.timestamp.type`. */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
   /** `file.delete.delay.ms`: renamed files stay this long, so that reads under way can end. */
   readonly fileDeleteDelayMs: number;
@@ -1137,7 +1126,7 @@ interface LogConfig {
 declare class PendingFiles {
   #private;
   constructor(clock: Clock, perTurn: number);
-  /** Whether a new file must wait for a later turn: this turn has no room for it, but memory has some for its bytes. */
+  /** A new file waits for a later turn if this turn has no room for it, but memory has room for its bytes. */
   mustWait(sizeBytes: number): boolean;
   /** Queues a file for a later turn, or adds `sizeBytes` to one that waits. */
   enqueue(file: PendingFile, sizeBytes: number): void;
@@ -1147,10 +1136,8 @@ declare class PendingFiles {
   runNow(create: () => void): void;
   stop(): void;
 }
-/** How the first file of a log comes to the disk. */
 interface FileCreation {
   readonly queue: PendingFiles;
-  /** Makes the log's directory and the file in it. */
   open(): DiskFile;
   /** Fails the data directory, and returns the error to throw. */
   fail(error: unknown): ClusterError;
@@ -1236,12 +1223,11 @@ declare class IndexEntries {
   /** Makes room for one entry and returns where in `bytes` it is to be written. */
   push(): number;
   truncateTo(count: number): void;
-  /** The number of leading entries for which `holds` is true. It is false for all entries after them. */
+  /** Returns the number of leading entries for which `holds` is true. It is false for all entries after them. */
   countWhile(holds: (at: number) => boolean): number;
   /** Brings the file up to date, without a sync. */
   write(disk: Disk): void;
 }
-/** The three indexes of one segment, in memory. */
 interface SegmentIndexes {
   readonly offsets: IndexEntries;
   readonly times: IndexEntries;
@@ -1300,24 +1286,24 @@ declare class Segment {
   maxTimestampMs: number;
   offsetOfMaxTimestamp: Offset;
   readonly openedAtWallMs: number;
-  /** True if an earlier process began the segment. */
+  /** This is true if an earlier process began the segment. */
   readonly wasThere: boolean;
   /** When records were last appended; null if that is not known yet. */
   writtenAtWallMs: number | null;
-  /** Null while the indexes are not in memory. */
+  /** This is null while the indexes are not in memory. */
   indexes: SegmentIndexes | null;
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null;
-  /** True while compaction writes the segment. Its indexes stay in memory, because a source still has their names. */
+  /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
   isDetached: boolean;
   constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number);
   get sizeBytes(): number;
-  /** False until a scan or `restoreNotes` has told what is in the file. */
+  /** This is false until a scan or `restoreNotes` has told what is in the file. */
   get notesKnown(): boolean;
   get isEmpty(): boolean;
-  /** −1 if the first batch has no timestamp or is damaged; damage there must not keep the log from taking appends. */
+  /** Returns −1 if the first batch has no timestamp or is damaged, because damage there must not stop appends. */
   firstTimestampMs(): number | null;
-  /** Whether the file, its relative offsets or one of its indexes has no room for a batch. */
+  /** Returns whether the file, its relative offsets or one of its indexes has no room for a batch. */
   isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean;
   /** Indexes a batch that has been written. This changes memory only, so it cannot fail once the data is in place. */
   note(header: BatchHeader, indexIntervalBytes: number): void;
@@ -1328,23 +1314,22 @@ declare class Segment {
   /** Takes over what a verified summary says, so that the segment need not be scanned. */
   restoreNotes(summary: SegmentSummary): void;
   get bytesSinceIndexEntry(): number;
-  /** Writes the indexes to their files and frees them. */
   unload(): void;
   /**
-   * Whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch; null if
-   * no batch of this segment reaches `offset`.
+   * Returns whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch;
+   * null if no batch of this segment reaches `offset`.
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null;
-  /** The bytes that a read at `offset` reads first. They nearly always suffice. */
+  /** Returns the bytes that a read at `offset` reads first. They nearly always suffice. */
   firstRange(offset: Offset, maxBytes: number): {
     readonly start: number;
     readonly lengthBytes: number;
   };
-  /** Position of the first batch that reaches `offset`; the file's end if there is none. */
+  /** Returns the position of the first batch that reaches `offset`; the file's end if there is none. */
   positionOf(offset: Offset): number;
-  /** The first batch whose largest timestamp is at or after `timestampMs`. */
+  /** Returns the first batch whose largest timestamp is at or after `timestampMs`. */
   firstBatchAtOrAfter(timestampMs: number): ScannedBatch | null;
-  /** The header of the batch at `position`; null at the file's end. */
+  /** Returns the header of the batch at `position`; null at the file's end. */
   headerAt(position: number): BatchHeader | null;
   /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
   scan(range: {
@@ -1375,7 +1360,7 @@ declare class TailCache {
   /** Bytes of the blocks, unused room included. */
   get sizeBytes(): number;
   append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void;
-  /** Null if the tail does not reach back to `offset`. The result is a view, unless it lies in several blocks. */
+  /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null;
   clear(): void;
 }
@@ -1417,17 +1402,14 @@ interface LogOwner extends NewLog {
   readonly recoveryPoint: Offset;
   readonly firstDirtyOffset: Offset;
 }
-/** What a log reports to its LogDirectory. */
 interface DirectoryEvents {
   /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
   directoryNeeded(path: string, log: LogIdentity): void;
-  /** A read has met damaged bytes in the log. */
   damaged(log: LogIdentity, error: ClusterError): void;
   /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
   recoveryPointFell(log: LogOwner): void;
   /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
   startMoved(): void;
-  /** An fsync of a segment took this long. */
   flushed(elapsedMs: number): void;
 }
 /** What all logs of one data directory share: its ports, its budgets and its health. */
@@ -1465,7 +1447,6 @@ declare class LogContext {
 interface ProducedBatch {
   readonly lastSequence: number;
   readonly lastOffset: Offset;
-  /** The last offset of the batch minus its base offset. */
   readonly offsetDelta: number;
   readonly timestampMs: number;
 }
@@ -1477,9 +1458,9 @@ interface ProducerEntry {
   /** Where the open transaction begins; −1 if none is open. */
   currentTransactionFirstOffset: Offset;
   lastTimestampMs: number;
-  /** True if no batch has come since `expire` last looked. */
+  /** This is true if no batch has come since `expire` last looked. */
   isSilent: boolean;
-  /** Oldest first, all of `producerEpoch`. */
+  /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[];
 }
 /** What opening a log after an unclean stop found and did. */
@@ -1490,12 +1471,14 @@ interface RecoveryReport {
   /** What was wrong with them; null if nothing was. */
   readonly problem: string | null;
   readonly logEndOffset: Offset;
-  /** True if the log ends below its checkpointed high watermark, so that this replica has lost replicated records. */
+  /** The log ends below its checkpointed high watermark, so this replica has lost replicated records. */
   readonly lostBelowHighWatermark: boolean;
 }
 interface CompactionPass {
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean;
+  /** Resolves when the disk has done what the steps so far have asked of it. */
+  written(): Promise<void>;
 }
 /** What the checkpoints of the data directory say about one log. An offset that they lack is 0. */
 interface LogCheckpoints {
@@ -1503,7 +1486,7 @@ interface LogCheckpoints {
   readonly logStartOffset: Offset;
   readonly highWatermark: Offset;
   readonly firstDirtyOffset: Offset;
-  /** True if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
+  /** This is true if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
   readonly isClean: boolean;
 }
 interface RecordPosition {
@@ -1511,12 +1494,11 @@ interface RecordPosition {
   readonly timestampMs: number;
   readonly leaderEpoch: LeaderEpoch;
 }
-/** The outcome of `appendAsLeader`. */
 type AppendResult$1 = {
   readonly kind: 'appended' | 'duplicate';
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
-  /** −1 unless `message.timestamp.type` is LogAppendTime. */
+  /** The time is −1 unless `message.timestamp.type` is LogAppendTime. */
   readonly logAppendTimeMs: number;
 } | {
   readonly kind: 'rejected';
@@ -1540,7 +1522,7 @@ declare class PartitionLog {
   /** What opening had to repair; null after a clean stop. */
   get recovery(): RecoveryReport | null;
   get directory(): string;
-  /** False until the log's directory is made, with the first record or a little later. */
+  /** This is false until the log's directory is made, with the first record or a little later. */
   get isOnDisk(): boolean;
   /**
    * Everything below this offset is in the log's files and survives the process. Later records are in memory only, for
@@ -1549,18 +1531,18 @@ declare class PartitionLog {
   get writtenEndOffset(): Offset;
   /** Resolves when everything appended so far is in the files; null if it already is. */
   get unwritten(): Promise<void> | null;
-  /** True once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
+  /** This is true once the log is closed, deleted or set aside. Nothing more is appended or becomes durable. */
   get isClosed(): boolean;
   get logStartOffset(): Offset;
   get logEndOffset(): Offset;
   /** Everything below this offset is durable. */
   get recoveryPoint(): Offset;
-  /** −1 if the log knows no epoch. */
+  /** The epoch is −1 if the log knows no epoch. */
   get latestEpoch(): LeaderEpoch;
   get sizeBytes(): number;
   get segmentCount(): number;
   get producerCount(): number;
-  /** What the log remembers of each producer, the longest silent one first. */
+  /** Returns what the log remembers of each producer, the longest silent one first. */
   producers(): Iterable<Readonly<ProducerEntry>>;
   /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
   get startsInsideSegment(): boolean;
@@ -1581,8 +1563,9 @@ declare class PartitionLog {
     endOffset: Offset;
   };
   /**
-   * Whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one that holds
-   * `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not change it.
+   * Returns whole batches below `endOffset` (high watermark, last stable offset or log end), beginning with the one
+   * that holds `offset`, which lies within the log. They may stop at a segment's end. The result may be a view: do not
+   * change it.
    * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array;
@@ -1601,13 +1584,11 @@ declare class PartitionLog {
   truncateTo(offset: Offset): void;
   /** Drops everything, because the leader's log begins after this one ends. */
   truncateFullyAndStartAt(offset: Offset): void;
-  /** First record at or after the timestamp; null if there is none. One batch is decoded. */
+  /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */
   offsetForTimestamp(timestampMs: number): RecordPosition | null;
-  /** The record with the largest timestamp (KIP-734); null if there is none. */
   maxTimestamp(): RecordPosition | null;
-  /** Consumers with read_committed may read the records below this offset. */
   lastStableOffset(highWatermark: Offset): Offset;
-  /** Aborted transactions that overlap [from, to). */
+  /** Returns aborted transactions that overlap [from, to). */
   abortedTransactions(from: Offset, to: Offset): {
     producerId: number;
     firstOffset: Offset;
@@ -1620,16 +1601,16 @@ declare class PartitionLog {
    */
   enforceRetention(highWatermark: Offset, nowWallMs: number): number;
   /**
-   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Null if
-   * the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and transaction
-   * markers stay, whatever their age: a replica that has not copied them yet would keep the deleted records, or an open
-   * transaction, for ever. `config` replaces the log's own for this pass.
+   * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Returns
+   * null if the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and
+   * transaction markers stay, whatever their age: a replica that has not copied them yet would keep the deleted
+   * records, or an open transaction, for ever. `config` replaces the log's own for this pass.
    */
   startCompaction(highWatermark: Offset, nowWallMs: number, deletionsMayGo?: boolean, config?: LogConfig): CompactionPass | null;
   rollIfDue(nowWallMs: number): void;
   /** Seals the active segment and begins a new one at the log's end. Does nothing if the active one is empty. */
   roll(): void;
-  /** True when `flush.messages` or `flush.ms` ask for a flush. */
+  /** Returns true when `flush.messages` or `flush.ms` ask for a flush. */
   flushDue(nowMonotonicMs: number): boolean;
   /** Resolves when everything appended before the call is durable. Calls during a flush share the next one. */
   flush(): Promise<void>;
@@ -1638,7 +1619,6 @@ declare class PartitionLog {
   /** Ends the use of the log and leaves its files as they are. */
   abandon(): void;
 }
-/** Called when a read of an open log has met damage. */
 type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void;
 /** A log that could not be opened, because its stored bytes are damaged. `setAside` makes room for a new copy. */
 interface DamagedLog extends LogIdentity {
@@ -1649,7 +1629,7 @@ interface DamagedLog extends LogIdentity {
 declare class LogDirectory {
   #private;
   readonly directory: string;
-  /** True if the last process left the marker of a clean stop. */
+  /** This is true if the last process left the marker of a clean stop. */
   readonly wasCleanShutdown: boolean;
   /**
    * The broker epoch of the last process that wrote here, if nothing of what it wrote can be lost: it stopped cleanly
@@ -1657,7 +1637,7 @@ declare class LogDirectory {
    */
   get previousBrokerEpoch(): BrokerEpoch;
   private constructor();
-  /** The volume that holds this directory; null if the disk cannot tell its size. */
+  /** Returns the volume that holds this directory; null if the disk cannot tell its size. */
   volume(): Promise<VolumeSize | null>;
   /**
    * Opens every log in the directory, and recovers them after an unclean stop. The marker of a clean stop is removed
@@ -1665,7 +1645,6 @@ declare class LogDirectory {
    * @throws ClusterError DISK_FAILED or DISK_FULL. A log that is damaged does not keep the others from opening.
    */
   static open(options: LogDirectoryOptions): LogDirectory;
-  /** The first failed write or fsync; no log here takes an append any more. */
   get failed(): ClusterError | null;
   /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
   beginLife(brokerEpoch: BrokerEpoch): void;
@@ -1684,7 +1663,7 @@ declare class LogDirectory {
   strays(known: (topicId: TopicId, partition: number) => boolean): string[];
   /** Renames a damaged log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */
   setAside(topicId: TopicId, partition: number): void;
-  /** The last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
+  /** Returns the last checkpointed high watermark, 0 if there is none. Opening a log moves it into the log's bounds. */
   highWatermark(topicName: string, partition: number): Offset;
   /** Partitions that `entries` does not name keep their checkpoints. */
   checkpointHighWatermarks(entries: Iterable<CheckpointEntry>): void;
@@ -1714,7 +1693,7 @@ declare class Histogram {
   constructor(bounds: Bounds);
   record(value: number): void;
   endOf(bucket: number): number;
-  /** End of the bucket that holds the percentile, so up to twice its value; infinite above every end, 0 if empty. */
+  /** Returns the end of the percentile's bucket (up to twice its value), Infinity above all buckets, 0 if empty. */
   percentile(percent: number): number;
 }
 /**
@@ -1739,16 +1718,16 @@ declare class RecentValues {
   #private;
   constructor(histogram: Histogram, startMs: number);
   look(nowMs: number): void;
-  /** Interpolates within the bucket, as PromQL's histogram_quantile does. 0: there is no value yet. */
+  /** Interpolates within the bucket, as PromQL's histogram_quantile does. Returns 0 if there is no value yet. */
   quantile(share: number): number;
 }
 type MetricKind = 'counter' | 'gauge' | 'histogram';
 type MetricLabels = Readonly<Record<string, string>>;
 interface MetricName {
-  /** `kafka.server`, `kafka.network`, `kafka.controller`, … */
+  /** The bean's domain, such as `kafka.server`, `kafka.network` or `kafka.controller`. */
   readonly domain: string;
   readonly type: string;
-  /** As the bean's `name`; a counter's ends in `PerSec`. */
+  /** The bean's `name`. That of a counter ends in `PerSec`. */
   readonly name: string;
   /** What is counted, with the unit. The text of the family's first series is shown. */
   readonly help: string;
@@ -1757,7 +1736,6 @@ declare class Counter {
   value: number;
   add(count?: number): void;
 }
-/** All series of one bean. */
 interface Family {
   readonly name: MetricName;
   readonly kind: MetricKind;
@@ -1766,7 +1744,7 @@ interface Family {
 interface Series {
   readonly labels: MetricLabels;
   readonly metric: Counter | Histogram | (() => number);
-  /** Null until the first look after the counter began to count. */
+  /** This is null until the first look after the counter began to count. */
   meter: Meter | null;
   recent: RecentValues | null;
 }
@@ -1775,23 +1753,21 @@ declare class MetricsRegistry {
   counter(name: MetricName, labels?: MetricLabels): Counter;
   /** All series of a family must be given the same `bounds`. */
   histogram(name: MetricName, bounds: Bounds, labels?: MetricLabels): Histogram;
-  /** `read` is called whenever the metrics are read. */
   gauge(name: MetricName, read: () => number, labels?: MetricLabels): void;
   /** Registers a counter whose value is kept elsewhere. */
   counted(name: MetricName, read: () => number, labels?: MetricLabels): void;
   /** Removes every series whose label has this value, because the topic is gone. */
   forget(label: string, value: string): void;
-  /** The rates of a counter without labels; null: nothing was counted yet. */
+  /** Returns the rates of a counter without labels, or null if nothing was counted yet. */
   meterOf({ domain, type, name }: MetricName): Meter | null;
   get families(): Iterable<Family>;
   /**
    * Updates the rates and recent values. The node calls this every few seconds, so that counting itself stays cheap.
    */
   look(nowMs: number): void;
-  /** Prometheus text exposition format, families and series in the order of their creation. */
+  /** Returns the metrics in Prometheus's text format, with families and series in the order of their creation. */
   prometheusText(): string;
 }
-/** What is counted per api key. */
 interface RequestMetrics {
   readonly requests: Counter;
   readonly requestBytes: Counter;
@@ -1799,7 +1775,7 @@ interface RequestMetrics {
   readonly queueTime: Histogram;
   readonly totalTime: Histogram;
 }
-/** What is counted per topic, and once more over all topics. */
+/** These metrics are counted per topic, and once more over all topics. */
 interface TopicMetrics {
   readonly messagesIn: Counter;
   readonly bytesIn: Counter;
@@ -1811,12 +1787,12 @@ interface TopicMetrics {
   readonly failedProduceRequests: Counter;
   readonly failedFetchRequests: Counter;
 }
-/** What moves between replicas, over all partitions. */
+/** These metrics measure the traffic between replicas, over all partitions. */
 interface ReplicationMetrics {
   readonly batchBytes: Histogram;
   readonly batchRecords: Histogram;
   readonly appendTime: Histogram;
-  /** Time from the append on the leader until the high watermark has passed the batch: what acks=all waits for. */
+  /** The time from the leader's append until the high watermark has passed the batch. acks=all waits for it. */
   readonly replicationTime: Histogram;
   readonly followerFetchBytes: Histogram;
   readonly bytesOut: Counter;
@@ -1829,7 +1805,7 @@ declare class BrokerMetrics {
   readonly consumerFetchBytes: Histogram;
   /** Time of one fsync of a segment. */
   readonly flushTime: Histogram;
-  /** Requests that closed their connection: unknown key or version, bytes that do not decode. */
+  /** Counts requests that closed their connection by an unknown key or version, or bytes that do not decode. */
   readonly rejectedRequests: Counter;
   constructor(registry?: MetricsRegistry);
   ofApi(apiKey: number, apiName: string): RequestMetrics;
@@ -1848,9 +1824,9 @@ interface ReplicaManagerOptions {
   readonly config: ReplicaConfig;
   readonly logEvent: LogEvent;
   readonly metrics?: ReplicationMetrics;
-  /** The incarnation this broker is registered as; −1 before the first registration. */
+  /** Returns the epoch of this broker's registration, or −1 before the first one. */
   readonly brokerEpoch: () => BrokerEpoch;
-  /** Replicas that metadata may change in one turn of the event loop. Simulations set few, to reach the limit. */
+  /** Metadata changes at most this many replicas per turn. Simulations lower the limit so that they reach it. */
   readonly replicasPerTurn?: number;
 }
 /** The broker configuration that replication reads. Each comment names Kafka's key and its default. */
@@ -1875,12 +1851,12 @@ interface ReplicaConfig {
   readonly recoveryPointCheckpointIntervalMs: number;
   /** log.retention.check.interval.ms (300000) */
   readonly retentionCheckIntervalMs: number;
-  /** log.cleaner.backoff.ms (15000); null: log.cleaner.enable is false */
+  /** log.cleaner.backoff.ms (15000), or null if log.cleaner.enable is false */
   readonly cleanerBackoffMs: number | null;
 }
 interface TopicReplicaConfig {
   readonly log: LogConfig;
-  /** min.insync.replicas as configured; what holds is min(this, replication factor). */
+  /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
   readonly minInsyncReplicas: number;
 }
 interface PartitionName {
@@ -1894,14 +1870,14 @@ interface HostedPartition {
   readonly partition: number;
   /** A replica is offline if its log has failed, or if there is no leader to follow. */
   readonly role: 'leader' | 'follower' | 'offline';
-  /** It is −1 if no leader is known. */
+  /** The id is −1 if no leader is known. */
   readonly leader: BrokerId;
   readonly leaderEpoch: LeaderEpoch;
   /** The ISR that the controller has committed, without a pending change. */
   readonly isr: readonly BrokerId[];
   readonly isrState: 'committed' | 'pendingShrink' | 'pendingExpand';
   readonly replicas: readonly BrokerId[];
-  /** min(min.insync.replicas, replication factor) */
+  /** The smaller of min.insync.replicas and the replication factor. */
   readonly effectiveMinIsr: number;
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
@@ -1932,11 +1908,11 @@ interface AppendPartition extends PartitionName {
 interface AppendResult {
   readonly errorCode: number;
   readonly errorMessage: string | null;
-  /** −1 if the batch was refused before it was appended. */
+  /** The offset is −1 if the batch was refused before it was appended. */
   readonly baseOffset: Offset;
-  /** Offset of the last record of the batch; −1 as above. */
+  /** The offset of the batch's last record, or −1 if the batch was refused before it was appended. */
   readonly lastOffset: Offset;
-  /** Unix milliseconds; −1 unless the topic stamps the append time. */
+  /** The append time in Unix milliseconds, or −1 unless the topic stamps it. */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: Offset;
   readonly currentLeader?: CurrentLeader;
@@ -1966,7 +1942,7 @@ interface FetchResult {
   readonly highWatermark: Offset;
   readonly lastStableOffset: Offset;
   readonly logStartOffset: Offset;
-  /** Null unless read_committed. Sorted by first offset. */
+  /** The list is sorted by first offset. It is null unless the fetch is read_committed. */
   readonly abortedTransactions: readonly {
     readonly producerId: number;
     readonly firstOffset: Offset;
@@ -1986,7 +1962,7 @@ interface Requester {
   onClose(listener: () => void): () => void;
 }
 interface ListOffsetRequest extends PartitionName {
-  /** Unix milliseconds, or one of `listOffsetTimestamps`. */
+  /** A time in Unix milliseconds, or one of `listOffsetTimestamps`. */
   readonly timestamp: number;
   readonly isolation: Isolation;
   /** The value −1 skips the check of the leader epoch. */
@@ -1994,7 +1970,7 @@ interface ListOffsetRequest extends PartitionName {
 }
 interface ListOffsetResult {
   readonly errorCode: number;
-  /** It is −1 if there is no such record, and with an error. */
+  /** The offset is −1 if there is no such record, and with an error. */
   readonly offset: Offset;
   readonly timestampMs: number;
   readonly leaderEpoch: LeaderEpoch;
@@ -2004,7 +1980,7 @@ interface OffsetForLeaderEpochRequest extends PartitionName {
   readonly currentLeaderEpoch: LeaderEpoch;
   readonly leaderEpoch: LeaderEpoch;
 }
-/** Both are −1 if the epoch is not known. */
+/** The epoch and the offset are −1 if the epoch is not known. */
 interface OffsetForLeaderEpochResult {
   readonly errorCode: number;
   readonly leaderEpoch: LeaderEpoch;
@@ -2025,7 +2001,7 @@ interface DeleteRecordsResult {
   readonly lowWatermark: Offset;
 }
 interface LogDirDescription {
-  /** 0 or KAFKA_STORAGE_ERROR. */
+  /** The code is NONE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number;
   readonly replicas: readonly {
     readonly topicId: TopicId;
@@ -2038,7 +2014,7 @@ interface LogDirDescription {
   /** The volume that holds the directory, or null if its size is unknown. */
   readonly volume: VolumeSize | null;
 }
-/** Called synchronously at the moment at which this broker gains or loses a leadership. Must not throw. */
+/** The listener is called synchronously when this broker gains or loses a leadership. It must not throw. */
 interface LeadershipListener {
   onElected(topicName: string, partition: number, leaderEpoch: LeaderEpoch): void;
   onResigned(topicName: string, partition: number): void;
@@ -2064,15 +2040,15 @@ interface ReplicationStatus {
 interface BrokerIdentity {
   /** The addresses that clients are told, with the ports that were bound. */
   readonly endpoints: readonly Endpoint[];
-  /** Where nodes reach it (gRPC). */
+  /** The host at which other nodes reach this one over gRPC. */
   readonly nodeHost: string;
   readonly nodePort: number;
-  /** `directory.id` of the data directory. */
+  /** The `directory.id` of the data directory. */
   readonly directoryId: Uuid;
 }
 interface TopicToCreate {
   readonly name: string;
-  /** −1: the cluster's default. */
+  /** The value −1 stands for the cluster's default. */
   readonly partitionCount: number;
   readonly replicationFactor: number;
   readonly configs: readonly {
@@ -2098,7 +2074,7 @@ interface BrokerConfig extends BrokerIdentity {
   /** Consumers are sent to a replica in their own rack. */
   readonly readsByRack: boolean;
   readonly fetchMaxBytes: number;
-  /** Applies to requests to the controller that have no timeout of their own. */
+  /** This timeout applies to requests to the controller that have no timeout of their own. */
   readonly requestTimeoutMs: number;
   readonly maxRequestPartitionSizeLimit: number;
   readonly heartbeatIntervalMs: number;
@@ -2136,7 +2112,7 @@ interface ConnectionContext {
   readonly requestSinceMs?: number;
   /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void;
-  /** From ApiVersions v3+ (KIP-511). */
+  /** The client names its software in ApiVersions v3 and later (KIP-511). */
   clientSoftware?: {
     readonly name: string;
     readonly version: string;
@@ -2145,7 +2121,7 @@ interface ConnectionContext {
 type Request = RequestOf$1<typeof apis.fetch>;
 type TopicRequest = Request['topics'][number];
 type TopicAnswer = ResponseOf$1<typeof apis.fetch>['responses'][number];
-/** How a fetch is to be answered: about everything that it names, or about what its session remembers. */
+/** A fetch is answered either about everything that it names, or about what its session remembers. */
 type SessionFetch = {
   readonly kind: 'refused';
   readonly errorCode: number;
@@ -2168,7 +2144,7 @@ declare class ConsumerSession {
   constructor(sessionId: number, usesTopicIds: boolean, nowMs: number);
   get size(): number;
   update({ topics, forgottenTopicsData }: Pick<Request, 'topics' | 'forgottenTopicsData'>): void;
-  /** All partitions of the session, as a request would name them. */
+  /** Lists all partitions of the session, as a request would name them. */
   topics(): TopicRequest[];
   /** Takes out of an answer what the consumer knows already, and remembers what it learns from the rest. */
   news(responses: readonly TopicAnswer[]): TopicAnswer[];
@@ -2176,10 +2152,9 @@ declare class ConsumerSession {
 interface ConsumerSessionsOptions {
   readonly clock: Clock;
   readonly random: Random;
-  /** max.incremental.fetch.session.cache.slots */
+  /** The largest number of sessions (max.incremental.fetch.session.cache.slots). */
   readonly slots: number;
 }
-/** The sessions of all consumers of this broker. */
 declare class ConsumerSessions {
   #private;
   constructor(options: ConsumerSessionsOptions);
@@ -2241,7 +2216,7 @@ interface EpochEnd {
 interface EpochView {
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
-  /** It is −1 if the log knows no epoch. */
+  /** The epoch is −1 if the log knows no epoch. */
   readonly latestEpoch: LeaderEpoch;
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd;
 }
@@ -2313,7 +2288,6 @@ interface ParkedReplicaFetch {
   /** This timer runs while a new high watermark waits for records to travel with. */
   lingerTimer: Timer | null;
 }
-/** The room that an answer has left. */
 interface Room {
   readonly maxBytes: number;
   /** True while the answer is empty. It then takes one batch of any size. */
@@ -2343,7 +2317,6 @@ declare class FollowerPosition {
   sentLogStartOffset: Offset;
   /** Records, a divergence or an error was sent. Nothing more is sent until the follower names the partition again. */
   isAnswered: boolean;
-  /** True while the position is in its session's queue. */
   isQueued: boolean;
   /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
   isCounted: boolean;
@@ -2355,7 +2328,6 @@ declare class FollowerPosition {
   constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId);
   /** The follower has named this partition in a later fetch. */
   update(named: ReplicaFetchPartition): void;
-  /** Gives back what was loaded for the position. */
   releaseCold(): void;
   markSent(result: ReplicaFetchResult): void;
 }
@@ -2383,15 +2355,18 @@ interface ReplicaProgress$1 {
   logStartOffset: Offset;
   /** The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each restart. */
   brokerEpoch: BrokerEpoch;
-  /** The partition epoch that the replica knew when it last fetched; −1: it has not fetched yet. */
+  /** The partition epoch that the replica knew when it last fetched, or −1 if it has not fetched yet. */
   partitionEpoch: PartitionEpoch;
-  /** The last partition epoch in which the replica may have left the ISR or the ELR; −1: none in this leader epoch. */
+  /** The last partition epoch of this leader epoch in which the replica may have left the ISR or the ELR, or −1. */
   leftInPartitionEpoch: PartitionEpoch;
   /** When the replica last had all of the leader's log. It is −∞ if never in this epoch, or after a lost log. */
   lastCaughtUpMs: number;
-  lastFetchMs: number;
-  /** The leader's log end at `lastFetchMs`. If the next fetch reaches it, the replica was caught up at that time. */
-  leaderEndAtLastFetch: Offset;
+  /**
+   * The leader's log ended here at `targetMs`, so the replica counts as caught up at that time once it gets here. The
+   * target stays until it is reached: under a load without a rest, a healthy replica is always some fetches behind.
+   */
+  targetOffset: Offset;
+  targetMs: number;
 }
 /** An ISR change for the controller, which grants it only if the partition is still at these epochs. */
 interface IsrProposal {
@@ -2490,7 +2465,6 @@ interface ProducePart {
   };
   readonly index: number;
 }
-/** A consumer's fetch that waits for more records. */
 interface ParkedFetch$1 {
   readonly request: FetchRequest;
   /** The waiters of each partition that the request names. */
@@ -2543,7 +2517,7 @@ declare class Partition implements HostedPartition {
   failure: ClusterError | null;
   /** The followers' positions, one per fetch session with this partition. A new array replaces it at each change. */
   positions: readonly FollowerPosition[];
-  /** Null until a request parks here, which on most partitions never happens. */
+  /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null;
   isFlushing: boolean;
   constructor(options: {
@@ -2592,7 +2566,6 @@ declare class Partition implements HostedPartition {
   ensureWaiters(): PartitionWaiters;
   addPosition(position: FollowerPosition): void;
   removePosition(position: FollowerPosition): void;
-  /** Removes and returns all positions. */
   takePositions(): readonly FollowerPosition[];
 }
 /** The replicas on this broker, by topic id: a topic that was removed and created again is a different topic. */
@@ -2604,7 +2577,6 @@ declare class PartitionTable {
   readonly checkpointDue: Set<Partition>;
   /** Partitions whose topic asks for flushes by time or by count. By default there are none. */
   readonly flushedPeriodically: Set<Partition>;
-  /** The newest metadata. */
   image: Image;
   get size(): number;
   get(topicId: TopicId, partition: number): Partition | undefined;
@@ -2656,7 +2628,7 @@ declare class FetchPurgatory {
   get size(): number;
   park(request: FetchRequest, parkedAt: readonly PartitionWaiters[], requester: Requester): Promise<readonly FetchResult[]>;
   wake(partition: Partition): void;
-  /** Answers everything with what there is. */
+  /** Answers every parked fetch with the records that are there. */
   stop(): void;
 }
 /** Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last stable offset. */
@@ -2759,14 +2731,12 @@ declare class LeaderSide {
   onAppend(partition: Partition, nowMs: number): void;
   /** The leader's own disk has written or synced more records. */
   onDurable(partition: Partition): void;
-  /** Begins to lead the partition in the leader epoch of `image`. */
   lead(partition: Partition, image: PartitionImage): void;
   /** The ISR or the replicas have changed within the leader epoch. */
   onMetadata(partition: Partition, image: PartitionImage): void;
   /** Fails everything that is parked. Whether its records survive is up to the next leader. */
   resign(partition: Partition, errorCode: number): void;
   onConfigChange(partition: Partition): void;
-  /** Brokers came, went, were fenced or unfenced. */
   onBrokersChange(): void;
   /** Checks which followers have to leave or may join the ISR by now. */
   tick(partitions: Iterable<Partition>): void;
@@ -2805,7 +2775,6 @@ declare class ReplicaFetches {
   /** The answer carries every error, so the promise never rejects. */
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
 }
-/** The part of a metadata delta that concerns replicas. */
 interface ReplicaDelta {
   readonly changedBrokers: ReadonlySet<BrokerId>;
   readonly changedConfigs: ReadonlySet<string>;
@@ -2858,7 +2827,7 @@ interface AdminServices {
 interface BrokerServices extends AdminServices {
   readonly config: BrokerConfig;
   readonly random: Random;
-  /** −1 before the registration is answered. */
+  /** Returns −1 until the registration is answered. */
   brokerEpoch(): BrokerEpoch;
   readonly replicas: ReplicaManager;
   readonly groups: GroupCoordinator;
@@ -2872,13 +2841,12 @@ interface RequestHeader {
   readonly correlationId: number;
   readonly clientId: string | null;
 }
-/** Where one request came from. */
 interface RequestOrigin {
   readonly connection: ConnectionContext;
   readonly header: RequestHeader;
 }
 type HandlerContext = BrokerServices & RequestOrigin;
-/** First and last version served, both included: what ApiVersions advertises. */
+/** The first and the last version that is served. ApiVersions advertises them. */
 interface VersionRange {
   readonly min: number;
   readonly max: number;
@@ -2896,7 +2864,6 @@ interface AdvertisedApi {
   readonly minVersion: number;
   readonly maxVersion: number;
 }
-/** `S` is the type of the services that the handlers may use. */
 declare class Dispatcher<S extends AdminServices> {
   #private;
   constructor(services: S, handlers: readonly Handler<S & RequestOrigin>[]);
@@ -2933,16 +2900,15 @@ interface BrokerOptions {
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void;
   readonly metrics?: BrokerMetrics;
-  /** See ReplicaManagerOptions. */
+  /** The number of replicas that metadata may change in one turn of the event loop. */
   readonly replicasPerTurn?: number;
 }
-/** /status, the CLI and tests show this summary. */
 interface BrokerStatus {
   readonly brokerId: BrokerId;
   readonly brokerEpoch: BrokerEpoch;
   readonly state: LifecycleState;
   readonly fenced: boolean;
-  /** End of the metadata that are applied here. */
+  /** The end offset of the metadata that this broker has applied. */
   readonly metadataOffset: Offset;
   readonly replication: ReplicationStatus;
 }
@@ -2962,11 +2928,9 @@ declare class Broker implements MetadataPublisher {
    */
   get cleanStopEpoch(): BrokerEpoch;
   get state(): LifecycleState;
-  /** ApiVersions answers with this list. */
   get advertised(): Dispatcher<BrokerServices>['advertised'];
   /** Registers the broker and begins to send heartbeats. Metadata may come before and after. */
   start(): void;
-  /** Another node is the active controller. */
   controllerMoved(): void;
   onMetadata(delta: Delta, image: Image): void;
   /**
@@ -2974,14 +2938,13 @@ declare class Broker implements MetadataPublisher {
    * CloseConnection when the connection must be closed.
    */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null>;
-  /** The leader's side of other brokers' fetches. */
+  /** Serves the fetch of a follower on another broker. */
   replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>;
   /** Hands its leaderships over while it still serves; resolves when it may stop. */
   controlledShutdown(): Promise<void>;
   /** Stops serving and answers everything that is parked. The node closes the logs afterwards. */
   stop(): Promise<void>;
   status(): BrokerStatus;
-  /** The groups that this broker coordinates. */
   get groups(): GroupCoordinator;
   /** The replicas of this broker, for the program that runs it. Clients use `handle`. */
   get replicas(): ReplicaManager;
@@ -2990,7 +2953,7 @@ declare class Broker implements MetadataPublisher {
 }
 interface ControllerConfig {
   readonly clusterId: string;
-  /** Silence after which a broker is fenced. */
+  /** A broker is fenced after it has been silent for this long. */
   readonly sessionTimeoutMs: number;
   readonly defaultPartitionCount: number;
   readonly defaultReplicationFactor: number;
@@ -3005,7 +2968,7 @@ interface ControllerConfig {
     readonly endOffset: Offset;
   } | VoterRefusal;
 }
-/** Named after Kafka's `kafka.controller:type=KafkaController` metrics. */
+/** The fields are named after Kafka's `kafka.controller:type=KafkaController` metrics. */
 interface ControllerMetrics {
   /** This is 1 on the active controller. On other nodes all these metrics are 0. */
   readonly activeControllerCount: number;
@@ -3014,14 +2977,12 @@ interface ControllerMetrics {
   readonly fencedBrokerCount: number;
   readonly globalTopicCount: number;
   readonly globalPartitionCount: number;
-  /** Partitions without a leader. */
   readonly offlinePartitionsCount: number;
   /** Partitions that their first replica does not lead. */
   readonly preferredReplicaImbalanceCount: number;
   readonly topicsToDeleteCount: number;
   readonly replicasToDeleteCount: number;
   readonly replicasIneligibleToDeleteCount: number;
-  /** Answers that wait for the quorum. */
   readonly pendingAnswerCount: number;
 }
 /** The quorum's log, seen from its leader. */
@@ -3031,7 +2992,6 @@ interface MetadataLog {
     readonly offset: Offset;
     readonly endOffset: Offset;
   } | null;
-  /** Offset of the next entry. */
   readonly nextOffset: Offset;
 }
 type Kind = keyof ControllerRequests;
@@ -3080,24 +3040,24 @@ declare class Controller {
   peerGone(nodeId: NodeId): void;
   peerReachable(nodeId: NodeId): void;
 }
-/** Every bound and pace of the quorum that is not configuration. */
+/** This file has every bound and pace of the quorum that is not configuration. */
 /** Bounds that a simulation lowers, so that its runs reach them. */
 declare const defaultLimits: {
   /**
-   * Payload per fetch response, or one entry if that one is larger: at 100 MB/s between nodes a response occupies a link
-   * for 10 ms, far below any timeout.
+   * A fetch response carries this much payload, or one entry if that one is larger: at 100 MB/s between nodes a
+   * response occupies a link for 10 ms, far below any timeout.
    */
   fetchResponseBytesMax: number;
-  /** Half the payload of a fetch response: a chunk never delays a vote on the same link for longer than entries do. */
+  /** A chunk is half a fetch response, so it never delays a vote on the same link for longer than entries do. */
   snapshotChunkBytesMax: number;
   /**
-   * Replicas that a leader keeps track of, at about 200 bytes each: four times the 1,000 brokers planned for. The
+   * A leader keeps track of this many replicas, at about 200 bytes each: four times the 1,000 brokers planned for. The
    * observer that has been silent for the longest time makes room for a new one.
    */
   replicasMax: number;
   /**
-   * Payload of committed entries that the listener gets in one turn of the event loop, or one entry if that one is larger:
-   * some 600 records of the metadata, which take it about 10 ms.
+   * The listener gets this much payload of committed entries in one turn of the event loop, or one entry if that one is
+   * larger: some 600 records of the metadata, which take it about 10 ms.
    */
   committedBytesPerTurn: number;
 };
@@ -3110,7 +3070,6 @@ interface Entry {
   readonly kind: 'data' | 'leaderChange' | 'voters';
   readonly payload: Uint8Array;
 }
-/** The voters, as one entry of the log names them. */
 interface VoterSet {
   readonly voters: readonly Voter[];
   /**
@@ -3126,8 +3085,8 @@ interface SnapshotId {
   readonly epoch: QuorumEpoch;
 }
 /**
- * Raft in the dialect of KRaft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853, KIP-996,
- * KIP-1166).
+ * These messages are KRaft's dialect of Raft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853,
+ * KIP-996, KIP-1166).
  */
 type Message = {
   readonly kind: 'voteRequest';
@@ -3153,7 +3112,7 @@ type Message = {
   readonly preferredSuccessors: readonly NodeId[];
 } | {
   readonly kind: 'fetchRequest';
-  /** Grows with each request of a follower; an answer to an older one is ignored. */
+  /** The id grows with each request of a follower; an answer to an older one is ignored. */
   readonly fetchId: number;
   readonly epoch: QuorumEpoch;
   readonly replicaDirectoryId: Uuid | null;
@@ -3168,7 +3127,7 @@ type Message = {
   readonly epoch: QuorumEpoch;
   /** The leader of `epoch` as far as the sender knows: the sender itself, unless `outcome` is `notLeader`. */
   readonly leaderId: NodeId | null;
-  /** With `notLeader`: the leader's address, for a node that knows only a few addresses of the cluster. */
+  /** With `notLeader` this is the leader's address, for a node that knows only a few addresses of the cluster. */
   readonly leaderAddress: HostPort | null;
   readonly outcome: 'entries' | 'diverging' | 'snapshot' | 'notLeader';
   readonly highWatermark: Offset;
@@ -3177,8 +3136,8 @@ type Message = {
   readonly baseOffset: Offset;
   readonly entries: readonly Entry[];
   /**
-   * With `diverging`: the leader's latest epoch up to the follower's last one, and where it ends. With `snapshot`:
-   * the snapshot to fetch instead of entries.
+   * With `diverging` this is the leader's latest epoch up to the follower's last one, and where it ends. With
+   * `snapshot` it is the snapshot to fetch instead of entries.
    */
   readonly hint: SnapshotId | null;
 } | {
@@ -3199,7 +3158,7 @@ type Message = {
   readonly sizeBytes: number;
   readonly chunk: Uint8Array;
 };
-/** What a voter must not forget. It is durable before any response that relies on it leaves the node. */
+/** A voter must not forget this. It is durable before any response that relies on it leaves the node. */
 interface DurableVote {
   readonly epoch: QuorumEpoch;
   readonly votedFor: NodeId | null;
@@ -3276,7 +3235,7 @@ interface RaftConfig {
     readonly nodeId: NodeId;
     readonly host: string;
     readonly port: number;
-    /** Without it, the first directory that the voter shows counts as its own. */
+    /** Without this id, the first directory that the voter shows counts as its own. */
     readonly directoryId?: Uuid;
   }[];
   /** Nodes that an observer with an empty log asks for the leader. */
@@ -3318,7 +3277,7 @@ interface Envelope {
   readonly to: NodeId;
   readonly message: Message;
 }
-/** What the listener is told, in order. */
+/** The listener gets these notices in order. */
 type Notice = {
   readonly kind: 'committed';
   readonly entries: readonly CommittedEntry[];
@@ -3337,7 +3296,7 @@ type Notice = {
   readonly epoch: QuorumEpoch;
   readonly leaderId: NodeId | null;
 };
-/** What the driver must do after one step. */
+/** The driver must carry out these effects after one step. */
 interface Effects {
   /** Messages that may leave at once. */
   readonly send: readonly Envelope[];
@@ -3371,7 +3330,6 @@ declare class LogView {
   #private;
   constructor(snapshot: SnapshotId | null, entries: readonly Entry[]);
   get startOffset(): Offset;
-  /** Offset of the next entry. */
   get endOffset(): Offset;
   get lastEpoch(): QuorumEpoch;
   append(entry: Entry): void;
@@ -3397,7 +3355,7 @@ declare class LogView {
   /** A follower finds the end of what this log can share with the leader's, which leaves it at `divergence`. */
   sharedEnd(divergence: SnapshotId): Offset;
   slice(from: Offset, to: Offset): readonly Entry[];
-  /** Entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
+  /** Reads the entries from `from` below `to`, at most `bytesMax` of them but at least one if there is one. */
   read(from: Offset, to: Offset, bytesMax: number): readonly Entry[];
 }
 /**
@@ -3433,9 +3391,7 @@ interface Follower {
    * together.
    */
   readonly patienceMs: number;
-  /** When the leader counts as lost. */
   timesOutAtMs: number;
-  /** When to send the next fetch. */
   fetchesAtMs: number;
   /** Id of the fetch whose response is awaited. */
   fetchId: number;
@@ -3459,7 +3415,6 @@ interface Candidate {
 interface Leader {
   readonly kind: 'leader';
   readonly epoch: QuorumEpoch;
-  /** Offset of the first entry of this epoch. */
   readonly epochStartOffset: Offset;
   /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
   announced: boolean;
@@ -3528,7 +3483,7 @@ declare class VoterHistory {
   restart(base: VoterSet): void;
   /** `directoryId` is null if the caller does not know it; then any directory matches. */
   has(nodeId: NodeId, directoryId: Uuid | null): boolean;
-  /** Like `has`, for the set before the last change. */
+  /** Answers like `has`, but for the set before the last change. */
   had(nodeId: NodeId, directoryId: Uuid | null): boolean;
 }
 /**
@@ -3584,7 +3539,6 @@ declare class Quorum {
    * longest of all, and then no other node can be elected (Raft §4.2.2). Such a node does not count its own vote.
    */
   get mayStand(): boolean;
-  /** Voters other than this node. */
   get peers(): readonly NodeId[];
   get majority(): number;
   get leaderId(): NodeId | null;
@@ -3646,7 +3600,6 @@ declare class Raft {
   step(input: Input, nowMs: number): Effects;
   /** When the next `step` is due at the latest, in monotonic time; Infinity if nothing is due without an input. */
   get deadlineMs(): number;
-  /** Describes the node, its role, its epoch and its offsets in one line. */
   describe(): string;
 }
 interface RaftDriverOptions {
@@ -3676,7 +3629,7 @@ interface RaftStatus {
   readonly logStartOffset: Offset;
   readonly snapshot: SnapshotId | null;
   readonly voters: readonly Voter[];
-  /** All replicas on the leader, itself included; empty on other nodes. Times are monotonic. */
+  /** The leader lists all replicas, itself included, and other nodes list none. Times are monotonic. */
   readonly replicas: readonly ReplicaStatus[];
 }
 interface ReplicaStatus {
@@ -3719,16 +3672,12 @@ declare class RaftDriver {
   get core(): Raft;
   describe(): string;
 }
-/** Where other nodes reach a node. */
 interface PeerAddress extends HostPort {
   readonly nodeId: NodeId;
 }
-/** Receives what other nodes send, and learns which of them are gone or reachable. */
 interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void;
-  /**
-   * The last stream to the node broke, and one dial was refused or unanswered within 200 ms (docs/decisions.md, 15).
-   */
+  /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/decisions.md, 15). */
   gone(nodeId: NodeId): void;
   /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
   reachable(nodeId: NodeId): void;
@@ -3740,11 +3689,10 @@ interface PeerLinks {
    * frame is dropped, and the peer is dialled.
    */
   send(to: NodeId, frame: readonly Uint8Array[]): boolean;
-  /** Tells where to dial a peer. */
   learn(peer: PeerAddress): void;
   /** Addresses of nodes that are not known yet. They are dialled as long as there is no link at all. */
   seek?(servers: readonly HostPort[]): void;
-  /** Null: not known. */
+  /** Returns null if the address of the node is unknown. */
   addressOf?(nodeId: NodeId): HostPort | null;
   start(receiver: PeerReceiver): void;
 }
@@ -3752,7 +3700,6 @@ interface PeerLinks {
 interface NodeConfig {
   readonly nodeId: NodeId;
   readonly clusterId: string;
-  /** The id of the data directory. A wiped disk gets a new one, and so is another voter (KIP-853). */
   readonly directoryId: Uuid;
   readonly roles: {
     readonly broker: boolean;
@@ -3760,21 +3707,16 @@ interface NodeConfig {
   };
   /** The voters that the quorum begins with, the same on every voter. A node with a log takes the voters from there. */
   readonly voters: readonly PeerAddress[];
-  /** Where a node that joins finds the quorum. */
   readonly bootstrapServers?: readonly HostPort[];
-  /** Where clients reach its broker. */
   readonly endpoints: readonly Endpoint[];
   /** Clients on the listener of this name are answered by the controller's endpoint instead of the broker. */
   readonly controllerListenerName?: string;
-  /** Where other nodes reach it. */
   readonly nodeHost: string;
   readonly nodePort: number;
-  /** The directory of the partition logs, on the Disk port. */
   readonly logDirectory: string;
   /** The settings as given. A key that is missing here has its default. */
   readonly properties: ReadonlyMap<string, string>;
 }
-/** What a node is built of: its settings and the ports to the world outside. */
 interface ClusterNodeOptions {
   readonly config: NodeConfig;
   readonly clock: Clock;
@@ -3786,13 +3728,13 @@ interface ClusterNodeOptions {
   readonly store: QuorumStore;
   readonly links: PeerLinks;
   readonly logEvent: LogEvent;
-  /** A broken invariant or a refused membership: the node has halted itself, the process should end. */
+  /** Reports that the node has halted for a broken invariant or a refused membership. The process should end. */
   readonly onFatal?: (error: unknown) => void;
   /** Receives the node's metrics, beside those of its host. */
   readonly metrics?: MetricsRegistry;
   /** Replicas that new metadata may change in one turn of the event loop. Simulations set less, as they have few. */
   readonly replicasPerTurn?: number;
-  /** See LogDirectoryOptions. */
+  /** This is passed to the log directory as `warmBytes` of LogDirectoryOptions. */
   readonly warmLogBytes?: number;
   readonly birthsPerTurn?: number;
   /** Segment files that may be open at a time. */
@@ -3834,7 +3776,6 @@ interface NodeStatus {
   }[];
   readonly partitions: readonly PartitionStatus[];
 }
-/** One partition as a node knows it: leader, epochs and replicas, and its own replica if it has one. */
 interface PartitionStatus {
   readonly topic: string;
   readonly topicId: TopicId;
@@ -3848,9 +3789,7 @@ interface PartitionStatus {
   readonly elr: readonly BrokerId[];
   /** Replicas that had every committed record, and may have lost what they wrote last. */
   readonly lastKnownElr: readonly BrokerId[];
-  /**
-   * The leader may lack records. Without a leader: the last replica that had all of them came back with an empty disk.
-   */
+  /** The leader may lack records. If there is no leader, the last complete replica came back with an empty disk. */
   readonly recovering: boolean;
   /** The replica on this node; null where there is none. */
   readonly local: {
@@ -3904,7 +3843,6 @@ declare class ClusterNode {
   halt(): void;
   status(): NodeStatus;
 }
-/** Why a partition has no leader. */
 type LeaderlessState =
 /** The cluster has no active controller. */
 'noController' |
@@ -3916,14 +3854,12 @@ type LeaderlessState =
 'waitsForAll' |
 /** No replica leads before an operator has chosen one. */
 'needsChoice';
-/** A partition without a leader: why, and what an operator may choose. */
 interface LeaderlessAccount {
   readonly topic: string;
   readonly partition: number;
   readonly state: LeaderlessState;
-  /** The explanation, in whole sentences. */
   readonly why: string;
-  /** Null while no replica is up that could be chosen. */
+  /** This is null while no replica is up that could be chosen. */
   readonly choice: {
     /** What is kept, and what is lost. */
     readonly means: string;
@@ -3941,7 +3877,7 @@ type ConfigValues = Readonly<Record<string, string | number | boolean>>;
 interface StartClusterOptions {
   /** Number of nodes, each broker and controller; 3 by default. */
   readonly nodes?: number;
-  /** True by default: nothing is written to a disk, and everything is gone after `stop`. */
+  /** With true, the default, nothing is written to a disk, and everything is gone after `stop`. */
   readonly inMemory?: boolean;
   /** Where the data are with `inMemory: false`. Each node has a directory of its own in it. */
   readonly directory?: string;
@@ -3954,9 +3890,9 @@ interface StartClusterOptions {
 /** The options of `createTopic`. */
 interface NewTopicOptions {
   readonly name: string;
-  /** By default the cluster's `num.partitions`, which is 1 if it is not configured. */
+  /** The default is the cluster's `num.partitions`, which is 1 if it is not configured. */
   readonly partitions?: number;
-  /** By default 3, or the number of nodes if that is less. */
+  /** The default is 3, or the number of nodes if that is less. */
   readonly replicationFactor?: number;
   /** Kafka's topic keys, such as `retention.ms`. */
   readonly configs?: ConfigValues;
@@ -3991,7 +3927,7 @@ interface Failure {
   readonly left: number;
   /** Resolves when the last of its requests has been answered; rejects if it is cancelled before. */
   readonly happened: Promise<void>;
-  /** Ends it: no further request fails. */
+  /** Ends the failure: no further request fails. */
   cancel(): void;
 }
 type MemberState = 'running' | 'paused' | 'stopped' | 'killed';
@@ -4005,7 +3941,7 @@ interface ClusterAccount {
   readonly cuts: readonly Cut[];
   /** Requests that `failNext` will still fail. */
   readonly failing: readonly FailingAccount[];
-  /** How far the wall clock is ahead of the machine's; negative: behind. */
+  /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
   readonly clockAheadMs: number;
   toString(): string;
 }
@@ -4127,7 +4063,7 @@ declare class Cluster implements AsyncDisposable {
    * Returns the leader of a partition, as the most up-to-date node knows it. Null if there is none, or if it is down.
    */
   leaderOf(topic: string, partition: number): NodeId | null;
-  /** Returns the active controller, or null. Of several nodes that believe to be it, the one with the newest epoch. */
+  /** Returns the active controller, or null. If several nodes claim the role, the newest epoch wins. */
   controller(): NodeId | null;
   /**
    * Describes the cluster: which nodes lead, are down, paused or cut off, and which replicas are in sync. The result is

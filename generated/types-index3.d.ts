@@ -8,7 +8,7 @@ type Wire = Scalar | {
   readonly struct: Struct;
 };
 interface Facts {
-  /** Versions that have the field; all if absent. */
+  /** Versions that have the field. If this is absent, all have it. */
   readonly since?: VersionSpec;
   /** Versions in which it may be null. */
   readonly nullable?: VersionSpec;
@@ -33,7 +33,6 @@ type OmittableKeys<S extends Struct> = { [K in keyof S]: S[K] extends Field<unkn
 type Decoded<S extends Struct> = { -readonly [K in keyof S]: S[K] extends Field<infer In> ? In : never; };
 /** What an encoder takes: what not every version carries may be left out. */
 type Encodable<S extends Struct> = { readonly [K in Exclude<keyof S, OmittableKeys<S>>]: S[K] extends Field<unknown, infer Out> ? Out : never; } & { readonly [K in OmittableKeys<S>]?: S[K] extends Field<unknown, infer Out> ? Out | undefined : never; };
-/** One api key: both directions, all versions. */
 interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
   readonly key: number;
   /** Kafka's name, e.g. `OffsetForLeaderEpoch`. */
@@ -45,11 +44,11 @@ interface Api<Q extends Struct = Struct, R extends Struct = Struct> {
   readonly request: Q;
   readonly response: R;
 }
-/** For servers: a request as it was decoded. */
+/** The request of an api, as a server has decoded it. */
 type RequestOf<A> = A extends Api<infer Q, Struct> ? Decoded<Q> : never;
-/** For servers: a response to encode. */
+/** The response of an api, as a server gives it to the encoder. */
 type ResponseOf<A> = A extends Api<Struct, infer R> ? Encodable<R> : never;
-/** For clients: a response as it was decoded. */
+/** The response of an api, as a client has decoded it. */
 type IncomingResponseOf<A> = A extends Api<Struct, infer R> ? Decoded<R> : never;
 declare const apis: {
   readonly produce: Api<{
@@ -2846,7 +2845,6 @@ declare const table: {
   };
 };
 type ErrorName = keyof typeof table;
-/** A code of the table above, as a response carries it. */
 type ErrorCode = number & {
   readonly __flavour?: 'ErrorCode';
 };
@@ -2857,32 +2855,32 @@ type Compression = (typeof compressions)[number];
 type TimestampType = 'createTime' | 'logAppendTime';
 interface BatchHeader {
   readonly baseOffset: number;
-  /** As on the wire: bytes after the length field. */
+  /** The number of bytes after the length field, as on the wire. */
   readonly batchLength: number;
-  /** The whole batch, header included. */
+  /** The size of the whole batch, header included. */
   readonly sizeBytes: number;
   readonly partitionLeaderEpoch: number;
   readonly magic: number;
-  /** Unsigned. */
+  /** The checksum is unsigned. */
   readonly crc: number;
   readonly attributes: number;
   readonly compression: Compression | 'unknown';
   readonly timestampType: TimestampType;
   readonly isTransactional: boolean;
-  /** Transaction markers and the like: never shown to consumers. */
+  /** A control batch holds transaction markers and the like, and is never shown to consumers. */
   readonly isControl: boolean;
-  /** Set by compaction: `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
+  /** Compaction sets this if `baseTimestampMs` is when tombstones and markers may go (KIP-534). */
   readonly hasDeleteHorizon: boolean;
   readonly lastOffsetDelta: number;
   readonly lastOffset: number;
   readonly baseTimestampMs: number;
   /** The largest timestamp of the records, or the append time if the broker set that. */
   readonly maxTimestampMs: number;
-  /** -1: not idempotent. */
+  /** The id is -1 if the producer is not idempotent. */
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly baseSequence: number;
-  /** Wraps after 2^31 - 1; -1 without a base sequence. */
+  /** The sequence wraps after 2^31 - 1. It is -1 if the batch has no base sequence. */
   readonly lastSequence: number;
   readonly recordCount: number;
 }

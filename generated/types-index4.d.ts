@@ -1,6 +1,6 @@
 import { t as HostPort } from "./types-index.js";
 import { a as TimestampType, d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, t as DecodedRecord, u as Api } from "./types-index3.js";
-/** 0 done · 1 refused or failed · 2 wrong usage · 3 no cluster reached · 4 done in part (some items failed). */
+/** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
 declare const exitCodes: {
   readonly done: 0;
   readonly failed: 1;
@@ -19,17 +19,17 @@ declare class CliError extends Error {
 declare class ConnectionError extends Error {
   readonly name = "ConnectionError";
 }
-/** Which broker a connection leads to, and how long it waits. */
+/** Says which broker a connection leads to, and how long it waits. */
 interface ConnectOptions {
   readonly host: string;
   readonly port: number;
   readonly clientId: string;
-  /** Limit for the connection, and again for the broker's first answer on it. */
+  /** The time limit for the connection, and again for the broker's first answer on it. */
   readonly connectTimeoutMs?: number;
-  /** Limit for an answer, unless the request has its own. */
+  /** The time limit for an answer, unless the request has its own. */
   readonly requestTimeoutMs?: number;
 }
-/** How a client introduces itself (KIP-511). */
+/** Returns the fields with which a client introduces itself (KIP-511). */
 declare const softwareOf: (name: string) => {
   clientSoftwareName: string;
   clientSoftwareVersion: string;
@@ -42,7 +42,7 @@ declare class KafkaConnection {
   private constructor();
   static connect(options: ConnectOptions): Promise<KafkaConnection>;
   get isOpen(): boolean;
-  /** The highest version that both sides speak; null if there is none. */
+  /** Returns the highest version that both sides speak; null if there is none. */
   versionOf(definition: Api): number | null;
   request<Q extends Struct, R extends Struct>(definition: Api<Q, R>, body: Encodable<Q>, timeoutMs?: number): Promise<Decoded<R>>;
   requestVersion<Q extends Struct, R extends Struct>(definition: Api<Q, R>, version: number, body: Encodable<Q>, timeoutMs?: number): Promise<Decoded<R>>;
@@ -57,7 +57,7 @@ declare class KafkaConnection {
 type Metadata = IncomingResponseOf<typeof apis.metadata>;
 /** One topic with its partitions, their leaders and replicas. */
 type TopicMetadata = Metadata['topics'][number];
-/** How a client finds its cluster, and how long it tries. */
+/** Says how a client finds its cluster, and how long it tries. */
 interface ClientOptions {
   readonly bootstrapServers: string;
   readonly clientId?: string;
@@ -67,12 +67,12 @@ interface ClientOptions {
   readonly queryTimeoutMs?: number;
   /** How long a broker may take for any other request that has no limit of its own, such as a fetch. */
   readonly requestTimeoutMs?: number;
-  /** Called once, with Kafka's name of a request that has had no answer for three seconds. */
+  /** This is called once, with Kafka's name of a request that has had no answer for three seconds. */
   readonly onSilence?: (request: string) => void;
 }
 /** Parses `host:port,host:port`. There is no default port. */
 declare function parseBootstrap(text: string): HostPort[];
-/** What went wrong with one item of a request, in words. */
+/** Returns what went wrong with one item of a request, in words. */
 declare function outcomeText(errorCode: number, errorMessage?: string | null): string;
 /** Finds brokers, leaders and coordinators, and finds them again when they have moved. */
 declare class ClusterClient {
@@ -85,7 +85,7 @@ declare class ClusterClient {
    * which no broker can be reached.
    */
   leave(): void;
-  /** Any broker that answers: the known ones first, then the bootstrap list. */
+  /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   anyBroker(): Promise<KafkaConnection>;
   /** Asks this broker last from now on. A leader that is cut off believes for long that it leads. */
   doubt(nodeId: number): void;
@@ -97,7 +97,7 @@ declare class ClusterClient {
    * answer NOT_CONTROLLER; then it goes to the broker that `Metadata` names as the controller.
    */
   administer<Q extends Struct, R extends Struct>(definition: Api<Q, R>, body: Encodable<Q>, errorCodesOf: (answer: Decoded<R>) => readonly number[], timeoutMs?: number): Promise<Decoded<R>>;
-  /** Null: all topics. */
+  /** Asks for the metadata of the topics, or of all topics if `topics` is null. */
   metadata(topics: readonly string[] | null, allowAutoTopicCreation?: boolean): Promise<Metadata>;
   topic(name: string, allowAutoTopicCreation?: boolean): Promise<TopicMetadata>;
   coordinator(groupId: string): Promise<KafkaConnection>;
@@ -137,28 +137,28 @@ declare class GroupMember {
   #private;
   constructor(client: ClusterClient, groupId: string, topics: readonly string[]);
   get needsRejoin(): boolean;
-  /** −1 before the first join. */
+  /** The generation is −1 before the first join. */
   get generationId(): number;
   /** Joins, or joins again, and returns what this member now owns. */
   join(): Promise<AssignedPartition[]>;
-  /** Committed offsets of partitions; those without one are missing. */
+  /** Returns the committed offsets of partitions; those without one are missing. */
   committed(partitions: readonly AssignedPartition[]): Promise<Map<string, number>>;
   commit(offsets: readonly (AssignedPartition & {
     readonly offset: number;
   })[]): Promise<void>;
   leave(): Promise<void>;
 }
-/** `topic-partition`, as Kafka writes it. */
+/** Returns `topic-partition`, as Kafka writes it. */
 declare const partitionName: (topic: string, partition: number) => string;
-/** How far a group is in a partition. */
+/** Says how far a group is in a partition. */
 interface CommittedOffset extends AssignedPartition {
   readonly offset: number;
-  /** The epoch in which the last record before it was written; −1: the consumer did not say. */
+  /** The epoch of the last record before the offset, or −1 if the consumer did not name it. */
   readonly leaderEpoch: number;
 }
-/** Committed offsets by `topic-partition`. Null partitions: everything the group has committed. */
+/** Returns committed offsets by `topic-partition`. With null for the partitions it returns all of the group's. */
 declare function fetchCommitted(client: ClusterClient, groupId: string, partitions: readonly AssignedPartition[] | null): Promise<Map<string, number>>;
-/** Like `fetchCommitted`, with the leader epochs. */
+/** Works like `fetchCommitted`, and also returns the leader epochs. */
 declare function fetchCommittedOffsets(client: ClusterClient, groupId: string, partitions: readonly AssignedPartition[] | null): Promise<CommittedOffset[]>;
 /** Commits offsets of a group as one of its members, or with generation −1 for a group without members. */
 declare function commitOffsets(client: ClusterClient, groupId: string, offsets: readonly (AssignedPartition & {
@@ -167,11 +167,11 @@ declare function commitOffsets(client: ClusterClient, groupId: string, offsets: 
   readonly memberId: string;
   readonly generationId: number;
 }): Promise<void>;
-/** Kafka's murmur2, so that a key goes to the partition where every other client puts it. */
+/** Computes Kafka's murmur2, so that a key goes to the partition where every other client puts it. */
 declare function murmur2(key: Uint8Array): number;
-/** The partition of a key, as Kafka's own default partitioner has it. */
+/** Returns the partition of a key, as Kafka's own default partitioner has it. */
 declare const partitionForKey: (key: Uint8Array, partitionCount: number) => number;
-/** What a producer writes to, and what counts as written. */
+/** Says what a producer writes to, and what counts as written. */
 interface ProducerOptions {
   readonly topic: string;
   readonly acks: -1 | 0 | 1;
@@ -183,10 +183,10 @@ interface ProducerOptions {
   /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
   readonly requestTimeoutMs?: number;
   readonly onDelivery?: (delivery: Delivery) => void;
-  /** Called now and then while a batch has been tried for long. */
+  /** This is called now and then while a batch has been tried for long. */
   readonly onDelay?: (delay: Delay) => void;
 }
-/** Why a batch is not stored yet. */
+/** Says why a batch is not stored yet. */
 interface Delay {
   readonly partition: number;
   readonly error: string;
@@ -205,7 +205,7 @@ interface OutgoingRecord {
 interface Delivery {
   readonly partition: number;
   readonly records: readonly OutgoingRecord[];
-  /** −1 if the batch has failed, and with acks=0. */
+  /** The offset is −1 if the batch has failed, and with acks=0. */
   readonly baseOffset: number;
   readonly error: string | null;
 }
@@ -233,22 +233,22 @@ interface Position {
   readonly topic: string;
   readonly partition: number;
   nextOffset: number;
-  /** −1: not seen yet. */
+  /** The high watermark is −1 until a fetch has reported it. */
   highWatermark: number;
 }
 /** Asks `listOffsets` for the first offset that a partition still has. */
 declare const earliest = -2;
 /** Asks `listOffsets` for the end of a partition, where the next record goes. */
 declare const latest = -1;
-/** Offsets of a timestamp (`earliest` and `latest` included), asked of the partitions' leaders. */
+/** Asks the partitions' leaders for the offsets of a timestamp, which may be `earliest` or `latest`. */
 declare function listOffsets(client: ClusterClient, topic: string, partitions: readonly number[], timestamp: number, readCommitted?: boolean): Promise<Map<number, number>>;
-/** Partitions by their leader; those without one are left out. */
+/** Returns partitions by their leader; those without one are left out. */
 declare function byLeader(metadata: TopicMetadata, partitions: readonly number[]): Map<number, number[]>;
-/** How a reader reads its partitions. */
+/** Says how a reader reads its partitions. */
 interface ReaderOptions {
   readonly readCommitted: boolean;
   readonly maxWaitMs?: number;
-  /** Where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
+  /** Says where to go on if an offset is not in the log: retention was faster, or the topic was created anew. */
   readonly whenGone?: {
     readonly to: typeof earliest | typeof latest;
     readonly tell: (position: Readonly<Position>, nextOffset: number) => void;
@@ -260,9 +260,9 @@ declare class PartitionReader {
   constructor(client: ClusterClient, options: ReaderOptions);
   assign(positions: readonly Position[]): void;
   get positions(): readonly Position[];
-  /** True if every assigned partition was read up to where its log ended when last seen. */
+  /** Returns true if every assigned partition was read up to where its log ended when last seen. */
   get isAtEnd(): boolean;
-  /** One round of fetches to every leader; waits for data half a second at most, unless told otherwise. */
+  /** Fetches once from every leader. By default it waits half a second at most for data. */
   poll(waitMs?: number): Promise<ConsumedRecord[]>;
 }
 export { outcomeText as A, ClientError as C, Metadata as D, ClusterClient as E, KafkaConnection as F, softwareOf as I, withClient as M, ConnectOptions as N, RetriableError as O, ConnectionError as P, partitionName as S, ClientProblem as T, CommittedOffset as _, byLeader as a, fetchCommitted as b, listOffsets as c, OutgoingRecord as d, Producer as f, AssignedPartition as g, partitionForKey as h, ReaderOptions as i, parseBootstrap as j, TopicMetadata as k, Delay as l, murmur2 as m, PartitionReader as n, earliest as o, ProducerOptions as p, Position as r, latest as s, ConsumedRecord as t, Delivery as u, GroupMember as v, ClientOptions as w, fetchCommittedOffsets as x, commitOffsets as y };

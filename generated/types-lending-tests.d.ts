@@ -25,7 +25,7 @@ interface ClusterTest extends RunWithCluster {
 /** The functions of a runner, with clusters. */
 interface ClusterTests {
   readonly test: ClusterTest;
-  /** `test` with clusters of another kind: `testWith({ nodes: 5 })`. */
+  /** Returns `test` with clusters of another kind: `testWith({ nodes: 5 })`. */
   readonly testWith: (options: StartClusterOptions) => ClusterTest;
 }
 export { Runner as i, ClusterTests as n, Fixtures as r, ClusterTest as t };

@@ -9,9 +9,9 @@ interface Given {
 }
 /** Makes a client of any of the usual packages from its class and, if need be, more of its options. */
 interface Connect {
-  /** `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
+  /** This form takes `Producer`, `Consumer` and `Admin` of `@platformatic/kafka`. */
   <Client, Options extends object>(Class: new (options: Options & Given) => Client, more?: Options): Client;
-  /** `Kafka` of kafkajs, or of Confluent's client. */
+  /** This form takes `Kafka` of kafkajs, or of Confluent's client. */
   <Client, Options extends object>(Class: new (options: Options) => Client, more?: Partial<Options>): Client;
 }
 /** Text, bytes, or an object that is stored as JSON; null is a tombstone. */
@@ -24,7 +24,7 @@ interface Seed {
   readonly headers?: Readonly<Record<string, Content>>;
   /** By default the key chooses the partition, as in every Kafka client. */
   readonly partition?: number;
-  /** The cluster's time (`clock.nowMs()`) unless told otherwise. */
+  /** The default is the cluster's time (`clock.nowMs()`). */
   readonly timestamp?: number | Date;
 }
 /** A record that is in a topic. Assertions and `console.log` see all of it but `bytes`. */
@@ -35,7 +35,7 @@ interface StoredRecord<Value = unknown> {
   /** Objects and arrays in JSON come parsed, other text as it is, and what is no text as a Buffer. */
   readonly value: Value;
   readonly headers: Readonly<Record<string, string | null>>;
-  /** Milliseconds since 1970. */
+  /** The record's time in milliseconds since 1970. */
   readonly timestamp: number;
   readonly bytes: RecordBytes;
 }
@@ -61,12 +61,12 @@ interface TestCluster extends Shared, AsyncDisposable {
    */
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>;
   /**
-   * All records that a consumer could read now. The order within a partition is that of the log; between partitions it
-   * goes by the timestamps.
+   * Returns all records that a consumer could read now. The order within a partition is that of the log; between
+   * partitions it goes by the timestamps.
    */
   records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>;
   /**
-   * A client of this cluster with settings for tests, closed with the cluster or at the end of the test:
+   * Returns a client of this cluster with settings for tests, closed with the cluster or at the end of the test:
    * `connect(Kafka)` with the class of kafkajs or of Confluent's client, `connect(Consumer, { groupId: 'billing' })`
    * with those of `@platformatic/kafka`.
    */
@@ -88,13 +88,13 @@ interface WaitOptions {
 }
 /** Waits for states of a cluster. One that takes too long fails with what was there instead, and `explain()`. */
 interface Until {
-  /** The topic has at least so many records; resolves with all of them. */
+  /** Waits until the topic has at least so many records; resolves with all of them. */
   stored<Value = unknown>(topic: string, count: number, options?: WaitOptions): Promise<StoredRecord<Value>[]>;
-  /** The group has committed everything that is stored in the topic, or in all topics that it reads. */
+  /** Waits until the group has committed everything that is stored in the topic, or in all topics that it reads. */
   consumed(group: string, topic?: string, options?: WaitOptions): Promise<void>;
-  /** The group has exactly so many members. */
+  /** Waits until the group has exactly so many members. */
   members(group: string, count: number, options?: WaitOptions): Promise<void>;
-  /** The partition has a leader that runs; resolves with its id. */
+  /** Waits until the partition has a leader that runs; resolves with its id. */
   leader(topic: string, partition: number, options?: WaitOptions): Promise<NodeId>;
 }
 /**
@@ -116,8 +116,8 @@ declare class LocalCluster extends Cluster implements TestCluster {
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>;
   records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>;
   /**
-   * False if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is still
-   * connected, which would go on to join groups and create topics.
+   * Returns false if `reset` is not enough: nodes or voters have changed, all nodes are dead, or a client of a test is
+   * still connected, which would go on to join groups and create topics.
    */
   get isAsStarted(): boolean;
   /** Clients of `connect` are closed first: they would go on to join groups and create topics. */
