@@ -13,9 +13,10 @@ import { sharedCluster } from './support/fixtures.ts'
 const { cluster } = await sharedCluster(1)
 
 const script = (name: string, args: readonly string[], input?: string): Promise<Outcome> =>
-  startTrimaran(['script', name, '--bootstrap-server', cluster.bootstrapServers, ...args], {
-    ...(input === undefined ? {} : { input }),
-  }).ended
+  startTrimaran(
+    ['script', name, '--bootstrap-server', cluster.bootstrapServers, ...args],
+    input === undefined ? {} : { input },
+  ).ended
 const produce = (args: readonly string[], input: string): Promise<Outcome> =>
   script('kafka-console-producer.sh', args, input)
 const consume = (...args: readonly string[]): Promise<Outcome> =>

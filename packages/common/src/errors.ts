@@ -27,8 +27,10 @@ export const clusterErrorCodes = {
   STOPPING: { retriable: true },
 } as const
 
+/** The kind of an operational failure. */
 export type ClusterErrorCode = keyof typeof clusterErrorCodes
 
+/** An operational failure with a code. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError'
   readonly code: ClusterErrorCode

@@ -31,6 +31,7 @@ export interface KnownCopy {
   readonly sizeBytes: number
 }
 
+/** The reason why a partition has no leader. */
 export type LeaderlessState =
   /** The cluster has no active controller. */
   | 'noController'
@@ -43,6 +44,7 @@ export type LeaderlessState =
   /** No replica leads before an operator has chosen one. */
   | 'needsChoice'
 
+/** The description of a partition without a leader. */
 export interface LeaderlessAccount {
   readonly topic: string
   readonly partition: number

@@ -23,6 +23,7 @@ export interface NodeConfig {
   readonly properties: ReadonlyMap<string, string>
 }
 
+/** The configuration and ports of a node. */
 export interface ClusterNodeOptions {
   readonly config: NodeConfig
   readonly clock: Clock

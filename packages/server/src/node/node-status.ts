@@ -43,6 +43,7 @@ export interface NodeStatus {
   readonly partitions: readonly PartitionStatus[]
 }
 
+/** The state of a partition on one node. */
 export interface PartitionStatus {
   readonly topic: string
   readonly topicId: TopicId

@@ -1,9 +1,11 @@
 import type { HostPort, NodeId } from '@trimaran/common'
 
+/** The id and address of another node. */
 export interface PeerAddress extends HostPort {
   readonly nodeId: NodeId
 }
 
+/** The receiver of events from links to other nodes. */
 export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
   /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/decisions.md, 15). */
