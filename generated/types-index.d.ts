@@ -165,7 +165,9 @@ declare const clusterErrorCodes: {
     readonly retriable: true;
   };
 };
+/** The kind of an operational failure. */
 type ClusterErrorCode = keyof typeof clusterErrorCodes;
+/** An operational failure with a code. */
 declare class ClusterError extends Error {
   readonly name = "ClusterError";
   readonly code: ClusterErrorCode;

@@ -3672,9 +3672,11 @@ declare class RaftDriver {
   get core(): Raft;
   describe(): string;
 }
+/** The id and address of another node. */
 interface PeerAddress extends HostPort {
   readonly nodeId: NodeId;
 }
+/** The receiver of events from links to other nodes. */
 interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void;
   /** The node's last stream broke, and a dial was refused or unanswered within 200 ms (docs/decisions.md, 15). */
@@ -3717,6 +3719,7 @@ interface NodeConfig {
   /** The settings as given. A key that is missing here has its default. */
   readonly properties: ReadonlyMap<string, string>;
 }
+/** The configuration and ports of a node. */
 interface ClusterNodeOptions {
   readonly config: NodeConfig;
   readonly clock: Clock;
@@ -3776,6 +3779,7 @@ interface NodeStatus {
   }[];
   readonly partitions: readonly PartitionStatus[];
 }
+/** The state of a partition on one node. */
 interface PartitionStatus {
   readonly topic: string;
   readonly topicId: TopicId;
@@ -3843,6 +3847,7 @@ declare class ClusterNode {
   halt(): void;
   status(): NodeStatus;
 }
+/** The reason why a partition has no leader. */
 type LeaderlessState =
 /** The cluster has no active controller. */
 'noController' |
@@ -3854,6 +3859,7 @@ type LeaderlessState =
 'waitsForAll' |
 /** No replica leads before an operator has chosen one. */
 'needsChoice';
+/** The description of a partition without a leader. */
 interface LeaderlessAccount {
   readonly topic: string;
   readonly partition: number;
