@@ -76,6 +76,8 @@ export class GrpcTransport {
     const pairs = new StreamPairs()
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
+      // The client of grpc-js keeps what it has sent, for a retry, until it gets the headers of the response.
+      call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call)
       // A node of version 0.1.0 sends no id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream

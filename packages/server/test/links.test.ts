@@ -330,7 +330,7 @@ test('a stream whose other half never comes is closed', async () => {
     'content-type': 'application/grpc+proto',
     'trimaran-link-id': 'alone',
   })
-  expect(await new Promise(ended => stream.on('response', ended))).toHaveProperty(
+  expect(await new Promise(ended => stream.resume().on('trailers', ended))).toHaveProperty(
     'grpc-status',
     '0',
   )
