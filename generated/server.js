@@ -1648,6 +1648,7 @@ var GrpcTransport = class GrpcTransport {
 		const pairs = new StreamPairs();
 		const serve = (direction) => (call) => {
 			const [linkId] = call.metadata.get(linkIdKey);
+			call.sendMetadata(new grpc.Metadata());
 			const stream = serverStream(call);
 			const link = typeof linkId === "string" ? pairs.add(linkId, stream, direction) : stream;
 			if (link !== null) accept(link);
