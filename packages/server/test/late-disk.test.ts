@@ -4,6 +4,8 @@ import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
+import { collectGarbage } from '../src/heap-memory.ts'
+import { Lanes } from '../src/late-disk/lanes.ts'
 import { LateDisk } from '../src/late-disk/late-disk.ts'
 
 const root = 'logs'
@@ -230,4 +232,12 @@ test('no checkpoint reaches the disk before the compaction that it vouches for',
     expect(recovered?.logEndOffset).toBe(3)
     expect(recovered?.sizeBytes).toBe(log.sizeBytes)
   }
+})
+
+test('nothing keeps the unfinished work of a failed disk in memory', async () => {
+  const unfinished = new WeakRef(
+    new Lanes(() => {}).run(['a'], () => Promise.reject(new Error('the disk is full'))),
+  )
+  await collectGarbage('regular')
+  expect(unfinished.deref()).toBeUndefined()
 })

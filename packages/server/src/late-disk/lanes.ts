@@ -76,8 +76,7 @@ export class Lanes {
         this.#failed(error)
       }
     }
-    await never
+    // One promise for all lanes would keep every failed node of the process in memory.
+    await new Promise(() => {})
   }
 }
-
-const never = new Promise<void>(() => undefined)
