@@ -3610,10 +3610,9 @@ var Lanes = class {
 			for (const wake of this.#waiters) wake();
 			this.#failed(error);
 		}
-		await never;
+		await new Promise(() => {});
 	}
 };
-const never = new Promise(() => void 0);
 // packages/server/src/late-disk/late-file.ts
 var LateFile = class {
 	path;
