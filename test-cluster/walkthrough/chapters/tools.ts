@@ -87,7 +87,7 @@ export const tools: Chapter = {
       command:
         'kafka-consumer-groups.sh --bootstrap-server localhost:9092 --describe --group readers',
       says: /GROUP +TOPIC +PARTITION +CURRENT-OFFSET +LOG-END-OFFSET +LAG +CONSUMER-ID +HOST +CLIENT-ID/,
-      proof: ['packages/cli/test/scripts-groups.test.ts', 'a shift goes from where the group is'],
+      proof: ['packages/cli/test/scripts-groups.test.ts', 'a shift starts at the committed offset'],
     },
     {
       id: 'A26',
