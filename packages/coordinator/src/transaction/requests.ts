@@ -1,0 +1,91 @@
+/**
+ * The requests and responses of the transaction coordinator. Error codes are those of the newest version of each api:
+ * the handlers translate them for older clients.
+ */
+import type { ProducerId } from '@trimaran/common'
+
+export interface ProducerIdentity {
+  readonly producerId: ProducerId
+  readonly producerEpoch: number
+}
+
+export interface TransactionPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+export interface TransactionRequest extends ProducerIdentity {
+  readonly transactionalId: string
+  /** A request whose connection closes while it waits for its turn has no effect: its client has given it up. */
+  readonly connection?: { readonly closed: boolean }
+}
+
+/** The identity is the producer's former one (KIP-360), or −1 in both fields. */
+export interface InitProducerIdRequest extends TransactionRequest {
+  readonly transactionTimeoutMs: number
+}
+
+/** The caller has made sure that the partitions exist. */
+export interface AddPartitionsRequest extends TransactionRequest {
+  readonly partitions: readonly TransactionPartition[]
+  /** Nothing is added, and a partition that is not in the ongoing transaction gets TRANSACTION_ABORTABLE. */
+  readonly verifyOnly: boolean
+  /** This is 2 if the leader of the partitions adds them (KIP-890), and 0 if the client does. */
+  readonly transactionVersion: number
+}
+
+/** The error code of each partition, in the order of the request. */
+export type AddPartitionsResponse = readonly number[]
+
+export interface EndTransactionRequest extends TransactionRequest {
+  readonly isCommit: boolean
+  /** This is 2 if the client expects a new identity (EndTxn v5), and 0 if it keeps its own. */
+  readonly transactionVersion: number
+}
+
+/** The identity that the producer goes on with, or −1 in both fields with an error. */
+export interface IdentityResponse extends ProducerIdentity {
+  readonly errorCode: number
+}
+
+export interface DescribeTransactionResponse extends ProducerIdentity {
+  readonly errorCode: number
+  readonly transactionalId: string
+  readonly transactionState: string
+  readonly transactionTimeoutMs: number
+  readonly transactionStartTimeMs: number
+  /** The partitions of the transaction that do not have its marker yet. */
+  readonly topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+}
+
+/** A filter that is empty, negative or null lets everything pass. */
+export interface ListTransactionsRequest {
+  readonly stateFilters: readonly string[]
+  readonly producerIdFilters: readonly ProducerId[]
+  /** Only transactions that began more than this many milliseconds ago are listed. */
+  readonly durationFilter: number
+  /** A regular expression in the syntax of RE2, which must match the whole id. */
+  readonly transactionalIdPattern: string | null
+}
+
+export interface ListedTransaction {
+  readonly transactionalId: string
+  readonly producerId: ProducerId
+  readonly transactionState: string
+}
+
+export interface ListTransactionsResponse {
+  readonly errorCode: number
+  readonly unknownStateFilters: readonly string[]
+  readonly transactionStates: readonly ListedTransaction[]
+}
+
+export interface TransactionCounts {
+  /** The transactional ids that this broker coordinates, in any state. */
+  readonly ids: number
+  readonly ongoing: number
+  /** The transactions that are decided and wait for their markers. */
+  readonly completing: number
+  /** How long the oldest of them has waited, or 0. */
+  readonly oldestCompletingMs: number
+}
