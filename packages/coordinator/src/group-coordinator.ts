@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
 import type { ClassicGroup } from './group/group.ts'
-import { coordinatorError } from './group/host.ts'
+import { GroupShard } from './group/group-shard.ts'
 import { join, joinRequestError, takePending } from './group/join.ts'
 import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
@@ -20,8 +20,6 @@ import { joinError, syncError } from './group/rebalance.ts'
 import type { GroupState } from './group/states.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import { subscribedTopics } from './group/subscription.ts'
-import type { OffsetsLog } from './offsets-log.ts'
-import { partitionFor } from './partition-for.ts'
 import type {
   CommitOffsetsRequest,
   CommitOffsetsResponse,
@@ -40,13 +38,14 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from './requests.ts'
-import { Shard } from './shard.ts'
+import { coordinatorError, type CoordinatorLog } from './shard/coordinator-log.ts'
+import { Shards } from './shard/shards.ts'
 
 export interface GroupCoordinatorOptions {
   readonly clock: Clock
   readonly random: Random
   readonly config: GroupConfig
-  readonly log: OffsetsLog
+  readonly log: CoordinatorLog
   readonly logEvent: LogEvent
 }
 
@@ -57,7 +56,7 @@ export interface GroupOffsets {
   readonly offsets: StoredGroup['offsets']
 }
 
-type Operate<R> = (shard: Shard, group: ClassicGroup, reply: Reply<R>) => void
+type Operate<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
 
 /**
  * Coordinates all groups whose partition of `__consumer_offsets` this broker leads: finds the shard, checks what needs
@@ -66,63 +65,35 @@ type Operate<R> = (shard: Shard, group: ClassicGroup, reply: Reply<R>) => void
  */
 export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
-  readonly #shards = new Map<number, Shard>()
-  #stopped = false
+  readonly #shards: Shards<GroupShard>
 
   constructor(options: GroupCoordinatorOptions) {
     this.#options = options
+    this.#shards = new Shards({
+      partitionCount: options.config.offsetsPartitionCount,
+      newShard: place => new GroupShard({ ...options, ...place }),
+    })
   }
 
   partitionFor(groupId: string): number {
-    return partitionFor(groupId, this.#options.config.offsetsPartitionCount())
+    return this.#shards.partitionFor(groupId)
   }
 
-  /**
-   * This broker leads the partition from now on, and loads its groups. A leader epoch that is not newer than the known
-   * one is ignored.
-   */
+  /** This broker leads the partition from now on, and loads its groups. */
   elected(partition: number, leaderEpoch: LeaderEpoch): void {
-    if (this.#stopped) return
-    const current = this.#shards.get(partition)
-    if (current !== undefined && current.leaderEpoch >= leaderEpoch) return
-    // Another leader may have been in between, so nothing of the old state is kept.
-    current?.close()
-    this.#start(partition, leaderEpoch)
+    this.#shards.elected(partition, leaderEpoch)
   }
 
-  /** This broker does not lead the partition any more. All waiting requests are answered with NOT_COORDINATOR. */
   resigned(partition: number): void {
-    const shard = this.#shards.get(partition)
-    this.#shards.delete(partition)
-    shard?.close()
+    this.#shards.resigned(partition)
   }
 
   stop(): void {
-    this.#stopped = true
-    for (const partition of this.#shards.keys()) this.resigned(partition)
-  }
-
-  #start(partition: number, leaderEpoch: LeaderEpoch): void {
-    const shard: Shard = new Shard({
-      ...this.#options,
-      partition,
-      leaderEpoch,
-      onLost: () => {
-        // Either `resigned` follows, or the log comes back in the same leader epoch and must be loaded again.
-        if (this.#shards.get(partition) === shard && !this.#stopped)
-          this.#start(partition, leaderEpoch)
-      },
-    })
-    this.#shards.set(partition, shard)
-    void shard.load()
-  }
-
-  #shardOf(groupId: string): Shard | undefined {
-    return this.#shards.get(this.partitionFor(groupId))
+    this.#shards.stop()
   }
 
   /** Returns NONE if the group can be served here and now. */
-  #availabilityOf(shard: Shard | undefined): number {
+  #availabilityOf(shard: GroupShard | undefined): number {
     return shard?.availability ?? errorCodes.NOT_COORDINATOR
   }
 
@@ -131,16 +102,16 @@ export class GroupCoordinator {
     groupId: string,
     refused: (errorCode: number) => R,
     operate: Operate<R>,
-    waitsForCommits = false,
+    waitsForWrites = false,
   ): Promise<R> {
     return new Promise(resolve => {
-      const shard = this.#shardOf(groupId)
+      const shard = this.#shards.of(groupId)
       if (shard === undefined) {
         resolve(refused(errorCodes.NOT_COORDINATOR))
         return
       }
       shard.enqueue(groupId, {
-        waitsForCommits,
+        waitsForWrites,
         run: group => operate(shard, group, resolve),
         refuse: errorCode => resolve(refused(errorCode)),
       })
@@ -213,18 +184,18 @@ export class GroupCoordinator {
   }
 
   fetchOffsets(request: FetchOffsetsRequest): FetchOffsetsResponse {
-    const shard = this.#shardOf(request.groupId)
+    const shard = this.#shards.of(request.groupId)
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return { errorCode, topics: [] }
     const isUnstable = (topic: string, partition: number) =>
-      shard.isUnstable(request.groupId, topic, partition)
+      shard.stored.isUnstable(request.groupId, topic, partition)
     const idOf = this.#options.config.topicIdOf
     const stored = shard.stored.get(request.groupId)
     return { errorCode, topics: fetchOffsets(stored, request, { idOf, isUnstable }) }
   }
 
   describeGroup(groupId: string): DescribeGroupResponse {
-    const shard = this.#shardOf(groupId)
+    const shard = this.#shards.of(groupId)
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return groupError(groupId, errorCode)
     const group = shard.peek(groupId)
@@ -234,7 +205,7 @@ export class GroupCoordinator {
 
   /** The topics that a group has offsets for, and those that its members subscribe to. */
   topicsOf(groupId: string): ReadonlySet<string> {
-    const shard = this.#shardOf(groupId)
+    const shard = this.#shards.of(groupId)
     if (shard?.availability !== errorCodes.NONE) return new Set()
     const group = shard.peek(groupId)
     return new Set([...group.stored.offsets.keys(), ...(subscribedTopics(group) ?? [])])
@@ -269,7 +240,7 @@ export class GroupCoordinator {
         if (records.length === 0) reply({ errorCode: errorCodes.NONE })
         else {
           const settled = (errorCode: number) => reply({ errorCode: coordinatorError(errorCode) })
-          shard.write(group, records, { settled, stalled: settled })
+          shard.write(group.groupId, records, { settled, stalled: settled })
         }
       }
     }
@@ -292,7 +263,7 @@ export class GroupCoordinator {
             ? { errorCode: code, topics: decision.topics }
             : refused(coordinatorError(code)),
         )
-      shard.write(group, decision.records, { settled, stalled: settled })
+      shard.write(group.groupId, decision.records, { settled, stalled: settled })
     }
     return this.#inGroup(request.groupId, refused, operate, true)
   }

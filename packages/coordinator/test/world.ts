@@ -11,7 +11,7 @@ import {
   type JoinGroupResponse,
   type LeaveGroupRequest,
   type LogBounds,
-  type OffsetsLog,
+  type CoordinatorLog,
   type SyncGroupRequest,
 } from '../src/index.ts'
 import { beating, commitCode, committing, joining, syncing, text } from './requests.ts'
@@ -93,7 +93,7 @@ class SimLog {
     })
   }
 
-  of(node: number): OffsetsLog {
+  of(node: number): CoordinatorLog {
     return {
       append: (_partition, epoch, batch) => this.#append(node, epoch, batch),
       read: async (_partition, from, maxBytes) => this.#read(node, from, maxBytes),

@@ -1,12 +1,12 @@
 import { at, type Mutation } from './mutation.ts'
 
-const shard = at('coordinator/src/shard.ts')
+const appends = at('coordinator/src/shard/append-queue.ts')
 const restore = at('coordinator/src/group/restore.ts')
-const loader = at('coordinator/src/shard-loader.ts')
+const loader = at('coordinator/src/shard/loader.ts')
 const rebalance = at('coordinator/src/group/rebalance.ts')
 const membership = at('coordinator/src/group/membership.ts')
 const offsets = at('coordinator/src/group/offsets.ts')
-const groups = at('broker/src/groups.ts')
+const coordinatorLog = at('broker/src/coordinator-log.ts')
 
 export const groupMutations = {
   B27: {
@@ -19,7 +19,7 @@ export const groupMutations = {
   B35: {
     row: 'B35',
     rule: 'a write of the coordinator that is refused leaves its group waiting for ever (KAFKA-7519)',
-    edits: [shard('head.settle(outcome.errorCode)', 'void outcome.errorCode')],
+    edits: [appends('append.settled(outcome.errorCode)', 'void outcome.errorCode')],
   },
   B41: {
     row: 'B41',
@@ -55,8 +55,8 @@ export const groupMutations = {
     row: 'B44',
     rule: 'a broker that has lost the leadership goes on as coordinator (KAFKA-9235)',
     edits: [
-      groups(
-        'if (topicName === consumerOffsetsTopic) this.coordinator.resigned(partition)',
+      coordinatorLog(
+        'if (topicName === this.#topic) coordinator.resigned(partition)',
         'void [topicName, partition]',
       ),
     ],

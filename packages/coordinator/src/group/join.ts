@@ -9,8 +9,9 @@ import {
   storedStringLengthMax,
 } from '../config.ts'
 import type { JoinGroupRequest, JoinGroupResponse } from '../requests.ts'
+import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError, type GroupHost } from './host.ts'
+import type { GroupHost } from './host.ts'
 import {
   type Member,
   memberOf,
@@ -282,7 +283,7 @@ function takeOverAssignment(
     members,
     leader: isLeader ? successor.memberId : oldLeaderId,
   })
-  host.write(group, [record], {
+  host.write(group.groupId, [record], {
     stalled: errorCode => reply(joinError(errorCode, successor.memberId)),
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {

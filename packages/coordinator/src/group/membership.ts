@@ -7,8 +7,9 @@ import type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from '../requests.ts'
+import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError, type GroupHost } from './host.ts'
+import type { GroupHost } from './host.ts'
 import { takePending } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {
@@ -77,7 +78,7 @@ function storeAssignments(host: GroupHost, group: ClassicGroup, request: SyncGro
   }
   const { generation, protocolName } = group
   const record = generationRecord(host, group, { generation, protocolName, assignments })
-  host.write(group, [record], {
+  host.write(group.groupId, [record], {
     settled: writeError => {
       if (writeError !== errorCodes.NONE) {
         failSyncs(host, group, coordinatorError(writeError))
@@ -144,7 +145,7 @@ export function leave(
   })
   if (someoneLeft) afterRemoval(host, group, 'left')
   else maybeCompleteJoin(host, group)
-  host.afterWrite(group, errorCode =>
+  host.afterWrite(group.groupId, errorCode =>
     reply({ errorCode, members: errorCode === errorCodes.NONE ? members : [] }),
   )
 }

@@ -1,8 +1,9 @@
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { JoinGroupResponse, SyncGroupResponse } from '../requests.ts'
+import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { ClassicGroup } from './group.ts'
-import { coordinatorError, type GroupHost } from './host.ts'
+import type { GroupHost } from './host.ts'
 import { type Member, metadataFor, recordOf } from './member.ts'
 import type { GroupRecord } from './records.ts'
 
@@ -100,7 +101,7 @@ function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
     generation: group.generation + 1,
     protocolName: null,
   })
-  host.write(group, [record], {
+  host.write(group.groupId, [record], {
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         host.timers.arm(group.joinTimer, emptyGroupRetryMs)
@@ -119,7 +120,7 @@ function becomeEmpty(host: GroupHost, group: ClassicGroup): void {
 function beginGeneration(host: GroupHost, group: ClassicGroup): void {
   const generation = group.generation + 1
   const record = generationRecord(host, group, { generation, protocolName: group.selectProtocol() })
-  host.write(group, [record], {
+  host.write(group.groupId, [record], {
     settled: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         failJoins(host, group, coordinatorError(errorCode))

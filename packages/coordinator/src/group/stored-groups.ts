@@ -1,3 +1,5 @@
+import type { Offset } from '@trimaran/common'
+import type { RecordProducer, StoredState } from '../shard/stored-state.ts'
 import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 
 export interface StoredGroup {
@@ -18,7 +20,8 @@ const nothing: StoredGroup = Object.freeze({ metadata: null, offsets: new Map() 
  * nothing else. A tombstone for something that is not there changes nothing, since compaction may have removed the
  * record that it ends.
  */
-export class StoredGroups {
+export class StoredGroups implements StoredState<GroupRecord> {
+  readonly #openTransactions = new Map<number, GroupRecord[]>()
   readonly #groups = new Map<string, MutableGroup>()
 
   get size(): number {
@@ -37,8 +40,31 @@ export class StoredGroups {
     return this.#groups.get(groupId) ?? nothing
   }
 
-  /** The one place where stored state changes. */
-  replay(record: GroupRecord): void {
+  isUnstable(groupId: string, topic: string, partition: number): boolean {
+    return [...this.#openTransactions.values()]
+      .flat()
+      .some(
+        record =>
+          record.kind === 'offset' &&
+          record.groupId === groupId &&
+          record.topic === topic &&
+          record.partition === partition,
+      )
+  }
+
+  replayMarker(producerId: number, isCommit: boolean): void {
+    if (isCommit)
+      for (const record of this.#openTransactions.get(producerId) ?? []) this.replay(record)
+    this.#openTransactions.delete(producerId)
+  }
+
+  replay(record: GroupRecord, _offset?: Offset, producer?: RecordProducer): void {
+    if (producer !== undefined) {
+      const held = this.#openTransactions.get(producer.producerId) ?? []
+      held.push(record)
+      this.#openTransactions.set(producer.producerId, held)
+      return
+    }
     if (record.value === null && !this.#groups.has(record.groupId)) return
     let group = this.#groups.get(record.groupId)
     if (group === undefined) {

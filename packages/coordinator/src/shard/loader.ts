@@ -1,9 +1,7 @@
 import type { Clock, LeaderEpoch, Offset } from '@trimaran/common'
 import { decodeBatch, forEachBatch, ProtocolError, verifyBatchCrc } from '@trimaran/protocol'
-import type { GroupConfig } from './config.ts'
-import { decodeGroupRecord, type GroupRecord } from './group/records.ts'
-import type { StoredGroups } from './group/stored-groups.ts'
-import type { OffsetsLog } from './offsets-log.ts'
+import type { CoordinatorLog } from './coordinator-log.ts'
+import type { RecordCodec, StoredState } from './stored-state.ts'
 
 /** While the high watermark is behind, the loader polls it with pauses that double between these bounds. */
 const firstPauseMs = 2
@@ -17,28 +15,27 @@ export type LoadResult =
   | { readonly kind: 'cancelled' }
   | { readonly kind: 'corrupt'; readonly offset: Offset; readonly reason: string }
 
-export interface LoadOptions {
+export interface LoadOptions<Rec> {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly clock: Clock
-  readonly config: GroupConfig
-  readonly log: OffsetsLog
+  readonly log: CoordinatorLog
+  readonly codec: RecordCodec<Rec>
+  readonly stored: StoredState<Rec>
+  /** The loader replays this many bytes in one go. */
+  readonly loadBufferBytes: number
 }
 
-/** Replays the committed records of a partition of `__consumer_offsets`. The head of shard.ts says where it stops. */
-export class ShardLoader {
-  readonly #options: LoadOptions
-  readonly #stored: StoredGroups
-  /** Offsets of undecided transactions by producer (KIP-98). Data of other brokers may hold some. */
-  readonly openTransactions: Map<number, GroupRecord[]> = new Map()
+/** Replays the committed records of a partition. The head of shard.ts says where it stops. */
+export class ShardLoader<Rec> {
+  readonly #options: LoadOptions<Rec>
   #records = 0
   #skipped = 0
   #cancelled = false
   #endPause: (() => void) | null = null
 
-  constructor(options: LoadOptions, stored: StoredGroups) {
+  constructor(options: LoadOptions<Rec>) {
     this.#options = options
-    this.#stored = stored
   }
 
   cancel(): void {
@@ -47,7 +44,7 @@ export class ShardLoader {
   }
 
   async load(): Promise<LoadResult> {
-    const { log, partition, leaderEpoch, config } = this.#options
+    const { log, partition, leaderEpoch, loadBufferBytes } = this.#options
     let next: Offset = -1
     let end: Offset = -1
     let pauseMs = firstPauseMs
@@ -58,9 +55,7 @@ export class ShardLoader {
         next = Math.max(next, bounds.logStartOffset)
         if (next >= end) return this.#loaded()
         const batches =
-          next < bounds.highWatermark
-            ? await log.read(partition, next, config.offsetsLoadBufferBytes)
-            : null
+          next < bounds.highWatermark ? await log.read(partition, next, loadBufferBytes) : null
         if (batches !== null && batches.length > 0) {
           try {
             next = this.#replay(batches, next)
@@ -102,6 +97,7 @@ export class ShardLoader {
 
   #replay(batches: Uint8Array, from: Offset): Offset {
     if (this.#cancelled) return from
+    const { codec, stored } = this.#options
     let next = from
     forEachBatch(batches, (header, at) => {
       if (header.lastOffset < from) return
@@ -111,32 +107,19 @@ export class ShardLoader {
       next = header.lastOffset + 1
       const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
       if (header.isControl) {
-        this.#endTransaction(header.producerId, records[0]?.key ?? null)
+        // The key of a control record is a version and a type, both i16. Type 0 aborts, and 1 commits.
+        const key = records[0]?.key
+        stored.replayMarker?.(header.producerId, key?.[2] === 0 && key[3] === 1)
         return
       }
-      for (const { key, value } of records) {
-        const record = key === null ? null : decodeGroupRecord(key, value)
+      const producer = header.isTransactional ? header : undefined
+      for (const { key, value, offset } of records) {
+        const record = key === null ? null : codec.decode(key, value)
         if (record === null) this.#skipped++
-        else if (header.isTransactional) this.#hold(header.producerId, record)
-        else this.#stored.replay(record)
+        else stored.replay(record, offset, producer)
         this.#records++
       }
     })
     return next
-  }
-
-  #hold(producerId: number, record: GroupRecord): void {
-    const held = this.openTransactions.get(producerId)
-    if (held === undefined) this.openTransactions.set(producerId, [record])
-    else held.push(record)
-  }
-
-  /** The offsets of a transaction count from its marker on, not from their own place in the log. */
-  #endTransaction(producerId: number, markerKey: Uint8Array | null): void {
-    const held = this.openTransactions.get(producerId)
-    this.openTransactions.delete(producerId)
-    // The key of a control record is a version and a type, both i16. Type 0 aborts, and 1 commits.
-    const isCommit = markerKey !== null && markerKey[2] === 0 && markerKey[3] === 1
-    if (held !== undefined && isCommit) for (const record of held) this.#stored.replay(record)
   }
 }

@@ -1,10 +1,11 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
 
 /**
- * The partitions of `__consumer_offsets` that this broker leads: the only thing a coordinator knows of logs and
+ * The partitions of an internal topic that this broker leads: the only thing a coordinator knows of logs and
  * replication. Implemented by the broker on top of its replica manager.
  */
-export interface OffsetsLog {
+export interface CoordinatorLog {
   /**
    * Appends one batch with acks=all, synchronously and in call order. Resolves
    * - `committed` when the high watermark passed it;
@@ -31,4 +32,23 @@ export interface LogBounds {
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
   readonly logEndOffset: Offset
+}
+
+/** The error that clients get when the log has refused a record. */
+export function coordinatorError(appendError: number): number {
+  switch (appendError) {
+    case errorCodes.UNKNOWN_TOPIC_OR_PARTITION:
+    case errorCodes.NOT_ENOUGH_REPLICAS:
+    case errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND:
+    case errorCodes.REQUEST_TIMED_OUT:
+      return errorCodes.COORDINATOR_NOT_AVAILABLE
+    case errorCodes.NOT_LEADER_OR_FOLLOWER:
+    case errorCodes.KAFKA_STORAGE_ERROR:
+      return errorCodes.NOT_COORDINATOR
+    case errorCodes.MESSAGE_TOO_LARGE:
+    case errorCodes.RECORD_LIST_TOO_LARGE:
+      return errorCodes.UNKNOWN_SERVER_ERROR
+    default:
+      return appendError
+  }
 }

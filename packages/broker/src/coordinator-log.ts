@@ -1,0 +1,168 @@
+import { type Clock, type LeaderEpoch, type Offset, pause, type TopicId } from '@trimaran/common'
+import type { AppendOutcome, CoordinatorLog, LogBounds } from '@trimaran/coordinator'
+import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
+import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import type { BrokerConfig } from './config.ts'
+import type { ReplicaManager } from './replication/replica-manager.ts'
+import type { HostedPartition, Requester } from './replication/types.ts'
+
+/**
+ * How long an append waits for the replicas before `#awaitOutcome` takes over. By then the records are in the log, and
+ * only the loss of the leadership ends the wait for them.
+ */
+const appendTimeoutMs = 30_000
+/** How often the high watermark is checked for records whose append has timed out. */
+const watermarkPollMs = 50
+
+/** Reads are for the broker itself: there is no connection that could close. */
+const broker: Requester = { closed: false, onClose: () => () => {} }
+
+export interface ReplicatedLogOptions {
+  readonly clock: Clock
+  readonly config: BrokerConfig
+  readonly image: () => Image
+  readonly replicas: ReplicaManager
+}
+
+interface Coordinator {
+  elected(partition: number, leaderEpoch: LeaderEpoch): void
+  resigned(partition: number): void
+}
+
+/** Appends to an internal topic like an acks=all produce, but waits past any timeout for a certain outcome. */
+export class ReplicatedLog implements CoordinatorLog {
+  readonly #topic: string
+  readonly #options: ReplicatedLogOptions
+  #endListening: (() => void) | undefined
+  #stopped = false
+
+  constructor(topic: string, options: ReplicatedLogOptions) {
+    this.#topic = topic
+    this.#options = options
+  }
+
+  /** Tells the coordinator which partitions of the topic this broker leads, until `stop`. */
+  reportLeadershipTo(coordinator: Coordinator): void {
+    this.#endListening = this.#options.replicas.onLeadership({
+      onElected: (topicName, partition, leaderEpoch) => {
+        if (topicName === this.#topic) coordinator.elected(partition, leaderEpoch)
+      },
+      onResigned: (topicName, partition) => {
+        if (topicName === this.#topic) coordinator.resigned(partition)
+      },
+    })
+  }
+
+  /** Returns undefined while the topic does not exist. */
+  get partitionCount(): number | undefined {
+    return this.#options.image().topicsByName.get(this.#topic)?.partitions.length
+  }
+
+  stop(): void {
+    this.#endListening?.()
+    this.#stopped = true
+  }
+
+  async append(
+    partition: number,
+    leaderEpoch: LeaderEpoch,
+    batch: Uint8Array,
+  ): Promise<AppendOutcome> {
+    const topicId = this.#topicId()
+    if (topicId === undefined) return { kind: 'lost' }
+    if (batch.length > this.#maxMessageBytes()) {
+      return { kind: 'refused', errorCode: errorCodes.MESSAGE_TOO_LARGE }
+    }
+    const [result] = await this.#options.replicas.produces.append({
+      acks: -1,
+      timeoutMs: appendTimeoutMs,
+      partitions: [{ topicId, partition, batch, header: readBatchHeader(batch, 0), leaderEpoch }],
+    })
+    if (result === undefined) return { kind: 'lost' }
+    const { errorCode, baseOffset, lastOffset } = result
+    switch (errorCode) {
+      case errorCodes.NONE:
+        return { kind: 'committed', baseOffset }
+      case errorCodes.NOT_LEADER_OR_FOLLOWER:
+      case errorCodes.FENCED_LEADER_EPOCH:
+      case errorCodes.UNKNOWN_LEADER_EPOCH:
+      case errorCodes.UNKNOWN_TOPIC_OR_PARTITION:
+      case errorCodes.KAFKA_STORAGE_ERROR:
+        return { kind: 'lost' }
+      default:
+        // Without an offset the batch never got into the log. With one it is there, and its outcome is open.
+        if (baseOffset < 0) return { kind: 'refused', errorCode }
+        return this.#awaitOutcome({
+          topicId,
+          partition,
+          leaderEpoch,
+          baseOffset,
+          endOffset: lastOffset + 1,
+        })
+    }
+  }
+
+  async read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null> {
+    const topicId = this.#topicId()
+    if (topicId === undefined) return null
+    const wanted = {
+      topicId,
+      partition,
+      fetchOffset: fromOffset,
+      currentLeaderEpoch: -1,
+      lastFetchedEpoch: -1,
+      maxBytes,
+    }
+    const [result] = await this.#options.replicas.reads.fetch(
+      {
+        maxWaitMs: 0,
+        minBytes: 0,
+        maxBytes,
+        isolation: 'readUncommitted',
+        allowFollower: false,
+        partitions: [wanted],
+      },
+      broker,
+    )
+    return result === undefined || result.errorCode !== errorCodes.NONE ? null : result.records
+  }
+
+  bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null {
+    const topicId = this.#topicId()
+    return topicId === undefined ? null : (this.#led(topicId, partition, leaderEpoch) ?? null)
+  }
+
+  #topicId(): TopicId | undefined {
+    return this.#options.image().topicsByName.get(this.#topic)?.id
+  }
+
+  #maxMessageBytes(): number {
+    const { image, config } = this.#options
+    return effectiveTopicConfig(image(), config.properties, this.#topic).maxMessageBytes
+  }
+
+  #led(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): HostedPartition | undefined {
+    const hosted = this.#options.replicas.partition(topicId, partition)
+    return hosted?.role === 'leader' && hosted.leaderEpoch === leaderEpoch ? hosted : undefined
+  }
+
+  /** Waits until the records are committed or the leadership is lost, however long that takes. */
+  async #awaitOutcome(record: {
+    readonly topicId: TopicId
+    readonly partition: number
+    readonly leaderEpoch: LeaderEpoch
+    readonly baseOffset: Offset
+    readonly endOffset: Offset
+  }): Promise<AppendOutcome> {
+    const { clock } = this.#options
+    while (!this.#stopped) {
+      const hosted = this.#led(record.topicId, record.partition, record.leaderEpoch)
+      if (hosted === undefined) break
+      if (hosted.highWatermark >= record.endOffset) {
+        return { kind: 'committed', baseOffset: record.baseOffset }
+      }
+      await pause(clock, watermarkPollMs)
+    }
+    return { kind: 'lost' }
+  }
+}

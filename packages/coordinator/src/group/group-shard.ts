@@ -1,0 +1,200 @@
+import { type Clock, type LogEvent, type Random, Timer } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { type GroupConfig, pendingCommitsMax } from '../config.ts'
+import type { CoordinatorLog } from '../shard/coordinator-log.ts'
+import { Shard } from '../shard/shard.ts'
+import type { ShardPlace } from '../shard/shards.ts'
+import { ClassicGroup } from './group.ts'
+import type { GroupHost } from './host.ts'
+import { expiredRecords, topicTombstones } from './offsets.ts'
+import { armSession, joinError, onJoinDeadline, onSyncDeadline, syncError } from './rebalance.ts'
+import {
+  decodeGroupRecord,
+  encodeGroupRecord,
+  encodeGroupRecords,
+  type GroupRecord,
+} from './records.ts'
+import { restoreGroup } from './restore.ts'
+import { StoredGroups } from './stored-groups.ts'
+
+/** The pause before the offsets of a deleted topic are deleted again if the log refused that. */
+const tombstoneRetryMs = 1000
+
+interface GroupShardOptions extends ShardPlace {
+  readonly clock: Clock
+  readonly random: Random
+  readonly config: GroupConfig
+  readonly log: CoordinatorLog
+  readonly logEvent: LogEvent
+}
+
+/** Holds the groups of one partition of `__consumer_offsets` while this broker leads that partition. */
+export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements GroupHost {
+  readonly config: GroupConfig
+  readonly random: Random
+  readonly stored: StoredGroups
+  readonly #log: CoordinatorLog
+  readonly #retentionTimer = new Timer(() => this.#onRetentionCheck())
+  readonly #topicsDeletedDuringLoad = new Set<string>()
+
+  constructor(options: GroupShardOptions) {
+    const stored = new StoredGroups()
+    super({
+      ...options,
+      name: 'group coordinator',
+      codec: { encode: encodeGroupRecord, decode: decodeGroupRecord },
+      stored,
+      writeTimeoutMs: options.config.offsetsCommitTimeoutMs,
+      loadBufferBytes: options.config.offsetsLoadBufferBytes,
+    })
+    this.config = options.config
+    this.random = options.random
+    this.stored = stored
+    this.#log = options.log
+  }
+
+  // Groups
+
+  /** The group as it is at this moment. The caller must neither change nor keep it. */
+  peek(groupId: string): ClassicGroup {
+    return this.subjectOf(groupId) ?? this.newSubject(groupId)
+  }
+
+  *groups(): Generator<ClassicGroup> {
+    yield* this.subjects()
+    for (const groupId of this.stored.groupIds()) {
+      if (this.subjectOf(groupId) === undefined) yield this.newSubject(groupId)
+    }
+  }
+
+  protected newSubject(groupId: string): ClassicGroup {
+    const group: ClassicGroup = new ClassicGroup(groupId, {
+      stored: this.stored,
+      joinTimer: this.#timer(groupId, () => onJoinDeadline(this, group)),
+      syncTimer: this.#timer(groupId, () => onSyncDeadline(this, group)),
+    })
+    group.protocolType = group.stored.metadata?.protocolType || null
+    return group
+  }
+
+  /** An empty group needs no mailbox between two operations, because everything about it is in `stored`. */
+  protected isResting(group: ClassicGroup): boolean {
+    return group.state === 'Empty' && group.size === 0 && group.pendingMembers.size === 0
+  }
+
+  protected onStalled(group: ClassicGroup, errorCode: number): void {
+    for (const member of group.members()) {
+      if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member)
+    }
+    answerParked(group, errorCode)
+  }
+
+  protected onClosed(group: ClassicGroup): void {
+    answerParked(group, errorCodes.NOT_COORDINATOR)
+    group.transitionTo('Dead')
+  }
+
+  timer(group: ClassicGroup, expired: () => void): Timer {
+    return this.#timer(group.groupId, expired)
+  }
+
+  #timer(groupId: string, expired: () => void): Timer {
+    const timer: Timer = new Timer(() => {
+      // An earlier operation in the mailbox may have armed the timer again. Then its deadline has not passed.
+      const run = () => {
+        if (!timer.isArmed) expired()
+      }
+      this.enqueue(groupId, { run, refuse: null })
+    })
+    return timer
+  }
+
+  // Offsets
+
+  /** Writes offset commits. Any number may be under way at once, since none depends on another. */
+  writeOffsets(
+    group: ClassicGroup,
+    records: readonly GroupRecord[],
+    settled: (errorCode: number) => void,
+  ): void {
+    if (this.appends.size >= pendingCommitsMax) {
+      settled(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      return
+    }
+    const batch = encodeGroupRecords(records, this.wallMs())
+    this.writeConcurrently(group.groupId, {
+      start: () => this.#log.append(this.partition, this.leaderEpoch, batch),
+      replay: offset => records.forEach((record, at) => this.stored.replay(record, offset + at)),
+      settled,
+      stalled: settled,
+    })
+  }
+
+  // Upkeep
+
+  protected onLoaded(): void {
+    for (const groupId of this.stored.groupIds()) {
+      const metadata = this.stored.get(groupId).metadata
+      if (metadata !== null && metadata.members.length > 0)
+        this.enqueue(groupId, { run: group => restoreGroup(this, group, metadata), refuse: null })
+    }
+    for (const topic of this.#topicsDeletedDuringLoad) this.topicDeleted(topic)
+    this.#topicsDeletedDuringLoad.clear()
+    this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
+  }
+
+  topicDeleted(topic: string): void {
+    if (this.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+      this.#topicsDeletedDuringLoad.add(topic)
+    if (this.availability !== errorCodes.NONE) return
+    for (const groupId of this.stored.groupIds()) {
+      if (this.stored.get(groupId).offsets.has(topic)) this.#deleteTopicOffsets(groupId, topic)
+    }
+  }
+
+  #deleteTopicOffsets(groupId: string, topic: string): void {
+    this.enqueue(groupId, {
+      waitsForWrites: true,
+      refuse: null,
+      run: group => {
+        const currentId = this.config.topicIdOf(topic)
+        const records = topicTombstones(groupId, group.stored, { name: topic, currentId })
+        if (records.length === 0) return
+        const settled = (errorCode: number) => {
+          if (errorCode === errorCodes.NONE) return
+          this.timers.arm(
+            new Timer(() => this.#deleteTopicOffsets(groupId, topic)),
+            tombstoneRetryMs,
+          )
+        }
+        this.write(groupId, records, { settled })
+      },
+    })
+  }
+
+  #onRetentionCheck(): void {
+    this.timers.arm(this.#retentionTimer, this.config.offsetsRetentionCheckIntervalMs)
+    const retentionMs = this.config.offsetsRetentionMs
+    for (const groupId of this.stored.groupIds()) {
+      this.enqueue(groupId, {
+        waitsForWrites: true,
+        refuse: null,
+        run: group => {
+          const records = expiredRecords(group, { nowMs: this.wallMs(), retentionMs })
+          if (records.length === 0) return
+          this.logEvent('info', 'offsets expired', { groupId, records: records.length })
+          // The next check finds again whatever the log refuses.
+          this.write(groupId, records, { settled: () => {} })
+        },
+      })
+    }
+  }
+}
+
+function answerParked(group: ClassicGroup, errorCode: number): void {
+  for (const member of group.members()) {
+    group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
+    member.parkedSync?.(syncError(errorCode))
+    member.parkedSync = null
+  }
+}

@@ -1,0 +1,100 @@
+import { assert } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+
+export interface Operation<Subject> {
+  run(subject: Subject): void
+  /** This replaces `run` if the key cannot be served. It is null if `run` must happen anyway, as for a deadline. */
+  readonly refuse: ((errorCode: number) => void) | null
+  /** The operation waits until no concurrent write of its key is on its way into the log. */
+  readonly waitsForWrites?: boolean
+  /** The operation is refused if this connection has closed before its turn, because the client has given it up. */
+  readonly requester?: { readonly closed: boolean } | undefined
+}
+
+/** Runs the operations of one key one at a time and in order. None runs while the mailbox is held. */
+export class Mailbox<Subject> {
+  readonly subject: Subject
+  readonly #onIdle: () => void
+  readonly #queue: Operation<Subject>[] = []
+  #isHeld = false
+  #isStalled = false
+  #isRunning = false
+  #isStopped = false
+  #concurrentWrites = 0
+
+  constructor(subject: Subject, onIdle: () => void) {
+    this.subject = subject
+    this.#onIdle = onIdle
+  }
+
+  get isHeld(): boolean {
+    return this.#isHeld
+  }
+
+  get isIdle(): boolean {
+    const isBusy = this.#isHeld || this.#isRunning || this.#concurrentWrites > 0
+    return !isBusy && this.#queue.length === 0
+  }
+
+  enqueue(operation: Operation<Subject>, place: 'first' | 'last'): void {
+    if (this.#isStalled && operation.refuse !== null) {
+      operation.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      return
+    }
+    if (place === 'first') this.#queue.unshift(operation)
+    else this.#queue.push(operation)
+    this.#pump()
+  }
+
+  hold(): void {
+    assert(!this.#isHeld, 'a mailbox waits for one thing at a time')
+    this.#isHeld = true
+  }
+
+  /** Ends the hold. `first` runs ahead of all waiting operations, and may hold the mailbox again. */
+  release(first?: () => void): void {
+    this.#isHeld = false
+    this.#isStalled = false
+    this.#isRunning = true
+    first?.()
+    this.#isRunning = false
+    this.#pump()
+  }
+
+  /** Refuses what waits, and what comes until the release. Operations that cannot be refused stay. */
+  stall(errorCode: number): void {
+    this.#isStalled = true
+    for (const operation of this.#queue.splice(0)) {
+      if (operation.refuse === null) this.#queue.push(operation)
+      else operation.refuse(errorCode)
+    }
+  }
+
+  beginConcurrentWrite(): void {
+    this.#concurrentWrites++
+  }
+
+  endConcurrentWrite(): void {
+    this.#concurrentWrites--
+    this.#pump()
+  }
+
+  /** No operation runs from now on. */
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  #pump(): void {
+    if (this.#isRunning || this.#isStopped) return
+    this.#isRunning = true
+    for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
+      if (this.#isHeld || this.#isStopped) break
+      if (head.waitsForWrites === true && this.#concurrentWrites > 0) break
+      this.#queue.shift()
+      if (head.requester?.closed === true) head.refuse?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      else head.run(this.subject)
+    }
+    this.#isRunning = false
+    if (this.isIdle) this.#onIdle()
+  }
+}

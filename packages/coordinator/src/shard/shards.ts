@@ -1,0 +1,92 @@
+import type { LeaderEpoch } from '@trimaran/common'
+import { partitionFor } from '../partition-for.ts'
+
+/** What a new shard learns from the set that it belongs to. */
+export interface ShardPlace {
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+  /** Leadership was lost during an append, so the state in memory may differ from the log. */
+  readonly onLost: () => void
+}
+
+interface Loadable {
+  readonly leaderEpoch: LeaderEpoch
+  load(): Promise<void>
+  close(): void
+}
+
+interface ShardsOptions<S> {
+  readonly partitionCount: () => number
+  readonly newShard: (place: ShardPlace) => S
+}
+
+/** The shards of one coordinator: one for each partition of its topic that this broker leads. */
+export class Shards<S extends Loadable> {
+  readonly #options: ShardsOptions<S>
+  readonly #shards = new Map<number, S>()
+  #stopped = false
+
+  constructor(options: ShardsOptions<S>) {
+    this.#options = options
+  }
+
+  get size(): number {
+    return this.#shards.size
+  }
+
+  partitionFor(key: string): number {
+    return partitionFor(key, this.#options.partitionCount())
+  }
+
+  /** Returns undefined if this broker does not lead the key's partition. */
+  of(key: string): S | undefined {
+    return this.at(this.partitionFor(key))
+  }
+
+  at(partition: number): S | undefined {
+    return this.#shards.get(partition)
+  }
+
+  values(): Iterable<S> {
+    return this.#shards.values()
+  }
+
+  /**
+   * This broker leads the partition from now on, and loads it. A leader epoch that is not newer than the known
+   * one is ignored.
+   */
+  elected(partition: number, leaderEpoch: LeaderEpoch): void {
+    if (this.#stopped) return
+    const current = this.#shards.get(partition)
+    if (current !== undefined && current.leaderEpoch >= leaderEpoch) return
+    // Another leader may have been in between, so nothing of the old state is kept.
+    current?.close()
+    this.#start(partition, leaderEpoch)
+  }
+
+  /** This broker does not lead the partition any more. All waiting requests are answered with NOT_COORDINATOR. */
+  resigned(partition: number): void {
+    const shard = this.#shards.get(partition)
+    this.#shards.delete(partition)
+    shard?.close()
+  }
+
+  stop(): void {
+    this.#stopped = true
+    for (const partition of this.#shards.keys()) this.resigned(partition)
+  }
+
+  #start(partition: number, leaderEpoch: LeaderEpoch): void {
+    const shard: S = this.#options.newShard({
+      partition,
+      leaderEpoch,
+      onLost: () => {
+        // Either `resigned` follows, or the log comes back in the same leader epoch and must be loaded again.
+        if (this.#shards.get(partition) === shard && !this.#stopped)
+          this.#start(partition, leaderEpoch)
+      },
+    })
+    this.#shards.set(partition, shard)
+    void shard.load()
+  }
+}

@@ -1,0 +1,26 @@
+import type { Offset } from '@trimaran/common'
+
+/** A null value is a tombstone. */
+export interface EncodedRecord {
+  readonly key: Uint8Array
+  readonly value: Uint8Array | null
+}
+
+export interface RecordCodec<Rec> {
+  encode(record: Rec): EncodedRecord
+  /** Returns null for a kind of record that this coordinator leaves alone. Throws ProtocolError. */
+  decode(key: Uint8Array, value: Uint8Array | null): Rec | null
+}
+
+export interface RecordProducer {
+  readonly producerId: number
+  readonly producerEpoch: number
+}
+
+/** The fold of a partition's committed records, in their order. A load and a write change it through the same calls. */
+export interface StoredState<Rec> {
+  /** Only a record of a transactional batch has a producer. */
+  replay(record: Rec, offset: Offset, producer?: RecordProducer): void
+  /** Only a topic that takes part in transactions has markers. */
+  replayMarker?(producerId: number, isCommit: boolean): void
+}
