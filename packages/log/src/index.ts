@@ -4,7 +4,7 @@ export { type DamageListener, type DamagedLog, LogDirectory } from './directory/
 export type { LogDirectoryOptions, NewLog } from './directory/context.ts'
 export type { RecordPosition } from './segment/lookups.ts'
 export type { AppendResult, PartitionLog } from './partition-log.ts'
-export type { ProducerEntry } from './producers/producer-state.ts'
+export { findDuplicate, type ProducerEntry } from './producers/producer-state.ts'
 export { decodeProducerSnapshot, type ProducerSnapshot } from './producers/producer-snapshot.ts'
 export type { RecoveryReport } from './log-state.ts'
 export type { ColdRead } from './segment/file-pool.ts'

@@ -146,6 +146,15 @@ export class PartitionLog {
     return this.#state.producers.entries()
   }
 
+  producer(producerId: number): Readonly<ProducerEntry> | undefined {
+    return this.#state.producers.get(producerId)
+  }
+
+  /** Returns the producers with an open transaction, the oldest transaction first. */
+  openTransactions(): Iterable<Readonly<ProducerEntry>> {
+    return this.#state.producers.openTransactions()
+  }
+
   /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
   get startsInsideSegment(): boolean {
     const { segments } = this.#state

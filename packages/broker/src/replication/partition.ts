@@ -6,7 +6,7 @@ import {
   type Offset,
   type TopicId,
 } from '@trimaran/common'
-import type { PartitionLog } from '@trimaran/log'
+import type { PartitionLog, ProducerEntry } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import { endOffsetAtLeader, type EpochEnd } from './epoch-ends.ts'
 import type { FollowerState } from './follower/follower-state.ts'
@@ -127,6 +127,14 @@ export class Partition implements HostedPartition {
   /** True if new records may be claimed only after the flusher has seen them written or synced. */
   get claimsLater(): boolean {
     return this.fsyncsBeforeAck || this.log.unwritten !== null
+  }
+
+  producer(producerId: number): Readonly<ProducerEntry> | undefined {
+    return this.log.producer(producerId)
+  }
+
+  openTransactions(): Iterable<Readonly<ProducerEntry>> {
+    return this.log.openTransactions()
   }
 
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd {

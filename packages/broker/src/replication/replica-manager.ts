@@ -29,6 +29,7 @@ import { FollowerSide } from './follower/follower-side.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
+import { Markers } from './leader/markers.ts'
 import { Produces } from './leader/produce.ts'
 import { ReplicaFetches } from './leader/replica-fetch.ts'
 import { PartitionEvents } from './partition-events.ts'
@@ -60,13 +61,14 @@ const registrationCheckMs = 20
 
 /**
  * The replicas of this broker. The metadata says which ones there are and which broker leads each. This class carries
- * that out, and wires the parts together. Requests go straight to the part that serves them: the four public fields.
+ * that out, and wires the parts together. Requests go straight to the part that serves them: the public fields.
  *
  * The broker leads and follows nothing before the metadata has its present incarnation. A leadership from before a
  * restart belongs to a log that may have been longer, so it must not continue in the same epoch.
  */
 export class ReplicaManager {
   readonly produces: Produces
+  readonly markers: Markers
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
@@ -115,6 +117,7 @@ export class ReplicaManager {
     this.#leaderSide = new LeaderSide(context, this.reads.purgatory, flusher)
     this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, options.peers)
     this.produces = new Produces(context, this.#leaderSide)
+    this.markers = new Markers(context, this.produces)
     this.replicaFetches = new ReplicaFetches(context, this.#leaderSide)
     this.recordDeletions = new RecordDeletions(context, this.#leaderSide)
     this.#housekeeping = new Housekeeping({ context, logs, leaderSide: this.#leaderSide, flusher })

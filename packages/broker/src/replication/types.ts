@@ -11,7 +11,7 @@ import type {
 } from '@trimaran/common'
 import type { LogConfig, LogDirectory, ProducerEntry } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
-import type { BatchHeader } from '@trimaran/protocol'
+import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 
@@ -88,6 +88,9 @@ export interface HostedPartition {
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
   readonly sizeBytes: number
+  producer(producerId: number): Readonly<ProducerEntry> | undefined
+  /** Returns the producers that have a transaction open here, the oldest transaction first. */
+  openTransactions(): Iterable<Readonly<ProducerEntry>>
 }
 
 /** The partition's leader as known here. Sent with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
@@ -101,7 +104,8 @@ export type Acks = 0 | 1 | -1
 
 export interface AppendRequest {
   readonly acks: Acks
-  readonly timeoutMs: number
+  /** With null, the answer waits as long as this broker leads with enough replicas in sync. */
+  readonly timeoutMs: number | null
   readonly partitions: readonly AppendPartition[]
 }
 export interface AppendPartition extends PartitionName {
@@ -110,6 +114,13 @@ export interface AppendPartition extends PartitionName {
   readonly header: BatchHeader
   /** Coordinators set this. The append is refused unless this is the current leader epoch. */
   readonly leaderEpoch?: LeaderEpoch
+  /**
+   * A transactional batch comes with the guard of its verification. If the producer has a transaction of an older epoch
+   * open, the log appends an abort marker for that one before the batch.
+   */
+  readonly guard?: TransactionGuard
+  /** A marker comes with its transaction version. */
+  readonly markerVersion?: number
 }
 /** There is one result per partition of the request, in the same order. */
 export interface AppendResult {

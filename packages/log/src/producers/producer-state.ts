@@ -90,6 +90,11 @@ export class ProducerStates {
     return this.#entries.values()
   }
 
+  /** Returns the producers with an open transaction, the oldest transaction first. */
+  *openTransactions(): Iterable<ProducerEntry> {
+    for (const producerId of this.#open.keys()) yield this.#entries.get(producerId) as ProducerEntry
+  }
+
   get undetermined(): readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[] {
     return this.#undetermined
   }
@@ -263,7 +268,10 @@ function rejected(errorCode: ErrorCode, errorMessage: string): ProducerVerdict {
 }
 
 /** A duplicate has the same epoch and the same first and last sequence (KIP-98). Each epoch counts from 0 again. */
-function findDuplicate(entry: ProducerEntry, header: BatchHeader): ProducedBatch | undefined {
+export function findDuplicate(
+  entry: ProducerEntry,
+  header: BatchHeader,
+): ProducedBatch | undefined {
   if (entry.producerEpoch !== header.producerEpoch || header.baseSequence < 0) return undefined
   return entry.batches.find(
     batch =>

@@ -43,7 +43,7 @@ export class Produces {
     if (!produce.isPending) return Promise.resolve(results)
     this.parkedCount++
     // The timeout covers replication only: with `timeoutMs` 0 the produce still waits for the leader's own disk.
-    if (request.acks === -1 && hasFollowers) {
+    if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
       produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
     }
     return promise

@@ -1,0 +1,75 @@
+import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import {
+  encodeMarkerBatch,
+  errorCodes,
+  type MarkerResult,
+  readBatchHeader,
+  type TransactionMarker,
+} from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { AppendResult } from '../types.ts'
+import type { Produces } from './produce.ts'
+
+export interface AppendedMarker extends MarkerResult {
+  /** The offset is −1 if the marker was refused. With an offset and an error, the marker may still be committed. */
+  readonly offset: Offset
+}
+
+/** Appends the markers that end transactions to the logs that this broker leads. */
+export class Markers {
+  readonly #context: ReplicationContext
+  readonly #produces: Produces
+
+  constructor(context: ReplicationContext, produces: Produces) {
+    this.#context = context
+    this.#produces = produces
+  }
+
+  /**
+   * Appends the marker before it returns, and never rejects. The answer comes when the marker is below the high
+   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because the sender could only
+   * append the marker once more. With `leaderEpoch`, a leader in another epoch refuses the marker.
+   */
+  async append(
+    topicId: TopicId,
+    partition: number,
+    marker: TransactionMarker,
+    leaderEpoch?: LeaderEpoch,
+  ): Promise<AppendedMarker> {
+    const { clock, table, logEvent } = this.#context
+    const hosted = table.get(topicId, partition)
+    const entry = hosted?.producer(marker.producerId)
+    const producer = {
+      producerEpoch: entry?.producerEpoch ?? -1,
+      coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
+      hasOpenTransaction: entry !== undefined && entry.currentTransactionFirstOffset >= 0,
+    }
+    const batch = encodeMarkerBatch(marker, clock.wallMs())
+    const part = {
+      topicId,
+      partition,
+      batch,
+      header: readBatchHeader(batch, 0),
+      markerVersion: marker.transactionVersion,
+      ...(leaderEpoch !== undefined && { leaderEpoch }),
+    }
+    const results = await this.#produces.append({ acks: -1, timeoutMs: null, partitions: [part] })
+    const { errorCode, baseOffset: offset } = results[0] as AppendResult
+    const note = (phrase: string): void =>
+      logEvent('debug', phrase, { topic: hosted?.topicName, partition, ...marker })
+    switch (errorCode) {
+      case errorCodes.INVALID_PRODUCER_EPOCH:
+        note('marker refused: old producer epoch')
+        return { errorCode, offset, producer }
+      case errorCodes.TRANSACTION_COORDINATOR_FENCED:
+        note('marker refused: old coordinator')
+        return { errorCode, offset, producer }
+      case errorCodes.NOT_ENOUGH_REPLICAS:
+        note('marker refused: too few replicas')
+        break
+      case errorCodes.NONE:
+        if (!producer.hasOpenTransaction) note('marker found no open transaction')
+    }
+    return { errorCode, offset }
+  }
+}

@@ -1,0 +1,37 @@
+import type { Clock } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
+import type { PartitionName } from '../replication/types.ts'
+
+/** Beyond this count the broker forgets the oldest entry. 20,000 × ~200 B = 4 MB. */
+export const firstSequenceCountMax = 20_000
+
+/**
+ * Remembers the lowest sequence that a producer has offered to a partition that does not know it. Under transaction
+ * version 1 such a producer may begin at any sequence. If its first batch is refused and the next one in flight were
+ * taken, the retry of the first would be out of order for ever (KAFKA-14920).
+ */
+export class FirstSequences {
+  readonly #clock: Clock
+  readonly #expirationMs: number
+  /** The oldest entry comes first. */
+  readonly #offered = new Map<string, { sequence: number; readonly sinceMs: number }>()
+
+  constructor(clock: Clock, expirationMs: number) {
+    this.#clock = clock
+    this.#expirationMs = expirationMs
+  }
+
+  /** Notes the batch, and returns the lowest sequence so far. */
+  lowest({ topicId, partition }: PartitionName, header: BatchHeader): number {
+    const nowMs = this.#clock.monotonicMs()
+    for (const [key, { sinceMs }] of this.#offered) {
+      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs) break
+      this.#offered.delete(key)
+    }
+    const key = `${topicId}/${partition}/${header.producerId}/${header.producerEpoch}`
+    const offered = this.#offered.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
+    offered.sequence = Math.min(offered.sequence, header.baseSequence)
+    this.#offered.set(key, offered)
+    return offered.sequence
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Before a producer's batch opens a transaction in a partition, the leader asks the coordinator (KIP-890). A batch of a
+ * transaction that does not have this partition would never get a marker, and would hold the last stable offset for ever.
+ *
+ * Clients of transaction version 1 have added the partition themselves, and the leader verifies that. For clients of
+ * version 2 the leader adds it. The outcome is a guard, which goes to the log with the batch.
+ */
+import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
+import type { AddPartitionsRequest, AddPartitionsResponse } from '@trimaran/coordinator'
+import { findDuplicate } from '@trimaran/log'
+import { type BatchHeader, errorCodes, errorInfo, type TransactionGuard } from '@trimaran/protocol'
+import type { HostedPartition, PartitionName } from '../replication/types.ts'
+import { FirstSequences } from './first-sequences.ts'
+
+export interface VerificationOptions {
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly replicas: { partition(topicId: TopicId, partition: number): HostedPartition | undefined }
+  /** Asks the coordinator, wherever it is. It answers within seconds, and never rejects. */
+  readonly addPartitions: (request: AddPartitionsRequest) => Promise<AddPartitionsResponse>
+  /** Returns transaction.partition.verification.enable, which concerns transaction version 1 only. */
+  readonly isEnabled: () => boolean
+  readonly producerIdExpirationMs: number
+}
+
+export interface VerificationRequest {
+  readonly transactionalId: string
+  readonly producerId: number
+  readonly producerEpoch: number
+  /** This is true for transaction version 2: from Produce v12 and TxnOffsetCommit v5 on. */
+  readonly addsPartitions: boolean
+  /** The client knows TRANSACTION_ABORTABLE: from Produce v11 and TxnOffsetCommit v4 on. */
+  readonly knowsAbortable: boolean
+  readonly partitions: readonly PartitionToVerify[]
+}
+
+export interface PartitionToVerify extends PartitionName {
+  /** The header of the producer's batch. Offsets have none, because the group coordinator writes their batch. */
+  readonly header?: BatchHeader
+}
+
+/** The codes are those of a refused append. NOT_ENOUGH_REPLICAS stands for every failure that is worth a retry. */
+export type Verdict =
+  | { readonly kind: 'guarded'; readonly guard: TransactionGuard }
+  | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
+
+/** This guard opens no transaction. It goes with batches that the append will refuse or know as a repeat. */
+const leftToTheAppend: Verdict = {
+  kind: 'guarded',
+  guard: { leaderEpoch: noEpoch, logEndOffset: 0, firstSequenceMax: 0 },
+}
+
+interface Question {
+  readonly index: number
+  readonly topic: string
+  readonly partition: number
+}
+
+export class Verification {
+  readonly #options: VerificationOptions
+  readonly #firstSequences: FirstSequences
+
+  constructor(options: VerificationOptions) {
+    this.#options = options
+    this.#firstSequences = new FirstSequences(options.clock, options.producerIdExpirationMs)
+  }
+
+  /**
+   * Returns a verdict for each partition, in their order. The result is a promise only if the coordinator has to be
+   * asked, and that never rejects.
+   */
+  verify(request: VerificationRequest): readonly Verdict[] | Promise<readonly Verdict[]> {
+    const questions: Question[] = []
+    const verdicts = request.partitions.map((part, index): Verdict => {
+      const { topicId, partition, header } = part
+      const hosted = this.#options.replicas.partition(topicId, partition)
+      const entry = hosted?.producer(request.producerId)
+      const firstSequenceMax =
+        entry || !header || request.addsPartitions ? 0 : this.#firstSequences.lowest(part, header)
+      if (hosted?.role !== 'leader') return leftToTheAppend
+      if (entry && entry.producerEpoch > request.producerEpoch) return leftToTheAppend
+      if (entry && header && findDuplicate(entry, header)) return leftToTheAppend
+      // The log aborts an open transaction of an older epoch, which only the coordinator's word can justify.
+      const mustAsk =
+        entry && entry.currentTransactionFirstOffset >= 0
+          ? entry.producerEpoch !== request.producerEpoch
+          : request.addsPartitions || this.#options.isEnabled()
+      if (mustAsk) questions.push({ index, topic: hosted.topicName, partition })
+      const { leaderEpoch, logEndOffset } = hosted
+      return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
+    })
+    return questions.length === 0 ? verdicts : this.#ask(request, questions, verdicts)
+  }
+
+  async #ask(
+    request: VerificationRequest,
+    questions: readonly Question[],
+    verdicts: Verdict[],
+  ): Promise<readonly Verdict[]> {
+    const { transactionalId, producerId, producerEpoch, addsPartitions } = request
+    const codes = await this.#options.addPartitions({
+      transactionalId,
+      producerId,
+      producerEpoch,
+      verifyOnly: !addsPartitions,
+      transactionVersion: addsPartitions ? 2 : 0,
+      partitions: questions.map(({ topic, partition }) => ({ topic, partition })),
+    })
+    for (const [at, { index, topic, partition }] of questions.entries()) {
+      const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
+      if (code === errorCodes.NONE) continue
+      verdicts[index] = refusal(code, request)
+      const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }
+      this.#options.logEvent('debug', 'verification refused', fields)
+    }
+    return verdicts
+  }
+}
+
+/** Translates the coordinator's code into one that the client expects of a partition. */
+function refusal(code: number, request: VerificationRequest): Verdict {
+  const refused = (errorCode: number, errorMessage: string): Verdict => ({
+    kind: 'refused',
+    errorCode,
+    errorMessage,
+  })
+  const answered = `the transaction coordinator answered ${errorInfo(code).name}`
+  switch (code) {
+    case errorCodes.PRODUCER_FENCED:
+    case errorCodes.INVALID_PRODUCER_EPOCH:
+      return refused(
+        errorCodes.INVALID_PRODUCER_EPOCH,
+        `epoch ${request.producerEpoch} is not the current one of producer ${request.producerId}: its transaction has ended or timed out, or another producer has taken its transactional id`,
+      )
+    case errorCodes.TRANSACTION_ABORTABLE:
+    case errorCodes.INVALID_TXN_STATE:
+      return refused(
+        request.knowsAbortable ? code : errorCodes.INVALID_TXN_STATE,
+        'the partition is not part of an ongoing transaction: add it before writing to it',
+      )
+    case errorCodes.INVALID_PRODUCER_ID_MAPPING:
+    case errorCodes.INVALID_REQUEST:
+      return refused(code, answered)
+    default: {
+      const isKnown = code === errorCodes.CONCURRENT_TRANSACTIONS && request.addsPartitions
+      return refused(isKnown ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${answered}: try again`)
+    }
+  }
+}
