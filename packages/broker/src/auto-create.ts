@@ -44,8 +44,7 @@ export class TopicAutoCreator {
     if (topicNameProblem(name) !== null || name === clusterMetadataTopic) {
       return errorCodes.INVALID_TOPIC_EXCEPTION
     }
-    // Nothing would be stored there, because there are no transactions.
-    if (name !== transactionStateTopic) void this.create(this.#definition(name))
+    void this.create(this.#definition(name))
     return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   }
 
@@ -65,6 +64,7 @@ export class TopicAutoCreator {
 
   #definition(name: string): TopicToCreate {
     if (name === consumerOffsetsTopic) return this.#config.consumerOffsetsTopic
+    if (name === transactionStateTopic) return this.#config.transactionStateTopic
     return { name, ...this.#config.autoCreated, configs: [] }
   }
 
@@ -89,7 +89,30 @@ export class TopicAutoCreator {
       topic: topic.name,
       errorCode,
       errorMessage,
+      ...adviceFor(topic, errorCode),
     })
     return false
+  }
+}
+
+/** Tells the operator which key keeps an internal topic from being created, since clients only see that they wait. */
+function adviceFor(
+  { name, replicationFactor }: TopicToCreate,
+  errorCode: number,
+): { advice?: string } {
+  if (!internalTopics.has(name)) return {}
+  const keys = name === consumerOffsetsTopic ? 'offsets.topic' : 'transaction.state.log'
+  switch (errorCode) {
+    case errorCodes.INVALID_REPLICATION_FACTOR:
+      return {
+        advice: `run ${replicationFactor} brokers, or lower ${keys}.replication.factor and restart`,
+      }
+    case errorCodes.INVALID_PARTITIONS:
+    case errorCodes.POLICY_VIOLATION:
+      return { advice: `lower ${keys}.num.partitions and restart` }
+    case errorCodes.INVALID_CONFIG:
+      return { advice: `raise ${keys}.segment.bytes and restart` }
+    default:
+      return {}
   }
 }

@@ -17,8 +17,8 @@ import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
 import { registerBrokerGauges } from './broker-gauges.ts'
 import type {
+  BrokerChannel,
   ControllerChannel,
-  ReplicaFetchChannel,
   ReplicaFetchRequest,
   ReplicaFetchResponse,
 } from './channels.ts'
@@ -34,6 +34,7 @@ import { ProducerIds } from './producer-ids.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { topicReplicaConfig } from './topic-configs.ts'
+import { Transactions } from './transactions/transactions.ts'
 
 export interface BrokerOptions {
   readonly nodeId: BrokerId
@@ -42,7 +43,7 @@ export interface BrokerOptions {
   readonly ports: { readonly clock: Clock; readonly random: Random; readonly logEvent: LogEvent }
   readonly logs: LogDirectory
   readonly controller: ControllerChannel
-  readonly peers: ReplicaFetchChannel
+  readonly peers: BrokerChannel
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
@@ -66,6 +67,7 @@ export interface BrokerStatus {
  */
 export class Broker implements MetadataPublisher {
   readonly metrics: BrokerMetrics
+  readonly transactions: Transactions
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
   readonly #replicas: ReplicaManager
@@ -99,24 +101,9 @@ export class Broker implements MetadataPublisher {
       brokerEpoch,
       ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
     })
-    const topicCreator = new TopicAutoCreator({ clock, controller, config, logEvent })
-    this.#groups = new Groups({
-      clock,
-      random,
-      config,
-      image,
-      replicas: this.#replicas,
-      logEvent,
-    })
     this.#imageWaiters = new ImageWaiters(clock, image)
-    const consumerSessions = new ConsumerSessions({
-      clock,
-      random,
-      slots: config.fetchSessionSlots,
-    })
-    const services: BrokerServices = {
+    const shared = {
       nodeId,
-      clusterId,
       config,
       clock,
       random,
@@ -124,19 +111,27 @@ export class Broker implements MetadataPublisher {
       image,
       brokerEpoch,
       replicas: this.#replicas,
-      groups: this.#groups.coordinator,
-      consumerSessions,
-      controller,
-      topicCreator,
       imageWaiters: this.#imageWaiters,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
+    }
+    this.#groups = new Groups(shared)
+    const groups = this.#groups.coordinator
+    this.transactions = new Transactions({ ...shared, groups, peers: options.peers })
+    const services: BrokerServices = {
+      ...shared,
+      clusterId,
+      groups,
+      transactions: this.transactions,
+      consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
+      controller,
+      topicCreator: new TopicAutoCreator({ clock, controller, config, logEvent }),
       metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)
     registerBrokerGauges(this.metrics.registry, clock, {
       state: () => this.#lifecycle.state,
       replication: () => this.#replicas.status(),
-      consumerSessions: () => consumerSessions,
+      consumerSessions: () => services.consumerSessions,
       groups: () => this.#groups.coordinator.status(),
     })
   }
@@ -178,6 +173,7 @@ export class Broker implements MetadataPublisher {
     this.#image = image
     this.#replicas.onMetadata(delta, image)
     this.#groups.onMetadata(delta)
+    this.transactions.onMetadata(image)
     for (const topic of delta.removedTopics.values()) {
       if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name)
     }
@@ -237,6 +233,7 @@ export class Broker implements MetadataPublisher {
   async #stop(): Promise<void> {
     this.#lifecycle.stop()
     this.#imageWaiters.stop()
+    this.transactions.stop()
     this.#groups.stop()
     await this.#replicas.shutdown()
   }

@@ -6,7 +6,9 @@ import type {
   PartitionEpoch,
   TopicId,
 } from '@trimaran/common'
+import type { AddPartitionsRequest } from '@trimaran/coordinator'
 import type { ControllerRequests } from '@trimaran/metadata'
+import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
 
 /** Sends requests to the active controller, and finds it again after it has moved. */
 export interface ControllerChannel {
@@ -70,4 +72,44 @@ export interface ReplicaFetchResult {
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   /** The records are whole batches, as they are on disk. */
   readonly records: Uint8Array
+}
+
+/**
+ * The calls between transaction coordinators and the leaders of partitions. Both may be repeated. They reject with a
+ * ClusterError if the link breaks or no answer comes within seconds; the outcome is then unknown.
+ */
+export interface TransactionChannel {
+  addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>
+  writeMarkers(leader: BrokerId, request: WriteMarkersRequest): Promise<WriteMarkersResponse>
+}
+
+/** Everything that one broker asks of another. */
+export interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel {}
+
+/** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
+export type AddOrVerifyRequest = Omit<AddPartitionsRequest, 'transactionVersion' | 'connection'>
+export interface AddOrVerifyResponse {
+  /** There is one Kafka error code per partition of the request, in the same order. */
+  readonly errorCodes: readonly number[]
+}
+
+export interface WriteMarkersRequest {
+  readonly brokerId: BrokerId
+  readonly brokerEpoch: BrokerEpoch
+  /** The number rises with every call of the sending broker. */
+  readonly sequence: number
+  readonly writes: readonly MarkerWrite[]
+}
+export interface MarkerWrite {
+  /** All attempts of one broker to bring one marker to one partition have the same id. */
+  readonly id: number
+  readonly topicId: TopicId
+  readonly partition: number
+  /** The marker is refused in any other leader epoch, because a later leader may have taken it already. */
+  readonly leaderEpoch: LeaderEpoch
+  readonly marker: TransactionMarker
+}
+export interface WriteMarkersResponse {
+  /** There is one result per write, in the same order. A marker that is not committed yet has REQUEST_TIMED_OUT. */
+  readonly results: readonly MarkerResult[]
 }

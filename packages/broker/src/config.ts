@@ -1,8 +1,9 @@
 import { type Uuid } from '@trimaran/common'
-import type { GroupConfig } from '@trimaran/coordinator'
+import type { GroupConfig, TransactionConfig } from '@trimaran/coordinator'
 import { type Endpoint, rackAwareSelector, Settings } from '@trimaran/metadata'
+import { transactionVersionOf } from './features.ts'
 import type { ReplicaConfig } from './replication/types.ts'
-import { consumerOffsetsTopic } from './topics.ts'
+import { consumerOffsetsTopic, transactionStateTopic } from './topics.ts'
 
 /** What the node knows of itself, apart from its properties. */
 export interface BrokerIdentity {
@@ -45,8 +46,12 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly sessionTimeoutMs: number
   readonly producerIdExpirationMs: number
   readonly consumerOffsetsTopic: TopicToCreate
+  readonly transactionStateTopic: TopicToCreate
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>
+  readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>
+  /** A leader that adds a partition asks again at this interval, and for this long, after CONCURRENT_TRANSACTIONS. */
+  readonly addPartitionsRetry: { readonly backoffMs: number; readonly maxMs: number }
 }
 
 const minuteMs = 60_000
@@ -83,8 +88,14 @@ export function brokerConfig(
     sessionTimeoutMs: settings.number('broker.session.timeout.ms'),
     producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
+    transactionStateTopic: stateTopic(settings),
     replication: replicationConfig(settings),
     groups: groupConfig(settings),
+    transactions: transactionConfig(settings),
+    addPartitionsRetry: {
+      backoffMs: settings.number('add.partitions.to.txn.retry.backoff.ms'),
+      maxMs: settings.number('add.partitions.to.txn.retry.backoff.max.ms'),
+    },
   }
 }
 
@@ -97,6 +108,21 @@ function offsetsTopic(settings: Settings): TopicToCreate {
       { name: 'cleanup.policy', value: 'compact' },
       { name: 'compression.type', value: 'producer' },
       { name: 'segment.bytes', value: String(settings.number('offsets.topic.segment.bytes')) },
+    ],
+  }
+}
+
+function stateTopic(settings: Settings): TopicToCreate {
+  return {
+    name: transactionStateTopic,
+    partitionCount: settings.number('transaction.state.log.num.partitions'),
+    replicationFactor: settings.number('transaction.state.log.replication.factor'),
+    configs: [
+      { name: 'cleanup.policy', value: 'compact' },
+      { name: 'compression.type', value: 'uncompressed' },
+      { name: 'min.insync.replicas', value: settings.text('transaction.state.log.min.isr') },
+      { name: 'segment.bytes', value: settings.text('transaction.state.log.segment.bytes') },
+      { name: 'unclean.leader.election.enable', value: 'false' },
     ],
   }
 }
@@ -128,4 +154,18 @@ const groupConfig = (settings: Settings): BrokerConfig['groups'] => ({
   offsetsRetentionCheckIntervalMs: settings.number('offsets.retention.check.interval.ms'),
   offsetsCommitTimeoutMs: settings.number('offsets.commit.timeout.ms'),
   offsetsLoadBufferBytes: settings.number('offsets.load.buffer.size'),
+})
+
+const transactionConfig = (settings: Settings): BrokerConfig['transactions'] => ({
+  transactionVersion: transactionVersionOf(settings),
+  firstEpoch: settings.number('test.transaction.first.epoch'),
+  maxTimeoutMs: settings.number('transaction.max.timeout.ms'),
+  timeoutCheckIntervalMs: settings.number(
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms',
+  ),
+  idExpirationMs: settings.number('transactional.id.expiration.ms'),
+  expirationCheckIntervalMs: settings.number(
+    'transaction.remove.expired.transaction.cleanup.interval.ms',
+  ),
+  loadBufferBytes: settings.number('transaction.state.log.load.buffer.size'),
 })

@@ -1,18 +1,19 @@
 /**
- * FindCoordinator v0–6: which broker coordinates a group: the leader of the group's partition of `__consumer_offsets`.
+ * FindCoordinator v0–6: which broker coordinates a group or a transactional id: the leader of the key's partition of
+ * `__consumer_offsets` or `__transaction_state`.
  *
  * - v1 key type · v4 several keys at once, errors per key (KIP-699) · v5 and v6 new error codes and share groups.
- * - The first request ever has the topic created, and is answered when it is there: a client that was refused would ask
+ * - The first of each type has the topic created, and is answered when it is there: a client that was refused would ask
  *   again only after its back-off, a third of a second with kafkajs. If the topic does not come in a moment, perhaps
- *   because there are too few brokers for `offsets.topic.replication.factor`, the answer is COORDINATOR_NOT_AVAILABLE,
+ *   because there are too few brokers for its replication factor, the answer is COORDINATOR_NOT_AVAILABLE,
  *   as with Kafka.
  * - The endpoint is that of the listener the client came in on.
  *
- * Not done: coordinators of transactions (as InitProducerId: UNSUPPORTED_VERSION) and of share groups
- * (INVALID_REQUEST).
+ * Not done: coordinators of share groups (INVALID_REQUEST).
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { consumerOffsetsTopic, endpointOf, isAlive } from '../topics.ts'
+import type { TopicToCreate } from '../config.ts'
+import { endpointOf, isAlive } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -30,9 +31,9 @@ export const findCoordinator = handler({
   api: apis.findCoordinator,
   versions: { min: 0, max: 6 },
   handle: (request, context) => {
-    const isThere = context.image().topicsByName.has(consumerOffsetsTopic)
-    if (isThere || request.keyType !== keyTypes.group) return answer(request, context)
-    return untilCreated(context).then(() => answer(request, context))
+    const topic = placementOf(request.keyType, context)?.topic
+    if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context)
+    return untilCreated(topic, context).then(() => answer(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
     ...none(errorCode, null),
@@ -40,10 +41,24 @@ export const findCoordinator = handler({
   }),
 })
 
+interface Placement {
+  readonly topic: TopicToCreate
+  readonly keys: { partitionFor(key: string): number }
+}
+
+function placementOf(
+  keyType: number,
+  { config, groups, transactions }: HandlerContext,
+): Placement | null {
+  if (keyType === keyTypes.group) return { topic: config.consumerOffsetsTopic, keys: groups }
+  if (keyType !== keyTypes.transaction) return null
+  return { topic: config.transactionStateTopic, keys: transactions.coordinator }
+}
+
 /** Waits for the topic for a moment only, and not at all if the controller refuses to create it. */
-async function untilCreated(context: HandlerContext): Promise<void> {
-  const isThere = context.imageWaiters.until(image => image.topicsByName.has(consumerOffsetsTopic))
-  const created = context.topicCreator.create(context.config.consumerOffsetsTopic)
+export async function untilCreated(topic: TopicToCreate, context: HandlerContext): Promise<void> {
+  const isThere = context.imageWaiters.until(image => image.topicsByName.has(topic.name))
+  const created = context.topicCreator.create(topic)
   await Promise.race([isThere, created.then(comes => (comes ? isThere : undefined))])
 }
 
@@ -64,15 +79,13 @@ function answer(
 }
 
 function find(key: string, keyType: number, context: HandlerContext): Coordinator {
-  if (keyType === keyTypes.transaction) {
-    return none(errorCodes.UNSUPPORTED_VERSION, 'This cluster has no transactions.')
-  }
-  if (keyType !== keyTypes.group) {
+  const placement = placementOf(keyType, context)
+  if (placement === null) {
     return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`)
   }
   const image = context.image()
-  const partitions = image.topicsByName.get(consumerOffsetsTopic)?.partitions
-  const leader = partitions?.[context.groups.partitionFor(key)]?.leader ?? -1
+  const partitions = image.topicsByName.get(placement.topic.name)?.partitions
+  const leader = partitions?.[placement.keys.partitionFor(key)]?.leader ?? -1
   const endpoint = endpointOf(image.brokers.get(leader), context.connection.listenerName)
   if (endpoint === undefined || !isAlive(image, leader)) {
     return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null)

@@ -6,12 +6,13 @@
  * - v3+ carries the client's software name and version, kept on the connection; malformed → INVALID_REQUEST (KIP-511).
  * - Produce is advertised from 0 though 0–2 are refused: old librdkafka reads "compression allowed" from it
  *   (KAFKA-18659).
- * - v0–3 leave out features whose lowest version is 0 (KAFKA-17011).
+ * - v0–3 do not list a feature as supported if its lowest version is 0 (KAFKA-17011), but do list it as finalized.
  *
- * Not done: features have one level each, so there is nothing for UpdateFeatures to change.
+ * Not done: UpdateFeatures. Every feature is finalized at its highest level.
  */
+import { Settings } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
-import { supportedFeatures } from '../features.ts'
+import { featuresOf } from '../features.ts'
 import { handler, type AdminContext, type Handler, type VersionRange } from './handler.ts'
 
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
@@ -56,20 +57,20 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
         }
         context.connection.clientSoftware = { name, version }
       }
-      const features = supportedFeatures.filter(
-        feature => apiVersion >= 4 || feature.minVersion > 0,
-      )
+      const features = featuresOf(new Settings(context.config.properties))
+      const finalized = features.filter(feature => feature.finalizedVersion > 0)
+      const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {
         errorCode: errorCodes.NONE,
         apiKeys: [...table()],
         throttleTimeMs: 0,
-        supportedFeatures: features.map(({ name, minVersion, maxVersion }) => ({
+        supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
           name,
           minVersion,
           maxVersion,
         })),
         finalizedFeaturesEpoch: context.image().endOffset,
-        finalizedFeatures: supportedFeatures.map(({ name, finalizedVersion }) => ({
+        finalizedFeatures: finalized.map(({ name, finalizedVersion }) => ({
           name,
           maxVersionLevel: finalizedVersion,
           minVersionLevel: finalizedVersion,

@@ -11,6 +11,7 @@ import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
+import type { Transactions } from '../transactions/transactions.ts'
 
 /** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
 export interface AdminServices {
@@ -34,6 +35,7 @@ export interface BrokerServices extends AdminServices {
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
+  readonly transactions: Transactions
   readonly consumerSessions: ConsumerSessions
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds

@@ -6,13 +6,6 @@ import { rackAwareSelector } from '@trimaran/metadata'
  * that tunes machinery which does not exist here is only information.
  */
 const promised: readonly string[] = [
-  // These keys are for transactions.
-  'add.partitions.to.txn.',
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms',
-  'transaction.max.timeout.ms',
-  'transaction.partition.verification.enable',
-  'transaction.two.phase.commit.enable',
-  'transactional.id.expiration.ms',
   // These keys are for security. A listener that needs it is refused.
   'connection.failed.authentication.delay.ms',
   'connections.max.reauth.ms',
@@ -47,6 +40,7 @@ const promised: readonly string[] = [
   'controller.quorum.auto.join.enable',
   'log.preallocate',
   'offsets.topic.compression.codec',
+  'transaction.two.phase.commit.enable',
 ]
 
 const tuning: readonly string[] = [
@@ -93,8 +87,6 @@ const tuning: readonly string[] = [
   'socket.receive.buffer.bytes',
   'socket.send.buffer.bytes',
   'telemetry.max.bytes',
-  'transaction.remove.expired.transaction.cleanup.interval.ms',
-  'transaction.state.log.',
 ]
 
 /** These keys are in the file of every cluster and need no notice, because nodes always speak gRPC to each other. */

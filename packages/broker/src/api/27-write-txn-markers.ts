@@ -1,0 +1,96 @@
+/**
+ * WriteTxnMarkers v1–2: ends a producer's transaction in partitions that this broker leads, past its coordinator.
+ *
+ * - Coordinators send their markers over the links between nodes, so this request comes from tools only:
+ *   `kafka-transactions abort` sends it for a transaction that hangs. It would tear a live one, so every marker that is
+ *   written is logged as a warning.
+ * - v2 names the marker's transaction version (KIP-1228).
+ * - A partition is answered when its marker is below the high watermark, or with REQUEST_TIMED_OUT after
+ *   `request.timeout.ms`.
+ * - A negative producer id or epoch is INVALID_REQUEST. `__transaction_state` takes no markers: INVALID_TOPIC_EXCEPTION.
+ *
+ * Not done: there is no authorizer that would keep the request from ordinary clients.
+ */
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
+import { partitionOf, transactionStateTopic } from '../topics.ts'
+import { handler, type HandlerContext } from './handler.ts'
+
+type Request = RequestOf<typeof apis.writeTxnMarkers>
+type Response = ResponseOf<typeof apis.writeTxnMarkers>
+
+/** All markers of a request are appended in one turn of the event loop. A request with more is INVALID_REQUEST. */
+const markersPerRequestMax = 1000
+
+export const writeTxnMarkers = handler({
+  api: apis.writeTxnMarkers,
+  versions: { min: 1, max: 2 },
+  handle: async (request, context) => {
+    if (markerCountOf(request) > markersPerRequestMax) {
+      return responseTo(request, () => errorCodes.INVALID_REQUEST)
+    }
+    const { clock, config } = context
+    const timeout = Promise.withResolvers<number>()
+    const cancel = clock.wakeAt(clock.monotonicMs() + config.requestTimeoutMs, () =>
+      timeout.resolve(errorCodes.REQUEST_TIMED_OUT),
+    )
+    const writes = request.markers.flatMap(({ topics, transactionResult, ...fields }) => {
+      const marker = { ...fields, isCommit: transactionResult }
+      return topics.flatMap(({ name, partitionIndexes }) =>
+        partitionIndexes.map(partition => write(marker, name, partition, context)),
+      )
+    })
+    const codes = await Promise.all(writes.map(code => Promise.race([code, timeout.promise])))
+    cancel()
+    return responseTo(request, at => codes[at] as number)
+  },
+  errorResponse: (request, errorCode) => responseTo(request, () => errorCode),
+})
+
+const markerCountOf = ({ markers }: Request): number =>
+  markers
+    .flatMap(({ topics }) => topics)
+    .reduce((sum, topic) => sum + topic.partitionIndexes.length, 0)
+
+async function write(
+  marker: TransactionMarker,
+  name: string,
+  partition: number,
+  context: HandlerContext,
+): Promise<number> {
+  const topic = context.image().topicsByName.get(name)
+  const state = partitionOf(topic, partition)
+  if (topic === undefined || !state?.replicas.includes(context.nodeId)) {
+    return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  }
+  if (name === transactionStateTopic) return errorCodes.INVALID_TOPIC_EXCEPTION
+  if (marker.producerId < 0 || marker.producerEpoch < 0) return errorCodes.INVALID_REQUEST
+  const target = { topicId: topic.id, partition, leaderEpoch: state.leaderEpoch }
+  const { errorCode } = await context.transactions.appendMarker({ ...target, marker })
+  if (errorCode !== errorCodes.NONE) return errorCode
+  context.logEvent('warn', 'transaction marker written by a client', {
+    topic: name,
+    partition,
+    ...marker,
+    clientId: context.header.clientId,
+    client: context.connection.remoteAddress,
+  })
+  return errorCode
+}
+
+/** `codeAt` gets the place of a partition among all partitions of the request. */
+function responseTo({ markers }: Request, codeAt: (at: number) => number): Response {
+  let at = 0
+  return {
+    markers: markers.map(({ producerId, topics }) => ({
+      producerId,
+      topics: topics.map(({ name, partitionIndexes }) => ({
+        name,
+        partitions: partitionIndexes.map(partitionIndex => ({
+          partitionIndex,
+          errorCode: codeAt(at++),
+        })),
+      })),
+    })),
+  }
+}

@@ -1,0 +1,84 @@
+import { type BrokerId, type Clock, TimerQueue } from '@trimaran/common'
+import { errorCodes, type MarkerResult } from '@trimaran/protocol'
+import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '../channels.ts'
+
+/** A call is answered after this time at the latest, so that a stuck partition does not hide the others' results. */
+const answerWaitMs = 200
+
+/** Appends at once, and resolves when the marker is below the high watermark or has failed. */
+type Append = (write: MarkerWrite) => Promise<MarkerResult>
+
+interface PendingMarker {
+  /** Only the latest call that has asked for the marker gets its result. */
+  report: (result: MarkerResult) => void
+}
+
+type CallOrder = Pick<WriteMarkersRequest, 'brokerEpoch' | 'sequence'>
+
+/** Serves the calls with which coordinators send markers to the partitions that this broker leads. */
+export class MarkerReceiver {
+  readonly #clock: Clock
+  readonly #append: Append
+  readonly #timers: TimerQueue
+  /** These markers are appended and not yet committed. A repeated write waits for its marker and appends no other. */
+  readonly #pending = new Map<string, PendingMarker>()
+  readonly #lastCalls = new Map<BrokerId, CallOrder>()
+
+  constructor(clock: Clock, append: Append) {
+    this.#clock = clock
+    this.#append = append
+    this.#timers = new TimerQueue(clock)
+  }
+
+  serve(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
+    const { brokerId, brokerEpoch, sequence, writes } = request
+    const results = writes.map((): MarkerResult => ({ errorCode: errorCodes.REQUEST_TIMED_OUT }))
+    if (this.#isOvertaken(request)) return Promise.resolve({ results })
+    this.#lastCalls.set(brokerId, { brokerEpoch, sequence })
+    const { promise, resolve } = Promise.withResolvers<WriteMarkersResponse>()
+    const answer = (): void => {
+      this.#timers.cancel(deadline)
+      resolve({ results: [...results] })
+    }
+    const deadline = this.#timers.at(this.#clock.monotonicMs() + answerWaitMs, answer)
+    let openCount = writes.length
+    for (const [at, write] of writes.entries()) {
+      const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`
+      this.#write(key, write, result => {
+        results[at] = result
+        if (--openCount === 0) answer()
+      })
+    }
+    return promise
+  }
+
+  stop(): void {
+    this.#timers.stop()
+  }
+
+  /**
+   * A call on a broken link may arrive after its repetition on the next link. Under `transaction.version` 1 its markers
+   * would then end the producer's next transaction, which has the same epoch.
+   */
+  #isOvertaken({ brokerId, brokerEpoch, sequence }: WriteMarkersRequest): boolean {
+    const last = this.#lastCalls.get(brokerId)
+    if (last === undefined) return false
+    return brokerEpoch === last.brokerEpoch
+      ? sequence <= last.sequence
+      : brokerEpoch < last.brokerEpoch
+  }
+
+  #write(key: string, write: MarkerWrite, report: PendingMarker['report']): void {
+    const known = this.#pending.get(key)
+    if (known !== undefined) {
+      known.report = report
+      return
+    }
+    const pending = { report }
+    this.#pending.set(key, pending)
+    void this.#append(write).then(result => {
+      this.#pending.delete(key)
+      pending.report(result)
+    })
+  }
+}

@@ -1,0 +1,186 @@
+import { backoffMs, EndOfTurn, Timer, TimerQueue } from '@trimaran/common'
+import type { BrokerId, Clock, LogEvent } from '@trimaran/common'
+import type { MarkerSender, TransactionPartition } from '@trimaran/coordinator'
+import type { Image } from '@trimaran/metadata'
+import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
+import type { MarkerWrite } from '../channels.ts'
+
+/** Retries are due at multiples of this, so that those of many transactions share a call. It is the first pause too. */
+const retryStepMs = 10
+const retryPauseMaxMs = 500
+/** A leader appends the markers of a call in one turn of its event loop, which must stay short. */
+const writesPerCallMax = 500
+
+/** A delivery ends with these codes only. Any other is retried, because nothing else would end the transaction. */
+const finalCodes: ReadonlySet<number> = new Set([
+  errorCodes.NONE,
+  errorCodes.INVALID_PRODUCER_EPOCH,
+  errorCodes.TRANSACTION_COORDINATOR_FENCED,
+])
+
+export interface MarkerSenderOptions {
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly image: () => Image
+  /** Resolves with a result for each write, or with null if the leader has not answered. */
+  readonly write: (
+    leader: BrokerId,
+    writes: readonly MarkerWrite[],
+  ) => Promise<readonly MarkerResult[] | null>
+}
+
+/** One marker on its way to one partition. */
+interface Delivery extends TransactionPartition {
+  readonly id: number
+  readonly marker: TransactionMarker
+  readonly settle: (result: MarkerResult) => void
+  readonly retry: Timer
+  /** The latest attempt. Only its answer counts, so that no later attempt is under way when the delivery ends. */
+  attempt: MarkerWrite | null
+  failures: number
+}
+
+/**
+ * Carries markers to the leaders of partitions until each partition has its marker, refuses it or is deleted.
+ *
+ * A transaction's markers leave at once, in one call per leader, and no call waits for another. So a partition that
+ * cannot commit delays only the transactions that wrote to it.
+ */
+export class RetryingMarkerSender implements MarkerSender {
+  readonly #options: MarkerSenderOptions
+  readonly #deliveries = new Set<Delivery>()
+  /** These deliveries are attempted at the end of this turn. */
+  readonly #due = new Set<Delivery>()
+  readonly #timers: TimerQueue
+  readonly #endOfTurn: EndOfTurn
+  #lastId = 0
+
+  constructor(options: MarkerSenderOptions) {
+    this.#options = options
+    this.#timers = new TimerQueue(options.clock)
+    this.#endOfTurn = new EndOfTurn(options.clock, () => this.#attempt([...this.#due]))
+  }
+
+  get size(): number {
+    return this.#deliveries.size
+  }
+
+  send(
+    marker: TransactionMarker,
+    partitions: readonly TransactionPartition[],
+    settled: (partition: TransactionPartition, result: MarkerResult) => void,
+  ): () => void {
+    const deliveries = partitions.map(target => {
+      const delivery: Delivery = {
+        id: ++this.#lastId,
+        topic: target.topic,
+        partition: target.partition,
+        marker,
+        settle: result => settled(target, result),
+        retry: new Timer(() => this.#makeDue(delivery)),
+        attempt: null,
+        failures: 0,
+      }
+      this.#deliveries.add(delivery)
+      return delivery
+    })
+    this.#attempt(deliveries)
+    return () => {
+      for (const delivery of deliveries) this.#forget(delivery)
+    }
+  }
+
+  /** A partition with a new leader gets its marker at once, even if the former leader has not answered yet. */
+  onMetadata(image: Image): void {
+    for (const delivery of this.#deliveries) {
+      const { attempt } = delivery
+      const topic = image.topicsByName.get(delivery.topic)
+      const leaderEpoch = topic?.partitions[delivery.partition]?.leaderEpoch
+      if (topic?.id === attempt?.topicId && leaderEpoch === attempt?.leaderEpoch) continue
+      delivery.failures = 0
+      this.#makeDue(delivery)
+    }
+  }
+
+  stop(): void {
+    for (const delivery of this.#deliveries) this.#forget(delivery)
+    this.#timers.stop()
+    this.#endOfTurn.stop()
+  }
+
+  #makeDue(delivery: Delivery): void {
+    this.#due.add(delivery)
+    this.#endOfTurn.request()
+  }
+
+  #attempt(deliveries: readonly Delivery[]): void {
+    const image = this.#options.image()
+    const byLeader = new Map<BrokerId, [Delivery, MarkerWrite][]>()
+    for (const delivery of deliveries) {
+      this.#unschedule(delivery)
+      const { id, marker, partition } = delivery
+      const topic = image.topicsByName.get(delivery.topic)
+      const state = topic?.partitions[partition]
+      if (topic === undefined || state === undefined) {
+        this.#log('marker not needed: the partition is deleted', delivery)
+        void Promise.resolve().then(() => this.#settle(delivery, { errorCode: errorCodes.NONE }))
+        continue
+      }
+      const { leader, leaderEpoch } = state
+      delivery.attempt = { id, marker, topicId: topic.id, partition, leaderEpoch }
+      if (leader < 0) {
+        // The partition still has the transaction's records, so it must not be taken for deleted (KAFKA-20734).
+        this.#log('marker waits for a leader', delivery)
+        continue
+      }
+      const attempts = byLeader.get(leader) ?? []
+      attempts.push([delivery, delivery.attempt])
+      byLeader.set(leader, attempts)
+    }
+    for (const [leader, attempts] of byLeader) {
+      while (attempts.length > 0) void this.#call(leader, attempts.splice(0, writesPerCallMax))
+    }
+  }
+
+  async #call(leader: BrokerId, attempts: readonly [Delivery, MarkerWrite][]): Promise<void> {
+    const writes = attempts.map(([, write]) => write)
+    const results = await this.#options.write(leader, writes)
+    for (const [at, [delivery, write]] of attempts.entries()) {
+      if (delivery.attempt !== write) continue
+      const result = results?.[at] ?? { errorCode: errorCodes.NETWORK_EXCEPTION }
+      if (finalCodes.has(result.errorCode)) this.#settle(delivery, result)
+      else this.#retryLater(delivery, result.errorCode)
+    }
+  }
+
+  #retryLater(delivery: Delivery, errorCode: number): void {
+    this.#log('marker will be sent again', delivery, { errorCode })
+    // With this code the leader has the marker and has waited for its followers, which was pause enough.
+    if (errorCode === errorCodes.REQUEST_TIMED_OUT) delivery.failures = 0
+    const pauseMs = backoffMs(retryStepMs, delivery.failures++, retryPauseMaxMs)
+    this.#timers.arm(
+      delivery.retry,
+      pauseMs - (Math.floor(this.#options.clock.monotonicMs()) % retryStepMs),
+    )
+  }
+
+  #settle(delivery: Delivery, result: MarkerResult): void {
+    if (this.#forget(delivery)) delivery.settle(result)
+  }
+
+  /** Returns false if the delivery has ended before. */
+  #forget(delivery: Delivery): boolean {
+    this.#unschedule(delivery)
+    return this.#deliveries.delete(delivery)
+  }
+
+  #unschedule(delivery: Delivery): void {
+    delivery.attempt = null
+    this.#due.delete(delivery)
+    this.#timers.cancel(delivery.retry)
+  }
+
+  #log(phrase: string, { topic, partition, marker }: Delivery, fields = {}): void {
+    this.#options.logEvent('debug', phrase, { topic, partition, ...marker, ...fields })
+  }
+}

@@ -1,0 +1,195 @@
+import { noLeader } from '@trimaran/common'
+import type { BrokerEpoch, BrokerId, Clock, LogEvent } from '@trimaran/common'
+import { TransactionCoordinator } from '@trimaran/coordinator'
+import type {
+  GroupCoordinator,
+  ProducerIdSource,
+  TransactionPartition,
+} from '@trimaran/coordinator'
+import { brokerConfigLayers, type Image } from '@trimaran/metadata'
+import { errorCodes, type MarkerResult } from '@trimaran/protocol'
+import type {
+  AddOrVerifyRequest,
+  AddOrVerifyResponse,
+  MarkerWrite,
+  TransactionChannel,
+  WriteMarkersRequest,
+  WriteMarkersResponse,
+} from '../channels.ts'
+import type { BrokerConfig } from '../config.ts'
+import { ReplicatedLog } from '../coordinator-log.ts'
+import type { ImageWaiters } from '../image-waiters.ts'
+import type { ReplicaManager } from '../replication/replica-manager.ts'
+import { consumerOffsetsTopic, partitionOf, transactionStateTopic } from '../topics.ts'
+import { MarkerReceiver } from './marker-receiver.ts'
+import { RetryingMarkerSender } from './marker-sender.ts'
+import { PeerCalls } from './peer-calls.ts'
+
+export interface TransactionsOptions {
+  readonly nodeId: BrokerId
+  readonly brokerEpoch: () => BrokerEpoch
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly config: BrokerConfig
+  readonly image: () => Image
+  readonly imageWaiters: ImageWaiters
+  readonly replicas: ReplicaManager
+  readonly groups: GroupCoordinator
+  readonly producerIds: ProducerIdSource
+  readonly peers: TransactionChannel
+}
+
+/**
+ * Ties the transaction coordinator to this broker: its log is `__transaction_state`, and it coordinates what is led
+ * here. Both ends of the calls between coordinators and the leaders of partitions are here too. A call to this broker
+ * itself takes no link.
+ */
+export class Transactions {
+  readonly coordinator: TransactionCoordinator
+  readonly #options: TransactionsOptions
+  readonly #log: ReplicatedLog
+  readonly #sender: RetryingMarkerSender
+  readonly #receiver: MarkerReceiver
+  readonly #addCalls = new PeerCalls()
+  readonly #markerCalls = new PeerCalls()
+  readonly #endListening: () => void
+  #markerSequence = 0
+
+  constructor(options: TransactionsOptions) {
+    const { clock, logEvent, config, image, replicas, producerIds } = options
+    this.#options = options
+    this.#log = new ReplicatedLog(transactionStateTopic, options)
+    this.#receiver = new MarkerReceiver(clock, write => this.appendMarker(write))
+    this.#sender = new RetryingMarkerSender({
+      clock,
+      logEvent,
+      image,
+      write: (leader, writes) => this.#sendMarkers(leader, writes),
+    })
+    this.coordinator = new TransactionCoordinator({
+      clock,
+      logEvent,
+      producerIds,
+      log: this.#log,
+      markers: this.#sender,
+      config: {
+        ...config.transactions,
+        statePartitionCount: () =>
+          image().topicsByName.get(transactionStateTopic)?.partitions.length ??
+          config.transactionStateTopic.partitionCount,
+      },
+    })
+    this.#endListening = replicas.onLeadership({
+      onElected: (topicName, partition, leaderEpoch) => {
+        if (topicName === transactionStateTopic) this.coordinator.elected(partition, leaderEpoch)
+      },
+      onResigned: (topicName, partition) => {
+        if (topicName === transactionStateTopic) this.coordinator.resigned(partition)
+      },
+    })
+  }
+
+  /** The number of markers that this broker's coordinator still has to deliver. */
+  get markersDue(): number {
+    return this.#sender.size
+  }
+
+  /** The value of `transaction.partition.verification.enable`, which may change while the broker runs. */
+  get isVerificationEnabled(): boolean {
+    const { image, config, nodeId } = this.#options
+    for (const { values } of brokerConfigLayers(image(), config.properties, nodeId)) {
+      const value = values.get('transaction.partition.verification.enable')
+      if (value !== undefined) return value.trim().toLowerCase() === 'true'
+    }
+    return true
+  }
+
+  /**
+   * Asks the id's coordinator, wherever it is, on behalf of partitions that are led here. Resolves with its error code
+   * for each partition, in their order, or with COORDINATOR_NOT_AVAILABLE if it does not answer. Each request is a call
+   * of its own, because an id may have to wait for its last transaction, and other ids must not wait with it.
+   */
+  async addPartitions(request: AddOrVerifyRequest): Promise<readonly number[]> {
+    const { nodeId, peers } = this.#options
+    const to = this.#coordinatorOf(request.transactionalId)
+    let response: AddOrVerifyResponse | null = null
+    if (to === nodeId) response = await this.addOrVerify(request)
+    else if (to !== noLeader) {
+      response = await this.#addCalls.make(to, () => peers.addOrVerify(to, request))
+    }
+    return request.partitions.map(
+      (_, at) => response?.errorCodes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE,
+    )
+  }
+
+  /** Serves the call of a partition's leader to this broker's coordinator. */
+  async addOrVerify(request: AddOrVerifyRequest): Promise<AddOrVerifyResponse> {
+    const { nodeId, image, imageWaiters } = this.#options
+    const { transactionalId, partitions, verifyOnly } = request
+    const exists = ({ topic, partition }: TransactionPartition): boolean =>
+      partitionOf(image().topicsByName.get(topic), partition) !== undefined
+    const refusal = (errorCode: number): AddOrVerifyResponse => ({
+      errorCodes: partitions.map(() => errorCode),
+    })
+    if (!verifyOnly && !partitions.every(exists)) {
+      // The leader may have newer metadata. The marker sender would take a partition that is unknown here for deleted.
+      await imageWaiters.until(() => partitions.every(exists))
+      if (!partitions.every(exists)) return refusal(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    }
+    if (this.#coordinatorOf(transactionalId) !== nodeId) return refusal(errorCodes.NOT_COORDINATOR)
+    const transactionVersion = verifyOnly ? 0 : 2
+    return { errorCodes: await this.coordinator.addPartitions({ ...request, transactionVersion }) }
+  }
+
+  /** Serves the call of a coordinator to the partitions that are led here. */
+  writeMarkers(request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
+    return this.#receiver.serve(request)
+  }
+
+  /** Resolves when the marker is below the high watermark or has failed. */
+  appendMarker({
+    topicId,
+    partition,
+    leaderEpoch,
+    marker,
+  }: Omit<MarkerWrite, 'id'>): Promise<MarkerResult> {
+    const { replicas, groups } = this.#options
+    const hosted = replicas.partition(topicId, partition)
+    if (hosted?.role !== 'leader' || hosted.leaderEpoch !== leaderEpoch) {
+      return Promise.resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
+    }
+    // The transaction's offsets must be visible by the time that the marker is acknowledged (KAFKA-17507).
+    if (hosted.topicName === consumerOffsetsTopic) return groups.writeMarker(partition, marker)
+    return replicas.markers.append(topicId, partition, marker, leaderEpoch)
+  }
+
+  onMetadata(image: Image): void {
+    this.#sender.onMetadata(image)
+  }
+
+  stop(): void {
+    this.#endListening()
+    this.coordinator.stop()
+    this.#sender.stop()
+    this.#receiver.stop()
+    this.#log.stop()
+  }
+
+  #coordinatorOf(transactionalId: string): BrokerId {
+    const topic = this.#options.image().topicsByName.get(transactionStateTopic)
+    return partitionOf(topic, this.coordinator.partitionFor(transactionalId))?.leader ?? noLeader
+  }
+
+  async #sendMarkers(
+    to: BrokerId,
+    writes: readonly MarkerWrite[],
+  ): Promise<readonly MarkerResult[] | null> {
+    const { nodeId, brokerEpoch, peers } = this.#options
+    const sequence = ++this.#markerSequence
+    const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), sequence, writes }
+    const response = await (to === nodeId
+      ? this.writeMarkers(request)
+      : this.#markerCalls.make(to, () => peers.writeMarkers(to, request)))
+    return response?.results ?? null
+  }
+}
