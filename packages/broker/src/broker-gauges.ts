@@ -4,6 +4,7 @@ import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { ConsumerSessions } from './consumer-sessions.ts'
 import type { LifecycleState } from './lifecycle.ts'
 import type { ReplicationStatus } from './replication/types.ts'
+import type { TransactionStatus } from './transactions/transactions.ts'
 
 /** The numbers of Kafka's BrokerState. */
 const stateNumbers: Readonly<Record<LifecycleState, number>> = {
@@ -60,6 +61,7 @@ export function registerBrokerGauges(
     readonly state: () => LifecycleState
     readonly replication: () => ReplicationStatus
     readonly groups: () => GroupStatus
+    readonly transactions: () => TransactionStatus
     readonly consumerSessions: () => Pick<ConsumerSessions, 'size' | 'partitionCount'>
   },
 ): void {
@@ -118,6 +120,34 @@ export function registerBrokerGauges(
     () => stateNumbers[read.state()],
   )
   registerGroupGauges(registry, oncePerMoment(clock, read.groups))
+  registerTransactionGauges(registry, oncePerMoment(clock, read.transactions))
+}
+
+function registerTransactionGauges(
+  registry: MetricsRegistry,
+  status: () => TransactionStatus,
+): void {
+  const gaugesOf =
+    (domain: string, type: string) =>
+    (name: string, count: keyof TransactionStatus, help: string) =>
+      registry.gauge(bean(domain, type, name, help), () => status()[count])
+  const coordinator = gaugesOf('kafka.coordinator.transaction', 'TransactionStateManager')
+  coordinator('NumTransactionalIds', 'ids', 'Transactional ids coordinated here')
+  coordinator('NumOngoing', 'ongoing', 'Transactions that have begun and are not decided')
+  coordinator('NumCompleting', 'completing', 'Decided transactions that wait for their markers')
+  coordinator('OldestCompletingMs', 'oldestCompletingMs', 'How long the oldest of them has waited')
+  coordinator('NumMarkersDue', 'markersDue', 'Markers that no partition has acknowledged yet')
+  const leader = gaugesOf('kafka.server', 'ReplicaManager')
+  leader(
+    'OpenTransactionMaxIdleMs',
+    'idleMaxMs',
+    'Longest time since an open transaction last wrote to a partition led here',
+  )
+  leader(
+    'PartitionsWithLateTransactionsCount',
+    'latePartitions',
+    'Partitions led here with a transaction that should have timed out',
+  )
 }
 
 function registerGroupGauges(registry: MetricsRegistry, groups: () => GroupStatus): void {

@@ -122,6 +122,7 @@ export class Broker implements MetadataPublisher {
       clusterId,
       groups,
       transactions: this.transactions,
+      verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
       topicCreator: new TopicAutoCreator({ clock, controller, config, logEvent }),
@@ -133,6 +134,7 @@ export class Broker implements MetadataPublisher {
       replication: () => this.#replicas.status(),
       consumerSessions: () => services.consumerSessions,
       groups: () => this.#groups.coordinator.status(),
+      transactions: () => this.transactions.status(),
     })
   }
 

@@ -50,8 +50,6 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>
   readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>
-  /** A leader that adds a partition asks again at this interval, and for this long, after CONCURRENT_TRANSACTIONS. */
-  readonly addPartitionsRetry: { readonly backoffMs: number; readonly maxMs: number }
 }
 
 const minuteMs = 60_000
@@ -92,10 +90,6 @@ export function brokerConfig(
     replication: replicationConfig(settings),
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
-    addPartitionsRetry: {
-      backoffMs: settings.number('add.partitions.to.txn.retry.backoff.ms'),
-      maxMs: settings.number('add.partitions.to.txn.retry.backoff.max.ms'),
-    },
   }
 }
 

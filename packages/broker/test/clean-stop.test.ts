@@ -18,6 +18,8 @@ const open = (): LogDirectory =>
     configFor: () => defaultLogConfig,
   })
 
+const silence = (): Promise<never> => new Promise(() => {})
+
 const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
   new Broker({
     nodeId: 1,
@@ -31,7 +33,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
     ports: { clock, random: new Prng(2), logEvent: () => {} },
     logs,
     controller,
-    peers: { fetch: () => new Promise(() => {}) },
+    peers: { fetch: silence, addOrVerify: silence, writeMarkers: silence },
     onFatal: () => {},
   })
 

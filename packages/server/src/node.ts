@@ -23,12 +23,12 @@ import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
+import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
-import { decodeEnvelope, encodeEnvelope } from './rpc/envelope.ts'
+import { decodeEnvelope, encodeEnvelope, isBrokerCall } from './rpc/envelope.ts'
 import type { PeerRequestKind, PeerRequests } from './rpc/envelope.ts'
 import { PeerRpc } from './rpc/peer-rpc.ts'
-import { PeerReplicaChannel } from './rpc/replica-channel.ts'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
 
@@ -41,7 +41,7 @@ const handOverMaxMs = 5_000
  *
  *   links ──▶ raft ──committed──▶ loader ──▶ broker ──▶ logs
  *     │        ▲                    └──────▶ controller
- *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch)
+ *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch, transactions)
  */
 export class ClusterNode {
   readonly raft: RaftDriver
@@ -119,7 +119,7 @@ export class ClusterNode {
             ports: this.#ports,
             logs: this.#logs,
             controller: this.#channel,
-            peers: new PeerReplicaChannel(this.#rpc),
+            peers: new PeerBrokerChannel(this.#rpc),
             onFatal: error => this.#failStop.fail(error),
             metrics,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
@@ -383,14 +383,15 @@ export class ClusterNode {
   ): Promise<PeerRequests[K]['response']> {
     try {
       checkSender(from, request)
-      if (call !== 'replicaFetch') {
+      const kind: PeerRequestKind = call
+      if (!isBrokerCall(kind)) {
         const controller = await this.#activation.whenActive()
-        return await controller.request(call, request as never)
+        return await controller.request(kind, request as never)
       }
       if (this.broker === null) {
         throw new ClusterError('RPC_INVALID', `node ${this.#options.config.nodeId} is not a broker`)
       }
-      return await this.broker.replicaFetch(request as PeerRequests['replicaFetch']['request'])
+      return await brokerServers[kind](this.broker, request as never)
     } catch (error) {
       if (!(error instanceof ClusterError)) this.#failStop.fail(error)
       throw error

@@ -7,7 +7,7 @@ import { type ControllerRequests } from '@trimaran/metadata'
 import { PeerControllerChannel } from '../src/rpc/controller-channel.ts'
 import { decodeEnvelope, encodeEnvelope, type Envelope } from '../src/rpc/envelope.ts'
 import { PeerRpc } from '../src/rpc/peer-rpc.ts'
-import { PeerReplicaChannel } from '../src/rpc/replica-channel.ts'
+import { PeerBrokerChannel } from '../src/rpc/broker-channel.ts'
 
 type Unregistered = ControllerRequests['unregisterBroker']['response']
 type SentCall = { to: NodeId; envelope: Extract<Envelope, { id: number }> }
@@ -131,7 +131,7 @@ test('requests of peers are answered on their link, and errors travel by their c
 
 test('a follower fetch waits for its long poll and a margin, no longer', async () => {
   const fetch = codeOf(
-    new PeerReplicaChannel(side.rpc).fetch(2, {
+    new PeerBrokerChannel(side.rpc).fetch(2, {
       replicaId: 1,
       brokerEpoch: 5,
       sessionId: 1,

@@ -12,6 +12,7 @@ import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { Transactions } from '../transactions/transactions.ts'
+import type { Verification } from '../transactions/verification.ts'
 
 /** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
 export interface AdminServices {
@@ -36,6 +37,7 @@ export interface BrokerServices extends AdminServices {
   readonly replicas: ReplicaManager
   readonly groups: GroupCoordinator
   readonly transactions: Transactions
+  readonly verification: Verification
   readonly consumerSessions: ConsumerSessions
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds

@@ -4,6 +4,7 @@ import { TransactionCoordinator } from '@trimaran/coordinator'
 import type {
   GroupCoordinator,
   ProducerIdSource,
+  TransactionCounts,
   TransactionPartition,
 } from '@trimaran/coordinator'
 import { brokerConfigLayers, type Image } from '@trimaran/metadata'
@@ -23,7 +24,9 @@ import type { ReplicaManager } from '../replication/replica-manager.ts'
 import { consumerOffsetsTopic, partitionOf, transactionStateTopic } from '../topics.ts'
 import { MarkerReceiver } from './marker-receiver.ts'
 import { RetryingMarkerSender } from './marker-sender.ts'
+import { type OpenTransactions, openTransactionsOf } from './open-transactions.ts'
 import { PeerCalls } from './peer-calls.ts'
+import { Verification } from './verification.ts'
 
 export interface TransactionsOptions {
   readonly nodeId: BrokerId
@@ -39,6 +42,11 @@ export interface TransactionsOptions {
   readonly peers: TransactionChannel
 }
 
+export interface TransactionStatus extends TransactionCounts, OpenTransactions {
+  /** The number of markers that this broker's coordinator still has to deliver. */
+  readonly markersDue: number
+}
+
 /**
  * Ties the transaction coordinator to this broker: its log is `__transaction_state`, and it coordinates what is led
  * here. Both ends of the calls between coordinators and the leaders of partitions are here too. A call to this broker
@@ -46,13 +54,13 @@ export interface TransactionsOptions {
  */
 export class Transactions {
   readonly coordinator: TransactionCoordinator
+  readonly verification: Verification
   readonly #options: TransactionsOptions
   readonly #log: ReplicatedLog
   readonly #sender: RetryingMarkerSender
   readonly #receiver: MarkerReceiver
   readonly #addCalls = new PeerCalls()
   readonly #markerCalls = new PeerCalls()
-  readonly #endListening: () => void
   #markerSequence = 0
 
   constructor(options: TransactionsOptions) {
@@ -75,23 +83,27 @@ export class Transactions {
       config: {
         ...config.transactions,
         statePartitionCount: () =>
-          image().topicsByName.get(transactionStateTopic)?.partitions.length ??
-          config.transactionStateTopic.partitionCount,
+          this.#log.partitionCount ?? config.transactionStateTopic.partitionCount,
       },
     })
-    this.#endListening = replicas.onLeadership({
-      onElected: (topicName, partition, leaderEpoch) => {
-        if (topicName === transactionStateTopic) this.coordinator.elected(partition, leaderEpoch)
-      },
-      onResigned: (topicName, partition) => {
-        if (topicName === transactionStateTopic) this.coordinator.resigned(partition)
-      },
+    this.verification = new Verification({
+      clock,
+      logEvent,
+      replicas,
+      addPartitions: request => this.addPartitions(request),
+      isEnabled: () => this.isVerificationEnabled,
+      producerIdExpirationMs: config.producerIdExpirationMs,
     })
+    this.#log.reportLeadershipTo(this.coordinator)
   }
 
-  /** The number of markers that this broker's coordinator still has to deliver. */
-  get markersDue(): number {
-    return this.#sender.size
+  status(): TransactionStatus {
+    const { replicas, clock, config } = this.#options
+    return {
+      ...this.coordinator.counts(),
+      ...openTransactionsOf(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
+      markersDue: this.#sender.size,
+    }
   }
 
   /** The value of `transaction.partition.verification.enable`, which may change while the broker runs. */
@@ -137,8 +149,7 @@ export class Transactions {
       if (!partitions.every(exists)) return refusal(errorCodes.COORDINATOR_NOT_AVAILABLE)
     }
     if (this.#coordinatorOf(transactionalId) !== nodeId) return refusal(errorCodes.NOT_COORDINATOR)
-    const transactionVersion = verifyOnly ? 0 : 2
-    return { errorCodes: await this.coordinator.addPartitions({ ...request, transactionVersion }) }
+    return { errorCodes: await this.coordinator.addPartitions(request) }
   }
 
   /** Serves the call of a coordinator to the partitions that are led here. */
@@ -168,7 +179,6 @@ export class Transactions {
   }
 
   stop(): void {
-    this.#endListening()
     this.coordinator.stop()
     this.#sender.stop()
     this.#receiver.stop()

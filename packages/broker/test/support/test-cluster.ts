@@ -4,7 +4,7 @@ import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
 import type { PartitionChangeRecord, TopicImage } from '@trimaran/metadata'
 import { encodeBatch, errorCodes } from '@trimaran/protocol'
-import { Broker, brokerConfig, type ReplicaFetchChannel } from '../../src/index.ts'
+import { Broker, type BrokerChannel, brokerConfig } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
 import { TestClient, TestConnection } from './client.ts'
 import { StandInController } from './stand-in-controller.ts'
@@ -154,16 +154,19 @@ export class TestCluster {
     broker.start()
   }
 
-  #peersOf(me: BrokerId): ReplicaFetchChannel {
+  #peersOf(me: BrokerId): BrokerChannel {
+    const call = async <T>(to: BrokerId, serve: (broker: Broker) => Promise<T>): Promise<T> => {
+      await Promise.resolve()
+      const broker = this.brokers.get(to)
+      if (broker === undefined || this.unreachable.has(to) || this.unreachable.has(me)) {
+        throw new ClusterError('RPC_UNAVAILABLE', `broker ${to} is not reachable`)
+      }
+      return serve(broker)
+    }
     return {
-      fetch: async (leader, request) => {
-        await Promise.resolve()
-        const broker = this.brokers.get(leader)
-        if (broker === undefined || this.unreachable.has(leader) || this.unreachable.has(me)) {
-          throw new ClusterError('RPC_UNAVAILABLE', `broker ${leader} is not reachable`)
-        }
-        return broker.replicaFetch(request)
-      },
+      fetch: (to, request) => call(to, broker => broker.replicaFetch(request)),
+      addOrVerify: (to, request) => call(to, broker => broker.transactions.addOrVerify(request)),
+      writeMarkers: (to, request) => call(to, broker => broker.transactions.writeMarkers(request)),
     }
   }
 }

@@ -44,6 +44,7 @@ const promised: readonly string[] = [
 ]
 
 const tuning: readonly string[] = [
+  'add.partitions.to.txn.',
   'background.threads',
   'controller.quorum.append.linger.ms',
   'controller.quorum.fetch.max.bytes',

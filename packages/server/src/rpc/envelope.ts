@@ -1,10 +1,17 @@
 import { assert, type NodeId, type Uuid } from '@trimaran/common'
 import { bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
-import type { ReplicaFetchRequest, ReplicaFetchResponse } from '@trimaran/broker'
+import type {
+  AddOrVerifyRequest,
+  AddOrVerifyResponse,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  WriteMarkersRequest,
+} from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { Message } from '@trimaran/raft'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
+import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
 import {
   codecOf,
   decodeFrame,
@@ -19,10 +26,13 @@ import {
 } from './wire.ts'
 import type { MessageCodec, Reader } from './wire.ts'
 
-/** Everything that one node can ask of another: the controller's requests, and the followers' fetch. */
-export interface PeerRequests extends ControllerRequests {
+export interface BrokerRequests {
   replicaFetch: { request: ReplicaFetchRequest; response: ReplicaFetchResponse }
+  addOrVerify: { request: AddOrVerifyRequest; response: AddOrVerifyResponse }
+  writeMarkers: { request: WriteMarkersRequest; response: WireMarkerResults }
 }
+/** Everything that one node can ask of another's controller or broker. */
+export interface PeerRequests extends ControllerRequests, BrokerRequests {}
 export type PeerRequestKind = keyof PeerRequests
 
 /** The first message on a stream, in both directions. A node of another cluster, or an unexpected node, is refused. */
@@ -62,8 +72,15 @@ export type Envelope =
   | { readonly kind: 'failure'; readonly failure: Failure }
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
 
-/** Every call between nodes. Its number is that of its field in the envelope's request and response. */
-export const calls = { ...controllerCalls, replicaFetch }
+const brokerCalls = { replicaFetch, addOrVerify, writeMarkers }
+export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequests =>
+  call in brokerCalls
+
+/**
+ * Every call between nodes. Its number is that of its field in the envelope's request and response. A node that does not
+ * know a number logs the frame and drops it. The link stays, and the call times out.
+ */
+export const calls = { ...controllerCalls, ...brokerCalls }
 export const envelopeMessages = { hello, failure, chunk }
 
 const helloCodec = codecOf<Hello>('hello', hello)

@@ -1,0 +1,32 @@
+import type { ReplicaManager } from '../replication/replica-manager.ts'
+
+/** Kafka gives a coordinator this long beyond the longest timeout before it calls a transaction late. */
+const lateMarginMs = 5 * 60_000
+
+/** What the partitions that this broker leads know of open transactions, whatever their coordinators think. */
+export interface OpenTransactions {
+  /** The longest time since an open transaction last wrote to a partition, by the timestamps of its records. */
+  readonly idleMaxMs: number
+  /** The number of partitions with a transaction that its coordinator should have ended by now. */
+  readonly latePartitions: number
+}
+
+export function openTransactionsOf(
+  replicas: ReplicaManager,
+  nowMs: number,
+  maxTimeoutMs: number,
+): OpenTransactions {
+  let idleMaxMs = 0
+  let latePartitions = 0
+  for (const hosted of replicas.partitions()) {
+    if (hosted.role !== 'leader' || hosted.lastStableOffset >= hosted.highWatermark) continue
+    let idleMs = 0
+    for (const entry of replicas.reads.producers(hosted.topicId, hosted.partition).producers) {
+      if (entry.currentTransactionFirstOffset < 0 || entry.lastTimestampMs < 0) continue
+      idleMs = Math.max(idleMs, nowMs - entry.lastTimestampMs)
+    }
+    idleMaxMs = Math.max(idleMaxMs, idleMs)
+    if (idleMs > maxTimeoutMs + lateMarginMs) latePartitions++
+  }
+  return { idleMaxMs, latePartitions }
+}

@@ -1,0 +1,54 @@
+import type { BrokerId } from '@trimaran/common'
+import type {
+  AddOrVerifyRequest,
+  AddOrVerifyResponse,
+  Broker,
+  BrokerChannel,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  WriteMarkersRequest,
+  WriteMarkersResponse,
+} from '@trimaran/broker'
+import type { BrokerRequests } from './envelope.ts'
+import type { PeerRpc } from './peer-rpc.ts'
+import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.ts'
+
+/** A response may take this much longer than its long poll: for the transfer, and for busy event loops. */
+const fetchMarginMs = 2_000
+/** A coordinator may wait a second for metadata and then has to commit a record. Both calls are repeated afterwards. */
+const transactionCallTimeoutMs = 3_000
+
+export class PeerBrokerChannel implements BrokerChannel {
+  readonly #rpc: PeerRpc
+
+  constructor(rpc: PeerRpc) {
+    this.#rpc = rpc
+  }
+
+  fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
+    return this.#rpc.request(leader, 'replicaFetch', request, request.maxWaitMs + fetchMarginMs)
+  }
+
+  addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse> {
+    return this.#rpc.request(coordinator, 'addOrVerify', request, transactionCallTimeoutMs)
+  }
+
+  writeMarkers(leader: BrokerId, request: WriteMarkersRequest): Promise<WriteMarkersResponse> {
+    return this.#rpc
+      .request(leader, 'writeMarkers', request, transactionCallTimeoutMs)
+      .then(markerResultsFromWire)
+  }
+}
+
+/** The other end of the channel: how a broker serves each call. */
+export const brokerServers: {
+  readonly [K in keyof BrokerRequests]: (
+    broker: Broker,
+    request: BrokerRequests[K]['request'],
+  ) => Promise<BrokerRequests[K]['response']>
+} = {
+  replicaFetch: (broker, request) => broker.replicaFetch(request),
+  addOrVerify: (broker, request) => broker.transactions.addOrVerify(request),
+  writeMarkers: (broker, request) =>
+    broker.transactions.writeMarkers(request).then(markerResultsToWire),
+}

@@ -1,0 +1,64 @@
+import type {
+  AddOrVerifyRequest,
+  AddOrVerifyResponse,
+  WriteMarkersRequest,
+  WriteMarkersResponse,
+} from '@trimaran/broker'
+import { bool, int, ints, list, message, nullable, text } from '@trimaran/common/message-fields'
+import type { FieldsOf, MessageOf } from '@trimaran/common/message-fields'
+
+const addRequest: FieldsOf<AddOrVerifyRequest> = {
+  transactionalId: text(1),
+  producerId: int(2),
+  producerEpoch: int(3),
+  verifyOnly: bool(4),
+  transactionVersion: int(5),
+  partitions: list(6, { topic: text(1), partition: int(2) }),
+}
+
+const addResponse: FieldsOf<AddOrVerifyResponse> = { errorCodes: ints(1) }
+
+/** The leader of partitions asks a coordinator to add them to a transaction, or whether they are in it. */
+export const addOrVerify = { number: 19, request: addRequest, response: addResponse }
+
+const markersRequest: FieldsOf<WriteMarkersRequest> = {
+  brokerId: int(1),
+  brokerEpoch: int(2),
+  sequence: int(3),
+  writes: list(4, {
+    id: int(1),
+    topicId: text(2),
+    partition: int(3),
+    leaderEpoch: int(4),
+    marker: message(5, {
+      producerId: int(1),
+      producerEpoch: int(2),
+      coordinatorEpoch: int(3),
+      isCommit: bool(4),
+      transactionVersion: int(5),
+    }),
+  }),
+}
+
+const markersResponse = {
+  results: list(1, {
+    errorCode: int(1),
+    producer: nullable(
+      message(2, { producerEpoch: int(1), coordinatorEpoch: int(2), hasOpenTransaction: bool(3) }),
+    ),
+  }),
+}
+
+/** A coordinator sends markers to the leader of partitions. */
+export const writeMarkers = { number: 20, request: markersRequest, response: markersResponse }
+
+/** The codecs have null where the broker leaves a property out. */
+export type WireMarkerResults = MessageOf<typeof markersResponse>
+
+export const markerResultsToWire = ({ results }: WriteMarkersResponse): WireMarkerResults => ({
+  results: results.map(({ errorCode, producer = null }) => ({ errorCode, producer })),
+})
+
+export const markerResultsFromWire = ({ results }: WireMarkerResults): WriteMarkersResponse => ({
+  results: results.map(({ errorCode, producer }) => ({ errorCode, ...(producer && { producer }) })),
+})
