@@ -1,10 +1,21 @@
 import { type Clock, type LeaderEpoch, type Offset, pause, type TopicId } from '@trimaran/common'
-import type { AppendOutcome, CoordinatorLog, LogBounds } from '@trimaran/coordinator'
+import type { AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
-import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import {
+  errorCodes,
+  type MarkerResult,
+  readBatchHeader,
+  type TransactionGuard,
+  type TransactionMarker,
+} from '@trimaran/protocol'
 import type { BrokerConfig } from './config.ts'
 import type { ReplicaManager } from './replication/replica-manager.ts'
-import type { HostedPartition, Requester } from './replication/types.ts'
+import type {
+  AppendResult,
+  HostedPartition,
+  PartitionName,
+  Requester,
+} from './replication/types.ts'
 
 /**
  * How long an append waits for the replicas before `#awaitOutcome` takes over. By then the records are in the log, and
@@ -30,7 +41,7 @@ interface Coordinator {
 }
 
 /** Appends to an internal topic like an acks=all produce, but waits past any timeout for a certain outcome. */
-export class ReplicatedLog implements CoordinatorLog {
+export class ReplicatedLog implements OffsetsLog {
   readonly #topic: string
   readonly #options: ReplicatedLogOptions
   #endListening: (() => void) | undefined
@@ -67,18 +78,47 @@ export class ReplicatedLog implements CoordinatorLog {
     partition: number,
     leaderEpoch: LeaderEpoch,
     batch: Uint8Array,
+    guard?: TransactionGuard,
   ): Promise<AppendOutcome> {
     const topicId = this.#topicId()
     if (topicId === undefined) return { kind: 'lost' }
     if (batch.length > this.#maxMessageBytes()) {
       return { kind: 'refused', errorCode: errorCodes.MESSAGE_TOO_LARGE }
     }
+    const target = { topicId, partition, leaderEpoch }
     const [result] = await this.#options.replicas.produces.append({
       acks: -1,
       timeoutMs: appendTimeoutMs,
-      partitions: [{ topicId, partition, batch, header: readBatchHeader(batch, 0), leaderEpoch }],
+      partitions: [
+        { ...target, batch, header: readBatchHeader(batch, 0), ...(guard && { guard }) },
+      ],
     })
-    if (result === undefined) return { kind: 'lost' }
+    return result === undefined ? { kind: 'lost' } : this.#outcomeOf(target, result)
+  }
+
+  async appendMarker(
+    partition: number,
+    leaderEpoch: LeaderEpoch,
+    marker: TransactionMarker,
+  ): Promise<AppendOutcome & Pick<MarkerResult, 'producer'>> {
+    const topicId = this.#topicId()
+    if (topicId === undefined) return { kind: 'lost' }
+    const result = await this.#options.replicas.markers.append(
+      topicId,
+      partition,
+      marker,
+      leaderEpoch,
+    )
+    const { errorCode, offset, producer } = result
+    if (producer !== undefined) return { kind: 'refused', errorCode, producer }
+    const appended = { errorCode, baseOffset: offset, lastOffset: offset }
+    return this.#outcomeOf({ topicId, partition, leaderEpoch }, appended)
+  }
+
+  #outcomeOf(
+    target: PartitionName & { readonly leaderEpoch: LeaderEpoch },
+    result: Pick<AppendResult, 'errorCode' | 'baseOffset' | 'lastOffset'>,
+  ): AppendOutcome | Promise<AppendOutcome> {
     const { errorCode, baseOffset, lastOffset } = result
     switch (errorCode) {
       case errorCodes.NONE:
@@ -92,13 +132,7 @@ export class ReplicatedLog implements CoordinatorLog {
       default:
         // Without an offset the batch never got into the log. With one it is there, and its outcome is open.
         if (baseOffset < 0) return { kind: 'refused', errorCode }
-        return this.#awaitOutcome({
-          topicId,
-          partition,
-          leaderEpoch,
-          baseOffset,
-          endOffset: lastOffset + 1,
-        })
+        return this.#awaitOutcome({ ...target, baseOffset, endOffset: lastOffset + 1 })
     }
   }
 

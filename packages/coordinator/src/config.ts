@@ -59,3 +59,9 @@ export const instanceIdLengthMax = 249
  * replicas are missing. If replication takes 5 ms, the bound allows two million commits a second.
  */
 export const pendingCommitsMax = 10_000
+
+/**
+ * Bounds the offsets of one partition that wait for the end of their transactions. Each takes about 500 bytes beside its
+ * metadata, which makes 50 MB. A group has about one for each partition that it reads.
+ */
+export const pendingOffsetsMax = 100_000

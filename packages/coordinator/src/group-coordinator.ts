@@ -1,5 +1,5 @@
 import type { Clock, LeaderEpoch, LogEvent, Random } from '@trimaran/common'
-import { errorCodes } from '@trimaran/protocol'
+import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, listed, listFilter } from './group/describe.ts'
 import type { ClassicGroup } from './group/group.ts'
@@ -9,6 +9,7 @@ import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
 import {
   admitCommit,
+  admitTransactionalCommit,
   commitError,
   commitRecords,
   deleteOffsetsDecision,
@@ -37,15 +38,17 @@ import type {
   ListGroupsResponse,
   SyncGroupRequest,
   SyncGroupResponse,
+  TransactionalCommitRequest,
 } from './requests.ts'
-import { coordinatorError, type CoordinatorLog } from './shard/coordinator-log.ts'
+import { coordinatorError, type OffsetsLog } from './shard/coordinator-log.ts'
+import type { Operation } from './shard/mailbox.ts'
 import { Shards } from './shard/shards.ts'
 
 export interface GroupCoordinatorOptions {
   readonly clock: Clock
   readonly random: Random
   readonly config: GroupConfig
-  readonly log: CoordinatorLog
+  readonly log: OffsetsLog
   readonly logEvent: LogEvent
 }
 
@@ -102,7 +105,7 @@ export class GroupCoordinator {
     groupId: string,
     refused: (errorCode: number) => R,
     operate: Operate<R>,
-    waitsForWrites = false,
+    conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites' | 'requester'> = {},
   ): Promise<R> {
     return new Promise(resolve => {
       const shard = this.#shards.of(groupId)
@@ -111,7 +114,7 @@ export class GroupCoordinator {
         return
       }
       shard.enqueue(groupId, {
-        waitsForWrites,
+        ...conditions,
         run: group => operate(shard, group, resolve),
         refuse: errorCode => resolve(refused(errorCode)),
       })
@@ -163,11 +166,40 @@ export class GroupCoordinator {
   }
 
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
+    if (isTooLong(request.groupId))
+      return Promise.resolve({ topics: failedCommit(request, errorCodes.INVALID_GROUP_ID) })
+    return this.#commit(request, (shard, group) => admitCommit(shard, group, request))
+  }
+
+  /** Returns NONE if a transactional commit can be served here, so that its verification is worth the time. */
+  transactionalCommitError(
+    request: Pick<TransactionalCommitRequest, 'groupId' | 'producerId' | 'producerEpoch'>,
+  ): number {
+    const { groupId } = request
+    const errorCode = groupIdError(groupId) || this.#availabilityOf(this.#shards.of(groupId))
+    if (errorCode !== errorCodes.NONE) return errorCode
+    // No marker could end such a transaction, and verification may be switched off.
+    if (request.producerId < 0) return errorCodes.INVALID_PRODUCER_ID_MAPPING
+    return request.producerEpoch < 0 ? errorCodes.INVALID_PRODUCER_EPOCH : errorCodes.NONE
+  }
+
+  /** Stores offsets that stay pending until the marker of their transaction comes. */
+  commitTransactionalOffsets(request: TransactionalCommitRequest): Promise<CommitOffsetsResponse> {
+    const errorCode = this.transactionalCommitError(request)
+    if (errorCode !== errorCodes.NONE)
+      return Promise.resolve({ topics: failedCommit(request, errorCode) })
+    return this.#commit(request, (_shard, group) => admitTransactionalCommit(group, request))
+  }
+
+  #commit(
+    request: CommitOffsetsRequest | TransactionalCommitRequest,
+    admit: (shard: GroupShard, group: ClassicGroup) => number,
+  ): Promise<CommitOffsetsResponse> {
     const { config, clock } = this.#options
+    const transaction = 'guard' in request ? request : undefined
     const refused = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
-    if (isTooLong(request.groupId)) return Promise.resolve(refused(errorCodes.INVALID_GROUP_ID))
-    return this.#inGroup(request.groupId, refused, (shard, group, reply) => {
-      const errorCode = admitCommit(shard, group, request)
+    const operate: Operate<CommitOffsetsResponse> = (shard, group, reply) => {
+      const errorCode = admit(shard, group)
       if (errorCode !== errorCodes.NONE) {
         reply(refused(errorCode))
         return
@@ -177,9 +209,22 @@ export class GroupCoordinator {
         reply({ topics })
         return
       }
-      shard.writeOffsets(group, records, code =>
+      shard.writeOffsets(group.groupId, records, transaction, code =>
         reply(code === errorCodes.NONE ? { topics } : refused(commitError(coordinatorError(code)))),
       )
+    }
+    return this.#inGroup(request.groupId, refused, operate, { requester: transaction?.requester })
+  }
+
+  /**
+   * Ends a transaction in one partition of `__consumer_offsets`. NONE comes only when OffsetFetch shows the outcome
+   * (KAFKA-17507). The codes are those of any partition, so one that still loads says NOT_LEADER_OR_FOLLOWER.
+   */
+  writeMarker(partition: number, marker: TransactionMarker): Promise<MarkerResult> {
+    return new Promise(resolve => {
+      const shard = this.#shards.at(partition)
+      if (shard?.availability === errorCodes.NONE) shard.writeMarker(marker, resolve)
+      else resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
     })
   }
 
@@ -187,11 +232,10 @@ export class GroupCoordinator {
     const shard = this.#shards.of(request.groupId)
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return { errorCode, topics: [] }
-    const isUnstable = (topic: string, partition: number) =>
-      shard.stored.isUnstable(request.groupId, topic, partition)
+    const pending = shard.stored.pendingOf(request.groupId)
     const idOf = this.#options.config.topicIdOf
     const stored = shard.stored.get(request.groupId)
-    return { errorCode, topics: fetchOffsets(stored, request, { idOf, isUnstable }) }
+    return { errorCode, topics: fetchOffsets(stored, request, { idOf, pending }) }
   }
 
   describeGroup(groupId: string): DescribeGroupResponse {
@@ -236,7 +280,7 @@ export class GroupCoordinator {
         reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
       } else {
         for (const memberId of group.pendingMembers.keys()) takePending(shard, group, memberId)
-        const records = groupTombstones(groupId, group.stored)
+        const records = groupTombstones(group)
         if (records.length === 0) reply({ errorCode: errorCodes.NONE })
         else {
           const settled = (errorCode: number) => reply({ errorCode: coordinatorError(errorCode) })
@@ -244,7 +288,7 @@ export class GroupCoordinator {
         }
       }
     }
-    return this.#inGroup(groupId, refused, operate, true)
+    return this.#inGroup(groupId, refused, operate, { waitsForWrites: true })
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
@@ -265,7 +309,7 @@ export class GroupCoordinator {
         )
       shard.write(group.groupId, decision.records, { settled, stalled: settled })
     }
-    return this.#inGroup(request.groupId, refused, operate, true)
+    return this.#inGroup(request.groupId, refused, operate, { waitsForWrites: true })
   }
 
   /** Deletes the offsets that groups have for the topic, since another topic may get its name. */

@@ -1,7 +1,7 @@
 export { partitionFor } from './partition-for.ts'
 export type { GroupConfig } from './config.ts'
 export * from './group-coordinator.ts'
-export type { AppendOutcome, CoordinatorLog, LogBounds } from './shard/coordinator-log.ts'
+export * from './shard/coordinator-log.ts'
 export * from './requests.ts'
 export { legalPreviousStates, type GroupState } from './group/states.ts'
 export type { TransactionConfig } from './transaction/config.ts'

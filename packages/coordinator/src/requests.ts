@@ -1,4 +1,5 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { TransactionGuard } from '@trimaran/protocol'
 
 /**
  * Requests to a group's coordinator, in the terms of their newest versions. A field that older versions lack has a
@@ -111,6 +112,17 @@ export interface CommitOffsetsRequest {
       readonly metadata: string | null
     }[]
   }[]
+}
+export interface TransactionalCommitRequest extends Omit<
+  CommitOffsetsRequest,
+  'retentionTimeMs' | 'knowsGroupIdNotFound'
+> {
+  readonly producerId: number
+  readonly producerEpoch: number
+  /** The guard shows that the group's partition is part of the producer's transaction. */
+  readonly guard: TransactionGuard
+  /** A commit that has to wait is dropped if this connection closes. */
+  readonly requester?: { readonly closed: boolean }
 }
 export interface TopicErrors {
   readonly name: string

@@ -1,4 +1,4 @@
-import { encodeConsumerSubscription } from '@trimaran/protocol'
+import { encodeConsumerSubscription, type TransactionMarker } from '@trimaran/protocol'
 import type { GroupRecord } from '../src/group/records.ts'
 import type {
   CommitOffsetsRequest,
@@ -6,6 +6,7 @@ import type {
   HeartbeatRequest,
   JoinGroupRequest,
   SyncGroupRequest,
+  TransactionalCommitRequest,
 } from '../src/index.ts'
 
 export const text = (value: string): Uint8Array => new TextEncoder().encode(value)
@@ -59,6 +60,27 @@ export const committing = (
     ...rest,
   }
 }
+
+export const transacting = (
+  offset: number,
+  change: Partial<TransactionalCommitRequest> & Parameters<typeof committing>[1] = {},
+): TransactionalCommitRequest => ({
+  producerId: 1,
+  producerEpoch: 0,
+  guard: { leaderEpoch: 1, logEndOffset: 0, firstSequenceMax: 0 },
+  ...committing(offset, change),
+})
+
+export const marking = (
+  isCommit: boolean,
+  { producerId = 1, producerEpoch = 0 }: Partial<TransactionMarker> = {},
+): TransactionMarker => ({
+  producerId,
+  producerEpoch,
+  isCommit,
+  coordinatorEpoch: 0,
+  transactionVersion: 0,
+})
 
 export const beating = (change: Partial<HeartbeatRequest>): HeartbeatRequest => ({
   groupId: 'g',

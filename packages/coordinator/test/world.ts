@@ -1,6 +1,13 @@
 import { concatBytes, type LogEvent, must, Prng } from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
-import { decodeBatch, errorCodes, forEachBatch, stampBatch } from '@trimaran/protocol'
+import {
+  decodeBatch,
+  encodeMarkerBatch,
+  errorCodes,
+  forEachBatch,
+  readBatchHeader,
+  stampBatch,
+} from '@trimaran/protocol'
 import { decodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
 import {
   type AppendOutcome,
@@ -11,10 +18,10 @@ import {
   type JoinGroupResponse,
   type LeaveGroupRequest,
   type LogBounds,
-  type CoordinatorLog,
+  type OffsetsLog,
   type SyncGroupRequest,
 } from '../src/index.ts'
-import { beating, commitCode, committing, joining, syncing, text } from './requests.ts'
+import { beating, commitCode, committing, joining, marking, syncing, text } from './requests.ts'
 
 const messageBytesMax = 1 << 20
 
@@ -26,7 +33,7 @@ interface Faults {
 }
 
 /** One partition of `__consumer_offsets`, replicated to all nodes and led by one. */
-class SimLog {
+export class SimLog {
   readonly clock: SimClock
   readonly faults: Faults = { delayMs: () => 0, refuse: () => errorCodes.NONE }
   batches: { baseOffset: number; endOffset: number; bytes: Uint8Array }[] = []
@@ -35,6 +42,8 @@ class SimLog {
   /** The high watermark of the leader. That of a new leader may be behind what is committed. */
   highWatermark = 0
   committed = 0
+  /** The number of abort markers that the partition has appended by itself. */
+  ownAborts = 0
   leader = -1
   epoch = 0
 
@@ -76,7 +85,8 @@ class SimLog {
   records(): GroupRecord[] {
     const records: GroupRecord[] = []
     for (const { bytes } of this.batches) {
-      forEachBatch(bytes, (_header, at) => {
+      forEachBatch(bytes, (header, at) => {
+        if (header.isControl) return
         for (const { key, value } of decodeBatch(bytes, at).records) {
           const record = key === null ? null : decodeGroupRecord(key, value)
           if (record !== null) records.push(record)
@@ -93,9 +103,11 @@ class SimLog {
     })
   }
 
-  of(node: number): CoordinatorLog {
+  of(node: number): OffsetsLog {
     return {
       append: (_partition, epoch, batch) => this.#append(node, epoch, batch),
+      appendMarker: (_partition, epoch, marker) =>
+        this.#append(node, epoch, encodeMarkerBatch(marker, 1)),
       read: async (_partition, from, maxBytes) => this.#read(node, from, maxBytes),
       bounds: (_partition, epoch) => this.#bounds(node, epoch),
     }
@@ -106,6 +118,7 @@ class SimLog {
     const errorCode =
       batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.refuse()
     if (errorCode !== errorCodes.NONE) return Promise.resolve({ kind: 'refused', errorCode })
+    this.#abortOlderEpoch(batch)
     const baseOffset = this.endOffset()
     this.put(batch, baseOffset)
     const endOffset = this.endOffset()
@@ -116,6 +129,18 @@ class SimLog {
       })
     }
     return new Promise(resolve => this.waiting.push({ baseOffset, endOffset, settle: resolve }))
+  }
+
+  /** Like a real partition, ends the producer's open transaction before a batch of a newer epoch. */
+  #abortOlderEpoch(batch: Uint8Array): void {
+    const { isTransactional, isControl, producerId, producerEpoch } = readBatchHeader(batch, 0)
+    if (!isTransactional || isControl) return
+    const last = this.batches
+      .map(({ bytes }) => readBatchHeader(bytes, 0))
+      .findLast(header => header.producerId === producerId)
+    if (last === undefined || last.isControl || last.producerEpoch >= producerEpoch) return
+    this.ownAborts++
+    this.put(encodeMarkerBatch(marking(false, last), 1))
   }
 
   #read(node: number, from: number, maxBytes: number): Uint8Array | null {

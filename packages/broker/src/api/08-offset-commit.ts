@@ -8,11 +8,9 @@
  *
  * Commits of one connection reach the log in the order of the requests.
  */
-import type { TopicErrors } from '@trimaran/coordinator'
-import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { apis, errorCodes } from '@trimaran/protocol'
 import { handler, type HandlerContext } from './handler.ts'
-
-type RequestTopic = RequestOf<typeof apis.offsetCommit>['topics'][number]
+import { existingOffsets, partitionErrors } from './offset-commits.ts'
 
 const firstVersionWithGroupIdNotFound = 9
 const firstVersionWithTopicIds = 10
@@ -23,15 +21,11 @@ export const offsetCommit = handler({
   handle: async (request, context) => {
     const { apiVersion } = context.header
     const image = context.image()
-    const requested = request.topics.map(topic => {
-      const found =
-        apiVersion >= firstVersionWithTopicIds
-          ? image.topicsById.get(topic.topicId)
-          : image.topicsByName.get(topic.name)
-      const partitionCount = found?.partitions.length ?? 0
-      const isThere = (index: number) => index >= 0 && index < partitionCount
-      return { topic, name: found?.name ?? topic.name, isKnown: found !== undefined, isThere }
-    })
+    const found = request.topics.map(topic =>
+      apiVersion >= firstVersionWithTopicIds
+        ? image.topicsById.get(topic.topicId)
+        : image.topicsByName.get(topic.name),
+    )
     const committed = await context.groups.commitOffsets({
       groupId: request.groupId,
       generationId: request.generationIdOrMemberEpoch,
@@ -39,27 +33,20 @@ export const offsetCommit = handler({
       groupInstanceId: request.groupInstanceId,
       retentionTimeMs: request.retentionTimeMs,
       knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
-      topics: requested.map(({ topic, name, isThere }) => ({
-        name,
-        partitions: topic.partitions
-          .filter(partition => isThere(partition.partitionIndex))
-          .map(partition => ({
-            partition: partition.partitionIndex,
-            offset: partition.committedOffset,
-            leaderEpoch: partition.committedLeaderEpoch,
-            metadata: partition.committedMetadata,
-          })),
-      })),
+      topics: request.topics.map((topic, at) => existingOffsets(topic, found[at])),
     })
     return {
       throttleTimeMs: 0,
-      topics: requested.map(({ topic, isKnown, isThere }, at) =>
-        answer(topic, {
-          committed: committed.topics[at],
-          missing: isKnown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
-          isThere,
-        }),
-      ),
+      topics: request.topics.map((topic, at) => ({
+        name: topic.name,
+        topicId: topic.topicId,
+        partitions: partitionErrors(
+          topic,
+          found[at],
+          index => committed.topics[at]?.partitions[index]?.errorCode,
+          found[at] ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
+        ),
+      })),
     }
   },
   errorResponse: ({ topics }, errorCode) => ({
@@ -75,24 +62,3 @@ const unknownTopic = (context: HandlerContext): number =>
   context.header.apiVersion >= firstVersionWithTopicIds
     ? errorCodes.UNKNOWN_TOPIC_ID
     : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-
-function answer(
-  topic: RequestTopic,
-  outcome: {
-    readonly committed: TopicErrors | undefined
-    readonly missing: number
-    readonly isThere: (partition: number) => boolean
-  },
-) {
-  const results = outcome.committed?.partitions.values()
-  return {
-    name: topic.name,
-    topicId: topic.topicId,
-    partitions: topic.partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      errorCode: outcome.isThere(partitionIndex)
-        ? (results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
-        : outcome.missing,
-    })),
-  }
-}

@@ -20,6 +20,7 @@ import { deleteRecords } from './21-delete-records.ts'
 import { initProducerId } from './22-init-producer-id.ts'
 import { offsetForLeaderEpoch } from './23-offset-for-leader-epoch.ts'
 import { writeTxnMarkers } from './27-write-txn-markers.ts'
+import { txnOffsetCommit } from './28-txn-offset-commit.ts'
 import { describeAcls } from './29-describe-acls.ts'
 import { describeConfigs } from './32-describe-configs.ts'
 import { alterConfigs } from './33-alter-configs.ts'
@@ -73,6 +74,7 @@ export const handlers: readonly Handler[] = [
   listOffsets,
   metadata,
   offsetCommit,
+  txnOffsetCommit,
   offsetFetch,
   findCoordinator,
   joinGroup,

@@ -1,7 +1,8 @@
 import { type Clock, type LogEvent, type Random, Timer } from '@trimaran/common'
-import { errorCodes } from '@trimaran/protocol'
-import { type GroupConfig, pendingCommitsMax } from '../config.ts'
-import type { CoordinatorLog } from '../shard/coordinator-log.ts'
+import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
+import { type GroupConfig, pendingCommitsMax, pendingOffsetsMax } from '../config.ts'
+import type { TransactionalCommitRequest } from '../requests.ts'
+import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
 import type { ShardPlace } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
@@ -24,7 +25,7 @@ interface GroupShardOptions extends ShardPlace {
   readonly clock: Clock
   readonly random: Random
   readonly config: GroupConfig
-  readonly log: CoordinatorLog
+  readonly log: OffsetsLog
   readonly logEvent: LogEvent
 }
 
@@ -33,7 +34,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
   readonly config: GroupConfig
   readonly random: Random
   readonly stored: StoredGroups
-  readonly #log: CoordinatorLog
+  readonly #log: OffsetsLog
   readonly #retentionTimer = new Timer(() => this.#onRetentionCheck())
   readonly #topicsDeletedDuringLoad = new Set<string>()
 
@@ -111,28 +112,71 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
 
   // Offsets
 
-  /** Writes offset commits. Any number may be under way at once, since none depends on another. */
+  /** Writes an offset commit as one batch. Any number may be under way at once, since none depends on another. */
   writeOffsets(
-    group: ClassicGroup,
+    groupId: string,
     records: readonly GroupRecord[],
+    transaction: TransactionalCommitRequest | undefined,
     settled: (errorCode: number) => void,
   ): void {
-    if (this.appends.size >= pendingCommitsMax) {
+    const isFull = transaction !== undefined && this.stored.pendingCount >= pendingOffsetsMax
+    if (isFull || this.appends.size >= pendingCommitsMax) {
       settled(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
-    const batch = encodeGroupRecords(records, this.wallMs())
-    this.writeConcurrently(group.groupId, {
-      start: () => this.#log.append(this.partition, this.leaderEpoch, batch),
-      replay: offset => records.forEach((record, at) => this.stored.replay(record, offset + at)),
+    const batch = encodeGroupRecords(records, this.wallMs(), transaction)
+    this.writeConcurrently(groupId, {
+      start: () => this.#log.append(this.partition, this.leaderEpoch, batch, transaction?.guard),
+      replay: () => {
+        if (transaction !== undefined) this.stored.abortOlderEpoch(transaction)
+        for (const record of records) this.stored.replay(record, transaction)
+      },
       settled,
       stalled: settled,
+    })
+  }
+
+  /**
+   * A marker passes no mailbox, because one transaction may have offsets of many groups. A stall does not answer it,
+   * because its sender could only have it appended once more.
+   */
+  writeMarker(marker: TransactionMarker, reply: (result: MarkerResult) => void): void {
+    if (this.appends.size >= pendingCommitsMax) {
+      reply({ errorCode: errorCodes.NOT_ENOUGH_REPLICAS })
+      return
+    }
+    const { partition, leaderEpoch } = this
+    const { producerId, isCommit } = marker
+    let producer: MarkerResult['producer']
+    this.appends.add({
+      start: async () => {
+        const outcome = await this.#log.appendMarker(partition, leaderEpoch, marker)
+        producer = outcome.producer
+        return outcome
+      },
+      replay: () => {
+        const offsets = this.stored.replayMarker(producerId, isCommit)
+        if (offsets > 0)
+          this.logEvent('debug', 'transactional offsets overtaken', {
+            partition,
+            producerId,
+            offsets,
+          })
+      },
+      settled: errorCode => {
+        if (errorCode === errorCodes.NOT_COORDINATOR)
+          reply({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
+        else reply({ errorCode, ...(producer && { producer }) })
+      },
     })
   }
 
   // Upkeep
 
   protected onLoaded(): void {
+    const offsets = this.stored.pendingCount
+    if (offsets > 0)
+      this.logEvent('debug', 'pending offsets loaded', { partition: this.partition, offsets })
     for (const groupId of this.stored.groupIds()) {
       const metadata = this.stored.get(groupId).metadata
       if (metadata !== null && metadata.members.length > 0)
@@ -148,7 +192,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
       this.#topicsDeletedDuringLoad.add(topic)
     if (this.availability !== errorCodes.NONE) return
     for (const groupId of this.stored.groupIds()) {
-      if (this.stored.get(groupId).offsets.has(topic)) this.#deleteTopicOffsets(groupId, topic)
+      if (this.stored.get(groupId).offsets.has(topic) || this.stored.pendingOf(groupId).has(topic))
+        this.#deleteTopicOffsets(groupId, topic)
     }
   }
 
@@ -158,7 +203,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
       refuse: null,
       run: group => {
         const currentId = this.config.topicIdOf(topic)
-        const records = topicTombstones(groupId, group.stored, { name: topic, currentId })
+        const records = topicTombstones(group, { name: topic, currentId })
         if (records.length === 0) return
         const settled = (errorCode: number) => {
           if (errorCode === errorCodes.NONE) return

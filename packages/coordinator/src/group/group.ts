@@ -2,6 +2,7 @@ import { assert, must, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupProtocol } from '../requests.ts'
 import type { Member } from './member.ts'
+import type { PendingOfGroup } from './pending-offsets.ts'
 import { type GroupState, legalPreviousStates } from './states.ts'
 import type { StoredGroup, StoredGroups } from './stored-groups.ts'
 
@@ -50,6 +51,10 @@ export class ClassicGroup {
 
   get stored(): StoredGroup {
     return this.#stored.get(this.groupId)
+  }
+
+  get pendingOffsets(): PendingOfGroup {
+    return this.#stored.pendingOf(this.groupId)
   }
 
   /** The number is 0 before the first generation. */

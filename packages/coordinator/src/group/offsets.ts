@@ -7,9 +7,11 @@ import type {
   FetchOffsetsRequest,
   FetchOffsetsResponse,
   TopicErrors,
+  TransactionalCommitRequest,
 } from '../requests.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupHost } from './host.ts'
+import type { PendingOfGroup } from './pending-offsets.ts'
 import { armSession } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
@@ -42,13 +44,30 @@ export function admitCommit(
   return errorCodes.NONE
 }
 
+/**
+ * Returns NONE if a producer may commit for the member that it names (KIP-447). The request says nothing about the
+ * consumer's health, so it renews no session. Producers do not expect REBALANCE_IN_PROGRESS.
+ */
+export function admitTransactionalCommit(
+  group: ClassicGroup,
+  request: TransactionalCommitRequest,
+): number {
+  const { generationId, memberId, groupInstanceId } = request
+  if (group.isVacant && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
+  // Before v3 a producer cannot name a member, even though the group has some (KAFKA-18060).
+  const namesNoMember = memberId === '' && groupInstanceId === null
+  if (generationId < 0 && (namesNoMember || group.state === 'Empty')) return errorCodes.NONE
+  return group.checkGeneration(request)
+}
+
 /** Returns the records to store, and the response if they are stored. Each partition fails by itself. */
 export function commitRecords(
-  request: CommitOffsetsRequest,
+  request: CommitOffsetsRequest | TransactionalCommitRequest,
   config: Pick<GroupConfig, 'offsetMetadataMaxBytes' | 'topicIdOf'>,
   nowMs: number,
 ): { readonly records: readonly GroupRecord[]; readonly topics: readonly TopicErrors[] } {
   const records: GroupRecord[] = []
+  const retentionMs = 'retentionTimeMs' in request ? request.retentionTimeMs : -1
   const metadataLengthMax = Math.min(config.offsetMetadataMaxBytes, storedStringLengthMax)
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
@@ -63,7 +82,7 @@ export function commitRecords(
         leaderEpoch,
         metadata: metadata ?? '',
         commitTimestampMs: nowMs,
-        expireTimestampMs: request.retentionTimeMs < 0 ? -1 : nowMs + request.retentionTimeMs,
+        expireTimestampMs: retentionMs < 0 ? -1 : nowMs + retentionMs,
         ...(topicId === undefined ? {} : { topicId }),
       }
       records.push({ kind: 'offset', groupId: request.groupId, topic: name, partition, value })
@@ -74,7 +93,7 @@ export function commitRecords(
 }
 
 export const failedCommit = (
-  request: CommitOffsetsRequest,
+  request: Pick<CommitOffsetsRequest, 'topics'>,
   errorCode: number,
 ): readonly TopicErrors[] =>
   request.topics.map(({ name, partitions }) => ({
@@ -104,11 +123,11 @@ export function fetchOffsets(
   request: FetchOffsetsRequest,
   topics: {
     readonly idOf: GroupConfig['topicIdOf']
-    readonly isUnstable: (topic: string, partition: number) => boolean
+    readonly pending: PendingOfGroup
   },
 ): FetchOffsetsResponse['topics'] {
   const answer = (topic: string, partition: number) => {
-    if (request.requireStable && topics.isUnstable(topic, partition)) {
+    if (request.requireStable && topics.pending.get(topic)?.has(partition)) {
       return { partition, ...noOffset, errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT as number }
     }
     const committed = stored.offsets.get(topic)?.get(partition)
@@ -138,26 +157,43 @@ const offsetTombstone = (groupId: string, topic: string, partition: number): Gro
   value: null,
 })
 
-export function groupTombstones(groupId: string, stored: StoredGroup): GroupRecord[] {
+/** The partitions of a topic for which the group has a committed or a pending offset. */
+const partitionsWithOffsets = (group: ClassicGroup, topic: string): ReadonlySet<number> =>
+  new Set([
+    ...(group.stored.offsets.get(topic)?.keys() ?? []),
+    ...(group.pendingOffsets.get(topic)?.keys() ?? []),
+  ])
+
+const isPending = (group: ClassicGroup, topic: string, partition: number): boolean =>
+  group.pendingOffsets.get(topic)?.has(partition) === true
+
+export function groupTombstones(group: ClassicGroup): GroupRecord[] {
+  const { groupId, stored, pendingOffsets } = group
   const records: GroupRecord[] = []
-  for (const [topic, partitions] of stored.offsets) {
-    for (const partition of partitions.keys())
+  for (const topic of new Set([...stored.offsets.keys(), ...pendingOffsets.keys()])) {
+    for (const partition of partitionsWithOffsets(group, topic))
       records.push(offsetTombstone(groupId, topic, partition))
   }
   if (stored.metadata !== null) records.push({ kind: 'group', groupId, value: null })
   return records
 }
 
-/** Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own offsets. */
+/**
+ * Returns tombstones for the offsets of a deleted topic. A new topic of the same name keeps its own offsets, the pending
+ * ones too, so a partition that has one of those gets no tombstone.
+ */
 export function topicTombstones(
-  groupId: string,
-  stored: StoredGroup,
-  topic: { readonly name: string; readonly currentId: TopicId | undefined },
+  group: ClassicGroup,
+  { name, currentId }: { readonly name: string; readonly currentId: TopicId | undefined },
 ): GroupRecord[] {
+  const isCurrent = (offset: CommittedOffset | undefined) =>
+    currentId !== undefined && offset?.topicId === currentId
   const records: GroupRecord[] = []
-  for (const [partition, { topicId }] of stored.offsets.get(topic.name) ?? []) {
-    if (topicId === undefined || topicId !== topic.currentId)
-      records.push(offsetTombstone(groupId, topic.name, partition))
+  for (const partition of partitionsWithOffsets(group, name)) {
+    const committed = group.stored.offsets.get(name)?.get(partition)
+    const pending = group.pendingOffsets.get(name)?.get(partition) ?? []
+    if (!isCurrent(committed) && !pending.some(({ value }) => isCurrent(value)))
+      records.push(offsetTombstone(group.groupId, name, partition))
   }
   return records
 }
@@ -183,7 +219,7 @@ export function deleteOffsetsDecision(
       name,
       partitions: partitions.map(partition => {
         if (inUse) return { partition, errorCode: errorCodes.GROUP_SUBSCRIBED_TO_TOPIC }
-        if (group.stored.offsets.get(name)?.has(partition)) {
+        if (group.stored.offsets.get(name)?.has(partition) || isPending(group, name, partition)) {
           records.push(offsetTombstone(group.groupId, name, partition))
         }
         return { partition, errorCode: errorCodes.NONE }
@@ -196,7 +232,8 @@ export function deleteOffsetsDecision(
 /**
  * Returns tombstones for everything that expires now (KIP-211). The retention time of an offset begins with its commit,
  * or when its group becomes empty if that is later. In a stable group only offsets of topics without subscribers
- * expire, and none does during a rebalance. An empty group without offsets expires with them.
+ * expire, and none does during a rebalance. An empty group without offsets expires with them. A pending offset keeps
+ * its group and its partition's offset, because a tombstone would take it out of its transaction.
  */
 export function expiredRecords(
   group: ClassicGroup,
@@ -208,12 +245,13 @@ export function expiredRecords(
   let kept = 0
   for (const [topic, partitions] of stored.offsets) {
     for (const [partition, offset] of partitions) {
-      if (isExpired(topic, offset)) records.push(offsetTombstone(groupId, topic, partition))
+      if (isExpired(topic, offset) && !isPending(group, topic, partition))
+        records.push(offsetTombstone(groupId, topic, partition))
       else kept++
     }
   }
   const isUnused = group.state === 'Empty' && group.pendingMembers.size === 0
-  if (kept === 0 && isUnused && stored.metadata !== null) {
+  if (kept === 0 && group.pendingOffsets.size === 0 && isUnused && stored.metadata !== null) {
     records.push({ kind: 'group', groupId, value: null })
   }
   return records

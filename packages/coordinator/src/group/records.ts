@@ -14,6 +14,7 @@ import {
   ProtocolError,
   Writer,
 } from '@trimaran/protocol'
+import type { EncodedRecord, RecordProducer } from '../shard/stored-state.ts'
 
 /** One record of `__consumer_offsets`. A null value is a tombstone. */
 export type GroupRecord =
@@ -64,20 +65,23 @@ export interface MemberRecord {
   readonly assignment: Uint8Array
 }
 
-/** Encodes one uncompressed batch: the records are small, and clients wait for many of them. */
+/** Encodes one uncompressed batch. With a producer it belongs to that producer's transaction, and has no sequence. */
 export function encodeGroupRecords(
   records: readonly GroupRecord[],
   timestampMs: number,
+  producer?: RecordProducer,
 ): Uint8Array {
   return encodeBatch({
     records: records.map(record => ({ ...encodeGroupRecord(record), timestampMs })),
+    ...(producer && {
+      producerId: producer.producerId,
+      producerEpoch: producer.producerEpoch,
+      isTransactional: true,
+    }),
   })
 }
 
-export function encodeGroupRecord(record: GroupRecord): {
-  key: Uint8Array
-  value: Uint8Array | null
-} {
+export function encodeGroupRecord(record: GroupRecord): EncodedRecord {
   switch (record.kind) {
     case 'offset':
       return {

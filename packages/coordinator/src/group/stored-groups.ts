@@ -1,5 +1,5 @@
-import type { Offset } from '@trimaran/common'
 import type { RecordProducer, StoredState } from '../shard/stored-state.ts'
+import { type PendingOfGroup, PendingOffsets } from './pending-offsets.ts'
 import type { CommittedOffset, GroupMetadata, GroupRecord } from './records.ts'
 
 export interface StoredGroup {
@@ -21,17 +21,18 @@ const nothing: StoredGroup = Object.freeze({ metadata: null, offsets: new Map() 
  * record that it ends.
  */
 export class StoredGroups implements StoredState<GroupRecord> {
-  readonly #openTransactions = new Map<number, GroupRecord[]>()
+  readonly #pending = new PendingOffsets()
   readonly #groups = new Map<string, MutableGroup>()
 
-  get size(): number {
-    return this.#groups.size
+  get pendingCount(): number {
+    return this.#pending.size
   }
 
   groupIds(): Iterable<string> {
     return this.#groups.keys()
   }
 
+  /** A group that has nothing but pending offsets counts too. */
   has(groupId: string): boolean {
     return this.#groups.has(groupId)
   }
@@ -40,48 +41,58 @@ export class StoredGroups implements StoredState<GroupRecord> {
     return this.#groups.get(groupId) ?? nothing
   }
 
-  isUnstable(groupId: string, topic: string, partition: number): boolean {
-    return [...this.#openTransactions.values()]
-      .flat()
-      .some(
-        record =>
-          record.kind === 'offset' &&
-          record.groupId === groupId &&
-          record.topic === topic &&
-          record.partition === partition,
-      )
+  pendingOf(groupId: string): PendingOfGroup {
+    return this.#pending.of(groupId)
   }
 
-  replayMarker(producerId: number, isCommit: boolean): void {
-    if (isCommit)
-      for (const record of this.#openTransactions.get(producerId) ?? []) this.replay(record)
-    this.#openTransactions.delete(producerId)
-  }
-
-  replay(record: GroupRecord, _offset?: Offset, producer?: RecordProducer): void {
-    if (producer !== undefined) {
-      const held = this.#openTransactions.get(producer.producerId) ?? []
-      held.push(record)
-      this.#openTransactions.set(producer.producerId, held)
-      return
+  replay(record: GroupRecord, producer?: RecordProducer): void {
+    const group = this.#groupOf(record.groupId)
+    if (record.kind === 'group') {
+      group.metadata = record.value
+    } else if (producer !== undefined && record.value !== null) {
+      this.#pending.add(record, record.value, producer)
+    } else {
+      if (record.value === null) this.#pending.delete(record)
+      else this.#pending.overtake(record)
+      replayOffset(group, record.topic, record.partition, record.value)
     }
-    if (record.value === null && !this.#groups.has(record.groupId)) return
-    let group = this.#groups.get(record.groupId)
+    if (record.value === null) this.#dropIfVacant(record.groupId)
+  }
+
+  /** Returns the number of committed offsets that took no effect because a later record stands. */
+  replayMarker(producerId: number, isCommit: boolean): number {
+    let overtaken = 0
+    const ended = this.#pending.end(producerId, isCommit)
+    for (const { groupId, topic, partition, value, isOvertaken } of ended) {
+      if (!isCommit) this.#dropIfVacant(groupId)
+      else if (isOvertaken) overtaken++
+      else replayOffset(this.#groupOf(groupId), topic, partition, value)
+    }
+    return overtaken
+  }
+
+  /**
+   * Before a batch of a newer epoch, the partition itself appends an abort marker for the producer's open transaction.
+   * A load reads that marker, but the shard that wrote the batch never sees it.
+   */
+  abortOlderEpoch({ producerId, producerEpoch }: RecordProducer): void {
+    const openEpoch = this.#pending.epochOf(producerId)
+    if (openEpoch !== undefined && openEpoch < producerEpoch) this.replayMarker(producerId, false)
+  }
+
+  #groupOf(groupId: string): MutableGroup {
+    let group = this.#groups.get(groupId)
     if (group === undefined) {
       group = { metadata: null, offsets: new Map() }
-      this.#groups.set(record.groupId, group)
+      this.#groups.set(groupId, group)
     }
-    switch (record.kind) {
-      case 'group':
-        group.metadata = record.value
-        break
-      case 'offset':
-        replayOffset(group, record.topic, record.partition, record.value)
-        break
-      default:
-        record satisfies never
-    }
-    if (group.metadata === null && group.offsets.size === 0) this.#groups.delete(record.groupId)
+    return group
+  }
+
+  #dropIfVacant(groupId: string): void {
+    const { metadata, offsets } = this.get(groupId)
+    if (metadata === null && offsets.size === 0 && this.pendingOf(groupId).size === 0)
+      this.#groups.delete(groupId)
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Clock, type Offset, Timer, type TimerQueue } from '@trimaran/common'
+import { type Clock, Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { AppendOutcome } from './coordinator-log.ts'
 
@@ -16,7 +16,7 @@ export interface Append extends WriteOutcome {
   /** Puts the batch into the log at once. */
   start(): Promise<AppendOutcome>
   /** Applies the committed batch to the stored state. */
-  replay(baseOffset: Offset): void
+  replay(): void
 }
 
 interface PendingAppend {
@@ -74,7 +74,7 @@ export class AppendQueue {
       }
       this.#pending.shift()
       if (outcome.kind === 'committed') {
-        append.replay(outcome.baseOffset)
+        append.replay()
         append.settled(errorCodes.NONE)
       } else {
         append.settled(outcome.errorCode)

@@ -1,5 +1,10 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
-import { errorCodes } from '@trimaran/protocol'
+import {
+  errorCodes,
+  type MarkerResult,
+  type TransactionGuard,
+  type TransactionMarker,
+} from '@trimaran/protocol'
 
 /**
  * The partitions of an internal topic that this broker leads: the only thing a coordinator knows of logs and
@@ -12,8 +17,14 @@ export interface CoordinatorLog {
    * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code;
    * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
    * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
+   * A transactional batch comes with the guard of its verification.
    */
-  append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array): Promise<AppendOutcome>
+  append(
+    partition: number,
+    leaderEpoch: LeaderEpoch,
+    batch: Uint8Array,
+    guard?: TransactionGuard,
+  ): Promise<AppendOutcome>
   /**
    * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
    * at the moment.
@@ -21,6 +32,16 @@ export interface CoordinatorLog {
   read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>
   /** Returns null if this broker does not lead the partition in that epoch. */
   bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null
+}
+
+/** The log of groups takes part in transactions. */
+export interface OffsetsLog extends CoordinatorLog {
+  /** Appends a marker as `append` does a batch, and in one order with those. */
+  appendMarker(
+    partition: number,
+    leaderEpoch: LeaderEpoch,
+    marker: TransactionMarker,
+  ): Promise<AppendOutcome & Pick<MarkerResult, 'producer'>>
 }
 
 export type AppendOutcome =

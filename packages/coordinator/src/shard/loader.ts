@@ -1,5 +1,11 @@
 import type { Clock, LeaderEpoch, Offset } from '@trimaran/common'
-import { decodeBatch, forEachBatch, ProtocolError, verifyBatchCrc } from '@trimaran/protocol'
+import {
+  decodeBatch,
+  decodeMarkerBatch,
+  forEachBatch,
+  ProtocolError,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
 import type { CoordinatorLog } from './coordinator-log.ts'
 import type { RecordCodec, StoredState } from './stored-state.ts'
 
@@ -105,18 +111,18 @@ export class ShardLoader<Rec> {
         throw new ProtocolError(`batch at offset ${header.baseOffset} has a wrong checksum`)
       }
       next = header.lastOffset + 1
-      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
       if (header.isControl) {
-        // The key of a control record is a version and a type, both i16. Type 0 aborts, and 1 commits.
-        const key = records[0]?.key
-        stored.replayMarker?.(header.producerId, key?.[2] === 0 && key[3] === 1)
+        // Compaction empties a marker only when the records of its transaction are gone.
+        const marker = decodeMarkerBatch(batches, at)
+        if (marker !== null) stored.replayMarker?.(marker.producerId, marker.isCommit)
         return
       }
+      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: unpackedBytesMax })
       const producer = header.isTransactional ? header : undefined
-      for (const { key, value, offset } of records) {
+      for (const { key, value } of records) {
         const record = key === null ? null : codec.decode(key, value)
         if (record === null) this.#skipped++
-        else stored.replay(record, offset, producer)
+        else stored.replay(record, producer)
         this.#records++
       }
     })

@@ -284,7 +284,7 @@ export abstract class Shard<Rec, Subject> {
       const batch = encodeBatch({ records: encoded.map(record => ({ ...record, timestampMs })) })
       this.appends.add({
         start: () => log.append(this.partition, this.leaderEpoch, batch),
-        replay: offset => records.forEach((record, at) => stored.replay(record, offset + at)),
+        replay: () => records.forEach(record => stored.replay(record)),
         stalled: outcome.stalled,
         settled: errorCode => {
           if (firstError === errorCodes.NONE) firstError = errorCode

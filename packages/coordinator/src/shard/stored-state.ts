@@ -1,5 +1,3 @@
-import type { Offset } from '@trimaran/common'
-
 /** A null value is a tombstone. */
 export interface EncodedRecord {
   readonly key: Uint8Array
@@ -20,7 +18,7 @@ export interface RecordProducer {
 /** The fold of a partition's committed records, in their order. A load and a write change it through the same calls. */
 export interface StoredState<Rec> {
   /** Only a record of a transactional batch has a producer. */
-  replay(record: Rec, offset: Offset, producer?: RecordProducer): void
+  replay(record: Rec, producer?: RecordProducer): void
   /** Only a topic that takes part in transactions has markers. */
   replayMarker?(producerId: number, isCommit: boolean): void
 }

@@ -1,0 +1,85 @@
+/**
+ * TxnOffsetCommit v0–5: a producer stores offsets of a group, which count once its transaction commits.
+ *
+ * - v2 leader epoch (KIP-320), and COORDINATOR_LOAD_IN_PROGRESS · v3 names the member and its generation (KIP-447)
+ * - v4 TRANSACTION_ABORTABLE · v5 adds the group's partition to the transaction, where older versions have it verified
+ *   (KIP-890).
+ * - Topics and partitions that do not exist fail alone: UNKNOWN_TOPIC_OR_PARTITION.
+ */
+import { coordinatorError } from '@trimaran/coordinator'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { consumerOffsetsTopic } from '../topics.ts'
+import type { Verdict } from '../transactions/verification.ts'
+import { handler, type HandlerContext } from './handler.ts'
+import { existingOffsets, partitionErrors } from './offset-commits.ts'
+
+type Request = RequestOf<typeof apis.txnOffsetCommit>
+
+const firstVersionWithLoadInProgress = 2
+const firstVersionWithAbortable = 4
+const firstVersionThatAdds = 5
+
+export const txnOffsetCommit = handler({
+  api: apis.txnOffsetCommit,
+  versions: { min: 0, max: 5 },
+  handle: async (request, context) => {
+    const errorCode = context.groups.transactionalCommitError(request)
+    const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
+    if (errorCode !== errorCodes.NONE || topicId === undefined)
+      return refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
+    const { transactionalId, producerId, producerEpoch, groupId } = request
+    const verdicts = await context.verification.verify({
+      transactionalId,
+      producerId,
+      producerEpoch,
+      addsPartitions: context.header.apiVersion >= firstVersionThatAdds,
+      knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
+      partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
+    })
+    return commit(request, verdicts[0] as Verdict, context)
+  },
+  errorResponse: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
+  }),
+})
+
+async function commit(request: Request, verdict: Verdict, context: HandlerContext) {
+  if (verdict.kind === 'refused')
+    return refused(request, coordinatorError(verdict.errorCode), context)
+  const { topicsByName } = context.image()
+  const committed = await context.groups.commitTransactionalOffsets({
+    ...request,
+    guard: verdict.guard,
+    requester: context.connection,
+    topics: request.topics.map(topic => existingOffsets(topic, topicsByName.get(topic.name))),
+  })
+  return {
+    throttleTimeMs: 0,
+    topics: request.topics.map((topic, at) => ({
+      name: topic.name,
+      partitions: partitionErrors(topic, topicsByName.get(topic.name), index =>
+        knownCode(committed.topics[at]?.partitions[index]?.errorCode, context),
+      ),
+    })),
+  }
+}
+
+const refused = (request: Request, errorCode: number, context: HandlerContext) => ({
+  throttleTimeMs: 0,
+  topics: request.topics.map(topic => ({
+    name: topic.name,
+    partitions: partitionErrors(topic, context.image().topicsByName.get(topic.name), () =>
+      knownCode(errorCode, context),
+    ),
+  })),
+})
+
+/** A Java producer that sends v0 or v1 may take COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296). */
+const knownCode = (errorCode: number | undefined, { header }: HandlerContext) =>
+  errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS &&
+  header.apiVersion < firstVersionWithLoadInProgress
+    ? errorCodes.COORDINATOR_NOT_AVAILABLE
+    : errorCode

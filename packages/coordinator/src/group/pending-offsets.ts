@@ -1,0 +1,117 @@
+import { must } from '@trimaran/common'
+import type { RecordProducer } from '../shard/stored-state.ts'
+import type { CommittedOffset } from './records.ts'
+
+export interface OffsetKey {
+  readonly groupId: string
+  readonly topic: string
+  readonly partition: number
+}
+
+export interface PendingOffset extends OffsetKey {
+  readonly producerId: number
+  readonly value: CommittedOffset
+  /** A later record of the same key has taken effect, so this one never will. */
+  isOvertaken: boolean
+}
+
+/** Maps topic → partition → offsets, one for each producer and in the order of the log. Nothing in it is empty. */
+export type PendingOfGroup = ReadonlyMap<string, ReadonlyMap<number, readonly PendingOffset[]>>
+
+interface OpenTransaction {
+  producerEpoch: number
+  readonly offsets: Set<PendingOffset>
+}
+
+const none: PendingOfGroup = new Map()
+
+/**
+ * The offsets of transactions whose marker has not come yet. An offset counts at the place of its own record, not at
+ * that of its marker, because compaction keeps the last record of a key (KAFKA-5247).
+ */
+export class PendingOffsets {
+  readonly #byGroup = new Map<string, Map<string, Map<number, PendingOffset[]>>>()
+  readonly #byProducer = new Map<number, OpenTransaction>()
+  #size = 0
+
+  get size(): number {
+    return this.#size
+  }
+
+  of(groupId: string): PendingOfGroup {
+    return this.#byGroup.get(groupId) ?? none
+  }
+
+  /** Returns undefined if the producer has no transaction open. */
+  epochOf(producerId: number): number | undefined {
+    return this.#byProducer.get(producerId)?.producerEpoch
+  }
+
+  add(key: OffsetKey, value: CommittedOffset, { producerId, producerEpoch }: RecordProducer): void {
+    const replaced = this.#at(key)?.find(each => each.producerId === producerId)
+    if (replaced !== undefined) this.#remove(replaced)
+    const { groupId, topic, partition } = key
+    const pending = { groupId, topic, partition, producerId, value, isOvertaken: false }
+    const topics = entryOf(this.#byGroup, groupId, () => new Map())
+    const partitions = entryOf(topics, topic, () => new Map())
+    entryOf(partitions, partition, () => []).push(pending)
+    const transaction = entryOf(this.#byProducer, producerId, () => ({
+      producerEpoch,
+      offsets: new Set<PendingOffset>(),
+    }))
+    transaction.producerEpoch = producerEpoch
+    transaction.offsets.add(pending)
+    this.#size++
+  }
+
+  /** A commit outside any transaction has taken effect for the key. */
+  overtake(key: OffsetKey): void {
+    for (const pending of this.#at(key) ?? []) pending.isOvertaken = true
+  }
+
+  /** A tombstone ends the pending offsets of its key as well. */
+  delete(key: OffsetKey): void {
+    for (const pending of this.#at(key)?.slice() ?? []) this.#remove(pending)
+  }
+
+  /** Removes and returns the offsets of the producer's transaction. */
+  end(producerId: number, isCommit: boolean): readonly PendingOffset[] {
+    const ended = [...(this.#byProducer.get(producerId)?.offsets ?? [])]
+    this.#byProducer.delete(producerId)
+    for (const pending of ended) {
+      if (isCommit) this.#overtakeBefore(pending)
+      this.#remove(pending)
+    }
+    return ended
+  }
+
+  #overtakeBefore(committed: PendingOffset): void {
+    for (const pending of this.#at(committed) ?? []) {
+      if (pending === committed) return
+      pending.isOvertaken = true
+    }
+  }
+
+  #at({ groupId, topic, partition }: OffsetKey): readonly PendingOffset[] | undefined {
+    return this.#byGroup.get(groupId)?.get(topic)?.get(partition)
+  }
+
+  #remove(pending: PendingOffset): void {
+    const { groupId, topic, partition, producerId } = pending
+    const topics = must(this.#byGroup.get(groupId), 'a pending offset has its group')
+    const partitions = must(topics.get(topic), 'a pending offset has its topic')
+    const list = must(partitions.get(partition), 'a pending offset has its partition')
+    list.splice(list.indexOf(pending), 1)
+    if (list.length === 0) partitions.delete(partition)
+    if (partitions.size === 0) topics.delete(topic)
+    if (topics.size === 0) this.#byGroup.delete(groupId)
+    this.#byProducer.get(producerId)?.offsets.delete(pending)
+    this.#size--
+  }
+}
+
+function entryOf<K, V>(map: Map<K, V>, key: K, make: () => NoInfer<V>): V {
+  const value = map.get(key) ?? make()
+  map.set(key, value)
+  return value
+}
