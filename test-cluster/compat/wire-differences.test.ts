@@ -15,7 +15,7 @@ if (tool === '') {
 
 /** Cases of requests that are not served, and two that end early because they begin with such a request. */
 const notServed = [
-  '^(txn|share|consumer)/',
+  '^(share|consumer)/',
   '^admin/(quotas|quota-throttles|scram|acls|tokens|move-dirs|telemetry)',
   '^cluster/update-features',
   '^configs/list',

@@ -74,12 +74,11 @@ test.each(versions(0, 3))('FindCoordinator v%i answers one key', async version =
   expect(found).toMatchObject({ errorCode: errorCodes.NONE, nodeId: 1, host: 'host1', port: 9092 })
 })
 
-test('coordinators of transactions and of unknown types are refused for good', async () => {
+test('coordinators of unknown types are refused for good', async () => {
   const { cluster } = await started()
   const ask = async (keyType: number) =>
     (await cluster.client().call(apis.findCoordinator, 6, { keyType, coordinatorKeys: ['k'] }))
       .coordinators[0]
-  expect((await ask(1))?.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   expect((await ask(2))?.errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
 

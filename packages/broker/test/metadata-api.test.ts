@@ -168,13 +168,10 @@ test('nothing is created when the client or the broker says no, or the name is i
   expect(closed.controller.count('createTopics') + cluster.controller.count('createTopics')).toBe(0)
 })
 
-test('topics that only a quorum or transactions could fill are not created', async () => {
-  const topics = ['__cluster_metadata', '__transaction_state'].map(name => ({ name }))
+test('the log of the quorum is not created as a topic', async () => {
+  const topics = [{ name: '__cluster_metadata' }]
   const answer = await cluster.client().call(apis.metadata, 1, { topics })
-  expect(answer.topics.map(topic => topic.errorCode)).toEqual([
-    errorCodes.INVALID_TOPIC_EXCEPTION,
-    errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-  ])
+  expect(answer.topics.map(topic => topic.errorCode)).toEqual([errorCodes.INVALID_TOPIC_EXCEPTION])
   await cluster.clock.run(10)
   expect(cluster.controller.count('createTopics')).toBe(0)
 })

@@ -8,6 +8,7 @@ import { PeerControllerChannel } from '../src/rpc/controller-channel.ts'
 import { decodeEnvelope, encodeEnvelope, type Envelope } from '../src/rpc/envelope.ts'
 import { PeerRpc } from '../src/rpc/peer-rpc.ts'
 import { PeerBrokerChannel } from '../src/rpc/broker-channel.ts'
+import { markerResultsToWire } from '../src/rpc/transaction-codec.ts'
 
 type Unregistered = ControllerRequests['unregisterBroker']['response']
 type SentCall = { to: NodeId; envelope: Extract<Envelope, { id: number }> }
@@ -148,6 +149,22 @@ test('a follower fetch waits for its long poll and a margin, no longer', async (
   expect(side.sent).toHaveLength(1)
   side.clock.advance(1)
   expect(await fetch).toBe('RPC_TIMEOUT')
+})
+
+test('a refused marker comes back with what the partition has, and a dropped call times out', async () => {
+  const channel = new PeerBrokerChannel(side.rpc)
+  const request = { brokerId: 1, brokerEpoch: 5, sequence: 1, writes: [] }
+  const producer = { producerEpoch: 0, coordinatorEpoch: 4, hasOpenTransaction: true }
+  const results = [
+    { errorCode: errorCodes.NONE },
+    { errorCode: errorCodes.TRANSACTION_COORDINATOR_FENCED, producer },
+  ]
+  const answered = channel.writeMarkers(2, request)
+  const dropped = codeOf(channel.writeMarkers(3, request))
+  side.answer(0, markerResultsToWire({ results }))
+  expect(await answered).toStrictEqual({ results })
+  side.clock.advance(3000)
+  expect(await dropped).toBe('RPC_TIMEOUT')
 })
 
 test('the controller of this node is asked without a detour', async () => {

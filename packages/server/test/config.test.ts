@@ -420,13 +420,14 @@ test('keys without effect are named once at the start, unless they have their de
     'num.network.threads': '12',
     'socket.send.buffer.bytes': '-1',
     'transaction.max.timeout.ms': '1000',
+    'transaction.two.phase.commit.enable': 'true',
     'log.retention.hours': '1',
   })
   expect(notices).toEqual([
     {
       level: 'warn',
       phrase: 'configuration keys without effect: what they ask for is not supported',
-      fields: { keys: ['transaction.max.timeout.ms'] },
+      fields: { keys: ['transaction.two.phase.commit.enable'] },
     },
     {
       level: 'info',
@@ -450,9 +451,7 @@ test('every key is read by some module, or is on the list of those without effec
   const isRead = (key: string): boolean => sources.includes(`'${key}'`) || readByTopics.has(key)
   const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
   expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
-  // These are set for a lone node, so that clients see them. They have no effect without transactions.
-  const shown = ['transaction.state.log.min.isr', 'transaction.state.log.replication.factor']
-  expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual(shown)
+  expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual([])
 })
 
 test('a configuration for JMX gets a notice that says where the same beans are served', () => {

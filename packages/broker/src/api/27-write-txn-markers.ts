@@ -7,7 +7,7 @@
  * - v2 names the marker's transaction version (KIP-1228).
  * - A partition is answered when its marker is below the high watermark, or with REQUEST_TIMED_OUT after
  *   `request.timeout.ms`.
- * - A negative producer id or epoch is INVALID_REQUEST. `__transaction_state` takes no markers: INVALID_TOPIC_EXCEPTION.
+ * - A negative producer id is INVALID_REQUEST. `__transaction_state` takes no markers: INVALID_TOPIC_EXCEPTION.
  *
  * Not done: there is no authorizer that would keep the request from ordinary clients.
  */
@@ -64,7 +64,8 @@ async function write(
     return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
   }
   if (name === transactionStateTopic) return errorCodes.INVALID_TOPIC_EXCEPTION
-  if (marker.producerId < 0 || marker.producerEpoch < 0) return errorCodes.INVALID_REQUEST
+  if (marker.producerId < 0) return errorCodes.INVALID_REQUEST
+  if (marker.producerEpoch < 0) return errorCodes.INVALID_PRODUCER_EPOCH
   const target = { topicId: topic.id, partition, leaderEpoch: state.leaderEpoch }
   const { errorCode } = await context.transactions.appendMarker({ ...target, marker })
   if (errorCode !== errorCodes.NONE) return errorCode

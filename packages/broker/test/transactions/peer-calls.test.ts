@@ -1,0 +1,16 @@
+import { ClusterError } from '@trimaran/common'
+import { expect, test } from 'vitest'
+import { openCallsMax, PeerCalls } from '../../src/transactions/peer-calls.ts'
+
+const answered = (): Promise<string> => Promise.resolve('answer')
+
+test('a silent broker takes a limited number of calls, and no room of other brokers', async () => {
+  const calls = new PeerCalls()
+  const silence = Promise.withResolvers<string>()
+  const open = Array.from({ length: openCallsMax }, () => calls.make(2, () => silence.promise))
+  expect(await calls.make(2, answered)).toBeNull()
+  expect(await calls.make(3, answered)).toBe('answer')
+  silence.reject(new ClusterError('RPC_TIMEOUT', 'no answer'))
+  expect(new Set(await Promise.all(open))).toEqual(new Set([null]))
+  expect(await calls.make(2, answered)).toBe('answer')
+})
