@@ -70,7 +70,7 @@ test('a marker that waits for its followers is appended once, and the gauges sho
   const { cluster, hosted } = await withStuckTransaction()
   await cluster.clock.run(5000)
   expect(hosted(1).logEndOffset).toBe(2)
-  const text = cluster.broker(1).metrics.registry.text()
+  const text = cluster.broker(1).metrics.registry.prometheusText()
   for (const sample of [
     'numtransactionalids 1',
     'numongoing 0',
