@@ -1,6 +1,18 @@
-import type { ProducerId } from '@trimaran/common'
+import type { Clock, LogEvent, ProducerId } from '@trimaran/common'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
+import type { CoordinatorLog } from '../shard/coordinator-log.ts'
+import type { TransactionConfig } from './config.ts'
 import type { TransactionPartition } from './requests.ts'
+
+export interface TransactionCoordinatorOptions {
+  readonly clock: Clock
+  readonly config: TransactionConfig
+  /** The partitions of `__transaction_state`. */
+  readonly log: CoordinatorLog
+  readonly producerIds: ProducerIdSource
+  readonly markers: MarkerSender
+  readonly logEvent: LogEvent
+}
 
 export type NextProducerId =
   | { readonly kind: 'assigned'; readonly producerId: ProducerId }

@@ -1,0 +1,183 @@
+import type { LeaderEpoch } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { storedStringLengthMax } from './config.ts'
+import { Shards } from './shard/shards.ts'
+import { listingsMax } from './transaction/config.ts'
+import {
+  decideAdd,
+  decideEnd,
+  decideInit,
+  hasAllPartitions,
+  identityError,
+} from './transaction/decisions.ts'
+import { listTransactionsError, listTransactions } from './transaction/listing.ts'
+import { noPartitions, withPartitions } from './transaction/partition-set.ts'
+import type { TransactionCoordinatorOptions } from './transaction/ports.ts'
+import type {
+  AddPartitionsRequest,
+  AddPartitionsResponse,
+  DescribeTransactionResponse,
+  EndTransactionRequest,
+  IdentityResponse,
+  InitProducerIdRequest,
+  ListTransactionsRequest,
+  ListTransactionsResponse,
+  TransactionCounts,
+} from './transaction/requests.ts'
+import { TransactionShard } from './transaction/transaction-shard.ts'
+
+/**
+ * Coordinates all transactional ids whose partition of `__transaction_state` this broker leads: finds the shard, checks
+ * what needs no state, and passes the request on. Every promise resolves; errors are in the responses. The requests of
+ * one id take effect in the order of the calls.
+ */
+export class TransactionCoordinator {
+  readonly #options: TransactionCoordinatorOptions
+  readonly #shards: Shards<TransactionShard>
+  #listings = 0
+
+  constructor(options: TransactionCoordinatorOptions) {
+    this.#options = options
+    this.#shards = new Shards({
+      partitionCount: options.config.statePartitionCount,
+      newShard: place => new TransactionShard(options, place),
+    })
+  }
+
+  partitionFor(transactionalId: string): number {
+    return this.#shards.partitionFor(transactionalId)
+  }
+
+  /** The leader epoch becomes the coordinator epoch of the markers. */
+  elected(partition: number, leaderEpoch: LeaderEpoch): void {
+    this.#shards.elected(partition, leaderEpoch)
+  }
+
+  resigned(partition: number): void {
+    this.#shards.resigned(partition)
+  }
+
+  stop(): void {
+    this.#shards.stop()
+  }
+
+  /** Gives the producer a new identity, which fences all earlier ones. An ongoing transaction is aborted first. */
+  async initProducerId(request: InitProducerIdRequest): Promise<IdentityResponse> {
+    const { transactionalId, transactionTimeoutMs } = request
+    if (
+      isValidId(transactionalId) &&
+      (transactionTimeoutMs <= 0 || transactionTimeoutMs > this.#options.config.maxTimeoutMs)
+    ) {
+      return identityError(errorCodes.INVALID_TRANSACTION_TIMEOUT)
+    }
+    const shard = this.#shardOf(transactionalId)
+    if (typeof shard === 'number') return identityError(shard)
+    if (shard.stored.get(transactionalId) === null && !shard.admitsNewId())
+      return identityError(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    return shard.serve(
+      request,
+      (current, circumstances) => decideInit(current, request, circumstances),
+      identityError,
+    )
+  }
+
+  async addPartitions(request: AddPartitionsRequest): Promise<AddPartitionsResponse> {
+    const forAll = (errorCode: number): AddPartitionsResponse =>
+      request.partitions.map(() => errorCode)
+    const shard = this.#shardOf(request.transactionalId)
+    if (typeof shard === 'number') return forAll(shard)
+    // A verification does not wait for a write that adds other partitions (KAFKA-14904).
+    if (request.verifyOnly && hasAllPartitions(shard.stored.get(request.transactionalId), request))
+      return forAll(errorCodes.NONE)
+    return shard.serve(
+      request,
+      (current, circumstances) => decideAdd(current, request, circumstances),
+      forAll,
+    )
+  }
+
+  /** Answers when the outcome is committed. The markers follow. */
+  async endTransaction(request: EndTransactionRequest): Promise<IdentityResponse> {
+    const shard = this.#shardOf(request.transactionalId)
+    if (typeof shard === 'number') return identityError(shard)
+    return shard.serve(
+      request,
+      (current, circumstances) => decideEnd(current, request, circumstances),
+      identityError,
+    )
+  }
+
+  describe(transactionalId: string): DescribeTransactionResponse {
+    const shard = this.#shardOf(transactionalId)
+    if (typeof shard === 'number') return describeTransactionError(transactionalId, shard)
+    const transaction = shard.stored.get(transactionalId)
+    if (transaction === null)
+      return describeTransactionError(transactionalId, errorCodes.TRANSACTIONAL_ID_NOT_FOUND)
+    const due = shard.subjectOf(transactionalId)?.completion?.due
+    const topics = due === undefined ? transaction.partitions : withPartitions(noPartitions, due)
+    return {
+      errorCode: errorCodes.NONE,
+      transactionalId,
+      transactionState: transaction.state,
+      transactionTimeoutMs: transaction.timeoutMs,
+      transactionStartTimeMs: transaction.startedMs,
+      producerId: transaction.producerId,
+      producerEpoch: transaction.producerEpoch,
+      topics: Array.from(topics, ([topic, partitions]) => ({ topic, partitions: [...partitions] })),
+    }
+  }
+
+  async list(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
+    const shards = [...this.#shards.values()]
+    // Tools take a transaction for hanging if its id is not listed, so a list must be whole.
+    const missing = shards.find(shard => shard.availability !== errorCodes.NONE)
+    if (missing?.availability === errorCodes.NOT_COORDINATOR)
+      return listTransactionsError(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    if (missing !== undefined || this.#listings >= listingsMax)
+      return listTransactionsError(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+    this.#listings++
+    const ids = shards.map(shard => shard.stored.byId)
+    const response = await listTransactions(ids, request, this.#options)
+    this.#listings--
+    return response
+  }
+
+  counts(): TransactionCounts {
+    const nowMs = this.#options.clock.monotonicMs()
+    const counts = { ids: 0, ongoing: 0, completing: 0, oldestCompletingMs: 0 }
+    for (const shard of this.#shards.values()) {
+      counts.ids += shard.stored.byId.size
+      for (const { stored, completion } of shard.subjects()) {
+        if (stored?.state === 'Ongoing') counts.ongoing++
+        if (completion === null) continue
+        counts.completing++
+        counts.oldestCompletingMs = Math.max(counts.oldestCompletingMs, nowMs - completion.sinceMs)
+      }
+    }
+    return counts
+  }
+
+  /** Returns an error code if the id cannot be served here and now. */
+  #shardOf(transactionalId: string): TransactionShard | number {
+    if (!isValidId(transactionalId)) return errorCodes.INVALID_REQUEST
+    const shard = this.#shards.of(transactionalId)
+    if (shard === undefined) return errorCodes.NOT_COORDINATOR
+    return shard.availability === errorCodes.NONE ? shard : shard.availability
+  }
+}
+
+const isValidId = ({ length }: string): boolean => length > 0 && length <= storedStringLengthMax
+
+export const describeTransactionError = (
+  transactionalId: string,
+  errorCode: number,
+): DescribeTransactionResponse => ({
+  errorCode,
+  transactionalId,
+  transactionState: '',
+  transactionTimeoutMs: 0,
+  transactionStartTimeMs: 0,
+  producerId: 0,
+  producerEpoch: 0,
+  topics: [],
+})

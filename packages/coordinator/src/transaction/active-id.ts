@@ -1,0 +1,242 @@
+import { assert, type LogEvent, type ProducerId, Timer } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { coordinatorError } from '../shard/coordinator-log.ts'
+import type { Shard } from '../shard/shard.ts'
+import { Completion } from './completion.ts'
+import { completionLingerMs, completionWaitMs, retryPauseMs } from './config.ts'
+import { completed, decideTimeout } from './decisions.ts'
+import type { TransactionCoordinatorOptions } from './ports.ts'
+import type { TransactionRecord } from './records.ts'
+import { decideRound, type Round, type WaitingRequest } from './round.ts'
+import type { StoredTransactions } from './stored-transactions.ts'
+import { isPrepared, isResting, mayFollow, type Transaction } from './transaction.ts'
+
+interface Host extends Shard<TransactionRecord, ActiveId> {
+  readonly options: TransactionCoordinatorOptions
+  readonly stored: StoredTransactions
+  armCheck(timer: Timer, intervalMs: number, afterMs: number): void
+}
+
+/**
+ * A transactional id while it has a request or a transaction under way. Each event wakes it, and in its turn in the
+ * mailbox it takes the step that the committed state calls for. So no step rests on what was true at the event.
+ */
+export class ActiveId {
+  readonly #id: string
+  readonly #shard: Host
+  readonly #waiting: WaitingRequest[] = []
+  readonly #timeoutTimer = new Timer(() => this.#onTimeout())
+  readonly #wakeTimer = new Timer(() => this.#wake())
+  readonly #waitTimer = new Timer(() => this.refuseWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
+  /** There is a completion exactly while the committed state is PrepareCommit or PrepareAbort. */
+  #completion: Completion | null = null
+  #isTimedOut = false
+  #isWoken = false
+
+  constructor(transactionalId: string, shard: Host) {
+    this.#id = transactionalId
+    this.#shard = shard
+  }
+
+  get stored(): Transaction | null {
+    return this.#shard.stored.get(this.#id)
+  }
+
+  get completion(): Completion | null {
+    return this.#completion
+  }
+
+  get isResting(): boolean {
+    const { stored } = this
+    return this.#waiting.length === 0 && (stored === null || isResting(stored))
+  }
+
+  submit(request: WaitingRequest): void {
+    this.#waiting.push(request)
+    this.#wake()
+  }
+
+  /** Goes on with a transaction that a load has found. */
+  resume(found: Transaction): void {
+    this.#logEvent('debug', 'transaction resumed', { state: found.state })
+    // The last coordinator's wall clock may have been ahead, which must not prolong the transaction (KAFKA-8803).
+    this.#enter(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
+    this.#goOn()
+  }
+
+  refuseWaiting(errorCode: number): void {
+    this.#shard.timers.cancel(this.#waitTimer)
+    for (const request of this.#waiting.splice(0)) request.refuse(errorCode)
+  }
+
+  close(): void {
+    this.#completion?.stop()
+    this.refuseWaiting(errorCodes.NOT_COORDINATOR)
+  }
+
+  readonly #logEvent: LogEvent = (level, phrase, fields) => {
+    const { producerId, producerEpoch } = this.stored ?? {}
+    this.#shard.logEvent(level, phrase, {
+      transactionalId: this.#id,
+      producerId,
+      producerEpoch,
+      ...fields,
+    })
+  }
+
+  #wake(): void {
+    if (this.#isWoken) return
+    this.#isWoken = true
+    this.#shard.enqueue(this.#id, {
+      run: () => {
+        this.#isWoken = false
+        this.#step(null)
+      },
+      refuse: errorCode => {
+        this.#isWoken = false
+        this.refuseWaiting(errorCode)
+      },
+    })
+  }
+
+  #goOn(): void {
+    const completion = this.#completion
+    if (this.#waiting.length > 0 || (completion?.refusalCount ?? 0) > 0) this.#wake()
+    else if (completion?.due.size === 0) this.#shard.timers.arm(this.#wakeTimer, completionLingerMs)
+  }
+
+  #step(spareProducerId: ProducerId | null): void {
+    const { timers, options } = this.#shard
+    timers.cancel(this.#wakeTimer)
+    if (this.#completion !== null && this.#completion.due.size > 0) {
+      this.#awaitMarkers(this.#completion)
+      return
+    }
+    timers.cancel(this.#waitTimer)
+    const { stored } = this
+    const wallMs = this.#shard.wallMs()
+    const start = stored !== null && isPrepared(stored) ? completed(stored, wallMs) : stored
+    const round = decideRound(start, this.#waiting, {
+      config: options.config,
+      wallMs,
+      spareProducerId,
+    })
+    // The end of one transaction and the beginning of the next are one batch, so neither counts without the other.
+    const values = start === stored || start === round.next ? [round.next] : [start, round.next]
+    if (round.mustWrite || start !== stored) {
+      this.#write(values, round.answers, () => this.#answer(round))
+      return
+    }
+    this.#answer(round)
+    if (round.needsProducerId) this.#fetchProducerId()
+  }
+
+  #answer({ remarks, answers }: Round): void {
+    for (const [level, phrase] of remarks) this.#logEvent(level, phrase)
+    for (const { request, answer } of answers) request.reply(answer)
+  }
+
+  #awaitMarkers(completion: Completion): void {
+    if (this.#waiting.length > 0 && !this.#waitTimer.isArmed) {
+      this.#logEvent('debug', 'request waits for a completion')
+      this.#shard.timers.arm(this.#waitTimer, completionWaitMs)
+    }
+    // A refusal usually means that there is a newer coordinator. Then this record is never committed.
+    const { refusalCount } = completion
+    if (refusalCount > 0)
+      this.#write([this.stored], [], () => completion.settleRefusals(refusalCount))
+  }
+
+  #fetchProducerId(): void {
+    this.#shard.holdDuring(this.#id, this.#shard.options.producerIds.next(), {
+      run: (_self, next) => {
+        if (next.kind === 'assigned') this.#step(next.producerId)
+        else this.refuseWaiting(next.errorCode)
+      },
+      refuse: errorCode => this.refuseWaiting(errorCode),
+    })
+  }
+
+  /** If the write fails or stalls, the requests are taken out of `answers` and refused. */
+  #write(
+    values: readonly (Transaction | null)[],
+    answers: Round['answers'],
+    committed: () => void,
+  ): void {
+    const before = this.stored
+    let last = before
+    for (const value of values) {
+      assert(mayFollow(last, value), `a transaction goes from ${last?.state} to ${value?.state}`)
+      last = value
+    }
+    let wasStalled = false
+    const refuseAll = (errorCode: number) => {
+      for (const { request } of answers.splice(0)) request.refuse(errorCode)
+      this.refuseWaiting(errorCode)
+    }
+    const records = values.map(value => ({ transactionalId: this.#id, value }))
+    this.#shard.write(this.#id, records, {
+      stalled: errorCode => {
+        wasStalled = true
+        refuseAll(errorCode)
+      },
+      settled: errorCode => {
+        if (errorCode !== errorCodes.NONE) {
+          refuseAll(coordinatorError(errorCode))
+          if (this.#completion !== null) this.#shard.timers.arm(this.#wakeTimer, retryPauseMs)
+          return
+        }
+        if (wasStalled) this.#logEvent('debug', 'stalled transaction write committed')
+        this.#follow(before)
+        committed()
+        this.#goOn()
+      },
+    })
+  }
+
+  /** Brings the time-out and the completion in line with the state that has just been committed. */
+  #follow(before: Transaction | null): void {
+    const after = this.stored
+    if (before === null || after === null || after === before) return
+    if (after.producerId !== before.producerId) {
+      this.#logEvent('debug', 'producer id rotated', { previousProducerId: before.producerId })
+    }
+    if (before.state !== 'Ongoing' || after.state !== 'Ongoing') this.#enter(after, 0)
+  }
+
+  #enter(transaction: Transaction, elapsedMs: number): void {
+    const { timers, options, leaderEpoch } = this.#shard
+    timers.cancel(this.#timeoutTimer)
+    this.#isTimedOut = false
+    this.#completion?.stop()
+    this.#completion = null
+    if (transaction.state === 'Ongoing') {
+      const leftMs = Math.max(0, transaction.timeoutMs - elapsedMs)
+      this.#shard.armCheck(this.#timeoutTimer, options.config.timeoutCheckIntervalMs, leftMs)
+    } else if (isPrepared(transaction)) {
+      this.#completion = new Completion(transaction, {
+        coordinatorEpoch: leaderEpoch,
+        sinceMs: options.clock.monotonicMs(),
+        markers: options.markers,
+        timers,
+        logEvent: this.#logEvent,
+        onChange: () => this.#goOn(),
+      })
+    }
+  }
+
+  #onTimeout(): void {
+    this.#isTimedOut = true
+    // The end of the transaction cancels this timer. Until then, the abort is tried again and again.
+    this.#shard.timers.arm(this.#timeoutTimer, retryPauseMs)
+    this.submit({
+      // A request ahead of this one may end the transaction, and another may begin the next.
+      decide: (current, circumstances) =>
+        this.#isTimedOut && current !== null
+          ? decideTimeout(current, circumstances)
+          : { kind: 'answer', answer: undefined },
+      reply: () => {},
+      refuse: () => {},
+    })
+  }
+}

@@ -1,0 +1,121 @@
+import { type LeaderEpoch, type LogEvent, Timer, type TimerQueue } from '@trimaran/common'
+import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
+import { slowCompletionMs } from './config.ts'
+import { listPartitions } from './partition-set.ts'
+import type { MarkerSender } from './ports.ts'
+import type { TransactionPartition } from './requests.ts'
+import type { Transaction } from './transaction.ts'
+
+/** A line of the log names at most this many partitions. */
+const loggedPartitionsMax = 20
+
+interface CompletionOptions {
+  readonly coordinatorEpoch: LeaderEpoch
+  /** The time of the monotonic clock at which this coordinator began to send the markers. */
+  readonly sinceMs: number
+  readonly markers: MarkerSender
+  readonly timers: TimerQueue
+  readonly logEvent: LogEvent
+  /** The last partition has its marker, or a partition has refused it. */
+  readonly onChange: () => void
+}
+
+interface Refusal {
+  readonly partition: TransactionPartition
+  readonly sentEpoch: LeaderEpoch
+  readonly result: MarkerResult
+}
+
+/**
+ * Brings the marker of a decided transaction to all its partitions. Their answers are not stored, so the next
+ * coordinator sends every marker again.
+ */
+export class Completion {
+  readonly #options: CompletionOptions
+  readonly #marker: Omit<TransactionMarker, 'coordinatorEpoch'>
+  readonly #due: Set<TransactionPartition>
+  readonly #refusals: Refusal[] = []
+  readonly #cancels: (() => void)[] = []
+  readonly #slowTimer = new Timer(() => this.#onSlow())
+
+  constructor(decided: Transaction, options: CompletionOptions) {
+    const { producerId, producerEpoch, transactionVersion } = decided
+    this.#options = options
+    this.#marker = {
+      producerId,
+      producerEpoch,
+      transactionVersion,
+      isCommit: decided.state === 'PrepareCommit',
+    }
+    const partitions = listPartitions(decided.partitions)
+    this.#due = new Set(partitions)
+    if (partitions.length > 0) this.#send(partitions, options.coordinatorEpoch)
+    options.timers.arm(this.#slowTimer, slowCompletionMs)
+  }
+
+  get sinceMs(): number {
+    return this.#options.sinceMs
+  }
+
+  /** The partitions that do not have the marker yet. */
+  get due(): ReadonlySet<TransactionPartition> {
+    return this.#due
+  }
+
+  get refusalCount(): number {
+    return this.#refusals.length
+  }
+
+  /**
+   * Deals with the oldest refusals. The caller has committed a record since they came, so their cause is no newer
+   * coordinator. It is a marker by an operator, or the loss of records of `__transaction_state`.
+   */
+  settleRefusals(count: number): void {
+    for (const { partition, sentEpoch, result } of this.#refusals.splice(0, count)) {
+      const { errorCode, producer } = result
+      const knownEpoch = producer?.coordinatorEpoch ?? -1
+      const isSentAgain =
+        errorCode === errorCodes.TRANSACTION_COORDINATOR_FENCED && knownEpoch > sentEpoch
+      this.#options.logEvent('error', 'partition refused the marker of its coordinator', {
+        ...partition,
+        errorCode,
+        partitionProducerEpoch: producer?.producerEpoch,
+        partitionCoordinatorEpoch: knownEpoch,
+        hasOpenTransaction: producer?.hasOpenTransaction,
+        isSentAgain,
+      })
+      if (isSentAgain) this.#send([partition], knownEpoch)
+      // The partition has a newer epoch of the producer. So this transaction is over there, and an open one is another.
+      else this.#due.delete(partition)
+    }
+  }
+
+  stop(): void {
+    this.#options.timers.cancel(this.#slowTimer)
+    for (const cancel of this.#cancels.splice(0)) cancel()
+  }
+
+  #send(partitions: readonly TransactionPartition[], coordinatorEpoch: LeaderEpoch): void {
+    const { markers, onChange } = this.#options
+    const cancel = markers.send(
+      { ...this.#marker, coordinatorEpoch },
+      partitions,
+      (partition, result) => {
+        const isRefused = result.errorCode !== errorCodes.NONE
+        if (isRefused) this.#refusals.push({ partition, sentEpoch: coordinatorEpoch, result })
+        else this.#due.delete(partition)
+        if (isRefused || this.#due.size === 0) onChange()
+      },
+    )
+    this.#cancels.push(cancel)
+  }
+
+  #onSlow(): void {
+    const named = [...this.#due].slice(0, loggedPartitionsMax)
+    this.#options.logEvent('warn', 'transaction is slow to complete', {
+      markersDue: this.#due.size,
+      partitions: named.map(({ topic, partition }) => `${topic}-${partition}`).join(','),
+    })
+    this.#options.timers.arm(this.#slowTimer, slowCompletionMs)
+  }
+}

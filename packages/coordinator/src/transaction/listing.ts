@@ -1,0 +1,77 @@
+import { type Clock, type LogEvent, pause } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { PatternError } from './pattern-syntax.ts'
+import { Pattern } from './pattern.ts'
+import type {
+  ListedTransaction,
+  ListTransactionsRequest,
+  ListTransactionsResponse,
+} from './requests.ts'
+import { type Transaction, transactionStates } from './transaction.ts'
+
+/** Tools may filter by Kafka's two states that are never stored. */
+const stateNames: ReadonlySet<string> = new Set([...transactionStates, 'Dead', 'PrepareEpochFence'])
+
+/** A listing pauses after this many ids, which take about a millisecond. */
+const idsPerSlice = 10_000
+/** A listing may use some seconds of the processor. That is enough for a plain pattern over a million ids. */
+const slicesMax = 10_000
+
+type Ids = ReadonlyMap<string, Transaction>
+
+export const listTransactionsError = (errorCode: number): ListTransactionsResponse => ({
+  errorCode,
+  unknownStateFilters: [],
+  transactionStates: [],
+})
+
+/** Filters the ids in slices, between which the rest of the node gets its turn. */
+export async function listTransactions(
+  shards: readonly Ids[],
+  request: ListTransactionsRequest,
+  { clock, logEvent }: { readonly clock: Clock; readonly logEvent: LogEvent },
+): Promise<ListTransactionsResponse> {
+  const work = filter(shards, request, clock.wallMs())
+  try {
+    for (let slices = 0; slices < slicesMax; slices++) {
+      const step = work.next()
+      if (step.done === true) {
+        const unknownStateFilters = [...new Set(request.stateFilters)].filter(
+          name => !stateNames.has(name),
+        )
+        return { errorCode: errorCodes.NONE, unknownStateFilters, transactionStates: step.value }
+      }
+      await pause(clock, 0)
+    }
+    throw new PatternError('matching it takes too long')
+  } catch (error) {
+    if (!(error instanceof PatternError)) throw error
+    // The response has no field for a message.
+    logEvent('info', 'pattern for transactional ids refused', { reason: error.message })
+    return listTransactionsError(errorCodes.INVALID_REGULAR_EXPRESSION)
+  }
+}
+
+function* filter(
+  shards: readonly Ids[],
+  request: ListTransactionsRequest,
+  wallMs: number,
+): Generator<void, ListedTransaction[]> {
+  const { durationFilter, transactionalIdPattern } = request
+  const pattern = transactionalIdPattern ? new Pattern(transactionalIdPattern) : null
+  const states = new Set(request.stateFilters)
+  const producerIds = new Set(request.producerIdFilters)
+  const listed: ListedTransaction[] = []
+  let seen = 0
+  for (const ids of shards) {
+    for (const [transactionalId, { producerId, state, startedMs }] of ids) {
+      if (++seen % idsPerSlice === 0) yield
+      if (states.size > 0 && !states.has(state)) continue
+      if (producerIds.size > 0 && !producerIds.has(producerId)) continue
+      if (durationFilter >= 0 && wallMs - startedMs <= durationFilter) continue
+      if (pattern !== null && !(yield* pattern.matches(transactionalId))) continue
+      listed.push({ transactionalId, producerId, transactionState: state })
+    }
+  }
+  return listed
+}

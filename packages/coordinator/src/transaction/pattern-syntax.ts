@@ -1,0 +1,199 @@
+/** Parses regular expressions in the syntax of RE2, which Kafka prescribes for the patterns of clients. */
+
+/** The length also bounds the depth of the parser's recursion. */
+const patternLengthMax = 1000
+/** RE2 has the same bound. */
+const repeatCountMax = 1000
+/** A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile it. */
+const unicodeClassesMax = 8
+
+export class PatternError extends Error {
+  override readonly name = 'PatternError'
+}
+
+export type Expression =
+  | { readonly kind: 'character'; readonly accepts: (character: string) => boolean }
+  /** `holds` is sticky, and consumes nothing. */
+  | { readonly kind: 'assertion'; readonly holds: RegExp }
+  | { readonly kind: 'sequence' | 'choice'; readonly parts: readonly Expression[] }
+  | {
+      readonly kind: 'repeat'
+      readonly part: Expression
+      readonly min: number
+      readonly max: number
+    }
+
+const assertions = new Map(
+  Object.entries({ '^': /^/y, $: /$/y, '\\A': /^/y, '\\z': /$/y, '\\b': /\b/y, '\\B': /\B/y }),
+)
+const lineAssertions = new Map(Object.entries({ '^': /(?<![^\n])/y, $: /(?![^\n])/y }))
+const controls = new Map(Object.entries({ a: 7, t: 9, n: 10, v: 11, f: 12, r: 13 }))
+const posixClasses = new Map(
+  Object.entries({
+    alnum: '0-9A-Za-z',
+    alpha: 'A-Za-z',
+    ascii: '\\x00-\\x7f',
+    blank: '\\t ',
+    cntrl: '\\x00-\\x1f\\x7f',
+    digit: '0-9',
+    graph: '!-~',
+    lower: 'a-z',
+    print: ' -~',
+    punct: '[!-~]--[0-9A-Za-z]',
+    space: '\\t-\\r ',
+    upper: 'A-Z',
+    word: '\\w',
+    xdigit: '0-9A-Fa-f',
+  }),
+)
+const quantifier = /(?:([*+?])|\{(\d+)(?:,(\d*))?\})\??/y
+
+const escaped = (codePoint: number): string => `\\u{${codePoint.toString(16)}}`
+
+/** @throws PatternError */
+export function parsePattern(text: string): Expression {
+  if (text.length > patternLengthMax)
+    throw new PatternError(`it has more than ${patternLengthMax} characters`)
+  return new Parser(text).whole()
+}
+
+class Parser {
+  readonly #text: string
+  #at = 0
+  #flags: readonly string[] = []
+  #unicodeClasses = 0
+
+  constructor(text: string) {
+    this.#text = text
+  }
+
+  whole(): Expression {
+    const expression = this.#choice()
+    if (this.#at < this.#text.length) this.#fail('a parenthesis closes no group')
+    return expression
+  }
+
+  #fail(problem: string): never {
+    throw new PatternError(`${problem} at position ${this.#at}`)
+  }
+
+  #take(token: RegExp): RegExpExecArray | null {
+    token.lastIndex = this.#at
+    const match = token.exec(this.#text)
+    if (match !== null) this.#at = token.lastIndex
+    return match
+  }
+
+  #choice(): Expression {
+    const parts = [this.#sequence()]
+    while (this.#take(/\|/y)) parts.push(this.#sequence())
+    return { kind: 'choice', parts }
+  }
+
+  #sequence(): Expression {
+    const parts: Expression[] = []
+    while (!this.#take(/$|(?=[|)])/y)) {
+      const match = this.#take(quantifier)
+      if (match === null) parts.push(...this.#atoms())
+      else parts.push(this.#repeat(parts.pop(), match))
+    }
+    return { kind: 'sequence', parts }
+  }
+
+  #repeat(part: Expression | undefined, [, sign, from, to = from]: RegExpExecArray): Expression {
+    if (part === undefined || part.kind === 'repeat') this.#fail('there is nothing to repeat')
+    if (sign !== undefined)
+      return { kind: 'repeat', part, min: sign === '+' ? 1 : 0, max: sign === '?' ? 1 : Infinity }
+    const min = Number(from)
+    const max = to === '' ? Infinity : Number(to)
+    if (min > max || Math.max(min, Number(to)) > repeatCountMax)
+      this.#fail('a count is out of range')
+    return { kind: 'repeat', part, min, max }
+  }
+
+  /** A quotation gives several atoms, a change of flags gives none, and anything else gives one. */
+  #atoms(): Expression[] {
+    const quoted = this.#take(/\\Q(.*?)(?:\\E|$)/sy)?.[1]
+    if (quoted !== undefined)
+      return Array.from(quoted, each => this.#oneOf(escaped(each.codePointAt(0) ?? 0)))
+    if (this.#take(/\(/y)) return this.#group()
+    if (this.#take(/\[/y)) return [this.#class()]
+    if (this.#take(/\./y)) return [this.#oneOf(this.#flags.includes('s') ? '' : '\\n', true)]
+    const anchor = this.#take(/[$^]|\\[AzbB]/y)?.[0] ?? ''
+    const holds =
+      (this.#flags.includes('m') ? lineAssertions.get(anchor) : undefined) ?? assertions.get(anchor)
+    if (holds !== undefined) return [{ kind: 'assertion', holds }]
+    return [this.#oneOf(this.#escapedClass() ?? escaped(this.#codePoint()))]
+  }
+
+  #group(): Expression[] {
+    const outerFlags = this.#flags
+    const [, on = '', off = '', end] =
+      this.#take(/\?P?<\w+>|\?([imsU]*)(?:-([imsU]+))?([:)])|(?!\?)/y) ??
+      this.#fail('RE2 has no such kind of group')
+    this.#flags = [...outerFlags, ...on.split('')].filter(flag => !off.includes(flag))
+    if (end === ')') return []
+    const inner = this.#choice()
+    if (!this.#take(/\)/y)) this.#fail('a group is not closed')
+    this.#flags = outerFlags
+    return [inner]
+  }
+
+  #class(): Expression {
+    const isNegated = this.#take(/\^/y) !== null
+    let members = ''
+    do members += this.#posixClass() ?? this.#escapedClass() ?? this.#range()
+    while (!this.#take(/\]/y))
+    return this.#oneOf(members, isNegated)
+  }
+
+  #range(): string {
+    const first = escaped(this.#codePoint())
+    return this.#take(/-(?!\])/y) ? `${first}-${escaped(this.#codePoint())}` : first
+  }
+
+  #posixClass(): string | undefined {
+    const [, negation = '', name] = this.#take(/\[:(\^?)(\w+):\]/y) ?? []
+    if (name === undefined) return undefined
+    return `[${negation}${posixClasses.get(name) ?? this.#fail(`there is no class ${name}`)}]`
+  }
+
+  #escapedClass(): string | undefined {
+    if (this.#take(/\\s/y)) return '[\\t\\n\\f\\r ]'
+    if (this.#take(/\\S/y)) return '[^\\t\\n\\f\\r ]'
+    const [, p = '', letter, negation = '', name = letter] =
+      this.#take(/\\([pP])(?:(\w)|\{(\^?)(\w+)\})/y) ?? []
+    if (name === undefined) return this.#take(/\\[dDwW]/y)?.[0]
+    if (++this.#unicodeClasses > unicodeClassesMax)
+      this.#fail(`there are more than ${unicodeClassesMax} Unicode classes`)
+    const isCategory = /^(?:[CLMNPSZ].?|Any)$/.test(name)
+    return `[${negation}\\${p}{${isCategory ? '' : 'Script='}${name}}]`
+  }
+
+  #codePoint(): number {
+    const [, short, hex = short] = this.#take(/\\x(?:([\da-fA-F]{2})|\{([\da-fA-F]{1,8})\})/y) ?? []
+    if (hex !== undefined) return Number.parseInt(hex, 16)
+    const octal = this.#take(/\\([0-7]{2,3}|0)/y)?.[1]
+    if (octal !== undefined) return Number.parseInt(octal, 8)
+    const letter = this.#take(/\\([\da-zA-Z])/y)?.[1]
+    if (letter !== undefined)
+      return controls.get(letter) ?? this.#fail(`RE2 has no escape \\${letter}`)
+    const [, plain, character = plain] = this.#take(/([^\\])|\\(.)/suy) ?? []
+    return character?.codePointAt(0) ?? this.#fail('the pattern ends too early')
+  }
+
+  /** JavaScript's own engine tests the class, because it cannot backtrack over a single character. */
+  #oneOf(members: string, isNegated = false): Expression {
+    let set: RegExp
+    try {
+      set = new RegExp(`^[${members}]$`, 'v')
+    } catch {
+      this.#fail('a class has an invalid range, character or name')
+    }
+    const ignoresCase = this.#flags.includes('i')
+    const has = (character: string) =>
+      set.test(character) ||
+      (ignoresCase && (set.test(character.toLowerCase()) || set.test(character.toUpperCase())))
+    return { kind: 'character', accepts: character => has(character) !== isNegated }
+  }
+}

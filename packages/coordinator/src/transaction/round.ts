@@ -1,0 +1,65 @@
+/**
+ * A round decides as many waiting requests of one id as a single record can serve. So the leaders of several partitions
+ * that add them at the same moment share one round of replication, and so do the refusals for a zombie.
+ */
+import { errorCodes } from '@trimaran/protocol'
+import type { Circumstances, Decision, Remark } from './decisions.ts'
+import { isPrepared, type Transaction } from './transaction.ts'
+
+export interface WaitingRequest<R = unknown> {
+  readonly connection?: { readonly closed: boolean } | undefined
+  decide(current: Transaction | null, circumstances: Circumstances): Decision<R>
+  reply(answer: R): void
+  refuse(errorCode: number): void
+}
+
+export interface Round {
+  /** The state that the decisions lead to. */
+  next: Transaction | null
+  /** True if the answers must wait for a commit even where the state is unchanged. */
+  mustWrite: boolean
+  /** True if the first request that still waits cannot be decided without a spare producer id. */
+  needsProducerId: boolean
+  readonly answers: { readonly request: WaitingRequest; readonly answer: unknown }[]
+  readonly remarks: Remark[]
+}
+
+/** Takes the requests that it has answers for from the head of `waiting`. */
+export function decideRound(
+  start: Transaction | null,
+  waiting: WaitingRequest[],
+  circumstances: Circumstances,
+): Round {
+  const round: Round = {
+    next: start,
+    mustWrite: false,
+    needsProducerId: false,
+    answers: [],
+    remarks: [],
+  }
+  for (let request = waiting[0]; request !== undefined; request = waiting[0]) {
+    if (request.connection?.closed === true) {
+      // The client may be in its next transaction by now, which a late EndTxn would end (KAFKA-17754).
+      waiting.shift()
+      request.refuse(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      continue
+    }
+    const current = round.next
+    if (current !== null && isPrepared(current)) break
+    const decision = request.decide(current, circumstances)
+    if (decision.kind === 'needsProducerId') return { ...round, needsProducerId: true }
+    if (decision.kind !== 'answer') {
+      const { next } = decision
+      const sharesRecord =
+        next === current || (current?.state === 'Ongoing' && next?.state === 'Ongoing')
+      if (current !== start && !sharesRecord) break
+      round.next = next
+      round.mustWrite = true
+      if (decision.remark !== undefined) round.remarks.push(decision.remark)
+    }
+    if (decision.kind === 'abortFirst') break
+    waiting.shift()
+    round.answers.push({ request, answer: decision.answer })
+  }
+  return round
+}

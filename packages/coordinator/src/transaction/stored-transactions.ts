@@ -1,0 +1,32 @@
+import type { StoredState } from '../shard/stored-state.ts'
+import type { TransactionRecord } from './records.ts'
+import type { Transaction } from './transaction.ts'
+
+/** A resting id takes about 200 bytes for its state and its entry in the map, and up to two per character. */
+const bytesOf = (transactionalId: string): number => 200 + 2 * transactionalId.length
+
+/** The fold of the committed records of one partition of `__transaction_state`. */
+export class StoredTransactions implements StoredState<TransactionRecord> {
+  readonly #byId = new Map<string, Transaction>()
+  #bytes = 0
+
+  get byId(): ReadonlyMap<string, Transaction> {
+    return this.#byId
+  }
+
+  /** An estimate of the memory that the ids take when they rest. */
+  get bytes(): number {
+    return this.#bytes
+  }
+
+  get(transactionalId: string): Transaction | null {
+    return this.#byId.get(transactionalId) ?? null
+  }
+
+  replay({ transactionalId, value }: TransactionRecord): void {
+    const sizeBefore = this.#byId.size
+    if (value === null) this.#byId.delete(transactionalId)
+    else this.#byId.set(transactionalId, value)
+    this.#bytes += (this.#byId.size - sizeBefore) * bytesOf(transactionalId)
+  }
+}

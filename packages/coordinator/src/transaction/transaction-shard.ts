@@ -1,0 +1,138 @@
+import { Timer } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import { Shard } from '../shard/shard.ts'
+import type { ShardPlace } from '../shard/shards.ts'
+import { ActiveId } from './active-id.ts'
+import { expiringIdsMax, idsBytesMax, unansweredRequestsMax, writeTimeoutMs } from './config.ts'
+import type { TransactionCoordinatorOptions } from './ports.ts'
+import { transactionCodec, type TransactionRecord } from './records.ts'
+import type { TransactionRequest } from './requests.ts'
+import type { WaitingRequest } from './round.ts'
+import { StoredTransactions } from './stored-transactions.ts'
+import { isResting, type Transaction } from './transaction.ts'
+
+/** The transactional ids of one partition of `__transaction_state`, while this broker leads that partition. */
+export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
+  readonly options: TransactionCoordinatorOptions
+  readonly stored: StoredTransactions
+  readonly #expiryTimer = new Timer(() => this.#expire(this.stored.byId.entries()))
+  #unanswered = 0
+  #wasFull = false
+
+  constructor(options: TransactionCoordinatorOptions, place: ShardPlace) {
+    const stored = new StoredTransactions()
+    const { loadBufferBytes } = options.config
+    super({
+      ...options,
+      ...place,
+      name: 'transaction coordinator',
+      codec: transactionCodec,
+      stored,
+      loadBufferBytes,
+      writeTimeoutMs,
+    })
+    this.options = options
+    this.stored = stored
+  }
+
+  /** Decides the request in its turn. `refused` makes the response for an error code. */
+  serve<R>(
+    { transactionalId, connection }: TransactionRequest,
+    decide: WaitingRequest<R>['decide'],
+    refused: (errorCode: number) => R,
+  ): Promise<R> {
+    if (this.#unanswered >= unansweredRequestsMax)
+      return Promise.resolve(refused(errorCodes.COORDINATOR_NOT_AVAILABLE))
+    this.#unanswered++
+    const { promise, resolve } = Promise.withResolvers<R>()
+    const reply = (answer: R) => {
+      this.#unanswered--
+      resolve(answer)
+    }
+    const refuse = (errorCode: number) => reply(refused(errorCode))
+    const request: WaitingRequest<R> = { connection, decide, reply, refuse }
+    const active = this.subjectOf(transactionalId)
+    if (active !== undefined) active.submit(request)
+    else this.enqueue(transactionalId, { run: made => made.submit(request), refuse })
+    return promise
+  }
+
+  /** Returns false if the ids of this partition have used up their memory, and logs it when that begins. */
+  admitsNewId(): boolean {
+    const isFull = this.stored.bytes >= idsBytesMax / this.options.config.statePartitionCount()
+    if (isFull && !this.#wasFull) {
+      this.logEvent('warn', 'new transactional ids are refused until old ones expire', {
+        partition: this.partition,
+        ids: this.stored.byId.size,
+        remedy: 'use ids again, or lower transactional.id.expiration.ms',
+      })
+    }
+    this.#wasFull = isFull
+    return !isFull
+  }
+
+  /**
+   * Arms the timer for the first check that is more than `afterMs` away. Checks fall on the multiples of their interval,
+   * so elections do not put them off, and nothing ticks while nothing is due.
+   */
+  armCheck(timer: Timer, intervalMs: number, afterMs: number): void {
+    const dueMs = Math.ceil(this.options.clock.monotonicMs() + afterMs)
+    this.timers.arm(timer, afterMs + intervalMs - (dueMs % intervalMs))
+  }
+
+  protected override newSubject(transactionalId: string): ActiveId {
+    return new ActiveId(transactionalId, this)
+  }
+
+  protected override isResting(active: ActiveId): boolean {
+    return active.isResting
+  }
+
+  protected override onLoaded(): void {
+    for (const [transactionalId, found] of this.stored.byId) {
+      if (!isResting(found))
+        this.enqueue(transactionalId, { run: active => active.resume(found), refuse: null })
+    }
+    this.#armExpiry()
+  }
+
+  protected override onStalled(active: ActiveId, errorCode: number): void {
+    active.refuseWaiting(errorCode)
+  }
+
+  protected override onClosed(active: ActiveId): void {
+    active.close()
+  }
+
+  #armExpiry(): void {
+    this.armCheck(this.#expiryTimer, this.options.config.expirationCheckIntervalMs, 0)
+  }
+
+  /** Deletes the next ids that have not been used for too long. The iterator keeps its place between two writes. */
+  #expire(rest: MapIterator<[string, Transaction]>): void {
+    const usedSinceMs = this.wallMs() - this.options.config.idExpirationMs
+    const tombstones = new Map<string, TransactionRecord>()
+    for (const [transactionalId, transaction] of rest) {
+      if (
+        transaction.updatedMs >= usedSinceMs ||
+        !isResting(transaction) ||
+        !this.isIdle(transactionalId)
+      )
+        continue
+      tombstones.set(transactionalId, { transactionalId, value: null })
+      if (tombstones.size === expiringIdsMax) break
+    }
+    this.writeEach(tombstones, errorCode => {
+      if (errorCode === errorCodes.NONE && tombstones.size > 0) {
+        this.logEvent('info', 'transactional ids expired', {
+          partition: this.partition,
+          ids: tombstones.size,
+        })
+        this.#expire(rest)
+      } else {
+        // The next check finds again whatever the log has refused.
+        this.#armExpiry()
+      }
+    })
+  }
+}
