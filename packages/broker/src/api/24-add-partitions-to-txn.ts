@@ -1,0 +1,93 @@
+/**
+ * AddPartitionsToTxn v0–5: makes partitions part of a transaction before it writes to them (KIP-98).
+ *
+ * - v0–3 come from clients and name one transaction. v2 knows PRODUCER_FENCED.
+ * - v4–5 name many, may only verify, and may name `__consumer_offsets` (KIP-890). Kafka's brokers send them to each
+ *   other; ours have a call of their own for that.
+ * - If one partition cannot be added, none is, and the others get OPERATION_NOT_ATTEMPTED.
+ */
+import { must } from '@trimaran/common'
+import type { TransactionPartition } from '@trimaran/coordinator'
+import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
+import { fencedCodeFor } from './fenced-code.ts'
+import { handler, type HandlerContext } from './handler.ts'
+
+const firstVersionWithFenced = 2
+const firstVersionOfBrokers = 4
+
+type Transaction = RequestOf<typeof apis.addPartitionsToTxn>['transactions'][number]
+
+export const addPartitionsToTxn = handler({
+  api: apis.addPartitionsToTxn,
+  versions: { min: 0, max: 5 },
+  handle: async (request, context) => {
+    if (context.header.apiVersion >= firstVersionOfBrokers) {
+      const results = request.transactions.map(async transaction => ({
+        transactionalId: transaction.transactionalId,
+        topicResults: await add(transaction, context),
+      }))
+      return { errorCode: errorCodes.NONE, resultsByTransaction: await Promise.all(results) }
+    }
+    const transaction = {
+      transactionalId: request.v3AndBelowTransactionalId,
+      producerId: request.v3AndBelowProducerId,
+      producerEpoch: request.v3AndBelowProducerEpoch,
+      verifyOnly: false,
+      topics: request.v3AndBelowTopics,
+    }
+    return { resultsByTopicV3AndBelow: await add(transaction, context) }
+  },
+  errorResponse: (request, errorCode) => ({
+    errorCode,
+    resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, () => errorCode),
+  }),
+})
+
+async function add({ topics, ...transaction }: Transaction, context: HandlerContext) {
+  const { header, connection } = context
+  const partitions = topics.flatMap(each =>
+    each.partitions.map(partition => ({ topic: each.name, partition })),
+  )
+  const areKnown = () =>
+    partitions.every(each => problemOf(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  // The client may have learned of a new topic from a broker whose metadata is ahead.
+  if (!areKnown()) await context.imageWaiters.until(areKnown)
+  const problems = partitions.map(each => problemOf(each, context))
+  if (problems.some(problem => problem !== undefined)) {
+    return topicResults(topics, at => problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
+  }
+  const transactionVersion = header.apiVersion >= firstVersionOfBrokers ? 2 : 0
+  const codes = await context.transactions.coordinator.addPartitions({
+    ...transaction,
+    partitions,
+    transactionVersion,
+    connection,
+  })
+  return topicResults(topics, at =>
+    fencedCodeFor(header, firstVersionWithFenced, must(codes[at], 'each partition has an answer')),
+  )
+}
+
+function problemOf(
+  { topic, partition }: TransactionPartition,
+  context: HandlerContext,
+): number | undefined {
+  const isForOffsets =
+    topic === consumerOffsetsTopic && context.header.apiVersion >= firstVersionOfBrokers
+  if (internalTopics.has(topic) && !isForOffsets) return errorCodes.TOPIC_AUTHORIZATION_FAILED
+  const exists = partitionOf(context.image().topicsByName.get(topic), partition) !== undefined
+  return exists ? undefined : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+}
+
+/** `codeAt` gets the place of a partition among those of all topics. */
+function topicResults(topics: Transaction['topics'], codeAt: (at: number) => number) {
+  let at = 0
+  return topics.map(({ name, partitions }) => ({
+    name,
+    resultsByPartition: partitions.map(partitionIndex => ({
+      partitionIndex,
+      partitionErrorCode: codeAt(at++),
+    })),
+  }))
+}
