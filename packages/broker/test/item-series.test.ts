@@ -22,6 +22,8 @@ const hosted = (topicName: string, partition: number, isLeader = true): HostedPa
   logStartOffset: 3,
   logEndOffset: 12,
   sizeBytes: 100,
+  producer: () => undefined,
+  openTransactions: () => [],
 })
 
 const valuesIn = (text: string, name: string): readonly (readonly [string, number])[] =>

@@ -1,13 +1,16 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
-import { type BatchHeader, verifyBatchCrc } from '@trimaran/protocol'
-import type { TransactionMarker } from './producers/producer-state.ts'
-import { readMarker } from './producers/replay.ts'
+import {
+  type BatchHeader,
+  decodeMarkerBatch,
+  type StoredMarker,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
 import { corrupt, plausibleHeader } from './segment/batch-scan.ts'
 
 export interface FollowerBatch {
   readonly header: BatchHeader
   readonly at: number
-  readonly marker: TransactionMarker | null
+  readonly marker: StoredMarker | null
 }
 
 interface Expected {
@@ -36,7 +39,7 @@ export function readFollowerBatches(records: Uint8Array, expected: Expected): Fo
     batches.push({
       header,
       at,
-      marker: header.isControl ? readMarker(records.subarray(at, end)) : null,
+      marker: header.isControl ? decodeMarkerBatch(records.subarray(at, end)) : null,
     })
     nextOffset = header.lastOffset + 1
     latestEpoch = Math.max(latestEpoch, header.partitionLeaderEpoch)

@@ -2,11 +2,13 @@ import { assert, emptyBytes, type LeaderEpoch, type Offset, type TopicId } from 
 import {
   type BatchHeader,
   crc32c,
+  decodeMarkerBatch,
   type ErrorCode,
   errorCodes,
   readBatchHeader,
   stampAppendTime,
   stampBatch,
+  type StoredMarker,
 } from '@trimaran/protocol'
 import { type CompactionPass, planCompaction } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
@@ -14,8 +16,8 @@ import { formatEpochs } from './directory/checkpoints.ts'
 import type { LogContext, NewLog } from './directory/context.ts'
 import { type FollowerBatch, readFollowerBatches, runsOf } from './follower-batches.ts'
 import { guarded, type LogState, newLogState, noFiles, type RecoveryReport } from './log-state.ts'
-import type { ProducerEntry, TransactionMarker } from './producers/producer-state.ts'
-import { applyBatch, readMarker } from './producers/replay.ts'
+import type { ProducerEntry } from './producers/producer-state.ts'
+import { applyBatch } from './producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
 import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
 import { removableCount } from './retention.ts'
@@ -43,7 +45,7 @@ export type AppendResult =
 
 interface MarkedBatch {
   readonly header: BatchHeader
-  readonly marker: TransactionMarker | null
+  readonly marker: StoredMarker | null
 }
 
 /**
@@ -183,7 +185,7 @@ export class PartitionLog {
       const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`
       return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
     }
-    const marker = unstamped.isControl ? readMarker(batch) : null
+    const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
     if (unstamped.producerId >= 0) {
       const verdict = state.producers.check(unstamped, marker)
       if (verdict.kind === 'rejected') return verdict

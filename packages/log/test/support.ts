@@ -3,10 +3,9 @@ import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   type BatchHeader,
   encodeBatch,
+  encodeMarkerBatch,
   errorCodes,
   forEachBatch,
-  setInt16,
-  setInt32,
 } from '@trimaran/protocol'
 import { expect } from 'vitest'
 import { type LogConfig, LogDirectory, type PartitionLog, type ReadLimits } from '../src/index.ts'
@@ -58,17 +57,9 @@ export function marker(options: {
   readonly coordinatorEpoch?: number
   readonly timestampMs?: number
 }): Uint8Array {
-  const key = new Uint8Array(4)
-  setInt16(key, 2, options.committed ? 1 : 0)
-  const value = new Uint8Array(6)
-  setInt32(value, 2, options.coordinatorEpoch ?? 0)
-  return encodeBatch({
-    records: [{ timestampMs: options.timestampMs ?? 1_700_000_000_000, key, value }],
-    producerId: options.producerId,
-    producerEpoch: options.producerEpoch ?? 0,
-    isTransactional: true,
-    isControl: true,
-  })
+  const { producerId, producerEpoch = 0, coordinatorEpoch = 0, committed: isCommit } = options
+  const stored = { producerId, producerEpoch, coordinatorEpoch, isCommit }
+  return encodeMarkerBatch(stored, options.timestampMs ?? 1_700_000_000_000)
 }
 
 interface BenchOptions {

@@ -1,5 +1,5 @@
 import { assert, type Offset, type ProducerId } from '@trimaran/common'
-import { type BatchHeader, type ErrorCode, errorCodes } from '@trimaran/protocol'
+import { type BatchHeader, type ErrorCode, errorCodes, type StoredMarker } from '@trimaran/protocol'
 
 /** Batches per producer whose retry is answered with the original offset; clients have at most five in flight. */
 export const batchesKeptMax = 5
@@ -30,12 +30,6 @@ export interface ProducerEntry {
   isSilent: boolean
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
-}
-
-/** The content of the marker that ends a transaction (KIP-98). */
-export interface TransactionMarker {
-  readonly committed: boolean
-  readonly coordinatorEpoch: number
 }
 
 /** A transaction whose marker is in the log, but perhaps not yet replicated. */
@@ -100,7 +94,7 @@ export class ProducerStates {
   }
 
   /** Checks a batch before the leader writes it, and changes nothing. */
-  check(header: BatchHeader, marker: TransactionMarker | null): ProducerVerdict {
+  check(header: BatchHeader, marker: StoredMarker | null): ProducerVerdict {
     const entry = this.#entries.get(header.producerId)
     if (marker !== null) return checkMarker(entry, header, marker)
     if (entry === undefined) return next
@@ -112,7 +106,7 @@ export class ProducerStates {
   }
 
   /** Takes in a batch of the log, after its write or in a replay. Returns the transaction that a marker ended. */
-  apply(header: BatchHeader, marker: TransactionMarker | null): DecidedTransaction | null {
+  apply(header: BatchHeader, marker: StoredMarker | null): DecidedTransaction | null {
     const entry = this.#touch(header.producerId)
     this.#changedAt = header.lastOffset + 1
     if (entry.producerEpoch !== header.producerEpoch) {
@@ -167,11 +161,7 @@ export class ProducerStates {
     return entry
   }
 
-  #end(
-    entry: ProducerEntry,
-    header: BatchHeader,
-    marker: TransactionMarker,
-  ): DecidedTransaction | null {
+  #end(entry: ProducerEntry, header: BatchHeader, marker: StoredMarker): DecidedTransaction | null {
     entry.coordinatorEpoch = marker.coordinatorEpoch
     const firstOffset = entry.currentTransactionFirstOffset
     if (firstOffset < 0) return null
@@ -180,7 +170,7 @@ export class ProducerStates {
     const decided = { firstOffset, lastOffset: header.lastOffset }
     this.#undetermined.push(decided)
     if (this.#undetermined.length > undeterminedMax) this.#mergeOldest()
-    return { ...decided, producerId: header.producerId, committed: marker.committed }
+    return { ...decided, producerId: header.producerId, committed: marker.isCommit }
   }
 
   #mergeOldest(): void {
@@ -311,7 +301,7 @@ function checkTransaction(entry: ProducerEntry, header: BatchHeader): ProducerVe
 function checkMarker(
   entry: ProducerEntry | undefined,
   header: BatchHeader,
-  marker: TransactionMarker,
+  marker: StoredMarker,
 ): ProducerVerdict {
   if (entry === undefined) return next
   const stale = checkEpoch(entry, header)

@@ -1,32 +1,17 @@
 import type { Disk, Offset } from '@trimaran/common'
-import { type BatchHeader, decodeBatch, int16At, int32At } from '@trimaran/protocol'
+import { type BatchHeader, decodeMarkerBatch, type StoredMarker } from '@trimaran/protocol'
 import type { ScannedBatch } from '../segment/batch-scan.ts'
 import type { SegmentIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import { appendAborted } from '../segment/transaction-index.ts'
-import { ProducerStates, type TransactionMarker } from './producer-state.ts'
+import { ProducerStates } from './producer-state.ts'
 import { readSnapshot, snapshotOffsets } from './snapshots.ts'
-
-const abortType = 0
-const commitType = 1
-/** A marker is one record of a few bytes; anything larger is not one. */
-const markerBytesMax = 1024
-
-/** Reads one whole control batch. Returns null if it is not the marker of a transaction. */
-export function readMarker(batch: Uint8Array): TransactionMarker | null {
-  const record = decodeBatch(batch, 0, { maxDecompressedBytes: markerBytesMax }).records[0]
-  if (record === undefined || record.key === null || record.key.length < 4) return null
-  const type = int16At(record.key, 2)
-  if (type !== abortType && type !== commitType) return null
-  if (record.value === null || record.value.length < 6) return null
-  return { committed: type === commitType, coordinatorEpoch: int32At(record.value, 2) }
-}
 
 /** Applies one batch of the log to the producer state and, if given, to the index of aborted transactions. */
 export function applyBatch(
   states: ProducerStates,
   header: BatchHeader,
-  marker: TransactionMarker | null,
+  marker: StoredMarker | null,
   indexes: SegmentIndexes | null,
 ): void {
   if (header.producerId < 0 || (header.isControl && marker === null)) return
@@ -45,7 +30,7 @@ export function applyScanned(
   batch: ScannedBatch,
   indexes: SegmentIndexes | null,
 ): void {
-  const marker = batch.header.isControl ? readMarker(batch.bytes()) : null
+  const marker = batch.header.isControl ? decodeMarkerBatch(batch.bytes()) : null
   applyBatch(states, batch.header, marker, indexes)
 }
 
