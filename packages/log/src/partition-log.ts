@@ -22,13 +22,9 @@ import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
 import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
 import { removableCount } from './retention.ts'
 import { isRollDue, needsRoll } from './rolling.ts'
+import { abortedBetween } from './segment/aborted-lookup.ts'
 import type { ColdRead } from './segment/file-pool.ts'
-import {
-  abortedBetween,
-  findMaxTimestamp,
-  findTimestamp,
-  type RecordPosition,
-} from './segment/lookups.ts'
+import { findMaxTimestamp, findTimestamp, type RecordPosition } from './segment/lookups.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import { TailCache } from './tail-cache.ts'
 import { cutAt, startOver } from './truncation.ts'
@@ -349,7 +345,7 @@ export class PartitionLog {
     return Math.min(highWatermark, Math.max(firstUnstable, this.logStartOffset))
   }
 
-  /** Returns aborted transactions that overlap [from, to). */
+  /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
     const { segments } = this.#state
     return segments === null ? [] : abortedBetween(segments, from, to)

@@ -106,3 +106,10 @@ test('a coordinator writes for a producer without sequence numbers, and its tran
   expect(bench.log.lastStableOffset(3)).toBe(0)
   expect(write(2)).toMatchObject(rejected('INVALID_PRODUCER_EPOCH'))
 })
+
+test('aborted transactions are listed by their first offsets, whatever the order of their markers', () => {
+  const bench = new Bench()
+  for (const producerId of [1, 2, 3]) begin(bench, producerId)
+  for (const producerId of [3, 1, 2]) end(bench, producerId, false)
+  expect(bench.log.abortedTransactions(0, 6).map(each => each.firstOffset)).toEqual([0, 1, 2])
+})

@@ -1,9 +1,8 @@
-import { ClusterError, type LeaderEpoch, type Offset, type ProducerId } from '@trimaran/common'
+import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import type { ScannedBatch } from './batch-scan.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
 import { storedRecords } from './stored-records.ts'
-import { abortedAt } from './transaction-index.ts'
 
 export interface RecordPosition {
   readonly offset: Offset
@@ -95,25 +94,4 @@ function recordsOf(batch: ScannedBatch): readonly { offset: Offset; timestampMs:
     const { baseOffset, maxTimestampMs } = batch.header
     return [{ offset: baseOffset, timestampMs: maxTimestampMs }]
   }
-}
-
-/** Returns every transaction that overlaps [from, to) and was aborted, for the answer to a read_committed fetch. */
-export function abortedBetween(
-  segments: Segments,
-  from: Offset,
-  to: Offset,
-): { producerId: ProducerId; firstOffset: Offset }[] {
-  const found: { producerId: ProducerId; firstOffset: Offset }[] = []
-  for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-    const { aborted } = segments.indexesOf(segments.at(number))
-    for (let at = 0; at < aborted.count; at++) {
-      const entry = abortedAt(aborted, at)
-      if (entry.lastOffset >= from && entry.firstOffset < to) {
-        found.push({ producerId: entry.producerId, firstOffset: entry.firstOffset })
-      }
-      // Every transaction that begins below `to` was decided by then, and later entries begin later.
-      if (entry.lastStableOffset >= to) return found
-    }
-  }
-  return found
 }

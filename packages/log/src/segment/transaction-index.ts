@@ -35,8 +35,13 @@ export function abortedAt(index: IndexEntries, number: number): AbortedTransacti
   }
 }
 
-/** Drops the entries of markers at or after `endOffset`. Entries are in the order of their markers. */
-export function truncateAborted(index: IndexEntries, endOffset: Offset): void {
+/** Counts the entries whose marker lies below `offset`. Entries are in the order of their markers. */
+export function abortedCountBelow(index: IndexEntries, offset: Offset): number {
   const { bytes } = index
-  index.truncateTo(index.countWhile(at => int64At(bytes, at + 18) < endOffset))
+  return index.countWhile(at => int64At(bytes, at + 18) < offset)
+}
+
+/** Drops the entries of markers at or after `endOffset`. */
+export function truncateAborted(index: IndexEntries, endOffset: Offset): void {
+  index.truncateTo(abortedCountBelow(index, endOffset))
 }
