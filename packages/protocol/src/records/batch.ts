@@ -78,6 +78,9 @@ export const batchBaseOffset = (bytes: Uint8Array, at: number): number => int64A
 export const batchSizeBytes = (bytes: Uint8Array, at: number): number =>
   int32At(bytes, at + 8) + LOG_OVERHEAD
 
+export const isTransactionalBatch = (bytes: Uint8Array, at: number): boolean =>
+  (int16At(bytes, at + attributesAt) & transactionalBit) !== 0
+
 export function sequenceAfter(sequence: number, delta: number): number {
   return (sequence + delta) % sequenceCount
 }

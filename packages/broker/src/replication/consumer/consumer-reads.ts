@@ -9,7 +9,13 @@ import {
   type TopicId,
 } from '@trimaran/common'
 import type { ColdRead, PartitionLog, ReadLimits } from '@trimaran/log'
-import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import {
+  batchBaseOffset,
+  batchSizeBytes,
+  errorCodes,
+  isTransactionalBatch,
+  readBatchHeader,
+} from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
@@ -198,11 +204,7 @@ export class ConsumerReads {
         : emptyBytes
       return {
         ...resultOf(partition),
-        abortedTransactions: isCommitted
-          ? records.length > 0
-            ? log.abortedTransactions(fetchOffset, endOffset)
-            : []
-          : null,
+        abortedTransactions: isCommitted ? abortedIn(records, log, fetchOffset) : null,
         records,
       }
     } catch (error) {
@@ -246,6 +248,23 @@ export class ConsumerReads {
       : undefined
     return currentLeader ? { ...result, currentLeader } : result
   }
+}
+
+/**
+ * Lists the aborted transactions that a consumer of these batches must know. Many clients read with read_committed by
+ * default, so batches without a transaction cost no look at an index.
+ */
+function abortedIn(
+  batches: Uint8Array,
+  log: PartitionLog,
+  fetchOffset: Offset,
+): FetchResult['abortedTransactions'] {
+  let lastAt = -1
+  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
+    if (isTransactionalBatch(batches, at)) lastAt = at
+  }
+  if (lastAt < 0) return []
+  return log.abortedTransactions(fetchOffset, batchBaseOffset(batches, lastAt) + 1)
 }
 
 /** The end offset of batches that compaction has emptied; null if one of them has records, or if there is none. */
