@@ -3,6 +3,7 @@ import {
   type BatchHeader,
   crc32c,
   decodeMarkerBatch,
+  encodeMarkerBatch,
   type ErrorCode,
   errorCodes,
   readBatchHeader,
@@ -177,7 +178,8 @@ export class PartitionLog {
       leaderEpoch >= this.latestEpoch,
       `append in epoch ${leaderEpoch} after ${this.latestEpoch}`,
     )
-    if (batch.length > this.config.segmentBytes) {
+    // A marker is taken whatever its size, because nothing else ends its transaction.
+    if (batch.length > this.config.segmentBytes && !unstamped.isControl) {
       const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`
       return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
     }
@@ -191,6 +193,7 @@ export class PartitionLog {
         const baseOffset = lastOffset - offsetDelta
         return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
       }
+      if (unstamped.isTransactional && marker === null) this.#abortOlder(unstamped, leaderEpoch)
     }
     stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
     let logAppendTimeMs = -1
@@ -208,6 +211,33 @@ export class PartitionLog {
       lastOffset: header.lastOffset,
       logAppendTimeMs,
     }
+  }
+
+  /**
+   * Aborts a transaction that an older epoch of the batch's producer has left open. Its coordinator has completed it, so
+   * its marker will not come again, and the new transaction must not inherit its records.
+   */
+  #abortOlder(
+    { producerId, producerEpoch: newEpoch }: BatchHeader,
+    leaderEpoch: LeaderEpoch,
+  ): void {
+    const entry = this.producer(producerId)
+    if (!entry || entry.currentTransactionFirstOffset < 0 || entry.producerEpoch === newEpoch)
+      return
+    const { producerEpoch, coordinatorEpoch, currentTransactionFirstOffset: firstOffset } = entry
+    const abort = { producerId, producerEpoch, coordinatorEpoch, isCommit: false }
+    const batch = encodeMarkerBatch(abort, this.#context.clock.wallMs())
+    assert(
+      this.appendAsLeader(batch, leaderEpoch).kind === 'appended',
+      'a log takes its own marker',
+    )
+    this.#context.logEvent('warn', 'open transaction of an older epoch aborted', {
+      directory: this.directory,
+      producerId,
+      producerEpoch,
+      firstOffset,
+      hint: 'this replica lacks its marker: it was elected uncleanly, or it no longer leads',
+    })
   }
 
   /**

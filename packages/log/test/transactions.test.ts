@@ -113,3 +113,28 @@ test('aborted transactions are listed by their first offsets, whatever the order
   for (const producerId of [3, 1, 2]) end(bench, producerId, false)
   expect(bench.log.abortedTransactions(0, 6).map(each => each.firstOffset)).toEqual([0, 1, 2])
 })
+
+test('a newer epoch never inherits the records of an open transaction, on a leader or its follower', () => {
+  const bench = new Bench()
+  begin(bench, 1)
+  const newer = { producerId: 1, producerEpoch: 1, isTransactional: true }
+  expect(bench.log.appendAsLeader(batch({ ...newer, baseSequence: 4 }), 0).kind).toBe('rejected')
+  expect(bench.log.logEndOffset).toBe(1)
+  expect(append(bench, batch({ ...newer, baseSequence: 0 }))).toBe(2)
+  expect(bench.log.lastStableOffset(3)).toBe(2)
+  append(bench, marker({ ...newer, committed: true }))
+  const follower = new Bench()
+  follower.log.appendAsFollower(bench.readAll())
+  for (const { log } of [bench, follower]) {
+    expect(log.abortedTransactions(0, 4)).toEqual([{ producerId: 1, firstOffset: 0 }])
+    expect(log.abortedTransactions(2, 4)).toEqual([])
+  }
+})
+
+test('a transaction ends even if segment.bytes has become smaller than a marker', () => {
+  const bench = new Bench()
+  begin(bench, 1)
+  bench.log.config = { ...bench.config, segmentBytes: 70 }
+  end(bench, 1, true)
+  expect(bench.log.lastStableOffset(2)).toBe(2)
+})
