@@ -14,6 +14,7 @@ import {
   Bench,
   crashAt,
   errorWith,
+  forgetProducers,
   headersIn,
   marker,
   topicId,
@@ -182,7 +183,8 @@ test('data of aborted transactions goes at once, markers when their data is gone
   append(bench, [put('c', 'committed')], { producerId: 2, baseSequence: 0, isTransactional: true })
   bench.log.appendAsLeader(marker({ producerId: 1, committed: false }), 0)
   bench.log.appendAsLeader(marker({ producerId: 2, committed: true }), 0)
-  appendAndRoll(bench, [put('e', '1')], { producerId: 1, baseSequence: 1 })
+  appendAndRoll(bench, [put('e', '1')])
+  forgetProducers(bench)
   compact(bench)
   expect(brief(bench)).toBe('0:a=1 2:c=committed 5:e=1')
   const markers = () =>

@@ -179,6 +179,11 @@ export function tenBatches(options: BenchOptions = {}): Bench {
   return bench
 }
 
+/** Lets all producers without an open transaction expire, which takes two looks. */
+export function forgetProducers({ log }: Bench): void {
+  for (const nowWallMs of [2e15, 3e15]) log.enforceRetention(0, nowWallMs)
+}
+
 export function headersIn(bytes: Uint8Array): BatchHeader[] {
   const headers: BatchHeader[] = []
   expect(forEachBatch(bytes, header => headers.push(header))).toBe(bytes.length)

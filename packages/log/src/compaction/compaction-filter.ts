@@ -71,8 +71,14 @@ export interface FilterRules {
   readonly nowWallMs: number
   readonly deletionsMayGo: boolean
   readonly deleteRetentionMs: number
-  /** Producers with a transaction of which this pass has kept some records. */
+  /** Producers with a transaction of which this pass has kept a batch, if only an emptied one. */
   readonly withData: Set<ProducerId>
+}
+
+/** The rules for the batches that go into one compacted segment. */
+export interface SegmentRules extends FilterRules {
+  /** Returns the producers with a transaction that was open at the segment's start, and whose marker is still to come. */
+  readonly openAtStart: () => Set<ProducerId>
 }
 
 /** Returns whether readers have had the time to see the tombstones or the marker in the batch. */
@@ -83,7 +89,7 @@ const isPast = (header: BatchHeader, rules: FilterRules): boolean =>
 export function filterBatch(
   bytes: Uint8Array,
   header: BatchHeader,
-  rules: FilterRules,
+  rules: SegmentRules,
 ): Uint8Array | null {
   if (header.isControl) return filterMarker(bytes, header, rules)
   if (rules.aborted.has(header)) return emptied(header, rules)
@@ -104,17 +110,34 @@ export function filterBatch(
   return rewritten(header, kept, horizonMs)
 }
 
-/** A marker goes when all records of its transaction are gone, and readers have had the time to pass it (KIP-534). */
+/** A marker goes when all batches of its transaction are gone, and readers have had the time to pass it (KIP-534). */
 function filterMarker(
   bytes: Uint8Array,
   header: BatchHeader,
-  rules: FilterRules,
+  rules: SegmentRules,
 ): Uint8Array | null {
   if (header.producerId < 0) return bytes
+  // A replay from the snapshot at the segment's start would leave this transaction open for ever without its marker.
+  const isOpenInSnapshot = rules.openAtStart().delete(header.producerId)
   if (rules.withData.delete(header.producerId)) return bytes
-  if (header.hasDeleteHorizon) return isPast(header, rules) ? endOfEpoch(header, rules) : bytes
-  const records = recordsOf(bytes)
-  return rewritten(header, records, rules.nowWallMs + rules.deleteRetentionMs)
+  if (!header.hasDeleteHorizon) {
+    return rewritten(header, recordsOf(bytes), rules.nowWallMs + rules.deleteRetentionMs)
+  }
+  const isNeeded = !isPast(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules)
+  return isNeeded ? bytes : endOfEpoch(header, rules)
+}
+
+/**
+ * The marker that is a producer's last batch stays until the producer expires: a replica that is built from the log
+ * learns from it which epochs of the producer and of its coordinator are fenced. Snapshots do not have the offset of
+ * that marker, but they have its timestamp.
+ */
+function isLastOfProducer(header: BatchHeader, rules: FilterRules): boolean {
+  const producer = rules.producers.get(header.producerId)
+  return (
+    producer?.producerEpoch === header.producerEpoch &&
+    producer.lastTimestampMs === header.maxTimestampMs
+  )
 }
 
 /**
@@ -124,7 +147,10 @@ function filterMarker(
 function emptied(header: BatchHeader, rules: FilterRules): Uint8Array | null {
   const producer = header.producerId < 0 ? undefined : rules.producers.get(header.producerId)
   const mayReturn = producer?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset)
-  return mayReturn === true ? rewritten(header, [], null) : endOfEpoch(header, rules)
+  if (mayReturn !== true) return endOfEpoch(header, rules)
+  // A replay opens the transaction at this batch, so its marker has to stay.
+  if (header.isTransactional) rules.withData.add(header.producerId)
+  return rewritten(header, [], null)
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { Offset, ProducerId } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { guarded, type LogState } from '../log-state.ts'
@@ -191,11 +191,12 @@ class Compaction implements CompactionPass {
   *#copy(
     group: readonly Segment[],
     endOffset: Offset,
-    rules: FilterRules,
+    rulesOfPass: FilterRules,
   ): Generator<void, Segment> {
     const { segments, epochs } = this.#state
     const { config } = this.#limits
     const cleaned = segments.detached(group)
+    const rules = { ...rulesOfPass, openAtStart: openTransactionsAt(segments, cleaned.baseOffset) }
     let nextOffset = cleaned.baseOffset
     let lastTimestampMs = -1
     let isWhole = false
@@ -234,6 +235,15 @@ class Compaction implements CompactionPass {
     }
     return cleaned
   }
+}
+
+/** The snapshot is read when the first marker asks for it, so never in a log without transactions. */
+function openTransactionsAt(segments: Segments, offset: Offset): () => Set<ProducerId> {
+  let open: Set<ProducerId> | undefined
+  return () =>
+    (open ??= new Set(
+      Array.from(segments.producersAt(offset).openTransactions(), entry => entry.producerId),
+    ))
 }
 
 function sizeOf(parts: readonly Uint8Array[]): number {
