@@ -92,3 +92,19 @@ test('a marker stays while a snapshot has its transaction as open, so that a rep
   bench.log.truncateTo(bench.log.logEndOffset - 1)
   expect([...bench.log.openTransactions()]).toEqual([])
 })
+
+test('an aborted transaction leaves the index with its batches, and hides no later record of its producer', async () => {
+  const bench = new Bench({ config })
+  put(bench, 'a', 0)
+  abort(bench, 1)
+  put(bench, 'b', 1)
+  bench.appendBytes(
+    marker({ producerId: 1, producerEpoch: 2, coordinatorEpoch: 5, committed: true }),
+    0,
+  )
+  compactTwice(bench)
+  expect(markersOf(bench)).toEqual([3])
+  expect(bench.log.abortedTransactions(0, 4)).toEqual([])
+  await bench.restart()
+  expect(bench.log.abortedTransactions(0, 4)).toEqual([])
+})

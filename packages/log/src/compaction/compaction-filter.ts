@@ -34,6 +34,7 @@ export class NewestByKey {
 const textOf = (key: Uint8Array): string =>
   Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
 
+/** The aborted transactions of a log. Those of one producer do not overlap, and are added in their order. */
 export class AbortedData {
   readonly #byProducer = new Map<ProducerId, AbortedTransaction[]>()
 
@@ -44,13 +45,23 @@ export class AbortedData {
   }
 
   has(header: BatchHeader): boolean {
-    if (!header.isTransactional || header.isControl) return false
+    return header.isTransactional && !header.isControl && this.of(header) !== null
+  }
+
+  /** Returns the aborted transaction that a transactional batch or a marker belongs to, if there is one. */
+  of(header: BatchHeader): AbortedTransaction | null {
     const list = this.#byProducer.get(header.producerId)
-    if (list === undefined) return false
-    return list.some(
-      ({ firstOffset, lastOffset }) =>
-        header.baseOffset >= firstOffset && header.baseOffset < lastOffset,
-    )
+    if (list === undefined) return null
+    // The search finds the first transaction whose marker lies behind the batch.
+    let low = 0
+    let high = list.length
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if ((list[middle] as AbortedTransaction).lastOffset < header.baseOffset) low = middle + 1
+      else high = middle
+    }
+    const found = list[low]
+    return found !== undefined && found.firstOffset <= header.baseOffset ? found : null
   }
 }
 

@@ -85,6 +85,7 @@ class Compaction implements CompactionPass {
   readonly #limits: CompactionLimits
   readonly #number: number
   readonly #steps: Generator<void, void>
+  #removedMarkerCount = 0
 
   constructor(state: LogState, limits: CompactionLimits, count: number, dirtyFrom: Offset) {
     this.#state = state
@@ -144,6 +145,7 @@ class Compaction implements CompactionPass {
       directory: segments.directory,
       endOffset: state.firstDirtyOffset,
       removedBytes: bytesBefore - state.sizeBytes,
+      removedMarkerCount: this.#removedMarkerCount,
     })
   }
 
@@ -214,15 +216,19 @@ class Compaction implements CompactionPass {
         const parts: Uint8Array[] = []
         for (const _ of inSteps(segment, (bytes, header) => {
           lastTimestampMs = header.maxTimestampMs
+          // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
+          // producer's later records.
+          const endsData = header.isControl && rules.withData.has(header.producerId)
+          const entry = endsData ? rules.aborted.of(header) : null
+          if (entry !== null) appendAborted(aborted, entry)
           const kept = filterBatch(bytes, header, rules)
           if (kept !== null) parts.push(kept)
+          else if (header.isControl) this.#removedMarkerCount++
         })) {
           append(parts)
           parts.length = 0
           yield
         }
-        const from = segments.indexesOf(segment).aborted
-        for (let at = 0; at < from.count; at++) appendAborted(aborted, abortedAt(from, at))
       }
       if (nextOffset < endOffset) {
         const lastOffset = endOffset - 1
