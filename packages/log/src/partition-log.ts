@@ -17,7 +17,7 @@ import { formatEpochs } from './directory/checkpoints.ts'
 import type { LogContext, NewLog } from './directory/context.ts'
 import { type FollowerBatch, readFollowerBatches, runsOf } from './follower-batches.ts'
 import { guarded, type LogState, newLogState, noFiles, type RecoveryReport } from './log-state.ts'
-import type { ProducerEntry } from './producers/producer-state.ts'
+import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
 import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
@@ -170,7 +170,7 @@ export class PartitionLog {
    * stamped in place and must not change afterwards, because the disk may write them later.
    * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log takes no more appends.
    */
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch): AppendResult {
+  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendTerms): AppendResult {
     const state = this.#writable()
     const unstamped = readBatchHeader(batch, 0)
     assert(unstamped.sizeBytes === batch.length, 'a leader appends exactly one batch')
@@ -185,8 +185,13 @@ export class PartitionLog {
     }
     const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
     if (unstamped.producerId >= 0) {
-      const verdict = state.producers.check(unstamped, marker)
-      if (verdict.kind === 'rejected') return verdict
+      const verdict = state.producers.check(unstamped, marker, leaderEpoch, terms)
+      if (verdict.kind === 'rejected') {
+        const { event, errorMessage } = verdict
+        if (event)
+          this.#context.logEvent('debug', event, { directory: this.directory, errorMessage })
+        return verdict
+      }
       if (verdict.kind === 'duplicate') {
         const { lastOffset, offsetDelta, timestampMs } = verdict.batch
         const logAppendTimeMs = this.config.timestampType === 'LogAppendTime' ? timestampMs : -1
@@ -203,6 +208,7 @@ export class PartitionLog {
     }
     const header = readBatchHeader(batch, 0)
     this.#write(state, batch, [{ header, marker }])
+    if (marker !== null) state.producers.noteMarker(header, terms?.markerVersion ?? 0)
     state.tail ??= new TailCache(this.#context.tails)
     state.tail.append(header.baseOffset, state.logEndOffset, batch)
     return {

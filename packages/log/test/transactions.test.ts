@@ -1,5 +1,15 @@
+import { readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batch, Bench, marker, rejected } from './support.ts'
+import {
+  decodeProducerSnapshot,
+  encodeProducerSnapshot,
+} from '../src/producers/producer-snapshot.ts'
+import {
+  openTransactionCountMax,
+  producerCountMax,
+  ProducerStates,
+} from '../src/producers/producer-state.ts'
+import { batch, Bench, forgetProducers, marker, rejected } from './support.ts'
 
 function append(bench: Bench, bytes: Uint8Array): number {
   const result = bench.log.appendAsLeader(bytes, 0)
@@ -137,4 +147,51 @@ test('a transaction ends even if segment.bytes has become smaller than a marker'
   bench.log.config = { ...bench.config, segmentBytes: 70 }
   end(bench, 1, true)
   expect(bench.log.lastStableOffset(2)).toBe(2)
+})
+
+test('a marker of version 2 may be repeated, but never ends the next transaction (KAFKA-19999)', () => {
+  const bench = new Bench()
+  const mark = (producerEpoch: number) =>
+    bench.log.appendAsLeader(marker({ producerId: 1, producerEpoch, committed: true }), 0, {
+      markerVersion: 2,
+    })
+  const open = (producerEpoch: number) =>
+    bench.append({ producerId: 1, producerEpoch, baseSequence: 0, isTransactional: true })
+  open(0)
+  expect([mark(1).kind, mark(1).kind]).toEqual(['appended', 'appended'])
+  open(1)
+  expect(mark(1)).toMatchObject(rejected('INVALID_PRODUCER_EPOCH'))
+  expect(mark(2).kind).toBe('appended')
+  open(32_767)
+  expect(mark(32_767).kind).toBe('appended')
+})
+
+test('a guard does not outlive the memory of a marker that has overtaken it', () => {
+  const bench = new Bench()
+  const guard = { leaderEpoch: 0, logEndOffset: 0, firstSequenceMax: 0 }
+  append(bench, marker({ producerId: 1, producerEpoch: 1, committed: false }))
+  forgetProducers(bench)
+  const late = batch({ producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true })
+  expect(bench.log.appendAsLeader(late, 0, { guard })).toMatchObject(
+    rejected('NOT_ENOUGH_REPLICAS'),
+  )
+})
+
+test('a leader opens a limited number of transactions, and those go on and end', () => {
+  const bench = new Bench()
+  for (let producerId = 1; producerId <= openTransactionCountMax; producerId++)
+    begin(bench, producerId)
+  expect(() => begin(bench, 0)).toThrow('which is the limit')
+  begin(bench, 1, 1)
+  end(bench, 1, true)
+  expect(begin(bench, 0)).toBe(openTransactionCountMax + 2)
+})
+
+test('a snapshot is read however many transactions are open in it', () => {
+  const states = new ProducerStates()
+  const header = readBatchHeader(batch({ producerEpoch: 0, isTransactional: true }), 0)
+  for (let at = 0; at <= producerCountMax; at++)
+    states.apply({ ...header, producerId: at, baseOffset: at, lastOffset: at }, null)
+  const bytes = encodeProducerSnapshot(states, { summary: null, epochsCrc: null })
+  expect(decodeProducerSnapshot(bytes)?.entries.length).toBe(producerCountMax + 1)
 })

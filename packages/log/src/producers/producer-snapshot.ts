@@ -13,7 +13,6 @@ import type { SegmentSummary } from '../segment/segment-indexes.ts'
 import {
   batchesKeptMax,
   type ProducedBatch,
-  producerCountMax,
   type ProducerEntry,
   type ProducerStates,
 } from './producer-state.ts'
@@ -145,7 +144,7 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
   if (int16At(bytes, 0) !== snapshotVersion) return null
   if (uint32At(bytes, 2) !== crc32c(bytes, entriesAt, bytes.length)) return null
   const count = int32At(bytes, entriesAt)
-  if (count < 0 || count > producerCountMax) return null
+  if (count < 0) return null
   let at = headBytes
   if (at + count * entryBytes > bytes.length) return null
   const entries: ProducerEntry[] = []

@@ -1,10 +1,20 @@
-import { assert, type Offset, type ProducerId } from '@trimaran/common'
-import { type BatchHeader, type ErrorCode, errorCodes, type StoredMarker } from '@trimaran/protocol'
+import { assert, type LeaderEpoch, type Offset, type ProducerId } from '@trimaran/common'
+import {
+  type BatchHeader,
+  type ErrorCode,
+  errorCodes,
+  type StoredMarker,
+  type TransactionGuard,
+} from '@trimaran/protocol'
 
 /** Batches per producer whose retry is answered with the original offset; clients have at most five in flight. */
 export const batchesKeptMax = 5
 /** Beyond this count a partition forgets its longest silent producer. 50,000 × ~400 B = 20 MB at worst. */
 export const producerCountMax = 50_000
+/** A leader opens no more transactions than this. Their producers cannot be forgotten, so it is below the count above. */
+export const openTransactionCountMax = 10_000
+/** No client gets this epoch, and no marker can have a higher one. */
+const exhaustedEpoch = 32_767
 /** Transactions whose marker may still be truncated. More of them are merged, which only delays their visibility. */
 const undeterminedMax = 1000
 const sequenceCount = 2 ** 31
@@ -30,6 +40,20 @@ export interface ProducerEntry {
   isSilent: boolean
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
+  /** The markers that this replica has appended as a leader. Only guards need them, so no snapshot has them. */
+  markers?: {
+    readonly lastOffset: Offset
+    /** Offset of the last one below transaction version 2, which may leave the epoch as it is; −1 if there is none. */
+    readonly lastUnfencedOffset: Offset
+  }
+}
+
+/** What a leader knows of a batch beyond its bytes. */
+export interface AppendTerms {
+  /** The outcome of the verification of a transactional batch. Without one, the caller vouches for the batch. */
+  readonly guard?: TransactionGuard
+  /** The transaction version of a marker. The default is 0. */
+  readonly markerVersion?: number
 }
 
 /** A transaction whose marker is in the log, but perhaps not yet replicated. */
@@ -44,7 +68,13 @@ export interface DecidedTransaction {
 export type ProducerVerdict =
   | { readonly kind: 'next' }
   | { readonly kind: 'duplicate'; readonly batch: ProducedBatch }
-  | { readonly kind: 'rejected'; readonly errorCode: ErrorCode; readonly errorMessage: string }
+  | {
+      readonly kind: 'rejected'
+      readonly errorCode: ErrorCode
+      readonly errorMessage: string
+      /** The phrase for the debug log, if the rejection is a rare one. */
+      readonly event?: string
+    }
 
 /** All partitions without producers share these collections, so nothing may write to them. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
@@ -67,6 +97,8 @@ export class ProducerStates {
   /** End of the last batch that changed anything here. */
   #changedAt: Offset = 0
   #lookedAtWallMs = -Infinity
+  /** Offset of the newest marker whose producer has been forgotten. */
+  #forgottenMarkerOffset: Offset = -1
 
   get count(): number {
     return this.#entries.size
@@ -93,16 +125,76 @@ export class ProducerStates {
     return this.#undetermined
   }
 
-  /** Checks a batch before the leader writes it, and changes nothing. */
-  check(header: BatchHeader, marker: StoredMarker | null): ProducerVerdict {
+  /**
+   * Checks a batch before the leader writes it, and changes nothing. The order of the checks matters: a fenced producer
+   * can recover from INVALID_PRODUCER_EPOCH, but not from INVALID_TXN_STATE (KAFKA-19690).
+   */
+  check(
+    header: BatchHeader,
+    marker: StoredMarker | null,
+    leaderEpoch: LeaderEpoch,
+    terms?: AppendTerms,
+  ): ProducerVerdict {
     const entry = this.#entries.get(header.producerId)
-    if (marker !== null) return checkMarker(entry, header, marker)
-    if (entry === undefined) return next
+    if (marker !== null) return checkMarker(entry, header, marker, terms?.markerVersion ?? 0)
+    const opening = header.isTransactional
+      ? this.#checkOpening(entry, header, leaderEpoch, terms?.guard)
+      : null
+    if (entry === undefined) return opening ?? next
     const duplicate = findDuplicate(entry, header)
     if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
     return (
-      checkEpoch(entry, header) ?? checkSequence(entry, header) ?? checkTransaction(entry, header)
+      checkEpoch(entry, header) ??
+      opening ??
+      checkSequence(entry, header) ??
+      checkTransaction(entry, header)
     )
+  }
+
+  /** Checks a batch that would open a transaction. Every client sends a batch again after NOT_ENOUGH_REPLICAS. */
+  #checkOpening(
+    entry: ProducerEntry | undefined,
+    header: BatchHeader,
+    leaderEpoch: LeaderEpoch,
+    guard: TransactionGuard | undefined,
+  ): ProducerVerdict | null {
+    if (entry !== undefined && isInOpenTransaction(entry, header)) return null
+    if (this.#open.size >= openTransactionCountMax && !this.#open.has(header.producerId)) {
+      return rejected(
+        errorCodes.NOT_ENOUGH_REPLICAS,
+        `the partition has ${openTransactionCountMax} open transactions, which is the limit: try again when one has ended`,
+      )
+    }
+    if (guard === undefined) return null
+    if (guard.leaderEpoch !== leaderEpoch || this.#forgottenMarkerOffset >= guard.logEndOffset) {
+      return rejected(
+        errorCodes.NOT_ENOUGH_REPLICAS,
+        'the partition has changed while the transaction was verified: try again',
+      )
+    }
+    // A marker of version 2 needs no such check: if it ends this transaction, its epoch fences the batch.
+    if ((entry?.markers?.lastUnfencedOffset ?? -1) >= guard.logEndOffset) {
+      return rejected(
+        errorCodes.INVALID_TXN_STATE,
+        `the transaction of producer ${header.producerId} has ended while the batch was verified`,
+        'batch refused: its marker came first',
+      )
+    }
+    if (entry !== undefined || header.baseSequence <= guard.firstSequenceMax) return null
+    return rejected(
+      errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,
+      `producer ${header.producerId} epoch ${header.producerEpoch}: sequence ${header.baseSequence}, expected ${guard.firstSequenceMax}`,
+      'batch refused: an earlier one is due',
+    )
+  }
+
+  /** Notes a marker that the leader has just appended and applied, for the guards that are under way. */
+  noteMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void {
+    const entry = this.#entries.get(producerId)
+    if (entry === undefined) return
+    const lastUnfencedOffset =
+      transactionVersion < 2 ? lastOffset : (entry.markers?.lastUnfencedOffset ?? -1)
+    entry.markers = { lastOffset, lastUnfencedOffset }
   }
 
   /** Takes in a batch of the log, after its write or in a replay. Returns the transaction that a marker ended. */
@@ -185,9 +277,14 @@ export class ProducerStates {
   #dropLongestSilent(): void {
     for (const entry of this.#entries.values()) {
       if (entry.currentTransactionFirstOffset >= 0) continue
-      this.#entries.delete(entry.producerId)
+      this.#forget(entry)
       return
     }
+  }
+
+  #forget({ producerId, markers }: ProducerEntry): void {
+    this.#entries.delete(producerId)
+    this.#forgottenMarkerOffset = Math.max(this.#forgottenMarkerOffset, markers?.lastOffset ?? -1)
   }
 
   /**
@@ -229,7 +326,7 @@ export class ProducerStates {
       entry.isSilent = true
       if (!isSilent || entry.currentTransactionFirstOffset >= 0) continue
       if (nowWallMs - entry.lastTimestampMs < expirationMs) continue
-      this.#entries.delete(entry.producerId)
+      this.#forget(entry)
       expired++
     }
     return expired
@@ -253,8 +350,8 @@ export class ProducerStates {
   }
 }
 
-function rejected(errorCode: ErrorCode, errorMessage: string): ProducerVerdict {
-  return { kind: 'rejected', errorCode, errorMessage }
+function rejected(errorCode: ErrorCode, errorMessage: string, event?: string): ProducerVerdict {
+  return { kind: 'rejected', errorCode, errorMessage, ...(event && { event }) }
 }
 
 /** A duplicate has the same epoch and the same first and last sequence (KIP-98). Each epoch counts from 0 again. */
@@ -268,6 +365,9 @@ export function findDuplicate(
       batch.lastSequence === header.lastSequence && batch.offsetDelta === header.lastOffsetDelta,
   )
 }
+
+const isInOpenTransaction = (entry: ProducerEntry, header: BatchHeader): boolean =>
+  entry.currentTransactionFirstOffset >= 0 && entry.producerEpoch === header.producerEpoch
 
 function checkEpoch(entry: ProducerEntry, header: BatchHeader): ProducerVerdict | null {
   if (header.producerEpoch >= entry.producerEpoch) return null
@@ -302,10 +402,23 @@ function checkMarker(
   entry: ProducerEntry | undefined,
   header: BatchHeader,
   marker: StoredMarker,
+  transactionVersion: number,
 ): ProducerVerdict {
   if (entry === undefined) return next
   const stale = checkEpoch(entry, header)
   if (stale !== null) return stale
+  // A marker of version 2 has the epoch of the producer's next transaction. If that one is open, the marker is a late
+  // repeat that must not end it. If none is open, a repeat is harmless and has to succeed (KAFKA-19999).
+  if (
+    transactionVersion >= 2 &&
+    isInOpenTransaction(entry, header) &&
+    header.producerEpoch < exhaustedEpoch
+  ) {
+    return rejected(
+      errorCodes.INVALID_PRODUCER_EPOCH,
+      `the open transaction of producer ${header.producerId} needs a marker with an epoch above ${entry.producerEpoch}`,
+    )
+  }
   if (marker.coordinatorEpoch < entry.coordinatorEpoch) {
     return rejected(
       errorCodes.TRANSACTION_COORDINATOR_FENCED,

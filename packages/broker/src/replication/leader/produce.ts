@@ -68,7 +68,7 @@ export class Produces {
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {
-      const appended = log.appendAsLeader(part.batch, leading.leaderEpoch)
+      const appended = log.appendAsLeader(part.batch, leading.leaderEpoch, part)
       if (appended.kind === 'rejected') {
         return { ...refused(appended.errorCode), errorMessage: appended.errorMessage }
       }
