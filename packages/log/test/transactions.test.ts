@@ -195,3 +195,10 @@ test('a snapshot is read however many transactions are open in it', () => {
   const bytes = encodeProducerSnapshot(states, { summary: null, epochsCrc: null })
   expect(decodeProducerSnapshot(bytes)?.entries.length).toBe(producerCountMax + 1)
 })
+
+test('a transaction holds the last stable offset while shorter ones within it become stable', () => {
+  const bench = new Bench()
+  for (const producerId of [1, 2, 3]) begin(bench, producerId)
+  for (const producerId of [2, 1, 3]) end(bench, producerId, true)
+  expect([3, 4, 5, 6].map(offset => bench.log.lastStableOffset(offset))).toEqual([0, 0, 2, 6])
+})

@@ -1,4 +1,4 @@
-import { assert, type LeaderEpoch, type Offset, type ProducerId } from '@trimaran/common'
+import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import {
   type BatchHeader,
   type ErrorCode,
@@ -56,12 +56,15 @@ export interface AppendTerms {
   readonly markerVersion?: number
 }
 
-/** A transaction whose marker is in the log, but perhaps not yet replicated. */
-export interface DecidedTransaction {
-  readonly producerId: ProducerId
+interface OffsetSpan {
   readonly firstOffset: Offset
   /** Offset of the marker. */
   readonly lastOffset: Offset
+}
+
+/** A transaction whose marker is in the log, but perhaps not yet replicated. */
+export interface DecidedTransaction extends OffsetSpan {
+  readonly producerId: ProducerId
   readonly committed: boolean
 }
 
@@ -79,7 +82,7 @@ export type ProducerVerdict =
 /** All partitions without producers share these collections, so nothing may write to them. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
-const noneUndetermined: { readonly firstOffset: Offset; readonly lastOffset: Offset }[] = []
+const noneUndetermined: OffsetSpan[] = []
 
 const next: ProducerVerdict = { kind: 'next' }
 
@@ -92,8 +95,12 @@ export class ProducerStates {
   #entries: Map<ProducerId, ProducerEntry> = noEntries
   /** First offsets of open transactions; in the order they began, so the first is the smallest. */
   #open: Map<ProducerId, Offset> = noneOpen
-  /** Decided transactions whose marker is not known to be replicated, in the order of the markers. */
-  #undetermined: { readonly firstOffset: Offset; readonly lastOffset: Offset }[] = noneUndetermined
+  #firstOpenOffset: Offset | null = null
+  /**
+   * Decided transactions whose marker is not known to be replicated. One that lies within a later one is left out, so
+   * both offsets ascend, and only the first entry can hold the last stable offset.
+   */
+  #undetermined: OffsetSpan[] = noneUndetermined
   /** End of the last batch that changed anything here. */
   #changedAt: Offset = 0
   #lookedAtWallMs = -Infinity
@@ -121,7 +128,7 @@ export class ProducerStates {
     for (const producerId of this.#open.keys()) yield this.#entries.get(producerId) as ProducerEntry
   }
 
-  get undetermined(): readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[] {
+  get undetermined(): readonly OffsetSpan[] {
     return this.#undetermined
   }
 
@@ -220,6 +227,7 @@ export class ProducerStates {
     if (header.isTransactional && entry.currentTransactionFirstOffset < 0) {
       entry.currentTransactionFirstOffset = header.baseOffset
       this.#open.set(header.producerId, header.baseOffset)
+      this.#firstOpenOffset ??= header.baseOffset
     }
     return null
   }
@@ -259,19 +267,20 @@ export class ProducerStates {
     if (firstOffset < 0) return null
     entry.currentTransactionFirstOffset = -1
     this.#open.delete(header.producerId)
+    if (firstOffset === this.#firstOpenOffset)
+      this.#firstOpenOffset = this.#open.values().next().value ?? null
     const decided = { firstOffset, lastOffset: header.lastOffset }
-    this.#undetermined.push(decided)
-    if (this.#undetermined.length > undeterminedMax) this.#mergeOldest()
+    this.#addUndetermined(decided)
     return { ...decided, producerId: header.producerId, committed: marker.isCommit }
   }
 
-  #mergeOldest(): void {
-    const [first, second] = this.#undetermined.splice(0, 2)
-    assert(first !== undefined && second !== undefined, 'there are two transactions to merge')
-    this.#undetermined.unshift({
-      firstOffset: Math.min(first.firstOffset, second.firstOffset),
-      lastOffset: Math.max(first.lastOffset, second.lastOffset),
-    })
+  #addUndetermined(decided: OffsetSpan): void {
+    const list = this.#undetermined
+    while ((list.at(-1)?.firstOffset ?? -1) > decided.firstOffset) list.pop()
+    list.push(decided)
+    if (list.length <= undeterminedMax) return
+    const { firstOffset } = list.shift() as OffsetSpan
+    list[0] = { firstOffset, lastOffset: (list[0] as OffsetSpan).lastOffset }
   }
 
   #dropLongestSilent(): void {
@@ -292,23 +301,18 @@ export class ProducerStates {
    * there is none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
    */
   firstUnstableOffset(highWatermark: Offset): Offset | null {
-    let replicated = 0
-    while (replicated < this.#undetermined.length) {
-      const { lastOffset } = this.#undetermined[replicated] as { lastOffset: Offset }
-      if (lastOffset >= highWatermark) break
-      replicated++
+    const list = this.#undetermined
+    while (list.length > 0) {
+      const { firstOffset, lastOffset } = list[0] as OffsetSpan
+      if (lastOffset >= highWatermark)
+        return Math.min(firstOffset, this.#firstOpenOffset ?? firstOffset)
+      list.shift()
     }
-    if (replicated > 0) this.#undetermined.splice(0, replicated)
-    let first = this.firstOpenOffset()
-    for (const { firstOffset } of this.#undetermined) {
-      if (first === null || firstOffset < first) first = firstOffset
-    }
-    return first
+    return this.#firstOpenOffset
   }
 
   firstOpenOffset(): Offset | null {
-    const first = this.#open.values().next()
-    return first.done === true ? null : first.value
+    return this.#firstOpenOffset
   }
 
   /**
@@ -335,7 +339,7 @@ export class ProducerStates {
   /** Puts back what a snapshot as of `offset` holds, into an empty state. */
   restore(
     entries: readonly ProducerEntry[],
-    undetermined: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[],
+    undetermined: readonly OffsetSpan[],
     offset: Offset,
   ): void {
     this.#changedAt = offset
@@ -346,7 +350,9 @@ export class ProducerStates {
     const open = entries.filter(entry => entry.currentTransactionFirstOffset >= 0)
     open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset)
     for (const entry of open) this.#open.set(entry.producerId, entry.currentTransactionFirstOffset)
-    this.#undetermined = [...undetermined]
+    this.#firstOpenOffset = open[0]?.currentTransactionFirstOffset ?? null
+    this.#undetermined = []
+    for (const decided of undetermined) this.#addUndetermined(decided)
   }
 }
 
