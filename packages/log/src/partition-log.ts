@@ -451,7 +451,8 @@ export class PartitionLog {
       const summary = state.segments.settle(state.segments.active)
       const target = { directory: this.directory, offset: state.logEndOffset }
       writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc: null })
-      state.segments.create(state.logEndOffset)
+      const next = state.segments.create(state.logEndOffset)
+      next.decidedBelow = state.producers.firstOpenOffset() ?? state.logEndOffset
       state.flusher.namesChanged()
     })
     // The sealed segment is made durable in the background. The context keeps a failure, which stops the next append.

@@ -1,5 +1,5 @@
 import { readBatchHeader } from '@trimaran/protocol'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
@@ -201,4 +201,29 @@ test('a transaction holds the last stable offset while shorter ones within it be
   for (const producerId of [1, 2, 3]) begin(bench, producerId)
   for (const producerId of [2, 1, 3]) end(bench, producerId, true)
   expect([3, 4, 5, 6].map(offset => bench.log.lastStableOffset(offset))).toEqual([0, 0, 2, 6])
+})
+
+test('the search for aborted transactions loads no index of a segment that cannot have one of them', async () => {
+  const bench = new Bench()
+  const steps = [
+    () => begin(bench, 1),
+    () => bench.append(),
+    () => end(bench, 1, true),
+    () => begin(bench, 2),
+    () => end(bench, 2, false),
+  ]
+  for (const step of steps) {
+    step()
+    bench.log.roll()
+  }
+  await bench.restart()
+  const readFile = vi.spyOn(bench.disk, 'readFile')
+  expect(bench.log.abortedTransactions(0, 1)).toEqual([])
+  expect(new Set(readFile.mock.calls.flat())).toEqual(
+    new Set([1, 2, 3].map(at => bench.path(at, 'snapshot'))),
+  )
+  readFile.mockClear()
+  bench.log.abortedTransactions(0, 1)
+  expect(readFile).not.toHaveBeenCalled()
+  expect(bench.log.abortedTransactions(3, 4)).toEqual([{ producerId: 2, firstOffset: 3 }])
 })

@@ -16,10 +16,14 @@ export function abortedBetween(
     .sort((a, b) => a.firstOffset - b.firstOffset)
 }
 
+/** Loading indexes holds up the event loop, so the search goes only as far as the transactions of the range reach. */
 function inMarkerOrder(segments: Segments, from: Offset, to: Offset): AbortedTransaction[] {
   const found: AbortedTransaction[] = []
   for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-    const { aborted } = segments.indexesOf(segments.at(number))
+    const segment = segments.at(number)
+    if (segment.baseOffset >= to && segments.decidedBelow(segment) >= to) break
+    if (!segments.mayHaveAborted(segment)) continue
+    const { aborted } = segments.indexesOf(segment)
     for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
       const entry = abortedAt(aborted, at)
       if (entry.firstOffset < to) found.push(entry)

@@ -78,6 +78,8 @@ export class Segment {
   indexes: SegmentIndexes | null = null
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null = null
+  /** Every transaction that began below this offset has its marker in an earlier segment; null if not known yet. */
+  decidedBelow: Offset | null = null
   /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
   isDetached = false
   #notesKnown = true

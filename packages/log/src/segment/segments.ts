@@ -219,6 +219,26 @@ export class Segments implements SegmentOwner {
     return segment.maxTimestampMs
   }
 
+  /** See `Segment.decidedBelow`. The snapshot that tells it is the one that the segment before is loaded by. */
+  decidedBelow(segment: Segment): Offset {
+    segment.decidedBelow ??=
+      readSnapshot(this.context.disk, this.directory, segment.baseOffset)?.entries.reduce(
+        (lowest, { currentTransactionFirstOffset: first }) =>
+          first < 0 ? lowest : Math.min(lowest, first),
+        segment.baseOffset,
+      ) ?? 0
+    return segment.decidedBelow
+  }
+
+  /** Returns false if the segment has no aborted transaction. Its indexes are loaded only if no summary is at hand. */
+  mayHaveAborted(segment: Segment): boolean {
+    this.#knowNotes(segment)
+    if (segment.indexes !== null) return segment.indexes.aborted.count > 0
+    // An empty index has the checksum 0, and no file.
+    const path = segmentFilePath(this.directory, segment.baseOffset, 'txnindex')
+    return segment.summary?.abortedCrc !== 0 || this.context.disk.exists(path)
+  }
+
   /** The age of a segment whose records have no timestamp counts from here. */
   writtenAtMs(segment: Segment): number {
     segment.writtenAtWallMs ??=
@@ -262,12 +282,13 @@ export class Segments implements SegmentOwner {
   /** Creates the segment that compaction makes of neighbours, beside the first. It counts as old as the youngest. */
   detached(sources: readonly Segment[]): Segment {
     const { files, disk, clock } = this.context
-    const { baseOffset } = must(sources[0], 'a group has a segment')
+    const { baseOffset, decidedBelow } = must(sources[0], 'a group has a segment')
     const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
     const segment = new Segment(baseOffset, file, this, clock.wallMs())
     segment.writtenAtWallMs = Math.max(...sources.map(source => this.writtenAtMs(source)))
     segment.isDetached = true
+    segment.decidedBelow = decidedBelow
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     return segment
   }
