@@ -393,6 +393,10 @@ export class PartitionLog {
     assert(to <= state.logEndOffset, 'a log starts before its end')
     if (state.segments === null || to <= state.logStartOffset) return
     state.logStartOffset = to
+    if ((state.producers.firstOpenOffset() ?? to) < to) {
+      const fields = { directory: this.directory, logStartOffset: to }
+      this.#context.logEvent('debug', 'log starts inside an open transaction', fields)
+    }
     state.epochs.truncateFromStart(to)
     if (this.startsInsideSegment) this.#context.events.startMoved()
   }

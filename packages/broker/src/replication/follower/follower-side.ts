@@ -149,6 +149,8 @@ export class FollowerSide {
     const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark)
     const startMoves = startOffset > log.logStartOffset
     if (startMoves) {
+      // The last stable offset moves along if the log now starts inside an open transaction.
+      if (partition.lastStableOffset < startOffset) this.#consumers.wake(partition)
       log.incrementLogStartOffset(startOffset)
       partition.checkOrder()
     }

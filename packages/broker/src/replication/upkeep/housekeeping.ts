@@ -91,8 +91,10 @@ export class Housekeeping {
     const { context, leaderSide } = this.#options
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
+    const { lastStableOffset } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
-    if (removed > 0) leaderSide.sessions.wake(partition.positions)
+    if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
+    else if (removed > 0) leaderSide.sessions.wake(partition.positions)
   }
 
   #flushIfDue(partition: Partition): void {
