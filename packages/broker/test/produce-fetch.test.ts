@@ -312,7 +312,7 @@ test('an idempotent producer that repeats itself gets the first offset again', a
   expect(firstProduced(gap)?.errorCode).toBe(errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER)
 })
 
-test('a leader tells once what it remembers of each producer', async () => {
+test('every replica tells once what it remembers of each producer', async () => {
   for (const baseSequence of [0, 1])
     await produce(batchOf(['a'], { producerId: 9, producerEpoch: 2, baseSequence }))
   const request = { topics: [{ name: 'orders', partitionIndexes: [0, 0, 7] }] }
@@ -324,8 +324,13 @@ test('a leader tells once what it remembers of each producer', async () => {
     },
     { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, activeProducers: [] },
   ])
+  await cluster.clock.run(10)
   const follower = await cluster.client(2, 'OUTSIDE').call(apis.describeProducers, 0, request)
-  expect(follower.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
+  expect(follower.topics).toEqual(topics)
+  const misnamed = await client.call(apis.describeProducers, 0, {
+    topics: [{ name: 'a/b', partitionIndexes: [0] }],
+  })
+  expect(misnamed.topics[0]?.partitions[0]?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
 })
 
 test('a client that asks a follower is told the leader and where it is (KIP-951)', async () => {

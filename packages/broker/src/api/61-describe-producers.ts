@@ -1,9 +1,9 @@
 /**
- * DescribeProducers v0: the idempotent producers that a partition remembers. Answered by the leader; a partition that is
- * named more than once is answered once, since each may have tens of thousands.
+ * DescribeProducers v0: the producers that a partition remembers, and where their open transactions begin. Any replica
+ * answers. A partition that is named more than once is answered once, since each may have tens of thousands.
  */
 import { apis, errorCodes } from '@trimaran/protocol'
-import { partitionOf } from '../topics.ts'
+import { partitionOf, topicNameProblem } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 
@@ -17,13 +17,18 @@ export const describeProducers = handler({
     const image = context.image()
     const topics = Array.from(asked, ([name, partitions]) => {
       const topic = image.topicsByName.get(name)
+      const errorMessage = topic === undefined ? topicNameProblem(name) : null
+      const missing =
+        errorMessage === null
+          ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+          : errorCodes.INVALID_TOPIC_EXCEPTION
       return {
         name,
         partitions: Array.from(partitions, partitionIndex => {
           const isThere = topic !== undefined && partitionOf(topic, partitionIndex) !== undefined
           const { errorCode, producers } = isThere
             ? context.replicas.reads.producers(topic.id, partitionIndex)
-            : { errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION, producers: [] }
+            : { errorCode: missing, producers: [] }
           const activeProducers = Array.from(producers, producer => ({
             producerId: producer.producerId,
             producerEpoch: producer.producerEpoch,
@@ -32,7 +37,7 @@ export const describeProducers = handler({
             coordinatorEpoch: producer.coordinatorEpoch,
             currentTxnStartOffset: producer.currentTransactionFirstOffset,
           }))
-          return { partitionIndex, errorCode, errorMessage: null, activeProducers }
+          return { partitionIndex, errorCode, errorMessage, activeProducers }
         }),
       }
     })

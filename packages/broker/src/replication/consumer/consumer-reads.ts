@@ -133,7 +133,6 @@ export class ConsumerReads {
       currentLeaderEpoch: noEpoch,
     })
     if (!partition) return { errorCode, producers: [] }
-    if (!partition.leading) return { errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, producers: [] }
     return { errorCode, producers: partition.log.producers() }
   }
 
