@@ -39,7 +39,7 @@ export function recompress(
   if (header.compression === codec) return { kind: 'stored', batch, header }
   try {
     const { records } = decodeBatch(batch, 0, { maxDecompressedBytes })
-    const { producerId, producerEpoch, baseSequence } = header
+    const { producerId, producerEpoch, baseSequence, isTransactional } = header
     const encoded = encodeBatch({
       records,
       compression: codec,
@@ -47,6 +47,7 @@ export function recompress(
       producerId,
       producerEpoch,
       baseSequence,
+      isTransactional,
     })
     if (encoded.length > maxMessageBytes) {
       const errorMessage = `The record batch is ${encoded.length} bytes long as ${compressionType}, which the topic wants; it allows ${maxMessageBytes}.`

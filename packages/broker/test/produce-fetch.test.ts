@@ -228,9 +228,9 @@ const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
     errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
   ],
   [
-    'a transactional batch',
-    () => produceOf(transactional(), { transactionalId: 't' }),
-    errorCodes.INVALID_TXN_STATE,
+    'a transactional batch without a producer id',
+    () => produceOf(batchOf(['a'], { isTransactional: true }), { transactionalId: 't' }),
+    errorCodes.INVALID_PRODUCER_ID_MAPPING,
   ],
 ]
 for (const [what, request, errorCode] of refusals) {

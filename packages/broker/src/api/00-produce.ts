@@ -6,14 +6,14 @@
  * - Validation before anything is appended, per partition (protocol's validateProduceBatch): one batch, magic 2, CRC,
  *   size, offsets, keys of compacted topics, timestamps, zstd from v7; v8+ lists the records at fault (KIP-467).
  *   compressed.batches.inspect=false stores compressed records unseen, unless their topic wants them checked.
- * - The append itself happens before this function first waits, so the order of one connection's requests holds.
+ * - Without a transaction the append happens before this function first waits, so a connection's order holds.
  * - With NOT_LEADER_OR_FOLLOWER, v10+ names the present leader and its endpoint (KIP-951). v13 names topics by id
  *   (KIP-516).
  * - Internal topics refuse clients with INVALID_TOPIC_EXCEPTION, whatever the client calls itself.
  * - `compression.type` other than `producer`: a batch in another codec is encoded anew.
- *
- * Not done: transactions. No transactional id is handed out (22-init-producer-id.ts), so a transactional batch is
- * INVALID_TXN_STATE, or TRANSACTIONAL_ID_AUTHORIZATION_FAILED in a request without the id, as with Kafka.
+ * - A transactional batch needs the transactional id in its request, or it is TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
+ *   Before it opens a transaction, the coordinator verifies the partition, or from v12 on adds it (KIP-890). Later
+ *   produces of the connection wait behind it.
  */
 import { giveBack, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
@@ -29,6 +29,8 @@ import { recompress } from '../recompress.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, LeaderHints, partitionOf } from '../topics.ts'
+import { type Appended, throughGate } from '../transactions/produce-gate.ts'
+import { withVerifiedBatches } from '../transactions/verified-batches.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.produce>
@@ -71,19 +73,11 @@ export const produce = handler({
   api: apis.produce,
   versions: { min: 3, max: 13 },
   handle: (request, context) => {
-    // 1. Check every batch, and convert it to the topic's compression.
+    if (request.transactionalId !== null || context.connection.produceGate !== undefined) {
+      return throughGate(context.connection, () => verifyAndAppend(request, context))
+    }
     const { topics, batches } = checkRequest(request, context)
-    // 2. Append the batches that have passed. None has if `acks` is invalid.
-    const acknowledged = context.replicas.produces.append({
-      acks: request.acks as Acks,
-      timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
-      partitions: batches,
-    })
-    // 3. Free the request's memory: the log has the records by now.
-    giveBackRecords(request)
-    // 4. Wait until `acks` is met, and answer.
-    const finish = request.acks === 0 ? closeOnError : answer
-    return acknowledged.then(results => finish(topics, results, context))
+    return append(request, topics, batches, context)
   },
   errorResponse: ({ topicData }, errorCode) => ({
     throttleTimeMs: 0,
@@ -94,6 +88,39 @@ export const produce = handler({
     })),
   }),
 })
+
+function verifyAndAppend(
+  request: Request,
+  context: HandlerContext,
+): Appended<Response | null> | Promise<Appended<Response | null>> {
+  const { topics, batches } = checkRequest(request, context)
+  const { transactionalId } = request
+  if (transactionalId === null) return { answer: append(request, topics, batches, context) }
+  const { verification, connection, header } = context
+  return withVerifiedBatches(
+    verification,
+    { transactionalId, apiVersion: header.apiVersion, connection, batches },
+    verified => ({ answer: append(request, topics, verified, context) }),
+  )
+}
+
+/** Appends the batches that have passed their checks, and answers when `acks` is met. None has if `acks` is invalid. */
+function append(
+  request: Request,
+  topics: readonly CheckedTopic[],
+  batches: readonly AppendPartition[],
+  context: HandlerContext,
+): Promise<Response | null> {
+  const acknowledged = context.replicas.produces.append({
+    acks: request.acks as Acks,
+    timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
+    partitions: batches,
+  })
+  // The log has the records by now, so the request's memory is freed while the answer waits.
+  giveBackRecords(request)
+  const finish = request.acks === 0 ? closeOnError : answer
+  return acknowledged.then(results => finish(topics, results, context))
+}
 
 function giveBackRecords({ topicData }: Request): void {
   for (const { partitionData } of topicData) {
@@ -177,10 +204,8 @@ function checkBatch(
   })
   if (!checked.ok)
     return failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
-  if (checked.header.isTransactional) {
-    return request.transactionalId === null
-      ? failed(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-      : failed(index, errorCodes.INVALID_TXN_STATE, 'transactions are not supported')
+  if (checked.header.isTransactional && request.transactionalId === null) {
+    return failed(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   }
   const stored = recompress(records as Uint8Array, checked.header, config)
   if (stored.kind === 'refused') return failed(index, stored.errorCode, stored.errorMessage)

@@ -119,6 +119,8 @@ export interface AppendPartition extends PartitionName {
    * open, the log appends an abort marker for that one before the batch.
    */
   readonly guard?: TransactionGuard
+  /** A batch whose verification has failed is answered with this, and is not appended. */
+  readonly refusal?: { readonly errorCode: number; readonly errorMessage: string }
   /** A marker comes with its transaction version. */
   readonly markerVersion?: number
 }

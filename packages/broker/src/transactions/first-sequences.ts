@@ -22,16 +22,23 @@ export class FirstSequences {
   }
 
   /** Notes the batch, and returns the lowest sequence so far. */
-  lowest({ topicId, partition }: PartitionName, header: BatchHeader): number {
+  lowest(name: PartitionName, header: BatchHeader): number {
     const nowMs = this.#clock.monotonicMs()
     for (const [key, { sinceMs }] of this.#offered) {
       if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs) break
       this.#offered.delete(key)
     }
-    const key = `${topicId}/${partition}/${header.producerId}/${header.producerEpoch}`
+    const key = keyOf(name, header)
     const offered = this.#offered.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
     offered.sequence = Math.min(offered.sequence, header.baseSequence)
     this.#offered.set(key, offered)
     return offered.sequence
   }
+
+  forget(name: PartitionName, header: BatchHeader): void {
+    if (this.#offered.size > 0) this.#offered.delete(keyOf(name, header))
+  }
 }
+
+const keyOf = ({ topicId, partition }: PartitionName, header: BatchHeader): string =>
+  `${topicId}/${partition}/${header.producerId}/${header.producerEpoch}`

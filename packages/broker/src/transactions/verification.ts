@@ -75,8 +75,7 @@ export class Verification {
       const { topicId, partition, header } = part
       const hosted = this.#options.replicas.partition(topicId, partition)
       const entry = hosted?.producer(request.producerId)
-      const firstSequenceMax =
-        entry || !header || request.addsPartitions ? 0 : this.#firstSequences.lowest(part, header)
+      const firstSequenceMax = request.addsPartitions ? 0 : this.#firstSequenceMax(part, hosted)
       if (hosted?.role !== 'leader') return leftToTheAppend
       if (entry && entry.producerEpoch > request.producerEpoch) return leftToTheAppend
       if (entry && header && findDuplicate(entry, header)) return leftToTheAppend
@@ -90,6 +89,26 @@ export class Verification {
       return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
     })
     return questions.length === 0 ? verdicts : this.#ask(request, questions, verdicts)
+  }
+
+  /** Produce calls this after its appends. A partition that knows the producer checks the sequences from then on. */
+  onAppended({ producerId, addsPartitions, partitions }: VerificationRequest): void {
+    if (addsPartitions) return
+    for (const part of partitions) {
+      const hosted = this.#options.replicas.partition(part.topicId, part.partition)
+      if (part.header && hosted?.producer(producerId))
+        this.#firstSequences.forget(part, part.header)
+    }
+  }
+
+  /** Under transaction version 1 sequences run on, so a partition that has forgotten a producer takes any. */
+  #firstSequenceMax(part: PartitionToVerify, hosted: HostedPartition | undefined): number {
+    const { header } = part
+    if (header === undefined) return 0
+    if (hosted?.producer(header.producerId)) return header.baseSequence
+    const lowest = this.#firstSequences.lowest(part, header)
+    // A log that never had a record has forgotten nothing (KAFKA-15591).
+    return hosted?.logEndOffset === 0 ? 0 : lowest
   }
 
   async #ask(

@@ -64,6 +64,8 @@ export class Produces {
     if (part.leaderEpoch !== undefined && part.leaderEpoch !== leading.leaderEpoch) {
       return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
     }
+    if (part.refusal)
+      return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
     if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()

@@ -1,0 +1,84 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { AppendPartition } from '../replication/types.ts'
+import type { Verdict, Verification } from './verification.ts'
+
+/** The first versions of Produce whose clients know TRANSACTION_ABORTABLE, and leave adding partitions to the leader. */
+const abortableVersionMin = 11
+const addingVersionMin = 12
+
+export interface TransactionalProduce {
+  readonly transactionalId: string
+  readonly apiVersion: number
+  readonly connection: { readonly closed: boolean }
+  readonly batches: readonly AppendPartition[]
+}
+
+const noSingleProducer: Verdict = {
+  kind: 'refused',
+  errorCode: errorCodes.INVALID_PRODUCER_ID_MAPPING,
+  errorMessage:
+    'the transactional batches of a request must all have the same producer id and epoch',
+}
+
+/** The client has given the batch up, and may be in its next transaction, which the batch must not get into. */
+const abandoned: Verdict = {
+  kind: 'refused',
+  errorCode: errorCodes.NETWORK_EXCEPTION,
+  errorMessage: 'the connection was closed while the batch waited',
+}
+
+/**
+ * Verifies the transactional batches of a produce, and calls `append` with all batches, each transactional one with its
+ * guard or its refusal. The result is a promise only if the coordinator has to be asked.
+ */
+export function withVerifiedBatches<T>(
+  verification: Verification,
+  { transactionalId, apiVersion, connection, batches }: TransactionalProduce,
+  append: (batches: readonly AppendPartition[]) => T,
+): T | Promise<T> {
+  const partitions = batches.filter(({ header }) => header.isTransactional)
+  if (partitions[0] === undefined) return append(batches)
+  const refuseAll = (verdict: Verdict): T =>
+    append(
+      judged(
+        batches,
+        partitions.map(() => verdict),
+      ),
+    )
+  if (connection.closed) return refuseAll(abandoned)
+  const { producerId, producerEpoch } = partitions[0].header
+  const isOneProducer = partitions.every(
+    ({ header }) => header.producerId === producerId && header.producerEpoch === producerEpoch,
+  )
+  if (!isOneProducer || producerId < 0 || producerEpoch < 0) return refuseAll(noSingleProducer)
+  const request = {
+    transactionalId,
+    producerId,
+    producerEpoch,
+    addsPartitions: apiVersion >= addingVersionMin,
+    knowsAbortable: apiVersion >= abortableVersionMin,
+    partitions,
+  }
+  const finish = (verdicts: readonly Verdict[]): T => {
+    if (connection.closed) return refuseAll(abandoned)
+    const appended = append(judged(batches, verdicts))
+    verification.onAppended(request)
+    return appended
+  }
+  const verdicts = verification.verify(request)
+  return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
+}
+
+function judged(
+  batches: readonly AppendPartition[],
+  verdicts: readonly Verdict[],
+): AppendPartition[] {
+  let next = 0
+  return batches.map(part => {
+    if (!part.header.isTransactional) return part
+    const verdict = verdicts[next++] as Verdict
+    return verdict.kind === 'guarded'
+      ? { ...part, guard: verdict.guard }
+      : { ...part, refusal: verdict }
+  })
+}
