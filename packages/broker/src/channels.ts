@@ -87,7 +87,7 @@ export interface TransactionChannel {
 export interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel {}
 
 /** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
-export type AddOrVerifyRequest = Omit<AddPartitionsRequest, 'connection'>
+export type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>
 export interface AddOrVerifyResponse {
   /** There is one Kafka error code per partition of the request, in the same order. */
   readonly errorCodes: readonly number[]

@@ -8,9 +8,11 @@ import {
   type TransactionMarker,
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
+import { transactionStateTopic } from '../src/topics.ts'
 import { firstSequenceCountMax, FirstSequences } from '../src/transactions/first-sequences.ts'
 import { requestFrame } from './support/client.ts'
 import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
+import { answerOf, producerOn } from './support/transaction-cluster.ts'
 
 const { NONE, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } =
   errorCodes
@@ -265,4 +267,25 @@ test('a read_committed fetch in a session waits for the marker, and then tells w
   expect((await waiting).responses[0]?.partitions).toMatchObject([
     { lastStableOffset: 2, abortedTransactions: [{ producerId: 1, firstOffset: 0 }] },
   ])
+})
+
+test('a coordinator that is older than a marker in the partition verifies nothing until it has proved that it leads', async () => {
+  await using cluster = await TestCluster.start({ brokerCount: 3 })
+  await cluster.addTopic(transactionStateTopic, [[1, 3]])
+  const orders = await cluster.addTopic('orders', [[2]])
+  const { identity, send } = await producerOn(cluster, 't')
+  const transaction = { ...identity, transactionalId: 't', transactionVersion: 0 }
+  const partitions = [{ topic: 'orders', partition: 0 }]
+  const { coordinator } = cluster.broker(1).transactions
+  await answerOf(
+    cluster,
+    coordinator.addPartitions({ ...transaction, verifyOnly: false, partitions }),
+  )
+  cluster.unreachable.add(3)
+  const ofSuccessor = { ...transaction, coordinatorEpoch: 1, isCommit: false }
+  await cluster.broker(2).replicas.markers.append(orders.id, 0, ofSuccessor)
+  expect(await answerOf(cluster, send(0, 9), 10_000)).toBe(NOT_ENOUGH_REPLICAS)
+  cluster.unreachable.clear()
+  await cluster.clock.run(5000)
+  expect(await answerOf(cluster, send(0, 9))).toBe(NONE)
 })

@@ -86,12 +86,18 @@ export class TransactionCoordinator {
       request.partitions.map(() => errorCode)
     const shard = this.#shardOf(request.transactionalId)
     if (typeof shard === 'number') return forAll(shard)
+    // A successor may have ended the transaction, and a late batch would open one in the partition that nothing ends.
+    const mayBeDeposed = (request.seenCoordinatorEpoch ?? -1) > shard.leaderEpoch
     // A verification does not wait for a write that adds other partitions (KAFKA-14904).
-    if (request.verifyOnly && hasAllPartitions(shard.stored.get(request.transactionalId), request))
+    if (
+      request.verifyOnly &&
+      !mayBeDeposed &&
+      hasAllPartitions(shard.stored.get(request.transactionalId), request)
+    )
       return forAll(errorCodes.NONE)
     return shard.serve(
       request,
-      (current, circumstances) => decideAdd(current, request, circumstances),
+      (current, circumstances) => decideAdd(current, request, circumstances, mayBeDeposed),
       forAll,
     )
   }

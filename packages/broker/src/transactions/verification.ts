@@ -6,9 +6,10 @@
  * version 2 the leader adds it. The outcome is a guard, which goes to the log with the batch.
  */
 import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
-import type { AddPartitionsRequest, AddPartitionsResponse } from '@trimaran/coordinator'
+import type { AddPartitionsResponse } from '@trimaran/coordinator'
 import { findDuplicate } from '@trimaran/log'
 import { type BatchHeader, errorCodes, errorInfo, type TransactionGuard } from '@trimaran/protocol'
+import type { AddOrVerifyRequest } from '../channels.ts'
 import type { HostedPartition, PartitionName } from '../replication/types.ts'
 import { FirstSequences } from './first-sequences.ts'
 
@@ -17,7 +18,7 @@ export interface VerificationOptions {
   readonly logEvent: LogEvent
   readonly replicas: { partition(topicId: TopicId, partition: number): HostedPartition | undefined }
   /** Asks the coordinator, wherever it is. It answers within seconds, and never rejects. */
-  readonly addPartitions: (request: AddPartitionsRequest) => Promise<AddPartitionsResponse>
+  readonly addPartitions: (request: AddOrVerifyRequest) => Promise<AddPartitionsResponse>
   /** Returns transaction.partition.verification.enable, which concerns transaction version 1 only. */
   readonly isEnabled: () => boolean
   readonly producerIdExpirationMs: number
@@ -54,6 +55,8 @@ interface Question {
   readonly index: number
   readonly topic: string
   readonly partition: number
+  /** The epoch of the coordinator that wrote the producer's last marker here, or −1. */
+  readonly coordinatorEpoch: number
 }
 
 export class Verification {
@@ -84,7 +87,8 @@ export class Verification {
         entry && entry.currentTransactionFirstOffset >= 0
           ? entry.producerEpoch !== request.producerEpoch
           : request.addsPartitions || this.#options.isEnabled()
-      if (mustAsk) questions.push({ index, topic: hosted.topicName, partition })
+      const coordinatorEpoch = entry?.coordinatorEpoch ?? -1
+      if (mustAsk) questions.push({ index, topic: hosted.topicName, partition, coordinatorEpoch })
       const { leaderEpoch, logEndOffset } = hosted
       return { kind: 'guarded', guard: { leaderEpoch, logEndOffset, firstSequenceMax } }
     })
@@ -123,6 +127,10 @@ export class Verification {
       producerEpoch,
       verifyOnly: !addsPartitions,
       transactionVersion: addsPartitions ? 2 : 0,
+      seenCoordinatorEpoch: questions.reduce(
+        (seen, each) => Math.max(seen, each.coordinatorEpoch),
+        -1,
+      ),
       partitions: questions.map(({ topic, partition }) => ({ topic, partition })),
     })
     for (const [at, { index, topic, partition }] of questions.entries()) {

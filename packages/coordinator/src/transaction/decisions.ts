@@ -145,9 +145,11 @@ export function decideAdd(
   current: Transaction | null,
   request: AddPartitionsRequest,
   { wallMs }: Circumstances,
+  mayBeDeposed = false,
 ): Decision<AddPartitionsResponse> {
   const forAll = (errorCode: number) => request.partitions.map(() => errorCode)
   if (request.partitions.length === 0 || hasAllPartitions(current, request)) {
+    if (mayBeDeposed) return confirmed(current, forAll(errorCodes.NONE))
     return { kind: 'answer', answer: forAll(errorCodes.NONE) }
   }
   const errorCode = identityCode(current, request)

@@ -32,6 +32,8 @@ export interface AddPartitionsRequest extends TransactionRequest {
   readonly verifyOnly: boolean
   /** This is 2 if the leader of the partitions adds them (KIP-890), and 0 if the client does. */
   readonly transactionVersion: number
+  /** A leader names the highest coordinator epoch in the markers that the partitions have of this producer. */
+  readonly seenCoordinatorEpoch?: number
 }
 
 /** The error code of each partition, in the order of the request. */

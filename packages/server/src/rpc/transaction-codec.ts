@@ -14,6 +14,7 @@ const addRequest: FieldsOf<AddOrVerifyRequest> = {
   verifyOnly: bool(4),
   transactionVersion: int(5),
   partitions: list(6, { topic: text(1), partition: int(2) }),
+  seenCoordinatorEpoch: int(7),
 }
 
 const addResponse: FieldsOf<AddOrVerifyResponse> = { errorCodes: ints(1) }
