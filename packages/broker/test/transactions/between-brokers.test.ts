@@ -132,7 +132,13 @@ test('a leader that cannot reach the coordinator appends nothing, and the produc
 test('a coordinator adds a partition only when its own metadata has it, and waits a moment for that', async () => {
   const { cluster } = await transactionCluster()
   const { identity } = await producerOn(cluster, 'a')
-  const request = { transactionalId: 'a', ...identity, verifyOnly: false, transactionVersion: 2 }
+  const request = {
+    transactionalId: 'a',
+    ...identity,
+    verifyOnly: false,
+    transactionVersion: 2,
+    seenCoordinatorEpoch: -1,
+  }
   const add = (topic: string) =>
     cluster
       .broker(2)
