@@ -107,6 +107,8 @@ export class ClusterClient {
     if (known !== undefined) {
       const connection = await known
       if (connection.isOpen) return connection
+      // Another request may have replaced the connection meanwhile. `close` would not know of a second replacement.
+      if (this.#connections.get(key) !== known) return this.#open(use, host, port)
     }
     const opening = KafkaConnection.connect({
       host,
@@ -290,22 +292,25 @@ export class ClusterClient {
   }
 
   async coordinator(groupId: string): Promise<KafkaConnection> {
-    return this.retry(async () => {
-      const answer = await this.request(
-        apis.findCoordinator,
-        { key: groupId, keyType: 0, coordinatorKeys: [groupId] },
-        this.#queryTimeoutMs,
+    return this.retry(async () => this.broker(await this.findCoordinator('group', groupId)))
+  }
+
+  /** Returns the id of the broker that coordinates a group or a transactional id. It is meant for use within `retry`. */
+  async findCoordinator(kind: 'group' | 'transaction', key: string): Promise<number> {
+    const answer = await this.request(
+      apis.findCoordinator,
+      { key, keyType: kind === 'group' ? 0 : 1, coordinatorKeys: [key] },
+      this.#queryTimeoutMs,
+    )
+    const found = answer.coordinators[0] ?? answer
+    if (found.errorCode !== errorCodes.NONE) {
+      throw new RetriableError(
+        outcomeText(found.errorCode, found.errorMessage),
+        errorInfo(found.errorCode).retriable,
       )
-      const found = answer.coordinators[0] ?? answer
-      if (found.errorCode !== errorCodes.NONE) {
-        throw new RetriableError(
-          outcomeText(found.errorCode, found.errorMessage),
-          errorInfo(found.errorCode).retriable,
-        )
-      }
-      this.#addresses.set(found.nodeId, { host: found.host, port: found.port })
-      return this.#open('data', found.host, found.port)
-    })
+    }
+    this.#addresses.set(found.nodeId, { host: found.host, port: found.port })
+    return found.nodeId
   }
 
   /** Tries again while brokers are away and leaders move, until the retry time is over. */

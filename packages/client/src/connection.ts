@@ -126,15 +126,25 @@ export class KafkaConnection {
     return version >= Math.max(theirs.min, ours.min) ? version : null
   }
 
-  async request<Q extends Struct, R extends Struct>(
+  request<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
+    body: Encodable<Q>,
+    timeoutMs: number = this.#requestTimeoutMs,
+  ): Promise<Decoded<R>> {
+    return this.requestUpTo(definition, Infinity, body, timeoutMs)
+  }
+
+  /** Works like `request`, for requests whose later versions mean something else. */
+  async requestUpTo<Q extends Struct, R extends Struct>(
+    definition: Api<Q, R>,
+    versionMax: number,
     body: Encodable<Q>,
     timeoutMs: number = this.#requestTimeoutMs,
   ): Promise<Decoded<R>> {
     const version = this.versionOf(definition)
     if (version === null)
       throw new ConnectionError(`${this.host}:${this.port} does not speak ${definition.name}`)
-    return this.requestVersion(definition, version, body, timeoutMs)
+    return this.requestVersion(definition, Math.min(version, versionMax), body, timeoutMs)
   }
 
   async requestVersion<Q extends Struct, R extends Struct>(

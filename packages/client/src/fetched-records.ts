@@ -46,6 +46,22 @@ export function fetchedRecords(
   return { records: taken, nextOffset: next }
 }
 
+/** Counts the offsets of the markers and aborted records that `fetchedRecords` would skip, without decoding data. */
+export function skippedOffsets(
+  records: Uint8Array,
+  nextOffset: number,
+  abortedTransactions: readonly AbortedTransaction[] | null,
+): { readonly count: number; readonly nextOffset: number } {
+  const skipped = { count: 0, nextOffset }
+  const aborted = new AbortedProducers(abortedTransactions ?? [])
+  forEachBatch(records, (header, at) => {
+    skipped.nextOffset = header.lastOffset + 1
+    if (aborted.wrote(header, records, at) || header.isControl)
+      skipped.count += skipped.nextOffset - Math.max(header.baseOffset, nextOffset)
+  })
+  return skipped
+}
+
 /** Tells which batches belong to aborted transactions. It is asked for each batch of an answer in turn. */
 class AbortedProducers {
   readonly #ahead: AbortedTransaction[]

@@ -1,6 +1,8 @@
+export type { Delay, DeliveryOptions, OutgoingRecord } from './batch-sender.ts'
 export * from './cluster-client.ts'
 export * from './connection.ts'
 export * from './group-member.ts'
 export * from './partitioner.ts'
 export * from './producer.ts'
 export * from './reader.ts'
+export * from './transactional-producer.ts'

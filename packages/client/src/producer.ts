@@ -1,48 +1,16 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import {
-  apis,
-  encodeBatch,
-  errorCodes,
-  errorInfo,
-  sequenceAfter,
-  type Compression,
-  type RecordHeader,
-} from '@trimaran/protocol'
+import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
+import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
 import { ConnectionError } from './connection.ts'
-import { outcomeText, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
+import { outcomeText, type ClusterClient } from './cluster-client.ts'
 import { partitionForKey } from './partitioner.ts'
 
 /** Says what a producer writes to, and what counts as written. */
-export interface ProducerOptions {
+export interface ProducerOptions extends DeliveryOptions {
   readonly topic: string
   readonly acks: -1 | 0 | 1
-  readonly compression?: Compression
   /** Target size of a batch; one that is full is sent at once. */
   readonly batchBytes?: number
-  /** How long a batch is tried until it counts as failed. */
-  readonly deliveryTimeoutMs?: number
-  /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
-  readonly requestTimeoutMs?: number
   readonly onDelivery?: (delivery: Delivery) => void
-  /** This is called now and then while a batch has been tried for long. */
-  readonly onDelay?: (delay: Delay) => void
-}
-
-/** Says why a batch is not stored yet. */
-export interface Delay {
-  readonly partition: number
-  readonly error: string
-  readonly leader: number
-  readonly inSync: readonly number[]
-  readonly replicas: readonly number[]
-}
-
-/** A record to be produced. Its key decides on the partition, unless `send` is given one. */
-export interface OutgoingRecord {
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-  readonly headers?: readonly RecordHeader[]
-  readonly timestampMs?: number
 }
 
 /** The outcome of one batch: either it has offsets, or it failed and why. */
@@ -66,11 +34,6 @@ interface PartitionQueue {
 }
 
 const defaultBatchBytes = 256 * 1024
-const deliveryTimeoutMs = 120_000
-const requestTimeoutMs = 30_000
-const retryPauseMs = 20
-const firstDelayToldMs = 2_000
-const delayToldEveryMs = 10_000
 /** `send` waits while more than this is buffered: four full batches per partition of a wide topic. */
 const bufferedBytesMax = 32 * 1024 * 1024
 
@@ -104,7 +67,7 @@ export class Producer {
   readonly #client: ClusterClient
   readonly #options: ProducerOptions
   readonly #queues = new Map<number, PartitionQueue>()
-  #topic: TopicMetadata | null = null
+  readonly #sender: BatchSender
   #producerId = -1
   #producerEpoch = -1
   #bufferedBytes = 0
@@ -114,10 +77,11 @@ export class Producer {
   constructor(client: ClusterClient, options: ProducerOptions) {
     this.#client = client
     this.#options = options
+    this.#sender = new BatchSender(client, options)
   }
 
   async open(): Promise<void> {
-    this.#topic = await this.#client.topic(this.#options.topic, true)
+    await this.#sender.open()
     if (this.#options.acks !== -1) return
     await this.#client.retry(async () => {
       const answer = await this.#client.request(apis.initProducerId, {
@@ -181,7 +145,7 @@ export class Producer {
   }
 
   #choosePartition(record: OutgoingRecord): number {
-    const partitionCount = this.#topic?.partitions.length ?? 1
+    const { partitionCount } = this.#sender
     if (record.key !== null) return partitionForKey(record.key, partitionCount)
     // The partition is sticky (KIP-480): records without a key fill one batch before they go to the next partition.
     if (this.#stickyPartition < 0)
@@ -206,129 +170,22 @@ export class Producer {
     return this.#options.batchBytes ?? defaultBatchBytes
   }
 
-  get #requestTimeoutMs(): number {
-    return this.#options.requestTimeoutMs ?? requestTimeoutMs
-  }
-
   async #deliver(queue: PartitionQueue, records: readonly OutgoingRecord[]): Promise<Delivery> {
-    const batch = this.#encode(queue, records)
-    const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
-    let error = 'no leader was found'
-    let failedId = -1
-    let tellMs = performance.now() + firstDelayToldMs
-    for (;;) {
-      try {
-        const outcome = await this.#attempt(queue.partition, batch)
-        if (outcome.errorCode === errorCodes.NONE) {
-          queue.nextSequence = sequenceAfter(queue.nextSequence, records.length)
-          return {
-            partition: queue.partition,
-            records,
-            baseOffset: outcome.baseOffset,
-            error: null,
-          }
-        }
-        error = outcomeText(outcome.errorCode, outcome.errorMessage)
-        if (!errorInfo(outcome.errorCode).retriable) break
-      } catch (caught) {
-        if (!(caught instanceof ConnectionError)) throw caught
-        error = caught.message
-      }
-      if (performance.now() > deadlineMs || this.#client.isClosed) break
-      if (performance.now() > tellMs) {
-        tellMs = performance.now() + delayToldEveryMs
-        this.#tellDelay(queue.partition, error)
-      }
-      await sleep(retryPauseMs)
-      // A broker that failed twice and still counts as the leader is asked last for metadata.
-      const leaderId = this.#leaderOf(queue.partition)
-      if (leaderId === failedId) this.#client.doubt(leaderId)
-      failedId = leaderId
-      await this.#refresh()
+    const { partition } = queue
+    const { baseOffset, error } = await this.#sender.send(partition, records, {
+      producerId: this.#producerId,
+      producerEpoch: this.#producerId < 0 ? -1 : this.#producerEpoch + queue.epochBumps,
+      baseSequence: this.#producerId < 0 ? -1 : queue.nextSequence,
+    })
+    if (error === null) {
+      queue.nextSequence = sequenceAfter(queue.nextSequence, records.length)
+      return { partition, records, baseOffset, error }
     }
     // The batch may be stored all the same. The next one, under the same sequence numbers, would be taken for its
     // repetition and dropped. So it gets a new epoch, which counts from 0, and late requests of the old epoch are
     // refused (KIP-360).
     queue.epochBumps++
     queue.nextSequence = 0
-    return { partition: queue.partition, records, baseOffset: -1, error }
-  }
-
-  #tellDelay(partition: number, error: string): void {
-    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
-    this.#options.onDelay?.({
-      partition,
-      error,
-      leader: known?.leaderId ?? -1,
-      inSync: known?.isrNodes ?? [],
-      replicas: known?.replicaNodes ?? [],
-    })
-  }
-
-  async #refresh(): Promise<void> {
-    try {
-      const answer = await this.#client.metadata([this.#options.topic])
-      if (answer.topics[0]?.errorCode === errorCodes.NONE) this.#topic = answer.topics[0]
-    } catch {
-      // The next attempt asks again; the deadline bounds it.
-    }
-  }
-
-  #encode(queue: PartitionQueue, records: readonly OutgoingRecord[]): Uint8Array {
-    const nowMs = Date.now()
-    return encodeBatch({
-      records: records.map(({ key, value, headers, timestampMs }) => ({
-        key,
-        value,
-        headers: headers ?? [],
-        timestampMs: timestampMs ?? nowMs,
-      })),
-      compression: this.#options.compression ?? 'none',
-      producerId: this.#producerId,
-      producerEpoch: this.#producerId < 0 ? -1 : this.#producerEpoch + queue.epochBumps,
-      baseSequence: this.#producerId < 0 ? -1 : queue.nextSequence,
-    })
-  }
-
-  /** Returns −1 if no leader is known. */
-  #leaderOf(partition: number): number {
-    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
-    return known?.leaderId ?? -1
-  }
-
-  async #attempt(
-    partition: number,
-    batch: Uint8Array,
-  ): Promise<{ errorCode: number; errorMessage: string | null; baseOffset: number }> {
-    const topic = this.#topic
-    const leaderId = this.#leaderOf(partition)
-    if (topic === null || leaderId < 0)
-      return { errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage: null, baseOffset: -1 }
-    const connection = await this.#client.broker(leaderId)
-    const body = {
-      transactionalId: null,
-      acks: this.#options.acks,
-      timeoutMs: this.#requestTimeoutMs,
-      topicData: [
-        {
-          name: this.#options.topic,
-          topicId: topic.topicId,
-          partitionData: [{ index: partition, records: batch }],
-        },
-      ],
-    }
-    if (this.#options.acks === 0) {
-      await connection.sendUnanswered(apis.produce, body)
-      return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
-    }
-    const answer = await connection.request(
-      apis.produce,
-      body,
-      Math.ceil((this.#requestTimeoutMs * 4) / 3),
-    )
-    const outcome = answer.responses[0]?.partitionResponses[0]
-    if (outcome === undefined)
-      throw new ConnectionError('the broker answered a produce request without its partition')
-    return outcome
+    return { partition, records, baseOffset, error }
   }
 }

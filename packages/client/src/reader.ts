@@ -250,7 +250,13 @@ export class PartitionReader {
   async #goOn(position: Position): Promise<void> {
     const { topic, partition, nextOffset } = position
     const offsetOf = async (timestamp: number): Promise<number> => {
-      const found = await listOffsets(this.#client, topic, [partition], timestamp)
+      const found = await listOffsets(
+        this.#client,
+        topic,
+        [partition],
+        timestamp,
+        this.#readCommitted,
+      )
       return found.get(partition) ?? 0
     }
     const start = await offsetOf(earliest)

@@ -44,6 +44,8 @@ export class Subscription {
   /** The group's member has this very array, so that it joins again with the topics of that time. */
   readonly #names: string[] = []
   readonly #uncommitted = new Map<string, NextOffset>()
+  /** The last record that each partition has given out and the position behind it, until the caller is done with it. */
+  readonly #unfinished = new Map<string, { readonly last: number; readonly next: number }>()
   #topics: readonly TopicMetadata[] = []
   #shape = ''
   /** Partitions that were there from the start. Later ones are read from their first record, or it would be missed. */
@@ -78,7 +80,7 @@ export class Subscription {
       return []
     }
     try {
-      return await this.#reader.poll(waitMs)
+      return await this.#read(waitMs)
     } catch (error) {
       // A topic that has been deleted is one less to read, and no error.
       const { length } = this.#topics
@@ -88,11 +90,31 @@ export class Subscription {
     }
   }
 
+  /** Notes the markers and aborted records that a fetch has passed. A group that stopped before them would lag for ever. */
+  async #read(waitMs?: number): Promise<readonly ConsumedRecord[]> {
+    if (this.#member === null) return this.#reader.poll(waitMs)
+    const { positions } = this.#reader
+    const before = positions.map(({ nextOffset }) => nextOffset)
+    const records = await this.#reader.poll(waitMs)
+    const lasts = new Map(records.map(record => [nameOf(record), record.offset]))
+    for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
+      if (next === before[at]) continue
+      const name = partitionName(topic, partition)
+      const last = lasts.get(name) ?? this.#unfinished.get(name)?.last
+      if (last === undefined) this.#uncommitted.set(name, { topic, partition, offset: next })
+      else this.#unfinished.set(name, { last, next })
+    }
+    return records
+  }
+
   /** The record has been dealt with: the group need not read it again. */
   done({ topic, partition, offset }: ConsumedRecord): void {
     if (this.#member === null) return
-    const next = { topic, partition, offset: offset + 1 }
-    this.#uncommitted.set(partitionName(topic, partition), next)
+    const name = partitionName(topic, partition)
+    const unfinished = this.#unfinished.get(name)
+    const isLast = unfinished?.last === offset
+    if (isLast) this.#unfinished.delete(name)
+    this.#uncommitted.set(name, { topic, partition, offset: isLast ? unfinished.next : offset + 1 })
   }
 
   /** Resolves with what was committed. */
@@ -136,6 +158,7 @@ export class Subscription {
     this.#mustAssign = true
     const owned = this.#member === null ? partitionsOf(this.#topics) : await this.#member.join()
     this.#reader.assign(await this.#positionsFor(owned))
+    this.#unfinished.clear()
     this.#mustAssign = false
     this.#options.onAssigned?.(owned)
   }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { startCluster } from 'trimaran'
 import { expect, test } from 'vitest'
 import { ClusterClient, ConnectionError, Producer, type Delivery } from '../src/index.ts'
-import type { Delay, ProducerOptions } from '../src/producer.ts'
+import type { Delay, ProducerOptions } from '../src/index.ts'
 
 const text = (value: string) => ({ key: null, value: Buffer.from(value) })
 

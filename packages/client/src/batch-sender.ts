@@ -1,0 +1,191 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
+import type { BatchHeader, Compression, RecordHeader } from '@trimaran/protocol'
+import { outcomeText, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
+import { ConnectionError } from './connection.ts'
+
+/** Says how a producer compresses its batches, and how long it tries to deliver them. */
+export interface DeliveryOptions {
+  readonly compression?: Compression
+  /** How long a batch is tried until it counts as failed. */
+  readonly deliveryTimeoutMs?: number
+  /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
+  readonly requestTimeoutMs?: number
+  /** This is called now and then while a batch has been tried for long. */
+  readonly onDelay?: (delay: Delay) => void
+}
+
+/** Says why a batch is not stored yet. */
+export interface Delay {
+  readonly partition: number
+  readonly error: string
+  readonly leader: number
+  readonly inSync: readonly number[]
+  readonly replicas: readonly number[]
+}
+
+/** A record to be produced. Its key decides on the partition, unless `send` is given one. */
+export interface OutgoingRecord {
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers?: readonly RecordHeader[]
+  readonly timestampMs?: number
+}
+
+interface SenderOptions extends DeliveryOptions {
+  readonly topic: string
+  readonly acks: -1 | 0 | 1
+  /** This is set if the batches belong to transactions. */
+  readonly transactional?: { readonly id: string; readonly produceVersionMax: number }
+}
+
+interface Outcome {
+  readonly baseOffset: number
+  readonly error: string | null
+}
+
+const deliveryTimeoutMs = 120_000
+const requestTimeoutMs = 30_000
+const retryPauseMs = 20
+const firstDelayToldMs = 2_000
+const delayToldEveryMs = 10_000
+
+/** Takes batches to the leaders of one topic, and sends the same bytes again while leaders move. */
+export class BatchSender {
+  readonly #client: ClusterClient
+  readonly #options: SenderOptions
+  #topic: TopicMetadata | null = null
+
+  constructor(client: ClusterClient, options: SenderOptions) {
+    this.#client = client
+    this.#options = options
+  }
+
+  /** Looks the topic up, unless it is known. Brokers create it if they may. */
+  async open(): Promise<void> {
+    this.#topic ??= await this.#client.topic(this.#options.topic, true)
+  }
+
+  get partitionCount(): number {
+    return this.#topic?.partitions.length ?? 1
+  }
+
+  /** Sends the records as one batch. A batch that ends with an error may be stored all the same. */
+  send(
+    partition: number,
+    records: readonly OutgoingRecord[],
+    numbers: Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>,
+  ): Promise<Outcome> {
+    const nowMs = Date.now()
+    const batch = encodeBatch({
+      records: records.map(({ key, value, headers, timestampMs }) => ({
+        key,
+        value,
+        headers: headers ?? [],
+        timestampMs: timestampMs ?? nowMs,
+      })),
+      compression: this.#options.compression ?? 'none',
+      isTransactional: this.#options.transactional !== undefined,
+      ...numbers,
+    })
+    return this.#deliver(partition, batch)
+  }
+
+  get #requestTimeoutMs(): number {
+    return this.#options.requestTimeoutMs ?? requestTimeoutMs
+  }
+
+  async #deliver(partition: number, batch: Uint8Array): Promise<Outcome> {
+    const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
+    let error = 'no leader was found'
+    let failedId = -1
+    let tellMs = performance.now() + firstDelayToldMs
+    for (;;) {
+      try {
+        const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
+        if (errorCode === errorCodes.NONE) return { baseOffset, error: null }
+        error = outcomeText(errorCode, errorMessage)
+        if (!errorInfo(errorCode).retriable) break
+      } catch (caught) {
+        if (!(caught instanceof ConnectionError)) throw caught
+        error = caught.message
+      }
+      if (performance.now() > deadlineMs || this.#client.isClosed) break
+      if (performance.now() > tellMs) {
+        tellMs = performance.now() + delayToldEveryMs
+        this.#tellDelay(partition, error)
+      }
+      await sleep(retryPauseMs)
+      // A broker that failed twice and still counts as the leader is asked last for metadata.
+      const leaderId = this.#leaderOf(partition)
+      if (leaderId === failedId) this.#client.doubt(leaderId)
+      failedId = leaderId
+      await this.#refresh()
+    }
+    return { baseOffset: -1, error }
+  }
+
+  #tellDelay(partition: number, error: string): void {
+    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
+    this.#options.onDelay?.({
+      partition,
+      error,
+      leader: known?.leaderId ?? -1,
+      inSync: known?.isrNodes ?? [],
+      replicas: known?.replicaNodes ?? [],
+    })
+  }
+
+  async #refresh(): Promise<void> {
+    try {
+      const answer = await this.#client.metadata([this.#options.topic])
+      if (answer.topics[0]?.errorCode === errorCodes.NONE) this.#topic = answer.topics[0]
+    } catch {
+      // The next attempt asks again; the deadline bounds it.
+    }
+  }
+
+  /** Returns −1 if no leader is known. */
+  #leaderOf(partition: number): number {
+    const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
+    return known?.leaderId ?? -1
+  }
+
+  async #attempt(
+    partition: number,
+    batch: Uint8Array,
+  ): Promise<{ errorCode: number; errorMessage: string | null; baseOffset: number }> {
+    const topic = this.#topic
+    const leaderId = this.#leaderOf(partition)
+    if (topic === null || leaderId < 0)
+      return { errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage: null, baseOffset: -1 }
+    const connection = await this.#client.broker(leaderId)
+    const { transactional } = this.#options
+    const body = {
+      transactionalId: transactional?.id ?? null,
+      acks: this.#options.acks,
+      timeoutMs: this.#requestTimeoutMs,
+      topicData: [
+        {
+          name: this.#options.topic,
+          topicId: topic.topicId,
+          partitionData: [{ index: partition, records: batch }],
+        },
+      ],
+    }
+    if (this.#options.acks === 0) {
+      await connection.sendUnanswered(apis.produce, body)
+      return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
+    }
+    const answer = await connection.requestUpTo(
+      apis.produce,
+      transactional?.produceVersionMax ?? Infinity,
+      body,
+      Math.ceil((this.#requestTimeoutMs * 4) / 3),
+    )
+    const outcome = answer.responses[0]?.partitionResponses[0]
+    if (outcome === undefined)
+      throw new ConnectionError('the broker answered a produce request without its partition')
+    return outcome
+  }
+}

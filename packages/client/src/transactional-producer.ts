@@ -1,0 +1,171 @@
+import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
+import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
+import { ClientError, type ClusterClient } from './cluster-client.ts'
+import { softwareOf } from './connection.ts'
+import { CoordinatorLink, noIdentity, type Identity } from './coordinator-link.ts'
+import { partitionName } from './group-member.ts'
+
+/** Says under which id a producer writes its transactions, and how long they may take. */
+export interface TransactionalOptions extends DeliveryOptions {
+  readonly transactionalId: string
+  /** The coordinator aborts a transaction that is open for longer; a minute by default. */
+  readonly transactionTimeoutMs?: number
+  /** With 1 the producer keeps to the protocol before KIP-890, even if the cluster has `transaction.version` 2. */
+  readonly versionMax?: 1 | 2
+}
+
+const transactionTimeoutMs = 60_000
+/** Brokers tell the protocol by the versions of requests. These are the last ones of each protocol. */
+const requestVersionsMax = {
+  1: { produce: 11, endTxn: 4 },
+  2: { produce: Infinity, endTxn: Infinity },
+}
+/** Later versions of AddPartitionsToTxn are for brokers. */
+const addPartitionsVersionMax = 3
+
+/**
+ * Writes batches in transactions: the first `send` begins one, and `commit` or `abort` ends it. After a failure the
+ * producer commits nothing more. Open another one with the same id then, which aborts what this one has left undecided.
+ */
+export class TransactionalProducer {
+  /** The version of the transaction protocol in use. */
+  readonly version: 1 | 2
+  readonly #client: ClusterClient
+  readonly #options: TransactionalOptions
+  readonly #coordinator: CoordinatorLink
+  readonly #senders = new Map<string, BatchSender>()
+  readonly #nextSequences = new Map<string, number>()
+  /** The latest send to each partition of the open transaction. The next one waits for it, so that order holds. */
+  readonly #lastSends = new Map<string, Promise<number>>()
+  #identity = noIdentity
+  /** Resolves when the former transaction is over. It stays rejected once a transaction has failed. */
+  #ready: Promise<unknown> = Promise.resolve()
+
+  private constructor(client: ClusterClient, options: TransactionalOptions, version: 1 | 2) {
+    this.version = version
+    this.#client = client
+    this.#options = options
+    this.#coordinator = new CoordinatorLink(client, options.transactionalId)
+  }
+
+  /** Fences the former producer of the transactional id, and resolves when its last transaction is over. */
+  static async open(
+    client: ClusterClient,
+    options: TransactionalOptions,
+  ): Promise<TransactionalProducer> {
+    const { finalizedFeatures } = await client.request(apis.apiVersions, softwareOf('trimaran'))
+    const feature = finalizedFeatures.find(({ name }) => name === 'transaction.version')
+    const version = (feature?.maxVersionLevel ?? 0) >= 2 ? (options.versionMax ?? 2) : 1
+    const producer = new TransactionalProducer(client, options, version)
+    await producer.#takeEpoch()
+    return producer
+  }
+
+  /** Sends the records as one batch, and resolves with the offset of the first. If it fails, `commit` fails as well. */
+  send(topic: string, partition: number, records: readonly OutgoingRecord[]): Promise<number> {
+    const name = partitionName(topic, partition)
+    const before = this.#lastSends.get(name) ?? this.#ready.then(() => this.#add(topic, partition))
+    const sent = before.then(() => this.#write(topic, partition, records))
+    // A caller need not wait for each send, since the end of the transaction reports the error.
+    sent.catch(() => {})
+    this.#lastSends.set(name, sent)
+    return sent
+  }
+
+  /** Waits for all sends, and commits them. If it rejects although no send did, the outcome is unknown. */
+  commit(): Promise<void> {
+    return this.#end(true)
+  }
+
+  /** Waits for all sends, and aborts them. */
+  abort(): Promise<void> {
+    return this.#end(false)
+  }
+
+  async #end(committed: boolean): Promise<void> {
+    const sends = [...this.#lastSends.values()]
+    this.#lastSends.clear()
+    if (sends.length === 0) return void (await this.#ready)
+    const ended = Promise.all(sends).then(() => this.#sendEnd(committed))
+    // In version 1 all transactions share an epoch, so a late copy of a repeated EndTxn would end the next one.
+    this.#ready = ended.then(attempts =>
+      this.version === 1 && attempts > 1 ? this.#takeEpoch() : null,
+    )
+    this.#ready.catch(() => {})
+    await ended
+  }
+
+  /** Resolves with the number of times that the request was sent. */
+  async #sendEnd(committed: boolean): Promise<number> {
+    const request = { transactionalId: this.#options.transactionalId, ...this.#identity, committed }
+    let attempts = 0
+    const { producerId, producerEpoch } = await this.#coordinator.ask(coordinator => {
+      attempts++
+      return coordinator.requestUpTo(apis.endTxn, requestVersionsMax[this.version].endTxn, request)
+    })
+    if (this.version === 2) this.#become({ producerId, producerEpoch })
+    return attempts
+  }
+
+  async #takeEpoch(): Promise<void> {
+    const timeoutMs = this.#options.transactionTimeoutMs ?? transactionTimeoutMs
+    this.#become(await this.#coordinator.nextIdentity(timeoutMs, this.#identity))
+  }
+
+  #become(identity: Identity): void {
+    this.#identity = identity
+    this.#nextSequences.clear()
+  }
+
+  async #add(topic: string, partition: number): Promise<void> {
+    await this.#senderOf(topic).open()
+    // In version 2 the leader adds the partition when it gets the first batch.
+    if (this.version === 2) return
+    const request = {
+      v3AndBelowTransactionalId: this.#options.transactionalId,
+      v3AndBelowProducerId: this.#identity.producerId,
+      v3AndBelowProducerEpoch: this.#identity.producerEpoch,
+      v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
+    }
+    await this.#coordinator.ask(async coordinator => {
+      const answer = await coordinator.requestUpTo(
+        apis.addPartitionsToTxn,
+        addPartitionsVersionMax,
+        request,
+      )
+      const result = answer.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
+      return { errorCode: result?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR }
+    })
+  }
+
+  async #write(
+    topic: string,
+    partition: number,
+    records: readonly OutgoingRecord[],
+  ): Promise<number> {
+    const name = partitionName(topic, partition)
+    const baseSequence = this.#nextSequences.get(name) ?? 0
+    const numbers = { ...this.#identity, baseSequence }
+    const { baseOffset, error } = await this.#senderOf(topic).send(partition, records, numbers)
+    if (error !== null) throw new ClientError(`${name}: ${error}`)
+    this.#nextSequences.set(name, sequenceAfter(baseSequence, records.length))
+    return baseOffset
+  }
+
+  #senderOf(topic: string): BatchSender {
+    const known = this.#senders.get(topic)
+    if (known !== undefined) return known
+    const transactional = {
+      id: this.#options.transactionalId,
+      produceVersionMax: requestVersionsMax[this.version].produce,
+    }
+    const sender = new BatchSender(this.#client, {
+      ...this.#options,
+      topic,
+      acks: -1,
+      transactional,
+    })
+    this.#senders.set(topic, sender)
+    return sender
+  }
+}
