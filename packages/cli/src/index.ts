@@ -9,8 +9,10 @@ export type {
   NewTopicOptions,
   NodeAccount,
   OneWayCut,
+  OpenTransactionAccount,
   PartitionAccount,
   StartClusterOptions,
+  TransactionAccount,
 } from '@trimaran/cluster'
 export type { Connect } from '@trimaran/cluster/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/cluster/testkit/local-cluster'

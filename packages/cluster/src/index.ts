@@ -14,3 +14,4 @@ export type {
   StartClusterOptions,
 } from './in-process/options.ts'
 export type { Failure } from './in-process/request-faults.ts'
+export type { OpenTransactionAccount, TransactionAccount } from './in-process/transactions.ts'

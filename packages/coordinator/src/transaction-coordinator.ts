@@ -133,6 +133,15 @@ export class TransactionCoordinator {
     }
   }
 
+  /** Describes the transactions that are ongoing or wait for their markers. */
+  describeOpen(): DescribeTransactionResponse[] {
+    return [...this.#shards.values()]
+      .flatMap(shard => [...shard.stored.byId])
+      .filter(([, { state }]) => state === 'Ongoing' || state.startsWith('Prepare'))
+      .map(([transactionalId]) => this.describe(transactionalId))
+      .filter(({ errorCode }) => errorCode === errorCodes.NONE)
+  }
+
   async list(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
     const shards = [...this.#shards.values()]
     // Tools take a transaction for hanging if its id is not listed, so a list must be whole.

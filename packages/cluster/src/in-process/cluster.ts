@@ -31,6 +31,7 @@ import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { Settings } from './settings.ts'
 import { Topics } from './topics.ts'
+import { endTransactions } from './transactions.ts'
 import { Upkeep } from './upkeep.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { Waits } from './waits.ts'
@@ -235,8 +236,8 @@ export class Cluster implements AsyncDisposable {
 
   /**
    * Makes the cluster as new for the next test. It heals links, resumes paused nodes, starts those that are down,
-   * undoes `failNext`, `clock.jump` and changed settings, and removes all topics and groups. If nothing was broken it
-   * takes a few milliseconds.
+   * undoes `failNext`, `clock.jump` and changed settings, aborts open transactions, and removes all topics and groups.
+   * If nothing was broken it takes a few milliseconds.
    */
   async reset(): Promise<void> {
     this.#requests.cancelAll()
@@ -255,6 +256,7 @@ export class Cluster implements AsyncDisposable {
       'not every node took its place again',
     )
     await this.#settings.restore()
+    await endTransactions(this.#members, this.#waits)
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
   }
@@ -353,14 +355,14 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Describes the cluster: which nodes lead, are down, paused or cut off, and which replicas are in sync. The result is
-   * an object for tests, and a text for people.
+   * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, and which
+   * transactions are open. The result is an object for tests, and a text for people.
    */
   explain(): ClusterAccount {
     return explain({
       clusterId: this.#clusterId,
       controller: this.controller(),
-      members: this.#members.all,
+      members: this.#members,
       cuts: this.#links.cuts,
       requests: this.#requests,
       clockAheadMs: this.#clock.aheadMs,

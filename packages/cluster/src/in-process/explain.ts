@@ -4,8 +4,11 @@ import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-sta
 import { textTable } from '@trimaran/common/text-table'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
-import type { Member, MemberState } from './member.ts'
+import type { MemberState } from './member.ts'
+import type { Members } from './members.ts'
 import type { RequestFaults } from './request-faults.ts'
+import { openTransactionsIn, transactionsOf } from './transactions.ts'
+import type { OpenTransactionAccount, TransactionAccount } from './transactions.ts'
 
 /** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
 export interface ClusterAccount {
@@ -14,6 +17,8 @@ export interface ClusterAccount {
   readonly nodes: readonly NodeAccount[]
   /** These are the partitions as the node with the newest metadata knows them. */
   readonly partitions: readonly PartitionAccount[]
+  /** These transactions have begun and are not over, as the running coordinators know them. */
+  readonly transactions: readonly TransactionAccount[]
   readonly cuts: readonly Cut[]
   /** Requests that `failNext` will still fail. */
   readonly failing: readonly FailingAccount[]
@@ -43,6 +48,10 @@ export interface PartitionAccount {
   readonly isr: readonly NodeId[]
   /** The leader's high watermark; null while no leader runs. */
   readonly highWatermark: Offset | null
+  /** Consumers with read_committed get only the records below this offset; null while no leader runs. */
+  readonly lastStableOffset: Offset | null
+  /** The first of these holds the last stable offset back. */
+  readonly openTransactions: readonly OpenTransactionAccount[]
   /** The log end offset of every replica that runs. */
   readonly logEndOffsets: readonly { readonly nodeId: NodeId; readonly logEndOffset: Offset }[]
   /** Nodes that believe they lead this partition. There may be several during a network partition. */
@@ -64,24 +73,28 @@ export interface FailingAccount {
 export function explain(sources: {
   readonly clusterId: string
   readonly controller: NodeId | null
-  readonly members: readonly Member[]
+  readonly members: Members
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
   readonly clockAheadMs: number
 }): ClusterAccount {
   const { clusterId, controller, members, cuts, requests, clockAheadMs } = sources
-  const nodes = members.map(({ nodeId, state, address, connectionCount, node }) => ({
+  const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
     nodeId,
     state,
     address,
     clients: connectionCount,
     status: node?.status() ?? null,
   }))
+  const transactions = transactionsOf(members)
   const account = {
     clusterId,
     controller,
     nodes,
-    partitions: partitionsOf(nodes, controller !== null),
+    partitions: partitionsOf(nodes, controller !== null, each =>
+      openTransactionsIn(members, each, transactions),
+    ),
+    transactions,
     cuts,
     failing: requests.rules.map(rule => ({
       api: rule.failing.api.name,
@@ -98,7 +111,11 @@ export function explain(sources: {
 const bootstrapServersOf = (nodes: readonly NodeAccount[]): string =>
   nodes.map(({ address }) => address).join(',')
 
-function partitionsOf(nodes: readonly NodeAccount[], hasController: boolean): PartitionAccount[] {
+function partitionsOf(
+  nodes: readonly NodeAccount[],
+  hasController: boolean,
+  openIn: (partition: PartitionStatus) => OpenTransactionAccount[],
+): PartitionAccount[] {
   const told = nodes.flatMap(({ nodeId, status }) => (status === null ? [] : [{ nodeId, status }]))
   const [newest] = told.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
   if (newest === undefined) return []
@@ -128,6 +145,8 @@ function partitionsOf(nodes: readonly NodeAccount[], hasController: boolean): Pa
       replicas,
       isr,
       highWatermark: led?.local.highWatermark ?? null,
+      lastStableOffset: led?.local.lastStableOffset ?? null,
+      openTransactions: openIn(each),
       logEndOffsets: copies.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
       leading: copies.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
       leaderless: explainStatus({
@@ -168,6 +187,7 @@ function textOf(account: Omit<ClusterAccount, 'toString'>): string {
       partitions.map(one => partitionRow(one, states)),
     ),
     ...(leaderless.length === 0 ? [] : ['', ...leaderless]),
+    ...transactionLines(account.transactions, partitions),
     ...(cuts.length + failing.length === 0 && clockAheadMs === 0 ? [] : ['']),
     ...(cuts.length === 0
       ? []
@@ -222,6 +242,39 @@ function remarks(
     ...(isr.length < replicas.length ? [`${replicas.length - isr.length} not in sync`] : []),
     ...pretenders.map(nodeId => `node ${nodeId} still believes to lead it`),
   ]
+}
+
+function transactionLines(
+  transactions: readonly TransactionAccount[],
+  partitions: readonly PartitionAccount[],
+): string[] {
+  const rows = transactions.map(each => [
+    each.transactionalId,
+    each.state,
+    ...[each.coordinator, each.producerId, each.producerEpoch].map(String),
+    `${each.timeoutMs} ms`,
+    each.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', '),
+  ])
+  const lines = [
+    ...table(
+      ['TRANSACTION', 'STATE', 'COORDINATOR', 'PRODUCER', 'EPOCH', 'TIMEOUT', 'PARTITIONS'],
+      rows,
+    ),
+    ...partitions.filter(one => one.lastStableOffset !== one.highWatermark).map(heldBackText),
+  ]
+  return lines.length === 0 ? [] : ['', ...lines]
+}
+
+function heldBackText(one: PartitionAccount): string {
+  const { topic, partition, lastStableOffset, highWatermark, openTransactions } = one
+  const holder = openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0))
+  return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${holderText(holder)}.`
+}
+
+function holderText(holder: OpenTransactionAccount | undefined): string {
+  if (holder === undefined) return 'a marker that is not replicated yet'
+  if (holder.transactionalId !== null) return `transaction ${holder.transactionalId}`
+  return `a transaction of producer ${holder.producerId} that no running coordinator knows`
 }
 
 function failingText({ api, error, left, nodeId, topic }: FailingAccount): string {

@@ -35,6 +35,7 @@ const topicListsByKey = new Map<number, TopicLists>([
   [apis.createTopics.key, sameNames],
   [apis.deleteRecords.key, sameNames],
   [apis.offsetForLeaderEpoch.key, sameNames],
+  [apis.txnOffsetCommit.key, sameNames],
   [apis.createPartitions.key, { asked: 'topics', answered: 'results' }],
   [apis.describeProducers.key, sameNames],
   [apis.describeTopicPartitions.key, sameNames],

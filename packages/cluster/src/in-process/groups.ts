@@ -1,4 +1,5 @@
 import { type Broker, consumerOffsetsTopic } from '@trimaran/broker'
+import { skippedOffsets } from '@trimaran/client/fetched-records'
 import type { NodeId } from '@trimaran/common'
 import { type GroupCoordinator, partitionFor } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
@@ -10,6 +11,8 @@ import type { Waits } from './waits.ts'
 /** The timestamps with which Kafka's ListOffsets names the two ends of a partition. */
 const latestTimestamp = -1
 const earliestTimestamp = -2
+/** A log is searched for markers in pieces of this size. */
+const pieceBytes = 1024 * 1024
 
 /** The consumer groups of a cluster, as their coordinators report them to clients. */
 export class Groups {
@@ -128,8 +131,9 @@ export class Groups {
         endOf(broker, at, earliestTimestamp),
         endOf(broker, at, latestTimestamp),
       ]
-      if (start === null || end === null) return Infinity
-      return sum + Math.max(0, end - Math.max(start, committed.get(partition) ?? -1))
+      if (!broker || start === null || end === null) return Infinity
+      const from = Math.max(start, committed.get(partition) ?? -1)
+      return sum + Math.max(0, end - from - skippedFrom(broker, at, from))
     }, 0)
   }
 }
@@ -148,6 +152,32 @@ function endOf(
     currentLeaderEpoch: -1,
   })
   return found?.errorCode === errorCodes.NONE ? found.offset : null
+}
+
+/** Counts markers and aborted records. Consumers are not given them, so most never commit past the last ones. */
+function skippedFrom(
+  { replicas: { reads } }: Broker,
+  at: { readonly topicId: string; readonly partition: number },
+  from: number,
+): number {
+  const { producers } = reads.producers(at.topicId, at.partition)
+  const hasMarkers = [...producers].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
+  if (!hasMarkers) return 0
+  const part = { ...at, currentLeaderEpoch: -1, lastFetchedEpoch: -1, maxBytes: pieceBytes }
+  for (let fetchOffset = from, total = 0; ;) {
+    const [read] = reads.peek({
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: pieceBytes,
+      isolation: 'readCommitted',
+      allowFollower: false,
+      partitions: [{ ...part, fetchOffset }],
+    })
+    const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions)
+    if (skipped === undefined || skipped.nextOffset <= fetchOffset) return total
+    total += skipped.count
+    fetchOffset = skipped.nextOffset
+  }
 }
 
 /** Returns true if a retry helps: a member has joined again, or another node has become the coordinator. */

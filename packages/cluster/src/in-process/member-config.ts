@@ -26,10 +26,13 @@ export function memberConfig(
   const loaded = loadConfig({
     overrides: {
       'offsets.topic.replication.factor': replicas,
+      'transaction.state.log.replication.factor': replicas,
+      'transaction.state.log.min.isr': options.nodes >= 3 ? '2' : '1',
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
       // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits until all are created.
       'offsets.topic.num.partitions': '3',
+      'transaction.state.log.num.partitions': '3',
       ...asText(config),
       'node.id': String(nodeId),
       'process.roles': 'broker,controller',

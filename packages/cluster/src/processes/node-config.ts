@@ -20,6 +20,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     .map(each => `127.0.0.1:${each.nodePort}`)
     .join(',')
   const replicas = String(Math.min(3, state.nodes.length))
+  const inSyncMin = state.nodes.length >= 3 ? '2' : '1'
   return new Map([
     ['process.roles', 'broker,controller'],
     ['node.id', String(node.id)],
@@ -32,7 +33,9 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['http.listener', `127.0.0.1:${node.httpPort}`],
     ['default.replication.factor', replicas],
     ['offsets.topic.replication.factor', replicas],
-    ['min.insync.replicas', state.nodes.length >= 3 ? '2' : '1'],
+    ['transaction.state.log.replication.factor', replicas],
+    ['transaction.state.log.min.isr', inSyncMin],
+    ['min.insync.replicas', inSyncMin],
     ['group.initial.rebalance.delay.ms', '0'],
   ])
 }

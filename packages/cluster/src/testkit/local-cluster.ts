@@ -38,11 +38,12 @@ export class LocalCluster extends Cluster implements TestCluster {
   #waitMs = defaultWaitMs
   #lastWaitEndsMs = Infinity
 
-  readonly until: Until = new ClusterWaits({
+  readonly #clusterWaits = new ClusterWaits({
     cluster: this,
     topics: () => this.#access,
     waitMs: () => this.waitMs,
   })
+  readonly until: Until = this.#clusterWaits
 
   constructor(options: StartClusterOptions = {}) {
     super({ ...options, config: { ...testConfig, ...options.config } })
@@ -90,6 +91,7 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   async records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]> {
     this.#mustExist(topic)
+    await this.#clusterWaits.markers(topic)
     const found = await this.#access.read(topic, performance.now() + this.waitMs)
     return found.map(toStored<Value>)
   }

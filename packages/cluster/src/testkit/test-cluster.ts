@@ -48,8 +48,8 @@ export interface TestCluster extends Shared, AsyncDisposable {
    */
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>
   /**
-   * Returns all records that a consumer could read now. The order within a partition is that of the log; between
-   * partitions it goes by the timestamps.
+   * Returns all records that a read_committed consumer could read now. The order within a partition is that of the
+   * log; between partitions it goes by the timestamps.
    */
   records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>
   /**

@@ -78,7 +78,7 @@ export class TopicAccess {
     })
   }
 
-  /** Returns all records that a consumer could read now. */
+  /** Returns all records that a read_committed consumer could read now. */
   read(topic: string, untilMs: number): Promise<RawRecord[]> {
     return again(untilMs, () => this.#read(topic, untilMs))
   }
@@ -129,7 +129,7 @@ export class TopicAccess {
     timestamp: number,
   ): Promise<Map<number, number>> {
     const partitions = positions.map(({ partition }) => partition)
-    return listOffsets(this.#client, topic, partitions, timestamp)
+    return listOffsets(this.#client, topic, partitions, timestamp, true)
   }
 
   async #gather(
@@ -137,7 +137,7 @@ export class TopicAccess {
     wantsMore: (found: readonly RawRecord[]) => boolean,
     { isOpen, untilMs }: Reading,
   ): Promise<RawRecord[]> {
-    const reader = new PartitionReader(this.#client, { readCommitted: false, maxWaitMs: 0 })
+    const reader = new PartitionReader(this.#client, { readCommitted: true, maxWaitMs: 0 })
     const found: RawRecord[] = []
     // Look at least once, however short the time is.
     for (let isOver = false; wantsMore(found) && !isOver; isOver = performance.now() > untilMs) {

@@ -1,5 +1,5 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
-import type { Cluster } from '../index.ts'
+import type { Cluster, TransactionAccount } from '../index.ts'
 import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
@@ -91,6 +91,27 @@ export class ClusterWaits implements Until {
           ? 'it has none'
           : `there is no such topic; ${listed('topic', cluster.topicNames())}`,
     })
+  }
+
+  /** Waits until the topic has the markers of the transactions that are decided now. A commit is answered before that. */
+  async markers(topic: string): Promise<void> {
+    const { cluster, waitMs } = this.#sources
+    const due = (): TransactionAccount[] =>
+      cluster
+        .explain()
+        .transactions.filter(
+          ({ state, partitions }) =>
+            state !== 'Ongoing' && partitions.some(each => each.topic === topic),
+        )
+    for (const { transactionalId, startedMs, state } of due()) {
+      const isSame = (other: TransactionAccount): boolean =>
+        other.transactionalId === transactionalId && other.startedMs === startedMs
+      await this.#until(waitMs(), {
+        look: () => (due().some(isSame) ? null : true),
+        wanted: `the markers in topic ${topic}`,
+        seen: () => `transaction ${transactionalId} is in ${state}`,
+      })
+    }
   }
 
   async #until<T>(timeoutMs: number, { look, wanted, seen }: Wait<T>): Promise<T> {

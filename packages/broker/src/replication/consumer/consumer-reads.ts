@@ -105,6 +105,11 @@ export class ConsumerReads {
     return this.purgatory.park(request, parkedAt, requester)
   }
 
+  /** Answers a fetch at once, even if that blocks on the disk. It is for the test kit, not for requests. */
+  peek(request: FetchRequest): readonly FetchResult[] {
+    return this.#attempt(request, true) ?? []
+  }
+
   listOffset(request: ListOffsetRequest): ListOffsetResult {
     const { partition, errorCode } = this.#find(request)
     if (!partition) return listOffsetError(errorCode)

@@ -1,0 +1,102 @@
+import { transactionStateTopic } from '@trimaran/broker'
+import type { NodeId, Offset } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { PartitionStatus } from '@trimaran/server/node/node-status'
+import type { Members } from './members.ts'
+import type { Waits } from './waits.ts'
+
+/** A transaction that is not over, as its coordinator knows it, in `explain()`. */
+export interface TransactionAccount {
+  readonly transactionalId: string
+  /** This is `Ongoing`, or `PrepareCommit` or `PrepareAbort` while the markers are written. */
+  readonly state: string
+  readonly coordinator: NodeId
+  readonly producerId: number
+  readonly producerEpoch: number
+  /** When the transaction began, by the cluster's clock. */
+  readonly startedMs: number
+  readonly timeoutMs: number
+  /** The partitions of the transaction that do not have its marker yet. */
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+}
+
+/** A transaction that has records and no marker in a partition, in `explain()`. */
+export interface OpenTransactionAccount {
+  /** This is null if no running coordinator knows the transaction: its coordinator is down, or it hangs. */
+  readonly transactionalId: string | null
+  readonly producerId: number
+  readonly producerEpoch: number
+  readonly firstOffset: Offset
+}
+
+export function transactionsOf({ all, image }: Members): TransactionAccount[] {
+  const partitions = image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
+  const accounts = all.flatMap(({ nodeId, node }) => {
+    const coordinator = node?.broker?.transactions.coordinator
+    if (coordinator === undefined) return []
+    // A former coordinator that does not know of its successor may still have transactions that are over.
+    const isOwn = (id: string): boolean =>
+      partitions[coordinator.partitionFor(id)]?.leader === nodeId
+    return coordinator
+      .describeOpen()
+      .filter(({ transactionalId }) => isOwn(transactionalId))
+      .map(each => ({
+        transactionalId: each.transactionalId,
+        state: each.transactionState,
+        coordinator: nodeId,
+        producerId: each.producerId,
+        producerEpoch: each.producerEpoch,
+        startedMs: each.transactionStartTimeMs,
+        timeoutMs: each.transactionTimeoutMs,
+        partitions: each.topics.flatMap(({ topic, partitions: numbers }) =>
+          numbers.map(partition => ({ topic, partition })),
+        ),
+      }))
+  })
+  return accounts.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+}
+
+/** Returns the transactions that are open in the log of a partition's leader, the earliest first. */
+export function openTransactionsIn(
+  members: Members,
+  { topic, topicId, partition, leader }: PartitionStatus,
+  transactions: readonly TransactionAccount[],
+): OpenTransactionAccount[] {
+  const reads = members.liveNode(leader)?.broker?.replicas.reads
+  const known = transactions.filter(({ partitions }) =>
+    partitions.some(each => each.topic === topic && each.partition === partition),
+  )
+  return [...(reads?.producers(topicId, partition).producers ?? [])]
+    .filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0)
+    .map(({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
+      transactionalId: known.find(each => each.producerId === producerId)?.transactionalId ?? null,
+      producerId,
+      producerEpoch,
+      firstOffset,
+    }))
+    .sort((a, b) => a.firstOffset - b.firstOffset)
+}
+
+/** Fences the producers of all open transactions, and resolves when these are over. */
+export async function endTransactions(members: Members, waits: Waits): Promise<void> {
+  if (members.image?.topicsByName.has(transactionStateTopic) !== true) return
+  const anything = {
+    stateFilters: [],
+    producerIdFilters: [],
+    durationFilter: -1,
+    transactionalIdPattern: null,
+  }
+  await waits.until(async () => {
+    const coordinators = members.live.flatMap(
+      ({ broker }) => broker?.transactions.coordinator ?? [],
+    )
+    // A coordinator that still loads its transactions refuses to list them.
+    const lists = await Promise.all(coordinators.map(each => each.list(anything)))
+    const open = transactionsOf(members)
+    for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {
+      const request = { transactionalId, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }
+      await members.liveNode(coordinator)?.broker?.transactions.coordinator.initProducerId(request)
+    }
+    return (open.length === 0 && lists.every(each => each.errorCode === errorCodes.NONE)) || null
+  }, 'the open transactions did not end')
+}
