@@ -73,6 +73,17 @@ test(
   },
 )
 
+test('transactions stay whole while leaders are killed', { timeout: 120_000 }, async () => {
+  const history = join(scratch, 'transactions.jsonl')
+  const options = ['--scenario', 'leader-kill', '--transactions', '--duration', '6']
+  const { code, stdout } = await chaosRun(23_000, history, ...options).outcome(110_000)
+  const { evidence, doubts, transactions } = JSON.parse(stdout) as Verdict
+  expect({ code, evidence, doubts }).toEqual({ code: 0, evidence: [], doubts: [] })
+  expect(transactions.committed).toBeGreaterThan(10)
+  expect(transactions.aborted).toBeGreaterThan(0)
+  expect(judgeFile(history)).toMatchObject({ kept: true, transactions })
+})
+
 test(
   'a scenario from a file injects every fault of the network and the disk',
   { timeout: 120_000 },

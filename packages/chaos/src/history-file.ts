@@ -7,6 +7,7 @@ import {
   HistoryReader,
   type Poll,
   type Send,
+  type StableEnd,
 } from './history/index.ts'
 
 /** Lines are buffered up to this size, so that not every one costs a system call. */
@@ -39,7 +40,14 @@ export class HistoryFile {
   beginSend(
     send: Pick<
       Send,
-      'process' | 'partition' | 'values' | 'keys' | 'tombstones' | 'acks' | 'atMostOnce'
+      | 'process'
+      | 'partition'
+      | 'values'
+      | 'keys'
+      | 'tombstones'
+      | 'acks'
+      | 'atMostOnce'
+      | 'transaction'
     >,
   ): number {
     const op = this.#nextOp++
@@ -56,6 +64,7 @@ export class HistoryFile {
       // JSON omits them where they are undefined.
       keys,
       tombstones,
+      transaction: send.transaction,
       acks,
       idempotent,
     })
@@ -69,6 +78,21 @@ export class HistoryFile {
 
   unknown(op: number, error: string): void {
     this.#write({ f: 'send', type: 'info', op, time: this.now, error })
+  }
+
+  /** Returns the number of the transaction. `version` is that of its protocol, for people who read the file. */
+  beginTransaction(process: string, version: number): number {
+    const op = this.#nextOp++
+    this.#write({ f: 'txn', type: 'invoke', op, time: this.now, process, version })
+    return op
+  }
+
+  endTransaction(op: number, type: 'ok' | 'fail' | 'info'): void {
+    this.#write({ f: 'txn', type, op, time: this.now })
+  }
+
+  stableEnd(end: StableEnd): void {
+    this.#write({ f: 'stable-end', ...end })
   }
 
   poll({ process, partition, invokedAt: invoked, stream, records }: Omit<Poll, 'endedAt'>): void {

@@ -13,7 +13,6 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly target: Target
   /** Partitions of the first topic. Scenarios strike the leaders of these. */
   readonly partitions: number
-  readonly seed: number
   readonly durationMs: number
   readonly file: HistoryFile
   /** Ends the faults early; what has happened by then is judged. */
@@ -47,8 +46,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     doubts.push(...(await playRounds(options, nemesis)))
     if (!struck) doubts.push('no node was struck')
     say(`${clock(file.now)}  everything is read once more`)
-    const unread = await load.finish()
-    doubts.push(...unread.map(partition => `${partition} could not be read to its end`))
+    doubts.push(...(await load.finish()))
   } catch (error) {
     doubts.push((error as Error).message)
   } finally {
@@ -112,7 +110,7 @@ export async function playRound(
 }
 
 /** Prints the state of the run once a second. The returned function ends that. */
-function live({ file, say }: RunOptions, nemesis: Nemesis, load: Load): () => void {
+function live({ file, say, transactions }: RunOptions, nemesis: Nemesis, load: Load): () => void {
   let before = 0
   let beforeMs = performance.now()
   let busy = false
@@ -133,6 +131,7 @@ function live({ file, say }: RunOptions, nemesis: Nemesis, load: Load): () => vo
       )
       const parts = [
         `${rate.toFixed(0)} records/s`,
+        ...(transactions ? [`commits ${counters.committed}`] : []),
         `errors ${counters.errors}`,
         `controller ${controller < 0 ? '-' : controller}`,
         `leaders ${leaders.length === 0 ? '-' : leaders.map(each => (each < 0 ? '-' : each)).join(' ')}`,

@@ -74,3 +74,25 @@ test.each([
   const verdict = { ...judge(historyOf([]), all), compaction: { topics: 1, keys: 2, cleaned } }
   expect(verdictLines(verdict, 'x', all).join('\n')).toContain(`1 topic, 2 keys checked; ${text}`)
 })
+
+test('a history with transactions gets their outcomes, and one line for each way to break them', () => {
+  const history = historyOf([
+    { f: 'txn', type: 'invoke', op: 1, time: 1, process: 'producer' },
+    { ...send(2, [1], 2), transaction: 1 },
+    ok(2, 0, 3),
+    { f: 'txn', type: 'fail', op: 1, time: 4 },
+    poll(5, [0, 1]),
+    readToEnd,
+  ])
+  expect(verdictLines(judge(history, all), 'x', all).slice(2, 11)).toEqual([
+    '  acknowledged  0 records',
+    '  lost          0',
+    '  duplicated    0',
+    '  reordered     0',
+    '  transactions  0 commits, 1 abort, 0 unknown outcomes',
+    '  torn          0',
+    '  aborted reads 1',
+    '  left hanging  0',
+    '  history       x',
+  ])
+})

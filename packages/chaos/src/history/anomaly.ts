@@ -29,6 +29,7 @@ export type AnomalyName =
   | 'int-send-skip'
   | 'precommitted-read'
   | 'torn-transaction'
+  | 'hanging-transaction'
   | 'G0'
   | 'G1c'
   | 'G1c-process'

@@ -14,7 +14,7 @@ import { lostWrites, type LostWriteOptions } from './lost-write.ts'
 import { pollsOutOfOrder } from './nonmonotonic-poll.ts'
 import { realtimeInversions } from './realtime-inversion.ts'
 import { sendsOutOfOrder } from './send-order.ts'
-import { brokenTransactions } from './transactions.ts'
+import { brokenTransactions, hangingTransactions } from './transactions.ts'
 
 /** Yields every anomaly that the history shows by itself, without a look into the cluster. */
 export function* findAnomalies(
@@ -31,6 +31,7 @@ export function* findAnomalies(
   yield* sendsOutOfOrder(history, logs)
   yield* realtimeInversions(history)
   yield* brokenTransactions(history)
+  yield* hangingTransactions(history)
   yield* readCycles(history)
   yield* endsThatGoBack(history)
   yield* logStartsThatGoBack(history)

@@ -20,7 +20,7 @@ type Edges = ReadonlyMap<Op, ReadonlySet<Op>>
  * the order in which the operations of one process (`-process`) or of all processes (`-realtime`) began and ended.
  */
 export function* readCycles(history: History): Generator<Anomaly> {
-  if (history.transactions.length === 0) {
+  if (history.polls.every(({ transaction }) => transaction === undefined)) {
     yield* readsOfTheFuture(history)
     return
   }
@@ -43,7 +43,10 @@ export function* readCycles(history: History): Generator<Anomaly> {
   }
 }
 
-/** Without transactions, the only possible cycle is a read that ended before its write began. */
+/**
+ * Unless a transaction reads, every cycle has a read that ended before its write began. To find those takes no graph,
+ * which for a long run would not fit into memory.
+ */
 function* readsOfTheFuture(history: History): Generator<Anomaly> {
   const sentAt = new Map<number, number>()
   for (const { values, invokedAt } of history.sends) {

@@ -1,5 +1,5 @@
 import type { Anomaly } from './anomaly.ts'
-import type { History, Poll, Send } from './history.ts'
+import type { History, Poll, Send, Transaction } from './history.ts'
 
 /** An anomaly with the operations that show it, in the order of time. */
 export interface Evidence extends Anomaly {
@@ -27,10 +27,16 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
     for (let at = offset - neighbours; at <= offset + neighbours; at++) near.add(at)
   }
   const operations: Operation[] = []
+  const transactionIds = new Set<number | undefined>()
   for (const send of history.sends) {
     if (send.partition !== anomaly.partition) continue
     const touches = send.values.some(value => values.has(value))
-    if (touches || holdsOne(send, anomaly.offsets)) operations.push(sendWords(send))
+    if (!touches && !holdsOne(send, anomaly.offsets)) continue
+    operations.push(sendWords(send))
+    transactionIds.add(send.transaction)
+  }
+  for (const transaction of history.transactions) {
+    if (transactionIds.has(transaction.id)) operations.push(transactionWords(transaction))
   }
   for (const poll of history.polls) {
     if (poll.partition !== anomaly.partition) continue
@@ -68,6 +74,19 @@ function sendWords(send: Send): Operation {
   }
   return { at: invokedAt, process, what: `sends ${what} (${acksWords[acks]}): ${outcomes[status]}` }
 }
+
+const endingWords: Readonly<Record<Transaction['status'], string>> = {
+  acked: 'committed',
+  failed: 'aborted',
+  unknown: 'no outcome known',
+  open: 'never ended',
+}
+
+const transactionWords = ({ id, process, status, invokedAt, endedAt }: Transaction): Operation => ({
+  at: status === 'open' ? invokedAt : endedAt,
+  process,
+  what: `transaction ${id}: ${endingWords[status]}`,
+})
 
 const pollWords = ({ process, stream, endedAt }: Poll, records: Poll['records']): Operation => ({
   at: endedAt,

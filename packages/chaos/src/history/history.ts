@@ -52,6 +52,13 @@ export interface Transaction {
   status: 'open' | 'acked' | 'failed' | 'unknown'
 }
 
+/** Says how far read_committed consumers get in a partition, after every transaction has had the time to end. */
+export interface StableEnd {
+  readonly partition: PartitionName
+  readonly lastStableOffset: number
+  readonly highWatermark: number
+}
+
 /** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
 export interface CompactedPartition {
   /** Records that are older may be gone altogether; Infinity means that only compaction takes records away. */
@@ -146,6 +153,7 @@ export class History {
   readonly commits: OffsetCommit[] = []
   readonly offsetFetches: OffsetFetch[] = []
   readonly transactions: Transaction[] = []
+  readonly stableEnds: StableEnd[] = []
   readonly faults: Fault[] = []
   readonly compacted = new Map<PartitionName, CompactedPartition>()
   /** Partitions that were deleted while the history was recorded, so that their records may be gone. */

@@ -111,6 +111,13 @@ export class HistoryReader {
           retentionMs: line['retentionMs'] === undefined ? Infinity : time(line, 'retentionMs'),
         })
         break
+      case 'stable-end':
+        history.stableEnds.push({
+          partition: text(line, 'partition'),
+          lastStableOffset: whole(line, 'lastStableOffset'),
+          highWatermark: whole(line, 'highWatermark'),
+        })
+        break
       case 'fault':
         history.faults.push(faultOf(line))
         break

@@ -20,8 +20,18 @@ export function worstRealtimeLag(history: History): Staleness | null {
   for (const { partition, records, endedAt } of history.polls) {
     for (const { offset } of records) note(partition, offset, endedAt)
   }
-  for (const { partition, values, baseOffset, status, acks, endedAt } of history.sends) {
+  for (const {
+    partition,
+    values,
+    baseOffset,
+    status,
+    acks,
+    endedAt,
+    transaction,
+  } of history.sends) {
     if (status !== 'acked' || acks !== -1 || baseOffset < 0) continue
+    // The acknowledgement of a send in a transaction does not make it readable.
+    if (transaction !== undefined) continue
     note(partition, baseOffset + values.length - 1, endedAt)
   }
   const firstBeyond = new Map<string, (offset: number) => number>()

@@ -42,8 +42,13 @@ function* torn(
   const seen: [PartitionName, number][] = []
   const missing: [PartitionName, number][] = []
   for (const { partition, values } of sends) {
-    if (!finallyRead.has(partition) || deleted.has(partition) || compacted.has(partition)) continue
-    for (const value of values) (isRead(value) ? seen : missing).push([partition, value])
+    // A record that was read anywhere shows a commit, but only some partitions must still have theirs.
+    const isOwed =
+      finallyRead.has(partition) && !deleted.has(partition) && !compacted.has(partition)
+    for (const value of values) {
+      if (isRead(value)) seen.push([partition, value])
+      else if (isOwed) missing.push([partition, value])
+    }
   }
   const [[partition, value] = []] = missing
   if (seen.length === 0 || partition === undefined || value === undefined) return
@@ -54,5 +59,20 @@ function* torn(
     partition,
     values: [value],
     offsets: [],
+  }
+}
+
+/** T6 `hanging-transaction`: every transaction ends, so the last stable offset reaches the high watermark. */
+export function* hangingTransactions({ stableEnds }: History): Generator<Anomaly> {
+  for (const { partition, lastStableOffset, highWatermark } of stableEnds) {
+    if (lastStableOffset >= highWatermark) continue
+    yield {
+      id: 'T6',
+      name: 'hanging-transaction',
+      what: `the transaction at ${partition}@${lastStableOffset} never ended, and holds readers back from the end at ${highWatermark}`,
+      partition,
+      values: [],
+      offsets: [lastStableOffset],
+    }
   }
 }

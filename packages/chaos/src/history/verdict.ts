@@ -1,7 +1,7 @@
 import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { findAnomalies } from './checks.ts'
 import { evidenceOf, type Evidence } from './evidence.ts'
-import { seenLogs } from './seen-log.ts'
+import { seenLogs, statusIn, transactionsById } from './seen-log.ts'
 import type { History } from './history.ts'
 import { keyOutcomes, type KeyOutcome } from './lost-key.ts'
 import { worstRealtimeLag, type Staleness } from './staleness.ts'
@@ -17,8 +17,15 @@ export interface Verdict {
     readonly leaderOnly: number
     /** The client never learned whether these records were written. */
     readonly unknown: number
+    /** These records were refused, or their transactions were aborted. */
     readonly refused: number
     readonly read: number
+  }
+  /** Says how transactions ended, as far as their clients know. */
+  readonly transactions: {
+    readonly committed: number
+    readonly aborted: number
+    readonly unknown: number
   }
   /** Says how much compaction had to do, and how much it did. */
   readonly compaction: {
@@ -85,6 +92,7 @@ export function judge(history: History, options: VerdictOptions): Verdict {
   return {
     kept: shown.length === 0 && doubts.length === 0,
     records,
+    transactions: countTransactions(history),
     compaction: countKeys(history, keyOutcomes(history, logs, options)),
     lost: losses.reduce((sum, name) => sum + (anomalies[name] ?? 0), 0),
     duplicated: anomalies.duplicate ?? 0,
@@ -102,10 +110,20 @@ export function judge(history: History, options: VerdictOptions): Verdict {
   }
 }
 
-function countRecords({ sends, polls }: History): Verdict['records'] {
+function countTransactions({ transactions }: History): Verdict['transactions'] {
+  const committed = transactions.filter(({ status }) => status === 'acked').length
+  const aborted = transactions.filter(({ status }) => status === 'failed').length
+  return { committed, aborted, unknown: transactions.length - committed - aborted }
+}
+
+function countRecords(history: History): Verdict['records'] {
+  const { sends, polls } = history
+  const transactions = transactionsById(history)
   const counts = { acked: 0, failed: 0, unknown: 0, open: 0 }
   let leaderOnly = 0
-  for (const { status, values, acks } of sends) {
+  for (const send of sends) {
+    const { values, acks } = send
+    const status = statusIn(transactions, send)
     counts[status] += values.length
     if (status === 'acked' && acks === 1) leaderOnly += values.length
   }

@@ -3,6 +3,7 @@ export class LoadCounters {
   unknown = 0
   errors = 0
   read = 0
+  committed = 0
   lastError = ''
   /** When each partition of every topic last acknowledged a record. */
   readonly #lastAckMs = new Map<string, number>()

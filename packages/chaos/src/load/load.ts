@@ -1,9 +1,11 @@
 import { ClusterClient } from '@trimaran/client'
+import { Prng } from '@trimaran/common'
 import type { HistoryFile } from '../history-file.ts'
 import { LoadCounters } from './counters.ts'
 import { writePartition } from './partition-writer.ts'
-import { follow, readAll } from './reading.ts'
+import { awaitStableEnds, follow, readAll } from './reading.ts'
 import type { LoadTopic } from './topics.ts'
+import { TransactionWriter } from './transaction-writer.ts'
 
 export interface LoadOptions {
   readonly bootstrapServers: string
@@ -13,8 +15,14 @@ export interface LoadOptions {
   readonly acks: -1 | 1
   /** The rate of all producers together. */
   readonly recordsPerSecond: number
+  /** Half of the records are written in transactions, between the others. */
+  readonly transactions: boolean
+  readonly seed: number
   readonly file: HistoryFile
 }
+
+/** A transaction of the load times out after 5 s, and Kafka looks for such every 10 s. This is three times their sum. */
+const hangingAfterMs = 45_000
 
 const clientTimeouts = {
   /** This time is short, since the producers and consumers of the load try again by themselves. */
@@ -28,6 +36,7 @@ export class Load {
   readonly counters: LoadCounters
   readonly #options: LoadOptions
   readonly #clients: ClusterClient[] = []
+  #transactionWriters: readonly TransactionWriter[] = []
   #writing: Promise<unknown> = Promise.resolve()
   #reading: Promise<unknown> = Promise.resolve()
   #stopWriting = false
@@ -43,7 +52,8 @@ export class Load {
   }
 
   start(): void {
-    const { topics, producers, consumers, acks, recordsPerSecond, file } = this.#options
+    const { topics, producers, consumers, acks, transactions, file } = this.#options
+    const recordsPerSecond = this.#options.recordsPerSecond / (transactions ? 2 : 1)
     const { counters } = this
     for (const { name, partitions, compaction } of topics) {
       if (compaction === null) continue
@@ -74,29 +84,55 @@ export class Load {
       const client = this.#client(`chaos-${process}`)
       return follow({ client, process, topics, file, counters }, () => this.#stopReading)
     })
-    this.#writing = Promise.all(writers.flat())
+    if (transactions) this.#transactionWriters = this.#newTransactionWriters(recordsPerSecond)
+    this.#writing = Promise.all([
+      ...writers.flat(),
+      ...this.#transactionWriters.map(writer => writer.run()),
+    ])
     this.#reading = Promise.all(readers)
     // `finish` awaits these and gets their errors. Until then nothing else would handle them.
     this.#writing.catch(() => {})
     this.#reading.catch(() => {})
   }
 
-  /** Waits for open sends, then reads everything once more. Returns the partitions that could not be read. */
-  async finish(): Promise<readonly string[]> {
-    const { topics, file } = this.#options
+  /** Makes two writers for each plain producer: one for each version of the protocol. */
+  #newTransactionWriters(recordsPerSecond: number): TransactionWriter[] {
+    const { topics, producers, seed, file } = this.#options
+    const length = 2 * producers
+    return Array.from({ length }, (_, at) => {
+      const process = `transactor-${at + 1}`
+      return new TransactionWriter({
+        client: this.#client(`chaos-${process}`),
+        process,
+        topics,
+        versionMax: at % 2 === 0 ? 1 : 2,
+        recordsPerSecond: recordsPerSecond / length,
+        random: new Prng(seed, at + 1),
+        file,
+        counters: this.counters,
+        isStopped: () => this.#stopWriting,
+      })
+    })
+  }
+
+  /**
+   * Waits for open sends, and up to `settleMs` for open transactions. Then it reads everything once more. Returns the
+   * reasons why the history may prove less than it should.
+   */
+  async finish(settleMs = hangingAfterMs): Promise<readonly string[]> {
+    const { topics, transactions, file } = this.#options
     this.#stopWriting = true
     await this.#writing
     const client = this.#client('chaos-final')
-    const unread = await readAll({
-      client,
-      process: 'final',
-      topics,
-      file,
-      counters: this.counters,
-    })
+    const reading = { client, process: 'final', topics, file, counters: this.counters }
+    const held = transactions ? await awaitStableEnds(reading, settleMs) : new Set<string>()
+    const unread = await readAll(reading, held)
     this.#stopReading = true
     await this.#reading
-    return unread
+    return [
+      ...unread.map(partition => `${partition} could not be read to its end`),
+      ...this.#transactionWriters.flatMap(writer => writer.doubts),
+    ]
   }
 
   async close(): Promise<void> {

@@ -18,15 +18,17 @@ export interface PartitionWriterOptions {
 }
 
 /** The most records in one send. After an outage the writer makes up for one such send, and skips what else was due. */
-const recordsPerSendMax = 100
+export const recordsPerSendMax = 100
 /** A whole send must fit into one batch. In a compacted topic it has up to 300 KB, and a broker accepts 1 MiB. */
 const batchBytes = 1_000_000
-/** After a third more than this the client gives up on a silent broker and asks the current leader. */
-const requestTimeoutMs = 1500
-/** A cluster gets over any single fault within this time. After it the outcome of a send is unknown. */
-const deliveryTimeoutMs = 60_000
-const errorPauseMs = 100
-const pauseMsMax = 50
+export const timeouts = {
+  /** After a third more than this the client gives up on a silent broker and asks the current leader. */
+  requestTimeoutMs: 1500,
+  /** A cluster gets over any single fault within this time. After it the outcome of a send is unknown. */
+  deliveryTimeoutMs: 60_000,
+}
+export const errorPauseMs = 100
+export const pauseMsMax = 50
 
 /** Sends one batch after the other at the given rate. Each is in the history before its first byte leaves. */
 export async function writePartition(options: PartitionWriterOptions): Promise<void> {
@@ -50,18 +52,19 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
     const due = Math.floor(-waitMs / intervalMs) + 1
     const count = Math.min(due, recordsPerSendMax)
     nextDueMs = due > count ? performance.now() : nextDueMs + count * intervalMs
-    if (await writeOnce(options, sender, count)) continue
+    if (await writeOnce(options, count, sender.send)) continue
     // The batch may have been stored under its sequence numbers. A producer with a new id starts without that doubt.
     sender = null
   }
 }
 
-/** Returns false if it is unknown whether the records were written. */
-async function writeOnce(
-  { process, topic, partition, acks, file, counters }: PartitionWriterOptions,
-  sender: Sender,
+/** Makes a batch, and notes in the history how `send` fares with it. Returns false if its outcome is unknown. */
+export async function writeOnce(
+  options: PartitionWriterOptions & { readonly transaction?: number },
   count: number,
+  send: (records: readonly OutgoingRecord[]) => Promise<number>,
 ): Promise<boolean> {
+  const { process, topic, partition, acks, transaction, file, counters } = options
   const values = counters.takeValues(count)
   const name = `${topic.name}/${partition}`
   const keyed = topic.compaction === null ? null : values.map(keyedNumber)
@@ -71,6 +74,7 @@ async function writeOnce(
     values,
     acks,
     atMostOnce: acks === -1,
+    ...(transaction === undefined ? {} : { transaction }),
     ...(keyed === null
       ? {}
       : {
@@ -79,15 +83,15 @@ async function writeOnce(
         }),
   })
   const records = keyed === null ? values.map(plainRecord) : keyed.map(keyedRecord)
-  const { baseOffset, error } = await sender.send(records)
-  if (error === null) {
-    file.acknowledged(op, baseOffset)
+  const outcome = await send(records).catch((error: Error) => error)
+  if (typeof outcome === 'number') {
+    file.acknowledged(op, outcome)
     counters.acknowledged(name, count)
     return true
   }
-  file.unknown(op, error)
+  file.unknown(op, outcome.message)
   counters.unknown += count
-  counters.failed(error)
+  counters.failed(outcome.message)
   return false
 }
 
@@ -102,8 +106,7 @@ class Sender {
       topic: topic.name,
       acks,
       batchBytes,
-      deliveryTimeoutMs,
-      requestTimeoutMs,
+      ...timeouts,
       onDelivery: delivery => (this.#delivery = delivery),
     })
   }
@@ -114,14 +117,13 @@ class Sender {
     return sender
   }
 
-  async send(records: readonly OutgoingRecord[]): Promise<Pick<Delivery, 'baseOffset' | 'error'>> {
+  /** Resolves with the offset of the first record. */
+  readonly send = async (records: readonly OutgoingRecord[]): Promise<number> => {
+    for (const record of records) await this.#producer.send(record, this.#partition)
+    await this.#producer.flush()
+    const delivery = this.#delivery
     this.#delivery = null
-    try {
-      for (const record of records) await this.#producer.send(record, this.#partition)
-      await this.#producer.flush()
-      return this.#delivery ?? { baseOffset: -1, error: 'the producer told nothing' }
-    } catch (error) {
-      return { baseOffset: -1, error: (error as Error).message }
-    }
+    if (delivery?.error !== null) throw new Error(delivery?.error ?? 'the producer told nothing')
+    return delivery.baseOffset
   }
 }

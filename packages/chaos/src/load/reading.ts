@@ -26,6 +26,11 @@ const errorPauseMs = 100
 const drainTimeoutMs = 120_000
 /** Retention may delete records just before they are read. The next attempt begins at the new start of each log. */
 const drainAttempts = 3
+/** After an error a consumer goes back by so many offsets. From the start, each error would add all records to the history. */
+const rereadOffsets = 1000
+
+const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): string =>
+  `${topic}/${partition}`
 
 function note(
   { file, process, counters }: ReadingOptions,
@@ -33,7 +38,7 @@ function note(
   invokedAt: number,
   records: readonly ConsumedRecord[],
 ): void {
-  const groups = Map.groupBy(records, record => `${record.topic}/${record.partition}`)
+  const groups = Map.groupBy(records, logOf)
   for (const [partition, group] of groups) {
     file.poll({
       process,
@@ -65,24 +70,33 @@ async function offsetOf(
   { client, counters }: ReadingOptions,
   { topic, partition }: Pick<Position, 'topic' | 'partition'>,
   timestamp: number,
+  readCommitted = false,
 ): Promise<number | null> {
   try {
-    return (await listOffsets(client, topic, [partition], timestamp)).get(partition) ?? null
+    const found = await listOffsets(client, topic, [partition], timestamp, readCommitted)
+    return found.get(partition) ?? null
   } catch (error) {
     counters.failed((error as Error).message)
     return null
   }
 }
 
+const rewound = (starts: readonly Position[], former: readonly Position[]): Position[] =>
+  starts.map((start, at) => ({
+    ...start,
+    nextOffset: Math.max(start.nextOffset, (former[at]?.nextOffset ?? 0) - rereadOffsets),
+  }))
+
 /** Reads all partitions while faults happen. The records that it is given must never change. */
 export async function follow(options: ReadingOptions, isStopped: () => boolean): Promise<void> {
   const { client, process, file, counters } = options
   let reader: PartitionReader | null = null
+  let positions: readonly Position[] = []
   let stream = 0
   while (!isStopped()) {
     try {
       if (reader === null) {
-        const positions = await positionsFromStart(options)
+        positions = rewound(await positionsFromStart(options), positions)
         reader = new PartitionReader(client, { readCommitted: true })
         reader.assign(positions)
         stream++
@@ -90,7 +104,7 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
       const invokedAt = file.now
       note(options, `${process}#${stream}`, invokedAt, await reader.poll())
     } catch (error) {
-      // The consumer begins anew, and everything that it has read before must still be there.
+      // The consumer goes back, and what it has read before must still be there.
       counters.failed((error as Error).message)
       reader = null
       await sleep(errorPauseMs)
@@ -98,11 +112,43 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
   }
 }
 
-/** Reads every partition from start to end, and notes that in the history. Returns what could not be read. */
-export async function readAll(options: ReadingOptions): Promise<readonly string[]> {
+/**
+ * Waits until no transaction is open, and notes in the history how far each partition is stable by then. Returns the
+ * partitions that are still held back.
+ */
+export async function awaitStableEnds(
+  options: ReadingOptions,
+  settleMs: number,
+): Promise<ReadonlySet<string>> {
+  const deadlineMs = performance.now() + settleMs
+  const held = new Set<string>()
+  const settle = async (position: Position): Promise<void> => {
+    const partition = logOf(position)
+    for (;;) {
+      const highWatermark = await offsetOf(options, position, latest)
+      const lastStableOffset = await offsetOf(options, position, latest, true)
+      // The last read reports a partition whose leader does not answer.
+      if (highWatermark === null || lastStableOffset === null) return
+      const isHeld = lastStableOffset < highWatermark
+      if (!isHeld || performance.now() > deadlineMs) {
+        if (isHeld) held.add(partition)
+        return options.file.stableEnd({ partition, lastStableOffset, highWatermark })
+      }
+      await sleep(errorPauseMs)
+    }
+  }
+  await Promise.all((await positionsFromStart(options)).map(settle))
+  return held
+}
+
+/** Reads every partition but those `held` from start to end, and notes that in the history. Returns what was not read. */
+export async function readAll(
+  options: ReadingOptions,
+  held: ReadonlySet<string>,
+): Promise<readonly string[]> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await readOnce(options, `${options.process}#${attempt}`)
+      return await readOnce(options, held, `${options.process}#${attempt}`)
     } catch (error) {
       if (attempt === drainAttempts) throw error
       options.counters.failed((error as Error).message)
@@ -110,7 +156,11 @@ export async function readAll(options: ReadingOptions): Promise<readonly string[
   }
 }
 
-async function readOnce(options: ReadingOptions, stream: string): Promise<readonly string[]> {
+async function readOnce(
+  options: ReadingOptions,
+  held: ReadonlySet<string>,
+  stream: string,
+): Promise<readonly string[]> {
   const { client, file } = options
   const deadlineMs = performance.now() + drainTimeoutMs
   const positions = await positionsFromStart(options)
@@ -118,7 +168,7 @@ async function readOnce(options: ReadingOptions, stream: string): Promise<readon
   await Promise.all(
     positions.map(async position => {
       const end = await offsetOf(options, position, latest)
-      if (end !== null) ends.set(position, end)
+      if (end !== null && !held.has(logOf(position))) ends.set(position, end)
     }),
   )
   const isBehind = (position: Position): boolean => position.nextOffset < (ends.get(position) ?? 0)
@@ -130,7 +180,7 @@ async function readOnce(options: ReadingOptions, stream: string): Promise<readon
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {
-    file.readToEnd(`${position.topic}/${position.partition}`, stream)
+    file.readToEnd(logOf(position), stream)
   }
   return positions
     .filter(position => !isRead(position))

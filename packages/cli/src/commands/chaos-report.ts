@@ -3,6 +3,7 @@ import { median, type FaultCost } from '@trimaran/chaos/history/progress'
 import {
   losses,
   reorderings,
+  type AnomalyName,
   type Evidence,
   type Verdict,
   type VerdictOptions,
@@ -11,6 +12,7 @@ import { clock } from '@trimaran/chaos/history-file'
 import { bold, dim, green, red, yellow } from '../output.ts'
 
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
+const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
 /** Returns the verdict as lines for a terminal: the answer first, then what it rests on. */
 export function verdictLines(
@@ -19,7 +21,6 @@ export function verdictLines(
   { countLeaderAcks }: VerdictOptions,
 ): string[] {
   const { records, lost, duplicated, reordered } = verdict
-  const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
   const unknown = records.unknown === 0 ? '' : dim(` (${records.unknown} more of unknown outcome)`)
   return [
     headline(verdict),
@@ -28,6 +29,7 @@ export function verdictLines(
     `  lost          ${bad(lost)}${uncountedText(records.leaderOnly, countLeaderAcks)}`,
     `  duplicated    ${bad(duplicated)}`,
     `  reordered     ${bad(reordered)}`,
+    ...transactionLines(verdict),
     ...otherLines(verdict),
     ...compactionLines(verdict),
     ...progressLines(verdict),
@@ -53,8 +55,33 @@ function headline({ kept, evidence, doubts }: Verdict): string {
 
 const summed: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
 
-function otherLines({ anomalies, evidence, doubts }: Verdict): string[] {
-  const others = Object.entries(anomalies).filter(([name]) => !summed.has(name))
+/** A history with transactions gets a line for each of these anomalies, even if it has none of them. */
+const transactionLabels = new Map<string, string>([
+  ['torn-transaction', 'torn'],
+  ['aborted-read', 'aborted reads'],
+  ['hanging-transaction', 'left hanging'],
+] satisfies [AnomalyName, string][])
+
+const hasTransactions = ({ transactions }: Verdict): boolean =>
+  Object.values(transactions).some(amount => amount > 0)
+
+function transactionLines(verdict: Verdict): string[] {
+  if (!hasTransactions(verdict)) return []
+  const { committed, aborted, unknown } = verdict.transactions
+  return [
+    `  transactions  ${count(committed, 'commit')}, ${count(aborted, 'abort')}, ${count(unknown, 'unknown outcome')}`,
+    ...[...transactionLabels].map(
+      ([name, label]) =>
+        `  ${label.padEnd(13)} ${bad(verdict.anomalies[name as AnomalyName] ?? 0)}`,
+    ),
+  ]
+}
+
+function otherLines(verdict: Verdict): string[] {
+  const { anomalies, evidence, doubts } = verdict
+  const isShown = (name: string): boolean =>
+    summed.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
+  const others = Object.entries(anomalies).filter(([name]) => !isShown(name))
   return [
     ...others.map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`),
     ...(evidence.length > 0 ? doubts.map(doubt => `  ${yellow(doubt)}`) : []),

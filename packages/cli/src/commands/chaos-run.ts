@@ -42,6 +42,8 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
       `${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`,
     )
   }
+  if (options.transactions === true && options.acks !== 'all')
+    throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
   const scenario = await scenarioOf(options.scenario)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
   const say = (line: string): void =>
@@ -89,7 +91,7 @@ interface Performance {
 }
 
 async function perform(
-  { acks, duration, rate, partitions, producers, consumers }: ChaosRunOptions,
+  { acks, duration, rate, partitions, producers, consumers, transactions = false }: ChaosRunOptions,
   { scenario, seed, topics, stage, path, interrupt, say }: Performance,
 ): Promise<Verdict> {
   const { bootstrapServers } = stage
@@ -104,7 +106,7 @@ async function perform(
   await createLoadTopics(bootstrapServers, topics, target.nodes.length)
   await target.healed()
   const file = new HistoryFile(path)
-  file.note({ scenario: scenario.name, seed, topics: names, acks, rate })
+  file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions })
   let doubts: readonly string[] = []
   try {
     doubts = await runChaos({
@@ -119,6 +121,7 @@ async function perform(
       partitions,
       producers,
       consumers,
+      transactions,
       file,
       acks: acks === '1' ? 1 : -1,
       recordsPerSecond: rate,

@@ -10,6 +10,7 @@ import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
 import { isFault, meansOf } from '@trimaran/chaos/faults'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
+import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import { LinkNetwork } from '@trimaran/chaos/network/link-network'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { HookTarget, commandsOfFile, type Hooks } from '@trimaran/chaos/targets/hook-target'
@@ -21,6 +22,7 @@ export interface StageOptions {
   readonly nodes: number
   readonly port: number
   readonly override: readonly string[]
+  readonly transactions?: boolean
   readonly dir?: string
   readonly bootstrapServer?: string
   readonly hooks?: string
@@ -101,6 +103,7 @@ async function temporaryStage(options: StageOptions, scenario: Scenario, say: Sa
   const settings = [
     ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
+    ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(scenario.settings ?? {}),
     ...parseOverrides(options.override),
   ]

@@ -24,6 +24,8 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
         ['all', '1'],
         'with 1 records may be lost, and the verdict says which',
       ),
+      '--transactions':
+        'write half of the records in transactions, and look for torn, aborted and hanging ones',
       '--partitions <count>': withDefault(6, wholeNumber('partitions of the topic under test', 1)),
       '--producers <count>': withDefault(2, wholeNumber('each writes to every partition', 1)),
       '--consumers <count>': withDefault(1, wholeNumber('each reads during the run', 0)),
@@ -43,6 +45,7 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
     examples: [
       'trimaran chaos run --scenario leader-kill',
       'trimaran chaos run --scenario mix --duration 600 --seed 7',
+      'trimaran chaos run --scenario power-loss --transactions',
       'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
       'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
       "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",

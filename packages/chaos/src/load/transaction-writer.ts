@@ -1,0 +1,175 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { TransactionalProducer, type ClusterClient } from '@trimaran/client'
+import type { Prng } from '@trimaran/common'
+import type { HistoryFile } from '../history-file.ts'
+import type { LoadCounters } from './counters.ts'
+import {
+  errorPauseMs,
+  pauseMsMax,
+  recordsPerSendMax,
+  timeouts,
+  writeOnce,
+} from './partition-writer.ts'
+import type { LoadTopic } from './topics.ts'
+
+export interface TransactionWriterOptions {
+  readonly client: ClusterClient
+  readonly process: string
+  readonly topics: readonly LoadTopic[]
+  readonly versionMax: 1 | 2
+  readonly recordsPerSecond: number
+  readonly random: Prng
+  readonly file: HistoryFile
+  readonly counters: LoadCounters
+  readonly isStopped: () => boolean
+}
+
+/** This is shorter than a broker's session, so that long faults also make transactions time out. */
+const transactionTimeoutMs = 5000
+
+/** With this setting a temporary cluster soon aborts what a vanished producer has left. */
+export const transactionSettings = {
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+}
+
+/** How many of 500 transactions end in each way. */
+const endingCounts = {
+  commit: 379,
+  abort: 90,
+  /** A new producer takes the id over, and the old one then tries to commit. */
+  fence: 15,
+  /** A new producer takes the id over while the commit is under way, whose answer nobody reads. */
+  crash: 15,
+  /** The id is never used again. This is rare, since readers stand still until the transaction times out. */
+  vanish: 1,
+}
+type Ending = keyof typeof endingCounts
+const endings = Object.entries(endingCounts).flatMap(([ending, times]) =>
+  Array.from({ length: times }, () => ending as Ending),
+)
+
+const partitionsPerTransactionMax = 4
+/** Batches grow with the rate, so that a writer needs no more than about so many of them in a second. */
+const batchesPerSecond = 40
+
+/** Writes one transaction after the other, each to several partitions, and ends them in every way that clients do. */
+export class TransactionWriter {
+  readonly #options: TransactionWriterOptions
+  #producer: TransactionalProducer | null = null
+  #idNumber = 1
+  #nextDueMs = 0
+  #hasCommitted = false
+  #lastError = 'it had no error'
+
+  constructor(options: TransactionWriterOptions) {
+    this.#options = options
+  }
+
+  /** A writer that never got a commit through has shown nothing. */
+  get doubts(): readonly string[] {
+    if (this.#hasCommitted) return []
+    return [`${this.#options.process} committed no transaction (${this.#lastError})`]
+  }
+
+  async run(): Promise<void> {
+    const { counters, isStopped } = this.#options
+    while (!isStopped()) {
+      const waitMs = this.#nextDueMs - performance.now()
+      if (waitMs > 0) {
+        await sleep(Math.min(waitMs, pauseMsMax))
+        continue
+      }
+      try {
+        await this.#transact(this.#producer ?? (await this.#takeOver()))
+      } catch (error) {
+        this.#producer = null
+        this.#lastError = (error as Error).message
+        counters.failed(this.#lastError)
+        await sleep(errorPauseMs)
+      }
+    }
+  }
+
+  async #takeOver(): Promise<TransactionalProducer> {
+    const { client, topics, process, versionMax } = this.#options
+    const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`
+    const options = { ...timeouts, transactionalId, transactionTimeoutMs, versionMax }
+    this.#producer = await TransactionalProducer.open(client, options)
+    return this.#producer
+  }
+
+  async #transact(producer: TransactionalProducer): Promise<void> {
+    const { file, process, random, counters } = this.#options
+    const ending = random.pick(endings)
+    const transaction = file.beginTransaction(process, producer.version)
+    // Until a commit is asked for, no record of the transaction may ever be read.
+    let outcome: 'ok' | 'fail' | 'info' = 'fail'
+    try {
+      const isWritten = await this.#write(producer, transaction)
+      switch (isWritten ? ending : 'abort') {
+        case 'commit':
+          outcome = 'info'
+          await producer.commit()
+          outcome = 'ok'
+          counters.committed++
+          this.#hasCommitted = true
+          break
+        case 'abort':
+          await producer.abort()
+          break
+        case 'fence':
+          await this.#takeOver()
+          // If the cluster says yes to the fenced producer, it owes the records, and the verdict finds them lost.
+          outcome = await producer.commit().then(
+            () => 'ok',
+            () => 'fail',
+          )
+          break
+        case 'crash':
+          outcome = 'info'
+          await this.#crash(producer)
+          break
+        case 'vanish':
+          this.#producer = null
+          this.#idNumber++
+      }
+    } finally {
+      file.endTransaction(transaction, outcome)
+    }
+  }
+
+  async #crash(producer: TransactionalProducer): Promise<void> {
+    // The delay lets either request arrive first.
+    const committing = sleep(this.#options.random.between(0, 5)).then(() => producer.commit())
+    this.#producer = null
+    await Promise.allSettled([committing, this.#takeOver()])
+  }
+
+  /** Sends one or two batches to each of a few partitions. Returns true if all were acknowledged. */
+  async #write(producer: TransactionalProducer, transaction: number): Promise<boolean> {
+    const { topics, random, recordsPerSecond } = this.#options
+    const places = topics.flatMap(topic =>
+      Array.from({ length: topic.partitions }, (_, partition) => ({ topic, partition })),
+    )
+    const chosen = Array.from({ length: random.between(2, partitionsPerTransactionMax) }).flatMap(
+      () => (places.length === 0 ? [] : places.splice(random.between(0, places.length - 1), 1)),
+    )
+    const countMax = Math.min(
+      Math.ceil((2 * recordsPerSecond) / batchesPerSecond),
+      recordsPerSendMax,
+    )
+    this.#nextDueMs = performance.now()
+    const sends = [...chosen, ...chosen.filter(() => random.chance(1, 2))].map(
+      ({ topic, partition }) => {
+        const count = random.between(1, countMax)
+        this.#nextDueMs += (count * 1000) / recordsPerSecond
+        return writeOnce(
+          { ...this.#options, topic, partition, acks: -1, transaction },
+          count,
+          records => producer.send(topic.name, partition, records),
+        )
+      },
+    )
+    return (await Promise.all(sends)).every(Boolean)
+  }
+}
