@@ -38,6 +38,22 @@ export class LoadCluster {
     return [...this.layout(topic).leaders.keys()].toSorted((a, b) => a - b)
   }
 
+  /** @throws ClientError if the topic lacks one of the partitions, which are all of its own by default */
+  chosenPartitions(
+    topic: string,
+    partitions: readonly number[] = this.partitions(topic),
+  ): readonly number[] {
+    const known = this.partitions(topic)
+    const unknown = partitions.find(partition => !known.includes(partition))
+    if (unknown !== undefined || partitions.length === 0) {
+      throw new ClientError(
+        `Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`,
+        { kind: 'badOption' },
+      )
+    }
+    return partitions
+  }
+
   /** Several producers that ask at once share one answer. */
   refresh(): Promise<void> {
     this.#refreshing ??= this.#ask().finally(() => (this.#refreshing = null))

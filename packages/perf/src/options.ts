@@ -62,6 +62,15 @@ export interface ProduceOptions extends LoadOptions {
   /** A batch that is not acknowledged by then ends the load. */
   readonly deliveryTimeoutMs?: number
   readonly retryBackoffMs?: number
+  /**
+   * One producer writes in transactions under this id, and commits each after `durationMs`. It has one batch under way
+   * per partition, whatever `maxInFlight`, `lingerMs` and `partitioner` say.
+   */
+  readonly transactions?: {
+    readonly id: string
+    readonly durationMs: number
+    readonly timeoutMs?: number
+  }
 }
 
 /** A load of consumers: what is read, and for how long. */
@@ -85,7 +94,7 @@ export interface ConsumeOptions extends LoadOptions {
 /** A load whose records are followed from the producer to the consumer. */
 export interface EndToEndOptions extends Omit<
   ProduceOptions,
-  'workers' | 'producers' | 'payloadFile' | 'throughput'
+  'workers' | 'producers' | 'payloadFile' | 'throughput' | 'transactions'
 > {
   readonly throughput: number
   readonly fetchMaxWaitMs?: number
@@ -111,22 +120,17 @@ function checkLoad(options: LoadOptions): void {
   whole('workers', options.workers, 1, workersMax)
 }
 
+type WithoutDefault =
+  | 'partitions'
+  | 'recordSizeBytes'
+  | 'payloadFile'
+  | 'numRecords'
+  | 'durationMs'
+  | 'transactions'
 export type CheckedProduce = Required<
-  Omit<
-    ProduceOptions,
-    | 'signal'
-    | 'onProgress'
-    | 'partitions'
-    | 'recordSizeBytes'
-    | 'payloadFile'
-    | 'numRecords'
-    | 'durationMs'
-  >
+  Omit<ProduceOptions, 'signal' | 'onProgress' | WithoutDefault>
 > &
-  Pick<
-    ProduceOptions,
-    'partitions' | 'recordSizeBytes' | 'payloadFile' | 'numRecords' | 'durationMs'
-  >
+  Pick<ProduceOptions, WithoutDefault>
 
 /** @throws ClientError that says which option is wrong, and why */
 export function checkProduce(options: ProduceOptions): CheckedProduce {
@@ -154,6 +158,7 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
     ...plain,
   }
   checkSizes(checked)
+  checkTransactions(checked)
   checkEnd('numRecords or durationMs', checked.numRecords, checked.durationMs)
   if (![-1, 0, 1].includes(acks)) wrong(`acks must be -1, 0 or 1, not ${acks}.`)
   if (!compressions.includes(checked.compression))
@@ -190,6 +195,15 @@ function checkSizes(checked: CheckedProduce): void {
   if (checked.payloadDelimiter === '') wrong('payloadDelimiter must not be empty.')
   if (payloadFile !== undefined && !existsSync(payloadFile))
     wrong(`There is no file ${payloadFile} to take payloads from.`)
+}
+
+function checkTransactions({ transactions, idempotence, producers }: CheckedProduce): void {
+  if (transactions === undefined) return
+  if (transactions.id === '') wrong('The transactional id must not be empty.')
+  whole('transactions.durationMs', transactions.durationMs, 1)
+  whole('transactions.timeoutMs', transactions.timeoutMs, 1)
+  if (!idempotence) wrong('transactions need idempotence and acks -1 (all).')
+  if (producers > 1) wrong(`A transactional id is for one producer, not for ${producers}.`)
 }
 
 function checkEnd(what: string, ...ends: readonly (number | boolean | undefined)[]): void {

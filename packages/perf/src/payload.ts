@@ -44,7 +44,7 @@ function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
 }
 
 /** Takes values from index `from` on until they fill a batch; at least one. */
-function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
+export function fill(values: readonly Buffer[], from: number, bytesMax: number): Buffer[] {
   const taken: Buffer[] = []
   let bytes = BATCH_OVERHEAD
   for (let at = from; ; at++) {

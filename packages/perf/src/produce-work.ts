@@ -1,5 +1,4 @@
 import { apis } from '@trimaran/protocol'
-import { ClientError } from '@trimaran/client'
 import { PreparedSource, ScheduledSource, type BatchSource } from './batch-source.ts'
 import { LoadCluster } from './load-cluster.ts'
 import { LoadProducer } from './load-producer.ts'
@@ -51,15 +50,7 @@ export class ProduceWork implements Work {
   async open(): Promise<void> {
     const { topic } = this.#options
     await this.cluster.open([topic])
-    const partitions = this.#options.partitions ?? this.cluster.partitions(topic)
-    const known = this.cluster.partitions(topic)
-    const unknown = partitions.find(partition => !known.includes(partition))
-    if (unknown !== undefined || partitions.length === 0) {
-      throw new ClientError(
-        `Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`,
-        { kind: 'badOption' },
-      )
-    }
+    const partitions = this.cluster.chosenPartitions(topic, this.#options.partitions)
     const { clientId, acks } = this.#options
     const format = new ProduceFormat({
       version: await this.cluster.version(apis.produce, produceVersionMin),

@@ -5,6 +5,7 @@ import { ConsumeWork } from './consume-work.ts'
 import { EndToEndWork } from './end-to-end-work.ts'
 import type { CheckedConsume, CheckedEndToEnd, CheckedProduce } from './options.ts'
 import { ProduceWork } from './produce-work.ts'
+import { TransactionWork } from './transaction-work.ts'
 import type { Share, Work, WorkCommand, WorkMessage } from './work.ts'
 
 export type Assignment = { readonly share: Share } & (
@@ -19,7 +20,9 @@ function workOf(assignment: Assignment, post: (message: WorkMessage) => void): W
   const { share } = assignment
   switch (assignment.kind) {
     case 'produce':
-      return new ProduceWork(assignment.options, share)
+      return assignment.options.transactions === undefined
+        ? new ProduceWork(assignment.options, share)
+        : new TransactionWork(assignment.options, assignment.options.transactions)
     case 'consume':
       return new ConsumeWork(assignment.options, share, membership =>
         post({ type: 'joined', membership }),

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -16,11 +17,12 @@ import { flag, many, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
 import { logLine } from './log.ts'
-import { settingsOf } from './settings.ts'
+import { settingsOf, wholeSetting } from './settings.ts'
 import { stopSignal } from '../../stop-signal.ts'
 
 /** --payload-monotonic starts again after so many numbers. They fit into what the load generator keeps of a file. */
 const monotonicMax = 1_000_000
+const transactionDurationMs = 3000
 
 /** kafka-producer-perf-test.sh measures how fast a topic takes records. */
 export const producerPerfTest: Script = {
@@ -40,8 +42,10 @@ export const producerPerfTest: Script = {
     'warmup-records': one('So many are written first and not measured.'),
     'reporting-interval': one('Milliseconds between two lines of progress.'),
     'print-metrics': flag('Print the counters of the client at the end.'),
-    'transactional-id': one('Not supported.'),
-    'transaction-duration-ms': one('Not supported.'),
+    'transactional-id': one('Write in transactions, under this id.'),
+    'transaction-duration-ms': one(
+      'Commit a transaction after so many milliseconds; 3000 by default.',
+    ),
   },
   run: async (options, context) => {
     const load = loadOf(options, context)
@@ -87,8 +91,7 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
     if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, at), text.slice(at + 1))
   }
-  if (options.has('transactional-id') || settings.has('transactional.id'))
-    throw new UsageError('Transactions are not supported here.')
+  const transactions = takeTransactions(options, settings)
   const bootstrap = settings.get('bootstrap.servers')
   const isNamed = options.has('bootstrap-server') || options.has('broker-list')
   const ignored = [...settings.keys()].filter(key => !isProducerProperty(key))
@@ -97,6 +100,7 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
   const throughput = Number(options.one('throughput') ?? -1)
   return {
     ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
+    ...transactions,
     bootstrapServers:
       !isNamed && bootstrap !== undefined
         ? tidyHosts(bootstrap)
@@ -104,6 +108,28 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
     topic: options.need('topic'),
     numRecords: Number(options.need('num-records')),
     throughput: throughput <= 0 ? -1 : throughput,
+  }
+}
+
+/** Takes the settings of transactions out of `settings`. As with Kafka, an id or a duration turns transactions on. */
+function takeTransactions(
+  options: ScriptOptions,
+  settings: Map<string, string>,
+): Pick<ProduceOptions, 'transactions'> {
+  const id = options.one('transactional-id') ?? settings.get('transactional.id')
+  const durationMs = options.wholeNumber('transaction-duration-ms')
+  if (id === undefined && durationMs === undefined) return {}
+  if (durationMs !== undefined && durationMs <= 0)
+    throw new UsageError('--transaction-duration-ms should be greater than zero.')
+  const timeoutMs = wholeSetting(settings, 'transaction.timeout.ms')
+  settings.delete('transactional.id')
+  settings.delete('transaction.timeout.ms')
+  return {
+    transactions: {
+      id: id ?? `performance-producer-${randomUUID()}`,
+      durationMs: durationMs ?? transactionDurationMs,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    },
   }
 }
 

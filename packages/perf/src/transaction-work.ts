@@ -1,0 +1,124 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { TransactionalProducer } from '@trimaran/client'
+import { LoadCluster } from './load-cluster.ts'
+import type { CheckedProduce } from './options.ts'
+import { fill, payloads } from './payload.ts'
+import { Tally, type Beat } from './tally.ts'
+import type { Work, WorkOutcome } from './work.ts'
+
+type Transactions = NonNullable<CheckedProduce['transactions']>
+
+/** A load that is ended early takes no longer than this to abort its transaction. The timeout does it otherwise. */
+const abortMsMax = 2000
+
+/** One producer that writes to all partitions side by side, and commits whenever a transaction is old enough. */
+export class TransactionWork implements Work {
+  readonly #settle = Promise.withResolvers<void>()
+  readonly done = this.#settle.promise
+  readonly #tally = new Tally()
+  readonly #options: CheckedProduce
+  readonly #transactions: Transactions
+  readonly #cluster: LoadCluster
+  #producer: TransactionalProducer | null = null
+  #values: readonly Buffer[] = []
+  #partitions: readonly number[] = []
+  #startedMs = 0
+  #taken = 0
+  #isStopped = false
+
+  constructor(options: CheckedProduce, transactions: Transactions) {
+    this.#options = options
+    this.#transactions = transactions
+    this.#cluster = new LoadCluster(options)
+    this.done.catch(() => {})
+  }
+
+  async open(): Promise<void> {
+    const { topic, partitions } = this.#options
+    const { id, timeoutMs } = this.#transactions
+    await this.#cluster.open([topic])
+    this.#partitions = this.#cluster.chosenPartitions(topic, partitions)
+    this.#values = payloads(this.#options)
+    this.#producer = await TransactionalProducer.open(this.#cluster.client, {
+      ...this.#options,
+      transactionalId: id,
+      ...(timeoutMs === undefined ? {} : { transactionTimeoutMs: timeoutMs }),
+    })
+  }
+
+  start(): void {
+    if (this.#producer === null) return
+    this.#startedMs = performance.now()
+    this.#tally.fromMs = this.#startedMs + this.#options.warmUpMs
+    this.#tally.untilMs = this.#tally.fromMs + (this.#options.durationMs ?? Infinity)
+    this.#settle.resolve(this.#run(this.#producer))
+  }
+
+  get #recordsLeft(): number {
+    if (this.#isStopped || performance.now() >= this.#tally.untilMs) return 0
+    return (this.#options.numRecords ?? Infinity) - this.#taken
+  }
+
+  async #run(producer: TransactionalProducer): Promise<void> {
+    while (this.#recordsLeft > 0) {
+      const commitAtMs = performance.now() + this.#transactions.durationMs
+      await Promise.all(
+        this.#partitions.map(partition => this.#write(producer, partition, commitAtMs)),
+      )
+      await producer.commit()
+    }
+  }
+
+  async #write(producer: TransactionalProducer, partition: number, untilMs: number): Promise<void> {
+    const { topic, throughput, batchBytes } = this.#options
+    const intervalMs = throughput > 0 ? 1000 / throughput : 0
+    for (;;) {
+      const nowMs = performance.now()
+      const left = this.#recordsLeft
+      if (left === 0 || nowMs >= untilMs) return
+      const dueMs = throughput > 0 ? this.#startedMs + this.#taken * intervalMs : nowMs
+      if (dueMs > nowMs) {
+        await sleep(Math.min(dueMs, untilMs) - nowMs)
+        continue
+      }
+      const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
+      const values = fill(this.#values, this.#taken, batchBytes).slice(0, Math.min(due, left))
+      this.#taken += values.length
+      this.#tally.requests++
+      await producer.send(
+        topic,
+        partition,
+        values.map(value => ({ key: null, value })),
+      )
+      const ackedMs = performance.now()
+      for (const [at, { length }] of values.entries()) {
+        this.#tally.count(1, length, ackedMs)
+        this.#tally.delay(ackedMs - dueMs - at * intervalMs, 1, ackedMs)
+      }
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  formed(): void {}
+
+  tick(): void {}
+
+  beat(): Beat {
+    return this.#tally.beat()
+  }
+
+  /** An open transaction would hold readers back until its timeout, so it is aborted. */
+  async close(): Promise<void> {
+    this.stop()
+    const aborted = this.#producer?.abort().catch(() => {})
+    await Promise.race([aborted, sleep(abortMsMax, null, { ref: false })])
+    await this.#cluster.client.close()
+  }
+
+  outcome(): WorkOutcome {
+    return { tally: this.#tally.outcome(), consumed: null }
+  }
+}
