@@ -31,6 +31,16 @@ export const table = (
   rows: readonly (readonly (string | number)[])[],
 ): string => textTable(head, rows, { paintTitle: bold }).join('\n')
 
+export function ago(timestampMs: number, nowMs: number): string {
+  if (timestampMs < 0) return '-'
+  const ms = Math.max(0, nowMs - timestampMs)
+  if (ms < 1_000) return `${ms} ms ago`
+  if (ms < 120_000) return `${Math.round(ms / 1_000)} s ago`
+  return ms < 7_200_000
+    ? `${Math.round(ms / 60_000)} min ago`
+    : `${Math.round(ms / 3_600_000)} h ago`
+}
+
 /** Returns the message of an error, with advice for the terminal if the client has named its problem. */
 export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)

@@ -10,6 +10,7 @@ import { perf } from './program/perf.ts'
 import { reassign } from './program/reassign.ts'
 import { script, scripts } from './program/scripts.ts'
 import { topics } from './program/topics.ts'
+import { transactions } from './program/transactions.ts'
 import type { Verb } from './program/verb.ts'
 
 /** The help lists the verbs in this order. */
@@ -22,6 +23,7 @@ const verbs: readonly Verb[] = [
   perf,
   chaos,
   groups,
+  transactions,
   configs,
   quorum,
   elect,

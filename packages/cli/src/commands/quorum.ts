@@ -1,17 +1,7 @@
-import { bold, dim, printJson, printLine, table } from '../output.ts'
+import { ago, bold, dim, printJson, printLine, table } from '../output.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { describedQuorum } from '../admin/quorum.ts'
-
-function ago(timestampMs: number, nowMs: number): string {
-  if (timestampMs < 0) return '-'
-  const ms = Math.max(0, nowMs - timestampMs)
-  if (ms < 1_000) return `${ms} ms ago`
-  if (ms < 120_000) return `${Math.round(ms / 1_000)} s ago`
-  return ms < 7_200_000
-    ? `${Math.round(ms / 60_000)} min ago`
-    : `${Math.round(ms / 3_600_000)} h ago`
-}
 
 export async function status(options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {

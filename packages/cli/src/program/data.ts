@@ -34,12 +34,16 @@ export const consume = verb('consume', {
       'value',
       'value, key-value, json, or text with %t %p %o %T %k %v \\n \\t',
     ),
-    '--isolation <level>': oneOf(['read_uncommitted', 'read_committed']),
+    '--isolation <level>': oneOf(
+      ['read_uncommitted', 'read_committed'],
+      'read_committed leaves out aborted transactions, and waits for open ones',
+    ),
     ...bootstrapOption,
   },
   examples: [
     'trimaran consume orders --from-beginning',
     'trimaran consume orders --group billing',
+    'trimaran consume orders --from-beginning --isolation read_committed',
     "trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'",
   ],
   load: async () => (await import('../commands/consume.ts')).consume,

@@ -4,13 +4,13 @@ import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClusterClient } from '@trimaran/client'
-import { startCluster } from '@trimaran/cluster'
+import { startCluster, type ConfigValues } from '@trimaran/cluster'
 import { afterAll } from 'vitest'
 import { kafkaScript } from './kafka-script.ts'
 
 /** Starts a cluster that the tests of a file share, and stops it after them. */
-export async function sharedCluster(nodes: number) {
-  const cluster = await startCluster({ nodes })
+export async function sharedCluster(nodes: number, config: ConfigValues = {}) {
+  const cluster = await startCluster({ nodes, config })
   const { bootstrapServers } = cluster
   const client = new ClusterClient({ bootstrapServers })
   afterAll(async () => {

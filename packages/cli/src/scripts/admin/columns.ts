@@ -8,8 +8,16 @@ export const widthsFor = (
   rows: readonly (readonly (string | number)[])[],
 ): number[] =>
   least.map((width, at) =>
-    width === 0 ? 0 : Math.max(width, ...rows.map(row => String(row[at]).length)),
+    width === 0 ? 0 : rows.reduce((most, row) => Math.max(most, String(row[at]).length), width),
   )
+
+/** Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows it. */
+export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
+  const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
+  return rows
+    .map(row => row.map((cell, at) => `${String(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
+    .join('\n')
+}
 
 /** Kafka's tools print this where there is no value. */
 export const missing = '-'

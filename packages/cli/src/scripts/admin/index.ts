@@ -26,5 +26,5 @@ export const adminScripts: ScriptLoaders = {
   'kafka-streams-application-reset': async () => (await import('./streams-reset.ts')).streamsReset,
   'kafka-streams-groups': async () => (await notSupported()).streamsGroups,
   'kafka-topics': async () => (await import('./topics.ts')).topics,
-  'kafka-transactions': async () => (await notSupported()).transactions,
+  'kafka-transactions': async () => (await import('./transactions.ts')).transactions,
 }

@@ -5,6 +5,7 @@ import { printLine } from '../../output.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import { tabbedTable } from './columns.ts'
 import { subcommandOf } from './subcommand.ts'
 import { describedQuorum, type Quorum, type QuorumMember } from '../../admin/quorum.ts'
 
@@ -105,7 +106,5 @@ function tellReplication(quorum: Quorum, isHuman: boolean): void {
     ...voters.map(each => rowOf(each, each.id === quorum.leaderId ? 'Leader' : 'Follower')),
     ...quorum.observers.map(each => rowOf(each, 'Observer')),
   ]
-  const widths = head.map((_, at) => Math.max(...rows.map(row => row[at]?.length ?? 0)))
-  for (const row of rows)
-    printLine(row.map((cell, at) => `${cell.padEnd(widths[at] ?? 0)}\t`).join(''))
+  printLine(tabbedTable(rows))
 }

@@ -15,11 +15,10 @@ interface Absence {
   readonly lists: readonly string[]
   /** A cluster that serves this request may have such things, which only Kafka's own tool can list. */
   readonly apiKey: number
-  readonly head?: string
   readonly why: string
 }
 
-const absent = ({ purpose, lists, apiKey, head, why }: Absence): Script => ({
+const absent = ({ purpose, lists, apiKey, why }: Absence): Script => ({
   purpose,
   takesAnything: true,
   options: clusterOptions,
@@ -33,7 +32,6 @@ const absent = ({ purpose, lists, apiKey, head, why }: Absence): Script => ({
         throw new CliError(
           `This cluster is not Trimaran's; only Kafka's own ${context.name}.sh can list them.`,
         )
-      if (head !== undefined) printLine(head)
     })
   },
 })
@@ -62,14 +60,6 @@ export const delegationTokens = absent({
   lists: ['--describe'],
   apiKey: 41,
   why: 'Delegation tokens are not supported: clients connect without one.',
-})
-
-export const transactions = absent({
-  purpose: 'Shows transactions.',
-  lists: ['list'],
-  apiKey: 66,
-  head: 'TransactionalId\tCoordinator\tProducerId\tTransactionState\t',
-  why: 'Transactions are not supported. Producers that are idempotent write every record once.',
 })
 
 export const clientMetrics = absent({

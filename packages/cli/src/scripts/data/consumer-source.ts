@@ -12,7 +12,7 @@ import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
-import { isTrue, wholeSetting } from './settings.ts'
+import { isReadCommitted, isTrue, wholeSetting } from './settings.ts'
 import { withShownGroup } from './shown-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -39,8 +39,9 @@ export function recordSource(
   if (partition === undefined && options.has('offset'))
     throw new UsageError('The partition is required when offset is specified.')
   const findTopics = topicsOf(client, options, settings)
-  const readCommitted =
-    (options.one('isolation-level') ?? settings.get('isolation.level')) === 'read_committed'
+  const readCommitted = isReadCommitted(
+    options.one('isolation-level') ?? settings.get('isolation.level'),
+  )
   if (partition !== undefined) {
     if (groupId !== null)
       throw new UsageError('Options group and partition cannot be specified together.')
@@ -129,22 +130,21 @@ function startOf(options: ScriptOptions): number {
   )
 }
 
+interface WantedPartition {
+  readonly topic: string
+  readonly partition: number
+  readonly start: number
+  readonly readCommitted: boolean
+}
+
 /** Reads one partition without a group, as soon as its topic exists. */
 class OnePartition implements RecordSource {
   readonly #client: ClusterClient
-  readonly #wanted: { readonly topic: string; readonly partition: number; readonly start: number }
+  readonly #wanted: WantedPartition
   readonly #reader: PartitionReader
   #isPlaced = false
 
-  constructor(
-    client: ClusterClient,
-    wanted: {
-      readonly topic: string
-      readonly partition: number
-      readonly start: number
-      readonly readCommitted: boolean
-    },
-  ) {
+  constructor(client: ClusterClient, wanted: WantedPartition) {
     this.#client = client
     this.#wanted = wanted
     const to = wanted.start === earliest ? earliest : latest
@@ -160,14 +160,16 @@ class OnePartition implements RecordSource {
   }
 
   async #place(): Promise<void> {
-    const { topic, partition, start } = this.#wanted
+    const { topic, partition, start, readCommitted } = this.#wanted
     const { partitions } = await this.#client.topic(topic, true)
     if (!partitions.some(({ partitionIndex }) => partitionIndex === partition))
       throw new UsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`)
     const nextOffset =
       start >= 0
         ? start
-        : ((await listOffsets(this.#client, topic, [partition], start)).get(partition) ?? 0)
+        : ((await listOffsets(this.#client, topic, [partition], start, readCommitted)).get(
+            partition,
+          ) ?? 0)
     this.#reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
     this.#isPlaced = true
   }

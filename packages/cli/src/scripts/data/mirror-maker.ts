@@ -8,7 +8,7 @@ import { tellGone } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import { pollPatiently } from './patience.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
-import { settingsOf } from './settings.ts'
+import { isReadCommitted, settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
 import { matchingTopics } from './topic-search.ts'
 
@@ -44,7 +44,7 @@ export const mirrorMaker: Script = {
     const subscription = new Subscription(source, {
       findTopics: matchingTopics(source, includedBy(options), false),
       groupId: from.get('group.id') ?? 'mirror-maker',
-      readCommitted: from.get('isolation.level') === 'read_committed',
+      readCommitted: isReadCommitted(from.get('isolation.level')),
       startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
       autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
       tellGone,

@@ -31,3 +31,10 @@ export function wholeSetting(
   if (/^\d{1,15}$/.test(text.trim())) return Number(text)
   throw new UsageError(`${name} must be a whole number, not "${text}".`)
 }
+
+/** @throws UsageError for an unknown isolation level, since a typing error must not show aborted records */
+export function isReadCommitted(level = 'read_uncommitted'): boolean {
+  const name = level.trim().toLowerCase()
+  if (name === 'read_committed' || name === 'read_uncommitted') return name === 'read_committed'
+  throw new UsageError(`isolation.level is read_committed or read_uncommitted, not "${level}".`)
+}

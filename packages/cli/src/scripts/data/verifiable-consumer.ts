@@ -13,7 +13,7 @@ import type { Script } from '../script.ts'
 import { tellGone } from './consumer-source.ts'
 import { tellEvent } from './events.ts'
 import { pollPatiently } from './patience.ts'
-import { settingsOf } from './settings.ts'
+import { isReadCommitted, settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
 import { namedTopics } from './topic-search.ts'
 
@@ -53,7 +53,7 @@ export const verifiableConsumer: Script = {
     const subscription = new Subscription(client, {
       findTopics: namedTopics(client, [topic]),
       groupId,
-      readCommitted: settings.get('isolation.level') === 'read_committed',
+      readCommitted: isReadCommitted(settings.get('isolation.level')),
       startAt: options.one('reset-policy') === 'latest' ? latest : earliest,
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
       tellGone,

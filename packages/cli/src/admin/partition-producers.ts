@@ -1,0 +1,161 @@
+/** Transactions as partitions know them. One that is open there and that no coordinator will end is hanging (KIP-664). */
+import { ConnectionError, RetriableError } from '@trimaran/client'
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import type { Identity } from '@trimaran/client/coordinator-link'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import { apis } from '@trimaran/protocol'
+import { retryUnlessSuccess } from './client.ts'
+import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
+import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
+
+/** An abort marker must name these epochs to be accepted. */
+export interface MarkerTarget extends AssignedPartition, Identity {
+  /** The epoch in the producer's last marker, or −1 if it has none. */
+  readonly coordinatorEpoch: number
+}
+
+export interface PartitionProducer extends MarkerTarget {
+  readonly lastSequence: number
+  readonly lastTimestampMs: number
+  /** Where the producer's open transaction begins; null if it has none. */
+  readonly startOffset: number | null
+}
+
+export interface OpenTransaction extends PartitionProducer {
+  /** The id whose coordinator will end the transaction; null if the transaction hangs. */
+  readonly transactionalId: string | null
+}
+
+/** Each field narrows down where producers are looked for. */
+export interface Scope {
+  readonly topic?: string | undefined
+  readonly partition?: number | undefined
+  /** The replicas on this broker are asked, in place of the leaders. */
+  readonly brokerId?: number | undefined
+}
+
+/** Returns the partitions of a scope by the brokers that answer for them. */
+async function byBroker(
+  client: ClusterClient,
+  { topic, partition, brokerId }: Scope,
+): Promise<Map<number, AssignedPartition[]>> {
+  const topics =
+    topic === undefined ? (await client.metadata(null)).topics : [await client.topic(topic)]
+  const { length } = partitionsOfTopics(topics)
+  if (partition !== undefined && (partition < 0 || partition >= length))
+    throw new CliError(`${topic} has partitions 0 to ${length - 1}, not ${partition}.`)
+  const wanted = topics
+    .flatMap(({ name, partitions }) =>
+      partitions.map(each => ({ ...each, topic: name ?? '', partition: each.partitionIndex })),
+    )
+    .filter(each => partition === undefined || each.partition === partition)
+    .filter(each => brokerId === undefined || each.replicaNodes.includes(brokerId))
+  if (partition !== undefined && wanted.length === 0)
+    throw new CliError(`Broker ${brokerId} has no replica of ${topic}-${partition}.`)
+  const groups = Map.groupBy(wanted, ({ leaderId }) => brokerId ?? leaderId)
+  const leaderless = groups.get(-1)?.[0]
+  if (leaderless !== undefined) throw new ConnectionError(`${nameOf(leaderless)} has no leader.`)
+  return groups
+}
+
+export function describeProducers(
+  client: ClusterClient,
+  scope: Scope,
+): Promise<PartitionProducer[]> {
+  return client.retry(async () => {
+    const found: PartitionProducer[] = []
+    for (const [brokerId, wanted] of await byBroker(client, scope)) {
+      const broker = await client.broker(brokerId)
+      requireVersion(broker, apis.describeProducers)
+      const answer = await broker.request(apis.describeProducers, { topics: topicsOf(wanted) })
+      const outcomes = answer.topics.flatMap(({ name, partitions }) =>
+        partitions.map(each => ({ ...each, topic: name })),
+      )
+      for (const { topic, partitionIndex: partition, activeProducers, ...status } of outcomes) {
+        retryUnlessSuccess(status)
+        for (const {
+          lastTimestamp,
+          currentTxnStartOffset: start,
+          ...producer
+        } of activeProducers) {
+          const startOffset = start < 0 ? null : start
+          found.push({ topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset })
+        }
+      }
+    }
+    return found.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
+  })
+}
+
+const topicsOf = (wanted: readonly AssignedPartition[]) =>
+  byTopic(wanted, ({ partition }) => partition).map(({ name, partitions }) => ({
+    name,
+    partitionIndexes: partitions,
+  }))
+
+/**
+ * Finds the open transactions of partitions, and their ids. The partitions are asked before and after the coordinators,
+ * so that a transaction that begins or ends meanwhile is not taken for a hanging one.
+ */
+export async function openTransactions(
+  client: ClusterClient,
+  scope: Scope,
+): Promise<OpenTransaction[]> {
+  const open = (await describeProducers(client, scope)).filter(each => each.startOffset !== null)
+  if (open.length === 0) return []
+  const ids = await idsByPlace(client, [...new Set(open.map(each => each.producerId))])
+  const starts = new Map(
+    (await describeProducers(client, scope)).map(each => [placeOf(each), each.startOffset]),
+  )
+  return open
+    .filter(each => starts.get(placeOf(each)) === each.startOffset)
+    .map(each => ({ ...each, transactionalId: ids.get(placeOf(each)) ?? null }))
+}
+
+export const hangs = ({ transactionalId }: OpenTransaction): boolean => transactionalId === null
+
+const placeOf = (place: AssignedPartition & { readonly producerId: number }): string =>
+  `${place.producerId} ${nameOf(place)}`
+
+/** Returns the transactional id for each producer and partition to which a coordinator still owes a marker. */
+async function idsByPlace(
+  client: ClusterClient,
+  producerIdFilters: readonly number[],
+): Promise<ReadonlyMap<string, string>> {
+  const listed = await client.retry(async () => {
+    const { transactions, isComplete } = await listTransactions(client, { producerIdFilters })
+    if (isComplete) return transactions
+    const why =
+      'A transaction coordinator is missing, so live transactions cannot be told from hanging ones. Start its broker first.'
+    throw new RetriableError(why, true)
+  })
+  const ids = new Map<string, string>()
+  for (const { transactionalId, producerId } of listed) {
+    const described = await findTransaction(client, transactionalId)
+    for (const partition of described?.partitions ?? [])
+      ids.set(placeOf({ ...partition, producerId }), transactionalId)
+  }
+  return ids
+}
+
+/** Has the leader write an abort marker, without the coordinator. That tears a live transaction apart. */
+export function writeAbortMarker(client: ClusterClient, target: MarkerTarget): Promise<void> {
+  const marker = {
+    producerId: target.producerId,
+    producerEpoch: target.producerEpoch,
+    coordinatorEpoch: Math.max(0, target.coordinatorEpoch),
+    transactionResult: false,
+    topics: topicsOf([target]),
+  }
+  return client.retry(async () => {
+    const [leaderId = -1] = (await byBroker(client, target)).keys()
+    const leader = await client.broker(leaderId)
+    requireVersion(leader, apis.writeTxnMarkers, 1)
+    const { markers } = await leader.request(apis.writeTxnMarkers, { markers: [marker] })
+    const outcome = markers[0]?.topics[0]?.partitions[0]
+    if (outcome === undefined)
+      throw new CliError(`The leader said nothing about ${nameOf(target)}.`)
+    retryUnlessSuccess(outcome)
+  })
+}

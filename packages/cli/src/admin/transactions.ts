@@ -1,0 +1,138 @@
+import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
+import { CoordinatorLink, type Identity } from '@trimaran/client/coordinator-link'
+import { CliError } from '@trimaran/common/tool'
+import { apis, errorCodes, type Api, type OutgoingRequestOf } from '@trimaran/protocol'
+import { retryUnlessSuccess } from './client.ts'
+import { byPartition } from './partitions.ts'
+
+const stateTopic = '__transaction_state'
+
+/** In these states a transaction has begun, and some of its partitions still lack their markers. */
+export const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
+
+export interface ListedTransaction {
+  readonly transactionalId: string
+  readonly state: string
+  readonly producerId: number
+  readonly coordinator: number
+}
+
+export interface DescribedTransaction extends ListedTransaction, Identity {
+  readonly timeoutMs: number
+  /** When the latest transaction of the id began; null if none has. */
+  readonly startedMs: number | null
+  /** The partitions whose markers are still due. */
+  readonly partitions: readonly AssignedPartition[]
+}
+
+interface Listing {
+  readonly transactions: readonly ListedTransaction[]
+  /** This is false if a coordinator was missing or moving, so that its ids may have been left out. */
+  readonly isComplete: boolean
+}
+
+/** Fails at once for a broker that is too old. The client would otherwise retry, or drop the fields that it lacks. */
+export function requireVersion(broker: KafkaConnection, api: Api, version = 0): void {
+  if ((broker.versionOf(api) ?? -1) >= version) return
+  throw new CliError(
+    `${broker.host}:${broker.port} is too old for this: it does not speak version ${version} of ${api.name}.`,
+  )
+}
+
+/** Asks every broker for the ids that it coordinates. */
+export function listTransactions(
+  client: ClusterClient,
+  filters: Partial<OutgoingRequestOf<typeof apis.listTransactions>> = {},
+): Promise<Listing> {
+  const request = {
+    stateFilters: [],
+    producerIdFilters: [],
+    transactionalIdPattern: null,
+    durationFilter: -1,
+    ...filters,
+  }
+  const version = request.transactionalIdPattern === null ? Number(request.durationFilter >= 0) : 2
+  return client.retry(async () => {
+    const metadata = await client.metadata([stateTopic])
+    const brokerIds = metadata.brokers.map(({ nodeId }) => nodeId)
+    const partitions = metadata.topics[0]?.partitions ?? []
+    let isComplete = partitions.every(({ leaderId }) => brokerIds.includes(leaderId))
+    const transactions: ListedTransaction[] = []
+    for (const coordinator of brokerIds) {
+      const broker = await client.broker(coordinator)
+      requireVersion(broker, apis.listTransactions, version)
+      isComplete &&= await agrees(broker, metadata)
+      const answer = await broker.request(apis.listTransactions, request)
+      retryUnlessSuccess(answer)
+      isComplete &&= await agrees(broker, metadata)
+      for (const {
+        transactionalId,
+        transactionState: state,
+        producerId,
+      } of answer.transactionStates)
+        transactions.push({ transactionalId, state, producerId, coordinator })
+    }
+    transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+    return { transactions, isComplete }
+  })
+}
+
+/** Returns true if the broker knows the same coordinators as the metadata name. */
+async function agrees(broker: KafkaConnection, metadata: Metadata): Promise<boolean> {
+  const leadersIn = ({ topics }: Metadata): string | undefined =>
+    topics[0]?.partitions
+      .map(each => `${each.partitionIndex} ${each.leaderId} ${each.leaderEpoch}`)
+      .toSorted()
+      .join()
+  const request = { topics: [{ name: stateTopic }], allowAutoTopicCreation: false }
+  return leadersIn(await broker.request(apis.metadata, request)) === leadersIn(metadata)
+}
+
+/** Resolves with null if the coordinator does not know the id. */
+export async function findTransaction(
+  client: ClusterClient,
+  transactionalId: string,
+): Promise<DescribedTransaction | null> {
+  const link = new CoordinatorLink(client, transactionalId)
+  const { found, coordinator } = await link.ask(async (broker, nodeId) => {
+    requireVersion(broker, apis.describeTransactions)
+    const request = { transactionalIds: [transactionalId] }
+    const { transactionStates } = await broker.request(apis.describeTransactions, request)
+    const known = transactionStates.find(
+      each => each.errorCode !== errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
+    )
+    return { errorCode: known?.errorCode ?? errorCodes.NONE, found: known, coordinator: nodeId }
+  })
+  if (found === undefined) return null
+  return {
+    transactionalId,
+    state: found.transactionState,
+    producerId: found.producerId,
+    producerEpoch: found.producerEpoch,
+    coordinator,
+    timeoutMs: found.transactionTimeoutMs,
+    startedMs: found.transactionStartTimeMs < 0 ? null : found.transactionStartTimeMs,
+    partitions: found.topics
+      .flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
+      .toSorted(byPartition),
+  }
+}
+
+export async function describeTransaction(
+  client: ClusterClient,
+  transactionalId: string,
+): Promise<DescribedTransaction> {
+  const found = await findTransaction(client, transactionalId)
+  if (found !== null) return found
+  throw new CliError(
+    `There is no transactional id "${transactionalId}". The command list shows those that exist.`,
+  )
+}
+
+/** Fences the producer of an id. Resolves when what it had left undecided is aborted in all partitions. */
+export async function fenceProducer(
+  client: ClusterClient,
+  { transactionalId, timeoutMs }: Pick<DescribedTransaction, 'transactionalId' | 'timeoutMs'>,
+): Promise<void> {
+  await new CoordinatorLink(client, transactionalId).nextIdentity(timeoutMs)
+}

@@ -1,0 +1,152 @@
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { withClient } from '../admin/client.ts'
+import { hangs, openTransactions, writeAbortMarker } from '../admin/partition-producers.ts'
+import {
+  describeTransaction,
+  fenceProducer,
+  listTransactions,
+  openStates,
+} from '../admin/transactions.ts'
+import { ago, dim, printJson, printLine, red, table } from '../output.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
+
+interface ListOptions extends ClientVerbOptions {
+  readonly open?: boolean
+  readonly topic?: string
+  readonly hanging?: boolean
+}
+
+interface AbortOptions extends ClientVerbOptions {
+  readonly topic?: string
+  readonly partition?: number
+  readonly startOffset?: number
+}
+
+export function list(options: ListOptions): Promise<void> {
+  const isOfPartitions = options.hanging === true || options.topic !== undefined
+  return withClient(options, client =>
+    (isOfPartitions ? listInPartitions : listIds)(client, options),
+  )
+}
+
+async function listIds(client: ClusterClient, { open, json }: ListOptions): Promise<void> {
+  const stateFilters = open === true ? openStates : []
+  const { transactions, isComplete } = await listTransactions(client, { stateFilters })
+  const rows = transactions.map(each => [
+    each.transactionalId,
+    each.state,
+    each.producerId,
+    each.coordinator,
+  ])
+  if (json === true) printJson(transactions)
+  else printLine(table(['ID', 'STATE', 'PRODUCER', 'COORDINATOR'], rows))
+  if (isComplete) return
+  process.stderr.write(
+    'A transaction coordinator is missing or moving, so this list may lack its ids.\n',
+  )
+  process.exitCode = exitCodes.partly
+}
+
+async function listInPartitions(
+  client: ClusterClient,
+  { topic, hanging, json }: ListOptions,
+): Promise<void> {
+  const open = await openTransactions(client, { topic })
+  const shown = hanging === true ? open.filter(hangs) : open
+  if (json === true) return printJson(shown)
+  if (shown.length === 0)
+    return printLine(`No transaction ${hanging === true ? 'hangs' : 'is open'}.`)
+  const rows = shown.map(each => [
+    each.topic,
+    each.partition,
+    each.startOffset ?? '-',
+    each.producerId,
+    each.producerEpoch,
+    ago(each.lastTimestampMs, Date.now()),
+    each.transactionalId ?? red('none: it hangs'),
+  ])
+  printLine(table(['TOPIC', 'PARTITION', 'START', 'PRODUCER', 'EPOCH', 'LAST WRITE', 'ID'], rows))
+  const first = shown.find(hangs)
+  if (first === undefined) return
+  const command = `trimaran transactions abort --topic ${first.topic} --partition ${first.partition}`
+  printLine(
+    dim(
+      `A hanging transaction holds read_committed consumers back until it is aborted: ${command}`,
+    ),
+  )
+}
+
+export async function describe(id: string, options: ClientVerbOptions): Promise<void> {
+  checkId(id)
+  const found = await withClient(options, client => describeTransaction(client, id))
+  if (options.json === true) return printJson(found)
+  printLine(`${id}: ${found.state}`)
+  printLine(`  producer     ${found.producerId}, epoch ${found.producerEpoch}`)
+  printLine(`  coordinator  ${found.coordinator}`)
+  printLine(`  timeout      ${found.timeoutMs / 1000} s`)
+  if (!openStates.includes(found.state)) return
+  printLine(`  began        ${ago(found.startedMs ?? -1, Date.now())}`)
+  printLine(`  partitions   ${found.partitions.map(nameOf).join(', ')}`)
+}
+
+function checkId(id: string): void {
+  if (id === '') throw new UsageError('A transactional id is never empty.')
+}
+
+export function abort(id: string | undefined, options: AbortOptions): Promise<void> {
+  const { topic, partition, startOffset } = options
+  if (id !== undefined && (topic ?? partition ?? startOffset) === undefined)
+    return withClient(options, client => abortById(client, id, options))
+  if (id === undefined && topic !== undefined && partition !== undefined)
+    return withClient(options, client => abortHanging(client, { topic, partition }, options))
+  throw new UsageError(
+    'Give either a transactional id, or --topic and --partition of a hanging transaction.',
+  )
+}
+
+async function abortById(client: ClusterClient, id: string, { json }: AbortOptions): Promise<void> {
+  checkId(id)
+  const found = await describeTransaction(client, id)
+  if (found.state === 'PrepareCommit')
+    throw new CliError(
+      `The transaction of ${id} is committed, and only its markers are still due. It cannot be aborted.`,
+    )
+  const fenced = found.state === 'Ongoing'
+  if (fenced) await fenceProducer(client, found)
+  if (json === true) printJson({ transactionalId: id, formerState: found.state, fenced })
+  else if (fenced) printLine(`Fenced the producer of ${id}, and aborted what it had not committed.`)
+  else printLine(`${id} has nothing to abort: its state is ${found.state}.`)
+}
+
+async function abortHanging(
+  client: ClusterClient,
+  place: AssignedPartition,
+  { startOffset, json }: AbortOptions,
+): Promise<void> {
+  const name = nameOf(place)
+  const open = (await openTransactions(client, place)).filter(
+    each => startOffset === undefined || each.startOffset === startOffset,
+  )
+  const [first] = open
+  if (first === undefined) {
+    const where = startOffset === undefined ? '' : ` that begins at offset ${startOffset}`
+    throw new CliError(`${name} has no open transaction${where}.`)
+  }
+  const hanging = open.filter(hangs)
+  if (hanging.length === 0) {
+    throw new CliError(
+      `The transaction at offset ${first.startOffset} of ${name} does not hang, and an abort in one partition would tear it apart. ` +
+        `To abort all of it: trimaran transactions abort ${first.transactionalId}`,
+    )
+  }
+  for (const each of hanging) {
+    await writeAbortMarker(client, each)
+    if (json !== true)
+      printLine(
+        `Aborted the transaction of producer ${each.producerId} at offset ${each.startOffset} of ${name}.`,
+      )
+  }
+  if (json === true) printJson(hanging)
+}
