@@ -1,4 +1,5 @@
 import type { BrokerEpoch, BrokerId, ProducerId } from '@trimaran/common'
+import type { NextProducerId } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import { forward } from './forward.ts'
@@ -7,10 +8,6 @@ import { forward } from './forward.ts'
 const prefetchAtLeft = 100
 /** A producer that starts waits no longer than this, and then asks again. */
 const blockTimeoutMs = 5000
-
-export type NextProducerId =
-  | { readonly kind: 'assigned'; readonly producerId: ProducerId }
-  | { readonly kind: 'unavailable'; readonly errorCode: number }
 
 interface Block {
   next: number

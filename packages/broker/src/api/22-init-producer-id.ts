@@ -22,8 +22,7 @@ export const initProducerId = handler({
   versions: { min: 0, max: 5 },
   handle: async (request, { transactions, producerIds, connection, header }) => {
     const { transactionalId, producerId, producerEpoch } = request
-    if ((producerId === -1) !== (producerEpoch === -1))
-      return identityError(errorCodes.INVALID_REQUEST)
+    if ((producerId === -1) !== (producerEpoch === -1)) return failed(errorCodes.INVALID_REQUEST)
     if (transactionalId !== null) {
       const response = await transactions.coordinator.initProducerId({
         ...request,
@@ -31,14 +30,22 @@ export const initProducerId = handler({
         connection,
       })
       return {
+        throttleTimeMs: 0,
         ...response,
         errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode),
       }
     }
     const next = await producerIds.next()
     return next.kind === 'assigned'
-      ? { errorCode: errorCodes.NONE, producerId: next.producerId, producerEpoch: 0 }
-      : identityError(next.errorCode)
+      ? {
+          throttleTimeMs: 0,
+          errorCode: errorCodes.NONE,
+          producerId: next.producerId,
+          producerEpoch: 0,
+        }
+      : failed(next.errorCode)
   },
-  errorResponse: (_request, errorCode) => identityError(errorCode),
+  errorResponse: (_request, errorCode) => failed(errorCode),
 })
+
+const failed = (errorCode: number) => ({ throttleTimeMs: 0, ...identityError(errorCode) })

@@ -27,7 +27,11 @@ export const addPartitionsToTxn = handler({
         transactionalId: transaction.transactionalId,
         topicResults: await add(transaction, context),
       }))
-      return { errorCode: errorCodes.NONE, resultsByTransaction: await Promise.all(results) }
+      return {
+        throttleTimeMs: 0,
+        errorCode: errorCodes.NONE,
+        resultsByTransaction: await Promise.all(results),
+      }
     }
     const transaction = {
       transactionalId: request.v3AndBelowTransactionalId,
@@ -36,9 +40,10 @@ export const addPartitionsToTxn = handler({
       verifyOnly: false,
       topics: request.v3AndBelowTopics,
     }
-    return { resultsByTopicV3AndBelow: await add(transaction, context) }
+    return { throttleTimeMs: 0, resultsByTopicV3AndBelow: await add(transaction, context) }
   },
   errorResponse: (request, errorCode) => ({
+    throttleTimeMs: 0,
     errorCode,
     resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, () => errorCode),
   }),

@@ -20,7 +20,7 @@ export const addOffsetsToTxn = handler({
   handle: async ({ groupId, ...transaction }, context) => {
     const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
     if (!isThere()) await untilCreated(context.config.consumerOffsetsTopic, context)
-    if (!isThere()) return { errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
+    if (!isThere()) return { throttleTimeMs: 0, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,
       partitions: [
@@ -31,7 +31,10 @@ export const addOffsetsToTxn = handler({
       connection: context.connection,
     })
     const errorCode = must(codes[0], 'the partition has an answer')
-    return { errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode) }
+    return {
+      throttleTimeMs: 0,
+      errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode),
+    }
   },
-  errorResponse: (_request, errorCode) => ({ errorCode }),
+  errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode }),
 })

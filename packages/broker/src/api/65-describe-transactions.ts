@@ -12,11 +12,13 @@ export const describeTransactions = handler({
   api: apis.describeTransactions,
   versions: { min: 0, max: 0 },
   handle: ({ transactionalIds }, { transactions }) => ({
+    throttleTimeMs: 0,
     transactionStates: Array.from(new Set(transactionalIds), id =>
       transactions.coordinator.describe(id),
     ),
   }),
   errorResponse: ({ transactionalIds }, errorCode) => ({
+    throttleTimeMs: 0,
     transactionStates: transactionalIds.map(id => describeTransactionError(id, errorCode)),
   }),
 })

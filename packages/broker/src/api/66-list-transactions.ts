@@ -12,6 +12,12 @@ import { handler } from './handler.ts'
 export const listTransactions = handler({
   api: apis.listTransactions,
   versions: { min: 0, max: 2 },
-  handle: (request, context) => context.transactions.coordinator.list(request),
-  errorResponse: (_request, errorCode) => listTransactionsError(errorCode),
+  handle: async (request, context) => ({
+    throttleTimeMs: 0,
+    ...(await context.transactions.coordinator.list(request)),
+  }),
+  errorResponse: (_request, errorCode) => ({
+    throttleTimeMs: 0,
+    ...listTransactionsError(errorCode),
+  }),
 })
