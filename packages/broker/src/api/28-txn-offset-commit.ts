@@ -5,10 +5,13 @@
  * - v4 TRANSACTION_ABORTABLE · v5 adds the group's partition to the transaction, where older versions have it verified
  *   (KIP-890).
  * - Topics and partitions that do not exist fail alone: UNKNOWN_TOPIC_OR_PARTITION.
+ *
+ * The requests of one connection reach the log in their order, even if one of them waits for its verification.
  */
 import { coordinatorError } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
+import { throughGate } from '../transactions/produce-gate.ts'
 import type { Verdict } from '../transactions/verification.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
@@ -22,22 +25,8 @@ const firstVersionThatAdds = 5
 export const txnOffsetCommit = handler({
   api: apis.txnOffsetCommit,
   versions: { min: 0, max: 5 },
-  handle: async (request, context) => {
-    const errorCode = context.groups.transactionalCommitError(request)
-    const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
-    if (errorCode !== errorCodes.NONE || topicId === undefined)
-      return refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
-    const { transactionalId, producerId, producerEpoch, groupId } = request
-    const verdicts = await context.verification.verify({
-      transactionalId,
-      producerId,
-      producerEpoch,
-      addsPartitions: context.header.apiVersion >= firstVersionThatAdds,
-      knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
-      partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
-    })
-    return commit(request, verdicts[0] as Verdict, context)
-  },
+  handle: (request, context) =>
+    throughGate(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, partitions }) => ({
       name,
@@ -45,6 +34,29 @@ export const txnOffsetCommit = handler({
     })),
   }),
 })
+
+function verifyAndCommit(request: Request, context: HandlerContext) {
+  const errorCode = context.groups.transactionalCommitError(request)
+  const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id
+  // A request that its client has given up must not begin a transaction.
+  if (errorCode !== errorCodes.NONE || topicId === undefined || context.connection.closed) {
+    const refusal = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
+    return { answer: Promise.resolve(refusal) }
+  }
+  const { transactionalId, producerId, producerEpoch, groupId } = request
+  const verdicts = context.verification.verify({
+    transactionalId,
+    producerId,
+    producerEpoch,
+    addsPartitions: context.header.apiVersion >= firstVersionThatAdds,
+    knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
+    partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
+  })
+  const finish = ([verdict]: readonly Verdict[]) => ({
+    answer: commit(request, verdict as Verdict, context),
+  })
+  return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
+}
 
 async function commit(request: Request, verdict: Verdict, context: HandlerContext) {
   if (verdict.kind === 'refused')

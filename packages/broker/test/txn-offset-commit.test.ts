@@ -1,0 +1,210 @@
+import { must, Prng } from '@trimaran/common'
+import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { consumerOffsetsTopic } from '../src/topics.ts'
+import { topicOffsets } from './support/group-client.ts'
+import { answerOf, producerOn, transactionCluster } from './support/transaction-cluster.ts'
+
+const { NONE, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
+type Change = Partial<OutgoingRequestOf<typeof apis.txnOffsetCommit>>
+
+/** Broker 1 coordinates the transaction. Broker 2 coordinates the group, until `failOver` hands it to broker 3. */
+async function started(properties: Record<string, string> = {}) {
+  const { cluster } = await transactionCluster(properties)
+  const { id: topicId } = await cluster.addTopic(consumerOffsetsTopic, [[2, 3]])
+  await cluster.clock.run(1000)
+  const { identity } = await producerOn(cluster, 't')
+  let leader = 2
+  let client = cluster.client(leader)
+  const named = () => ({ transactionalId: 't', groupId: 'g', ...identity })
+  const send = async (version: number, offset: number, change: Change = {}) => {
+    const topics = [topicOffsets(cluster, 'orders', offset)]
+    const request = { ...named(), memberId: '', groupInstanceId: null, topics, ...change }
+    const answer = await client.call(apis.txnOffsetCommit, version, request)
+    return answer.topics.flatMap(topic => topic.partitions.map(each => each.errorCode))
+  }
+  const groups = () => cluster.broker(leader).groups
+  return {
+    cluster,
+    identity,
+    groups,
+    send,
+    stage: (...request: Parameters<typeof send>) => answerOf(cluster, send(...request)),
+    add: () => answerOf(cluster, cluster.client(1).call(apis.addOffsetsToTxn, 3, named())),
+    hosted: () => must(cluster.broker(leader).replicas.partition(topicId, 0), 'the partition'),
+    async end(version: number, committed: boolean): Promise<void> {
+      const request = { ...named(), committed }
+      const ended = await answerOf(cluster, cluster.client(1).call(apis.endTxn, version, request))
+      expect(ended.errorCode).toBe(NONE)
+      if (version >= 5) identity.producerEpoch = ended.producerEpoch
+    },
+    async fetched(partition = 0, requireStable = true) {
+      const topics = [{ name: 'orders', partitionIndexes: [partition] }]
+      const answer = await client.call(apis.offsetFetch, 7, { groupId: 'g', topics, requireStable })
+      const { errorCode, committedOffset } = must(answer.topics[0]?.partitions[0], 'an answer')
+      return errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT ? 'unstable' : committedOffset
+    },
+    async failOver(afterMs = 1000): Promise<void> {
+      leader = leader === 2 ? 3 : 2
+      client = cluster.client(leader)
+      cluster.controller.commit([{ kind: 'partitionChange', topicId, partition: 0, leader }])
+      await cluster.clock.run(afterMs)
+    },
+  }
+}
+
+const abort = { isCommit: false, coordinatorEpoch: 0, transactionVersion: 0 }
+
+test.each([0, 1, 2, 3, 4, 5])(
+  'offsets of TxnOffsetCommit v%i count after a commit and not after an abort',
+  async version => {
+    const { add, stage, end, fetched } = await started()
+    for (const [offset, committed] of [
+      [7, true],
+      [8, false],
+    ] as const) {
+      if (version < 5) await add()
+      expect(await stage(version, offset)).toEqual([NONE])
+      expect(await fetched()).toBe('unstable')
+      await end(version, committed)
+      expect(await fetched()).toBe(7)
+    }
+  },
+)
+
+test('a commit outside the transaction, or of a fenced producer, writes nothing', async () => {
+  const { cluster, stage, hosted } = await started()
+  expect(await stage(3, 7)).toEqual([INVALID_TXN_STATE])
+  expect(await stage(4, 7)).toEqual([errorCodes.TRANSACTION_ABORTABLE])
+  expect(await stage(5, 7, { transactionalId: 'other' })).toEqual([
+    errorCodes.INVALID_PRODUCER_ID_MAPPING,
+  ])
+  expect(await stage(5, 7, { groupId: '' })).toEqual([errorCodes.INVALID_GROUP_ID])
+  await producerOn(cluster, 't')
+  expect(await stage(5, 7)).toEqual([INVALID_PRODUCER_EPOCH])
+  expect(hosted().logEndOffset).toBe(0)
+})
+
+test('topics and partitions that do not exist fail alone', async () => {
+  const { cluster, stage } = await started()
+  const topics = [
+    topicOffsets(cluster, 'none', 7),
+    ...[-1, 9, 1].map(partition => topicOffsets(cluster, 'orders', 7, partition)),
+  ]
+  expect(await stage(5, 0, { topics })).toEqual([
+    ...Array(3).fill(UNKNOWN_TOPIC_OR_PARTITION),
+    NONE,
+  ])
+})
+
+test('the offsets of a producer that vanished are stable again after its timeout, and it is fenced', async () => {
+  const { cluster, stage, fetched, failOver } = await started()
+  await stage(5, 7)
+  await failOver()
+  expect(await fetched()).toBe('unstable')
+  await cluster.clock.run(71_000)
+  expect(await fetched()).toBe(-1)
+  expect(await stage(5, 8)).toEqual([INVALID_PRODUCER_EPOCH])
+})
+
+test('a marker that overtakes the verification keeps the offsets out (KAFKA-14884)', async () => {
+  const { cluster, identity, groups, add, send, fetched } = await started()
+  await add()
+  const late = send(3, 7)
+  void groups().writeMarker(0, { ...identity, ...abort })
+  expect(await answerOf(cluster, late)).toEqual([INVALID_TXN_STATE])
+  expect(await fetched()).toBe(-1)
+})
+
+test('a commit that needs no verification waits behind one of its connection that does', async () => {
+  const { cluster, stage, send, end, fetched } = await started()
+  const other = await producerOn(cluster, 'other')
+  await stage(5, 6)
+  await answerOf(
+    cluster,
+    Promise.all([send(5, 7, { transactionalId: 'other', ...other.identity }), send(5, 8)]),
+  )
+  await end(5, true)
+  await other.commit()
+  expect(await fetched()).toBe(8)
+})
+
+test('a refused marker tells what the partition has, and leaves the offsets pending', async () => {
+  const { cluster, identity, groups, stage, end, fetched } = await started()
+  await end(5, false)
+  await stage(5, 7)
+  const stale = groups().writeMarker(0, { ...identity, ...abort, producerEpoch: 0 })
+  expect(await answerOf(cluster, stale)).toMatchObject({
+    errorCode: INVALID_PRODUCER_EPOCH,
+    producer: { producerEpoch: 1, hasOpenTransaction: true },
+  })
+  expect(await fetched()).toBe('unstable')
+})
+
+test('a coordinator that loads says so only to clients that know the code', async () => {
+  const { cluster, stage, failOver, send } = await started()
+  await stage(5, 7)
+  const loaded = failOver()
+  expect(await Promise.all([send(1, 8), send(2, 8)])).toEqual([
+    [errorCodes.COORDINATOR_NOT_AVAILABLE],
+    [errorCodes.COORDINATOR_LOAD_IN_PROGRESS],
+  ])
+  await loaded
+  expect(await answerOf(cluster, send(2, 8))).toEqual([NONE])
+})
+
+test('offsets that the partition aborts for a newer epoch are gone, before and after a load', async () => {
+  const { cluster, stage, end, fetched, failOver } = await started({
+    'transaction.partition.verification.enable': 'false',
+  })
+  // Without verification the coordinator does not know of this commit, so its abort sends no marker.
+  expect(await stage(3, 7)).toEqual([NONE])
+  await end(5, false)
+  expect(await fetched()).toBe('unstable')
+  await stage(5, 0, { topics: [topicOffsets(cluster, 'orders', 8, 1)] })
+  await end(5, true)
+  expect([await fetched(0), await fetched(1)]).toEqual([-1, 8])
+  await failOver()
+  expect([await fetched(0), await fetched(1)]).toEqual([-1, 8])
+})
+
+test.each([1, 2, 3])(
+  'the cleaner and a fail-over change no offset, pending or not (seed %i)',
+  async seed => {
+    const { cluster, groups, stage, end, fetched, failOver, hosted } = await started({
+      'log.cleaner.backoff.ms': '200',
+    })
+    const eager = {
+      'cleanup.policy': 'compact',
+      'segment.ms': '50',
+      'delete.retention.ms': '100',
+      'min.cleanable.dirty.ratio': '0',
+    }
+    for (const [key, value] of Object.entries(eager))
+      cluster.setTopicConfig(consumerOffsetsTopic, key, value)
+    const random = new Prng(seed)
+    const offsets = () => Promise.all([0, 1].flatMap(at => [fetched(at), fetched(at, false)]))
+    let shrinks = 0
+    for (let offset = 0; offset < 60; offset++) {
+      const partition = random.between(0, 1)
+      const topics = [topicOffsets(cluster, 'orders', offset, partition)]
+      const client = cluster.client(offset % 2 === 0 ? 2 : 3)
+      const roll = random.between(0, 9)
+      if (roll < 4) expect(await stage(5, 0, { topics })).toEqual([NONE])
+      else if (roll < 7) await end(5, random.chance(2, 3))
+      else if (roll < 8) await answerOf(cluster, groups().deleteGroup('g'))
+      else
+        await answerOf(
+          cluster,
+          client.call(apis.offsetCommit, 2, { groupId: 'g', memberId: '', topics }),
+        )
+      const live = await offsets()
+      const { sizeBytes } = hosted()
+      await cluster.clock.run(500)
+      if (hosted().sizeBytes < sizeBytes) shrinks++
+      await failOver()
+      expect(await offsets()).toEqual(live)
+    }
+    expect(shrinks).toBeGreaterThan(3)
+  },
+)
