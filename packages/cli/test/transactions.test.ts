@@ -22,7 +22,7 @@ const start = (line: string) =>
 const run = (line: string) => start(line).ended
 async function ok(line: string): Promise<string> {
   const { code, stdout, stderr } = await run(line)
-  expect(code, stderr).toBe(0)
+  expect(code === 0 ? '' : `exit code ${code}: ${stderr}`).toBe('')
   return stdout
 }
 const json = async (line: string): Promise<unknown> => JSON.parse(await ok(`${line} --json`))
@@ -168,7 +168,7 @@ describe('trimaran transactions', { timeout }, () => {
 describe("Kafka's scripts", { timeout }, () => {
   async function rows(line: string): Promise<object[]> {
     const { code, stdout, stderr } = await script('kafka-transactions', line)
-    expect(code, stderr).toBe(0)
+    expect(code === 0 ? '' : `exit code ${code}: ${stderr}`).toBe('')
     const [head = [], ...others] = stdout
       .split('\n')
       .slice(0, -1)

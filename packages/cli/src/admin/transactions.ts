@@ -48,10 +48,10 @@ export function listTransactions(
     stateFilters: [],
     producerIdFilters: [],
     transactionalIdPattern: null,
-    durationFilter: -1,
     ...filters,
   }
-  const version = request.transactionalIdPattern === null ? Number(request.durationFilter >= 0) : 2
+  const version =
+    request.transactionalIdPattern === null ? Number((filters.durationFilter ?? -1) >= 0) : 2
   return client.retry(async () => {
     const metadata = await client.metadata([stateTopic])
     const brokerIds = metadata.brokers.map(({ nodeId }) => nodeId)
