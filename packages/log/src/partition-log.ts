@@ -437,7 +437,9 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
-    const stableOffset = this.lastStableOffset(highWatermark)
+    // An open transaction counts below the log's start too, because a power loss may move the start back.
+    const firstUnstable = state.producers.firstUnstableOffset(highWatermark)
+    const stableOffset = Math.min(highWatermark, firstUnstable ?? highWatermark)
     return planCompaction(state, { config, stableOffset, nowWallMs, deletionsMayGo })
   }
 

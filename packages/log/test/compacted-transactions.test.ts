@@ -108,3 +108,12 @@ test('an aborted transaction leaves the index with its batches, and hides no lat
   await bench.restart()
   expect(bench.log.abortedTransactions(0, 4)).toEqual([])
 })
+
+test('a record of an open transaction replaces none, even below a log start that a power loss may take back', () => {
+  const bench = new Bench({ config })
+  put(bench, 'a')
+  put(bench, 'a', 0)
+  bench.log.roll()
+  bench.log.incrementLogStartOffset(2)
+  expect(bench.log.startCompaction(2, startMs)).toBe(null)
+})

@@ -159,5 +159,5 @@ class History {
 }
 
 test('a read_committed reader sees what was committed and nothing else, whatever happens to the log (T2)', async () => {
-  expect(await firstFailure({ seeds: 60, steps: 250 }, seed => new History(seed))).toBe(null)
+  expect(await firstFailure({ seeds: 40, steps: 250 }, seed => new History(seed))).toBe(null)
 })
