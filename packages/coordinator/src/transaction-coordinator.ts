@@ -25,6 +25,7 @@ import type {
   TransactionCounts,
 } from './transaction/requests.ts'
 import { TransactionShard } from './transaction/transaction-shard.ts'
+import { isResting } from './transaction/transaction.ts'
 
 /**
  * Coordinates all transactional ids whose partition of `__transaction_state` this broker leads: finds the shard, checks
@@ -136,10 +137,9 @@ export class TransactionCoordinator {
   /** Describes the transactions that are ongoing or wait for their markers. */
   describeOpen(): DescribeTransactionResponse[] {
     return [...this.#shards.values()]
-      .flatMap(shard => [...shard.stored.byId])
-      .filter(([, { state }]) => state === 'Ongoing' || state.startsWith('Prepare'))
-      .map(([transactionalId]) => this.describe(transactionalId))
-      .filter(({ errorCode }) => errorCode === errorCodes.NONE)
+      .flatMap(shard => [...shard.subjects()])
+      .filter(({ stored }) => stored !== null && !isResting(stored))
+      .map(active => this.describe(active.transactionalId))
   }
 
   async list(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {

@@ -38,6 +38,10 @@ export class ActiveId {
     this.#shard = shard
   }
 
+  get transactionalId(): string {
+    return this.#id
+  }
+
   get stored(): Transaction | null {
     return this.#shard.stored.get(this.#id)
   }

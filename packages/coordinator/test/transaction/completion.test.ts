@@ -36,11 +36,13 @@ test('a commit is answered before its markers, and is complete after the last of
     completing: 1,
     oldestCompletingMs: 100_000,
   })
+  expect(world.coordinator.describeOpen()).toMatchObject([{ transactionalId: 't' }])
   expect(world.phrases).toContain('transaction is slow to complete')
   world.marker(1).answer()
   await world.clock.run(5)
   expect(world.written()).toEqual(['Empty', 'Ongoing', 'PrepareCommit', 'CompleteCommit'])
   expect(world.coordinator.counts().completing).toBe(0)
+  expect(world.coordinator.describeOpen()).toEqual([])
 })
 
 test('waiting requests go on with the last marker, and share one batch with the completion', async () => {
