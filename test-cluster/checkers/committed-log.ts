@@ -2,12 +2,20 @@ import type { NodeId, Offset, TopicId } from '@trimaran/common'
 import { type BatchHeader, decodeBatch, type DecodedRecord } from '@trimaran/protocol'
 import { Compaction, isClosing, keyedRecords, type Remains } from './compaction.ts'
 import type { StoredBatch } from './stored-batch.ts'
+import { readMarker } from './transactions/records.ts'
+import { Spans } from './transactions/spans.ts'
 import { violated } from './violation.ts'
 
 /** A DeleteRecords request that a client has sent. */
 export interface Asked {
   /** Records below this offset may be deleted. */
   below: Offset
+}
+
+/** Learns of each batch when the first replica stores it, and when it is committed. */
+export interface LogWatch {
+  stored(log: CommittedLog, batch: StoredBatch): void
+  committed(log: CommittedLog, batch: StoredBatch): void
 }
 
 /** A simulation has fewer leader epochs, so that base offset and epoch fit into one number. */
@@ -19,6 +27,7 @@ const epochsMax = 65_536
  */
 export class CommittedLog {
   readonly name: string
+  readonly topicName: string
   readonly topicId: TopicId
   readonly partition: number
   /** The replicas of this partition, by node. */
@@ -28,6 +37,8 @@ export class CommittedLog {
   readonly compaction: Compaction | null
   /** True if the topic has, or ever had, cleanup.policy=compact. */
   isCompacted = false
+  readonly spans = new Spans()
+  readonly #watch: LogWatch | null
   readonly #stored = new Map<number, StoredBatch>()
   readonly #storedAt = new Map<Offset, StoredBatch[]>()
   readonly batches: StoredBatch[] = []
@@ -46,7 +57,10 @@ export class CommittedLog {
     of: { readonly topicId: TopicId; readonly topicName: string; readonly partition: number },
     readValue: ((record: DecodedRecord) => number) | null,
     compacts: boolean,
+    watch: LogWatch | null,
   ) {
+    this.#watch = watch
+    this.topicName = of.topicName
     this.name = `${of.topicName}-${of.partition}`
     this.compaction = compacts ? new Compaction(this.name) : null
     this.topicId = of.topicId
@@ -81,12 +95,14 @@ export class CommittedLog {
       producerEpoch: header.producerEpoch,
       baseSequence: header.baseSequence,
       lastSequence: header.lastSequence,
-      ...this.#contentOf(bytes),
+      isTransactional: header.isTransactional,
+      ...this.#contentOf(header, bytes),
     }
     this.#stored.set(key, batch)
     const others = this.#storedAt.get(baseOffset)
     if (others) others.push(batch)
     else this.#storedAt.set(baseOffset, [batch])
+    this.#watch?.stored(this, batch)
     return batch
   }
 
@@ -109,7 +125,9 @@ export class CommittedLog {
     batch.values?.forEach((value, at) => {
       this.values[batch.baseOffset + at] = value
     })
-    this.compaction?.commit(batch)
+    const span = batch.isTransactional ? this.spans.commit(batch) : null
+    this.compaction?.commit(batch, span)
+    this.#watch?.committed(this, batch)
   }
 
   committedAt(baseOffset: Offset): StoredBatch | undefined {
@@ -145,13 +163,20 @@ export class CommittedLog {
     return this.#storedAt.get(baseOffset) ?? []
   }
 
-  #contentOf(bytes: Uint8Array): Pick<StoredBatch, 'values' | 'keyed'> {
+  #contentOf(
+    { isControl }: BatchHeader,
+    bytes: Uint8Array,
+  ): Pick<StoredBatch, 'values' | 'keyed' | 'marker' | 'records'> {
     const readValue = this.#readValue
-    if (readValue === null && this.compaction === null) return { values: null, keyed: [] }
-    const { records } = decodeBatch(bytes, 0)
+    const isKept = readValue === null && this.#watch !== null
+    const isRead = isKept || readValue !== null || this.compaction !== null
+    // Records that are kept must not point into the log's memory.
+    const records = isRead ? decodeBatch(isKept ? Buffer.from(bytes) : bytes, 0).records : []
     return {
-      values: readValue && records.map(readValue),
-      keyed: this.compaction === null ? [] : keyedRecords(records),
+      values: readValue === null || isControl ? null : records.map(readValue),
+      keyed: this.compaction === null ? [] : keyedRecords(records, isControl),
+      marker: isControl ? readMarker(records) : null,
+      records: isKept ? records : [],
     }
   }
 }

@@ -31,11 +31,27 @@ export function noteExpired(mirror: Mirror, before: Before, node: NodeView): voi
       if (horizonMs === null || horizonMs > node.wallPeakMs) {
         violated(
           'C2',
-          `node ${node.id} has dropped the tombstone at ${log.name}@${offset}, ` +
+          `node ${node.id} has dropped the ${batch.marker ? 'marker' : 'tombstone'} at ${log.name}@${offset}, ` +
             `which may go ${horizonMs === null ? 'when it was compacted once' : `at ${horizonMs}`}`,
         )
       }
-      compaction.expired(offset)
+      compaction.expired(offset, batch.marker !== null)
+    }
+  }
+}
+
+/** T11: a replica that has a record of a transaction has its marker too. */
+function checkDataIsGone(mirror: Mirror, marker: StoredBatch): void {
+  const { log, nodeId, remains, isRotten } = mirror
+  // The mirror of a damaged log does not follow its compactions.
+  if (isRotten) return
+  for (const batch of log.spans.of(marker)?.data ?? []) {
+    for (let offset = Math.max(batch.baseOffset, log.begin); offset <= batch.lastOffset; offset++) {
+      if (mirror.at(offset) !== batch || !holds(remains, batch, offset)) continue
+      violated(
+        'T11',
+        `node ${nodeId} has ${log.name}@${offset} without its marker at ${marker.baseOffset}`,
+      )
     }
   }
 }
@@ -47,10 +63,13 @@ const nothing: ReadonlySet<Offset> = new Set()
  * check begins at offset `from`; `left` has the offsets that compaction has left.
  */
 export function checkRemains(
-  { log, nodeId }: Mirror,
-  { baseOffset, lastOffset }: StoredBatch,
+  mirror: Mirror,
+  batch: StoredBatch,
   { from, left = nothing }: { readonly from: Offset; readonly left?: ReadonlySet<Offset> },
 ): void {
+  const { log, nodeId } = mirror
+  const { baseOffset, lastOffset } = batch
+  if (batch.marker !== null && left.size === 0) checkDataIsGone(mirror, batch)
   for (let offset = Math.max(from, baseOffset); offset <= lastOffset; offset++) {
     if (left.has(offset) || log.mayLack(offset)) continue
     violated('P7', `node ${nodeId} lacks ${log.name}@${offset} below its high watermark`)

@@ -1,6 +1,7 @@
 import type { Offset } from '@trimaran/common'
 import { type BatchHeader, crc32c, decodeBatch, type DecodedRecord } from '@trimaran/protocol'
 import type { KeyedRecord, StoredBatch } from './stored-batch.ts'
+import type { Span } from './transactions/spans.ts'
 import { violated } from './violation.ts'
 
 /** What compaction has left of a batch. */
@@ -18,7 +19,8 @@ const clocksApartMaxMs = 3_600_000
 
 /**
  * Knows which records of a partition compaction may remove: those without a key, those whose key a later committed
- * record has, and tombstones after their time. A record that may be missing once may be missing for ever.
+ * record has, aborted ones, and tombstones and markers after their time. A record that may be missing once may be
+ * missing for ever.
  */
 export class Compaction {
   readonly #name: string
@@ -33,6 +35,7 @@ export class Compaction {
   hasUnseen = false
   /** Tombstones that replicas have removed after their time. */
   expiredCount = 0
+  expiredMarkerCount = 0
 
   constructor(name: string) {
     this.#name = name
@@ -48,17 +51,23 @@ export class Compaction {
     return this.#records.get(offset)?.key ?? null
   }
 
-  commit({ keyed }: StoredBatch): void {
-    for (const record of keyed) {
-      const { key, offset } = record
-      this.#records.set(offset, record)
-      if (key === null) {
+  /** The records of a transaction supersede nothing until its marker commits them. */
+  commit(batch: StoredBatch, span: Span | null): void {
+    for (const record of batch.keyed) this.#records.set(record.offset, record)
+    if (span === null) this.#settle(batch, true)
+    else if (batch.marker !== null)
+      for (const data of span.data) this.#settle(data, batch.marker.isCommit)
+  }
+
+  #settle({ keyed }: StoredBatch, isCommit: boolean): void {
+    for (const { key, offset } of keyed) {
+      if (key === null || !isCommit) {
         this.#dispensable.add(offset)
         continue
       }
-      const former = this.#lastOfKey.get(key)
-      if (former !== undefined) this.#dispensable.add(former)
-      this.#lastOfKey.set(key, offset)
+      const other = this.#lastOfKey.get(key)
+      if (other !== undefined) this.#dispensable.add(Math.min(other, offset))
+      this.#lastOfKey.set(key, Math.max(other ?? offset, offset))
     }
   }
 
@@ -67,10 +76,11 @@ export class Compaction {
     return this.hasUnseen && this.#records.get(offset)?.isTombstone === true
   }
 
-  /** A replica has removed this tombstone after its time, so from now on any replica may lack it. */
-  expired(offset: Offset): void {
+  /** A replica has removed this tombstone or marker after its time, so from now on any replica may lack it. */
+  expired(offset: Offset, isMarker: boolean): void {
     this.#dispensable.add(offset)
-    this.expiredCount++
+    if (isMarker) this.expiredMarkerCount++
+    else this.expiredCount++
   }
 
   /** C1: a compacted batch keeps its offsets, producer and sequence numbers, and the records left are unchanged. */
@@ -115,14 +125,19 @@ const isOf = (batch: StoredBatch, header: BatchHeader): boolean =>
   batch.lastOffset === header.lastOffset &&
   batch.producerId === header.producerId &&
   batch.producerEpoch === header.producerEpoch &&
+  batch.isTransactional === header.isTransactional &&
   batch.baseSequence === header.baseSequence &&
   batch.lastSequence === header.lastSequence
 
-export const keyedRecords = (records: readonly DecodedRecord[]): readonly KeyedRecord[] =>
+/** A marker counts as a tombstone, because it too has to stay for `delete.retention.ms` (KIP-534). */
+export const keyedRecords = (
+  records: readonly DecodedRecord[],
+  isControl: boolean,
+): readonly KeyedRecord[] =>
   records.map(record => ({
     offset: record.offset,
     key: record.key === null ? null : Buffer.from(record.key).toString('latin1'),
-    isTombstone: record.value === null,
+    isTombstone: record.value === null || isControl,
     print: printOf(record),
   }))
 

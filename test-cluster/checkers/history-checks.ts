@@ -43,6 +43,8 @@ function checkLastValues(
   }
   for (const [key, offset] of log.compaction?.lastOfKey ?? []) {
     if (lastRead.get(key) === offset || log.mayLack(offset)) continue
+    // The history has no transactional records. P13 and T2 have checked that the reader was shown this one.
+    if (log.knownAt(offset)?.isTransactional === true) continue
     violated(
       'C3',
       `${log.name}: ${key} was last written at ${offset}, and who reads everything ends with ${lastRead.get(key)}`,

@@ -1,7 +1,7 @@
 import { ByPartition, ClusterError, type NodeId, type Offset, type TopicId } from '@trimaran/common'
 import { batchSizeBytes, type DecodedRecord, readBatchHeader } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
-import { CommittedLog, Mirror, noIncarnation } from './committed-log.ts'
+import { CommittedLog, type LogWatch, Mirror, noIncarnation } from './committed-log.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { checkRemains, noteExpired } from './compacted-replicas.ts'
 import { LogStarts } from './log-starts.ts'
@@ -22,6 +22,8 @@ export class ReplicatedLogs {
   readonly changed = new Set<CommittedLog>()
   readonly starts = new LogStarts()
   truncations = 0
+  /** This is null in a cluster without transactions. */
+  watch: LogWatch | null = null
   /** Counts how often logs with gaps were met, for marks.ts. */
   readonly gaps = { opened: 0, copied: 0, copiedWithoutCompaction: 0 }
   /** This map saves the lookup by partition, which would be most of the work of a look. */
@@ -109,7 +111,7 @@ export class ReplicatedLogs {
     let log = this.logs.get(topicId, partition)
     if (log === undefined) {
       const readValue = topicName.startsWith('__') ? null : this.#readValue
-      log = new CommittedLog(replica, readValue, this.#compacts)
+      log = new CommittedLog(replica, readValue, this.#compacts, this.watch)
       log.isCompacted = this.#compactedTopics.has(topicId)
       this.logs.set(topicId, partition, log)
     }

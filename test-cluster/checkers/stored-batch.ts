@@ -1,4 +1,5 @@
 import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { DecodedRecord } from '@trimaran/protocol'
 
 /** A batch as some replica stored it. */
 export interface StoredBatch {
@@ -12,10 +13,20 @@ export interface StoredBatch {
   readonly producerEpoch: number
   readonly baseSequence: number
   readonly lastSequence: number
-  /** The numbers that clients have put into the records; null in internal topics. */
+  readonly isTransactional: boolean
+  /** This is null unless the batch is a control batch. */
+  readonly marker: Marker | null
+  /** The records of an internal topic, in a cluster with transactions; empty otherwise. */
+  readonly records: readonly DecodedRecord[]
+  /** The numbers that clients have put into the records; null in internal topics and control batches. */
   readonly values: readonly number[] | null
   /** The records with their keys; empty if this cluster runs no cleaners. */
   readonly keyed: readonly KeyedRecord[]
+}
+
+export interface Marker {
+  readonly isCommit: boolean
+  readonly coordinatorEpoch: number
 }
 
 export interface KeyedRecord {

@@ -22,7 +22,8 @@ export function checkStoredSequences(logs: ReplicatedLogs): void {
       baseOffset,
       lastOffset,
     } of log.batches) {
-      if (producerId < 0) continue
+      // Markers and the offsets of a transaction have a producer and no sequence.
+      if (producerId < 0 || baseSequence < 0) continue
       const producer = `${producerId}.${producerEpoch}`
       const expected = next.get(producer) ?? baseSequence
       const isForgotten = (lastOffsets.get(producer) ?? 0) < log.begin

@@ -57,6 +57,28 @@ export class ToldClients {
     )
   }
 
+  /** T2: a consumer with read_committed gets stable records only, and its filter shows just the committed ones. */
+  readCommitted(told: {
+    readonly topicId: string
+    readonly partition: number
+    readonly offset: number
+    readonly isShown: boolean
+  }): void {
+    const { offset, isShown } = told
+    const log = this.#logs.log(told.topicId, told.partition)
+    const batch = log?.knownAt(offset)
+    if (log === undefined || batch === undefined) return
+    const firstOpen = log.spans.firstOpen(log.begin)
+    if (offset >= firstOpen) {
+      violated('T2', `${log.name}@${offset} is served while a transaction is open at ${firstOpen}`)
+    }
+    if (isShown === log.spans.isVisible(batch)) return
+    violated(
+      'T2',
+      `${log.name}@${offset} is ${isShown ? 'shown, and not' : 'hidden, and'} committed`,
+    )
+  }
+
   /** P13: a consumer skips only deleted and compacted records. `to` is the offset that it reads next. */
   skipped(told: {
     readonly topicId: string

@@ -28,9 +28,9 @@ export class Campaign {
   }
 
   async #work(worker: SimulatorProcess): Promise<void> {
-    const { from, seeds, nodes, seconds } = this.#options
+    const { from, seeds, nodes, seconds, transactions } = this.#options
     while (this.#next < from + seeds && !this.#isOver) {
-      const outcome = await worker.run({ seed: this.#next++, nodes, seconds })
+      const outcome = await worker.run({ seed: this.#next++, nodes, seconds, transactions })
       if (!this.#isOver) this.#onOutcome(outcome)
     }
   }

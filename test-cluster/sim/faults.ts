@@ -41,6 +41,20 @@ const swapOperations: readonly DiskOperation[] = [
 ]
 const swapOperationsMax = 16
 
+/** One of these hits a node in the few milliseconds in which it ends a transaction. */
+const decidingFaults: readonly FaultKind[] = [
+  'kill',
+  'cut-power',
+  'stop',
+  'pause',
+  'cut',
+  'mute-or-deafen',
+  'break-link',
+]
+
+/** A transaction coordinator lets requests wait five seconds for its log. */
+const stallMs = 5_100
+
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
@@ -55,6 +69,8 @@ export class Nemesis {
   readonly #budget: FaultBudget
   /** The crash modes of nodes that die while they compact. */
   readonly #endings = new Map<NodeId, CrashMode>()
+  /** The random streams of the faults that wait for a node to end a transaction. */
+  readonly #ambushes = new Map<SimNode, Prng>()
 
   constructor(options: NemesisOptions) {
     this.#options = options
@@ -138,6 +154,9 @@ export class Nemesis {
         return this.#loseDisk(victim)
       case 'kill-compacting':
         return this.#killCompacting(victim)
+      case 'strike-deciding':
+        this.#ambushes.set(victim, this.#random)
+        return true
       default:
         return networkFaults[kind]({
           network,
@@ -149,6 +168,26 @@ export class Nemesis {
           after: this.#after,
         })
     }
+  }
+
+  /** The node has appended the decision of a transaction, or a marker. */
+  deciding(victim: SimNode): void {
+    const random = this.#ambushes.get(victim)
+    if (random === undefined) return
+    this.#ambushes.delete(victim)
+    this.#after(random.pick([0, 0, 1, 3, 10]), () => {
+      this.#random = random
+      if (random.chance(1, 12)) this.#stallWrites(victim)
+      else this.#strike(random.pick(decidingFaults), victim)
+    })
+  }
+
+  /** All other nodes stand still, so the victim stays the leader and cannot commit. */
+  #stallWrites(victim: SimNode): void {
+    const { world, nodes } = this.#options
+    this.#trace(`pause all but ${victim.id} for ${stallMs} ms`)
+    for (const node of nodes)
+      if (node !== victim && node.isUp) node.pause(world.nowUs + stallMs * 1000)
   }
 
   #kill(victim: SimNode): boolean {

@@ -1,7 +1,7 @@
 /** `npm run sim` runs seeds through the simulator, as docs/simulator.md describes. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { renewBank } from './bank/bank.ts'
-import type { BugName } from './bank/mutations.ts'
+import { type BugName, transactionsOf } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
@@ -20,9 +20,15 @@ async function simulate(bug: BugName | null, options: SimulationOptions): Promis
 }
 
 async function runOne(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, trace, json } = options
+  const { from: seed, nodes, seconds, bug, trace, json, transactions } = options
   const startedMs = performance.now()
-  const outcome = await simulate(bug, { seed, nodes, seconds, trace: trace ? 'print' : 'keep' })
+  const outcome = await simulate(bug, {
+    seed,
+    nodes,
+    seconds,
+    transactions,
+    trace: trace ? 'print' : 'keep',
+  })
   const tally = new Tally()
   tally.add(outcome)
   const summary = tally.summary(performance.now() - startedMs)
@@ -74,15 +80,18 @@ async function lastMoments(
   options: RunOptions,
 ): Promise<string> {
   if (failure === null || simulatedMs === 0) return ''
-  const { nodes, seconds } = options
-  const outcome = await new Simulation({ seed, nodes, seconds, trace: 'keep' }).run()
+  const { nodes, seconds, transactions } = options
+  const outcome = await new Simulation({ seed, nodes, seconds, transactions, trace: 'keep' }).run()
   return failureText(outcome, options)
 }
 
 /** Finds the smallest part of a seed that still fails. */
 async function runShrink(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug } = options
-  const scenario = await shrink({ seed, nodes, seconds, bug }, console.log)
+  const { from: seed, nodes, seconds, bug, transactions } = options
+  const scenario = await shrink(
+    { seed, nodes, seconds, bug, transactions: transactions ?? transactionsOf(bug) },
+    console.log,
+  )
   if (scenario === null) {
     console.log(`seed ${seed} does not fail`)
     return 0

@@ -14,6 +14,8 @@ export class Marks {
   }
 
   logged(phrase: string, fields: Readonly<Record<string, unknown>>): void {
+    const mark = transactionMarks.get(phrase)
+    if (mark !== undefined) this.hit(mark)
     const names = namesByPhrase.get(phrase)
     if (names === undefined) return
     if (names.length === 0) this.hit(phrase)
@@ -74,6 +76,22 @@ const namesByPhrase: ReadonlyMap<string, readonly string[]> = new Map([
   ['group coordinator loaded', []],
   ['group coordinator lost its partition', []],
   ['group member removed', ['reason']],
+])
+
+/** The situations of transactions that only the log of a node tells, by its phrase. */
+const transactionMarks: ReadonlyMap<string, string> = new Map([
+  ['transaction coordinator loaded', 'transaction coordinator loaded'],
+  ['transaction timed out', 'txn: timed out'],
+  ['transaction fenced', 'txn: fenced by a new producer'],
+  ['request waits for a completion', 'txn: waited for a completion'],
+  ['stalled transaction write committed', 'txn: write stalled, then committed'],
+  ['marker refused: old coordinator', 'marker: refused, old coordinator'],
+  ['marker refused: old producer epoch', 'marker: refused, old epoch'],
+  ['marker refused: too few replicas', 'marker: too few replicas'],
+  ['marker waits for a leader', 'marker: waits for a leader'],
+  ['verification refused', 'verification: refused'],
+  ['batch refused: its marker came first', 'verification: marker came first'],
+  ['batch refused: an earlier one is due', 'verification: later batch held back'],
 ])
 
 const ofRoles = (kind: string): string[] =>
@@ -151,4 +169,30 @@ export const marksWanted: readonly string[] = [
   'group: REBALANCE_IN_PROGRESS',
   'group: UNKNOWN_MEMBER_ID',
   'group: MEMBER_ID_REQUIRED',
+  ...transactionMarks.values(),
+  'transaction coordinator loaded: PrepareCommit',
+  'transaction coordinator loaded: PrepareAbort',
+  'transaction coordinator loaded: Ongoing',
+  'txn: CONCURRENT_TRANSACTIONS',
+  'txn: PRODUCER_FENCED',
+  'txn: INVALID_TXN_STATE',
+  'txn: producer id rotated',
+  'txn: InitProducerId repeated',
+  'txn: EndTxn repeated',
+  'txn: EndTxn too late',
+  'txn: empty end',
+  'txn: id expired',
+  'marker: repeated',
+  'marker: topic deleted',
+  'marker: cut off and sent again',
+  'LSO: below the high watermark',
+  'LSO: held by a marker above it',
+  'fetch: aborted data skipped',
+  'compaction: marker removed',
+  'offsets: pending at fail-over',
+  'offsets: UNSTABLE_OFFSET_COMMIT',
+  'offsets: a later plain commit stands',
+  'offsets: old generation refused',
+  'retention: open transaction cut',
+  'admin: hanging transaction aborted',
 ]

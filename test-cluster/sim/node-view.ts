@@ -1,6 +1,8 @@
 import type { BrokerEpoch, NodeId, TopicId } from '@trimaran/common'
 import { emptyImage, type Image } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from '../checkers/cluster-view.ts'
+import type { StateName, StateRecord } from '../checkers/transactions/records.ts'
 import type { SimNode } from './node-host.ts'
 
 export class SimNodeView implements NodeView {
@@ -32,6 +34,21 @@ export class SimNodeView implements NodeView {
 
   get wallPeakMs(): number {
     return this.#node.wallPeakMs
+  }
+
+  /** Returns what the node's coordinator holds of the id, or null if it does not know it. */
+  transaction(transactionalId: string): StateRecord | null {
+    const told = this.#node.node?.broker?.transactions.coordinator.describe(transactionalId)
+    if (told?.errorCode !== errorCodes.NONE) return null
+    return {
+      producerId: told.producerId,
+      producerEpoch: told.producerEpoch,
+      state: told.transactionState as StateName,
+      timeoutMs: told.transactionTimeoutMs,
+      partitions: told.topics.flatMap(({ topic, partitions }) =>
+        partitions.map(one => `${topic}-${one}`),
+      ),
+    }
   }
 
   replicas(): Iterable<ReplicaView> {

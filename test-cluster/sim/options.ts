@@ -7,6 +7,8 @@ export interface RunOptions {
   readonly nodes: number
   readonly seconds: number
   readonly workers: number
+  /** Turns transactions on or off in all seeds. If it is undefined, each seed decides, or the bug. */
+  readonly transactions: boolean | undefined
   /** True if one seed is run and reported in full. */
   readonly isSingle: boolean
   readonly trace: boolean
@@ -35,6 +37,7 @@ export const usage = `Simulates the whole cluster, seed by seed.
   --nodes N      brokers (3), of which up to three are controllers
   --seconds N    simulated seconds with faults (12); recovery and checks come on top
   --workers N    processes (2)
+  --transactions, --no-transactions   in all seeds or in none (in a third of them)
   --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
                  ${bugNames.join(' ')}
   --bank         finds the first seed that notices each bug (or --bug NAME; at most 2000 seeds of 6 s) and stores it
@@ -58,6 +61,7 @@ export function parseOptions(args: readonly string[]): RunOptions | string {
 function parsed(args: readonly string[]): RunOptions {
   const { values } = parseArgs({
     args: [...args],
+    allowNegative: true,
     options: {
       seed: { type: 'string' },
       seeds: { type: 'string' },
@@ -65,6 +69,7 @@ function parsed(args: readonly string[]): RunOptions {
       nodes: { type: 'string', default: '3' },
       seconds: { type: 'string' },
       workers: { type: 'string', default: '2' },
+      transactions: { type: 'boolean' },
       trace: { type: 'boolean', default: false },
       bank: { type: 'boolean', default: false },
       missing: { type: 'boolean', default: false },
@@ -89,6 +94,7 @@ function parsed(args: readonly string[]): RunOptions {
     nodes: whole('--nodes', values.nodes, 3),
     seconds: whole('--seconds', values.seconds ?? (bank ? '6' : '12'), 1),
     workers: whole('--workers', values.workers, 1),
+    transactions: values.transactions,
     isSingle,
     trace: values.trace,
     bug,

@@ -6,6 +6,10 @@ import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
 import { checkStoredSequences } from '../checkers/stored-sequences.ts'
 import { ToldClients } from '../checkers/told-clients.ts'
+import {
+  TransactionChecker,
+  type TransactionWatch,
+} from '../checkers/transactions/transaction-checker.ts'
 import { numberOf } from './clients/values.ts'
 import { cleanedSuffix } from './disk.ts'
 import type { SimNode } from './node-host.ts'
@@ -18,6 +22,8 @@ export class Oracle {
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly clients: ToldClients
+  /** This is null in a cluster without transactions. */
+  readonly transactions: TransactionChecker | null
   readonly #replicationQuorum = new ReplicationQuorum()
   readonly #world: World
   readonly #nodes: readonly SimNode[]
@@ -29,6 +35,7 @@ export class Oracle {
   /** The cleanup.policy of each topic, by its id. */
   readonly #policies = new Map<string, string>()
   readonly compactions = { segmentsReplaced: 0, policyChanged: 0, offsetsLoaded: 0 }
+  pendingOffsetsLoaded = 0
 
   constructor(options: {
     readonly world: World
@@ -37,6 +44,7 @@ export class Oracle {
     readonly properties: ReadonlyMap<string, string>
     /** True if cleaners run in this cluster. */
     readonly compacts: boolean
+    readonly transactions: Omit<TransactionWatch, 'newProducerId'> | null
   }) {
     const { world, nodes, fetchTimeoutMs, properties, compacts } = options
     this.#properties = properties
@@ -46,6 +54,13 @@ export class Oracle {
       image: this.metadata.latest,
       nodes: this.#views,
     }))
+    this.transactions =
+      options.transactions &&
+      new TransactionChecker(this.logs, {
+        ...options.transactions,
+        newProducerId: producerId => this.clients.producerId(producerId),
+      })
+    this.logs.watch = this.transactions
     this.#world = world
     this.#nodes = nodes
     this.quorum = new QuorumProperties({ fetchTimeoutMs, nowMs: () => world.nowMs })
@@ -89,7 +104,9 @@ export class Oracle {
     this.quorum.afterEvent(nodeId, this.#isStandingStill)
     const isNews = this.metadata.look(view)
     if (isNews && this.#compacts) this.#notePolicies()
+    if (isNews) this.transactions?.onImage(this.metadata.latest)
     this.logs.look(view)
+    this.transactions?.stableOffsets.look(view)
     const image = this.metadata.latest
     if (isNews) {
       for (const topic of image.topicsById.values()) {
@@ -141,7 +158,15 @@ export class Oracle {
     for (const log of this.logs.logs.values()) {
       const isMeant = log.name === `__consumer_offsets-${partition}`
       if (isMeant && log.mirrors.get(nodeId)?.hasGaps === true) this.compactions.offsetsLoaded++
+      if (isMeant && log.spans.open.size > 0) this.pendingOffsetsLoaded++
     }
+  }
+
+  /** A coordinator has loaded its partition of `__transaction_state`, and has not acted on it yet. */
+  transactionsLoaded(nodeId: NodeId, partition: number): void {
+    const view = this.#views.get(nodeId)
+    if (view === undefined) return
+    this.transactions?.loaded(nodeId, partition, id => view.transaction(id))
   }
 
   /** A compacted segment takes the place of others in one of the node's logs. */
@@ -155,10 +180,15 @@ export class Oracle {
     const { segmentsReplaced, policyChanged, offsetsLoaded } = this.compactions
     const { gaps, logs } = this.logs
     let expired = 0
-    for (const { compaction } of logs.values()) expired += compaction?.expiredCount ?? 0
+    let markers = 0
+    for (const { compaction } of logs.values()) {
+      expired += compaction?.expiredCount ?? 0
+      markers += compaction?.expiredMarkerCount ?? 0
+    }
     return {
       'compaction: segments replaced': segmentsReplaced,
       'compaction: tombstones expired': expired,
+      'compaction: marker removed': markers,
       'compaction: policy changed meanwhile': policyChanged,
       'compaction: offsets loaded from what is left': offsetsLoaded,
       'compaction: gaps in a log that is opened': gaps.opened,
@@ -169,5 +199,6 @@ export class Oracle {
 
   atEnd(): void {
     checkStoredSequences(this.logs)
+    this.transactions?.atEnd()
   }
 }

@@ -93,11 +93,12 @@ export function summaryText(summary: Summary): string {
 export function failureText(outcome: Outcome, options: RunOptions): string {
   const { seed, failure, trace } = outcome
   if (failure === null) return ''
-  const { nodes, seconds, bug } = options
+  const { nodes, seconds, bug, transactions } = options
   const again =
     `node test-cluster/sim/main.ts --seed ${seed}` +
     (nodes === 3 ? '' : ` --nodes ${nodes}`) +
     (seconds === 12 ? '' : ` --seconds ${seconds}`) +
+    (transactions === undefined ? '' : ` --${transactions ? '' : 'no-'}transactions`) +
     (bug === null ? '' : ` --bug ${bug}`)
   const lines = [`seed ${seed}: ${failure.kind}: ${failure.message}`]
   if (trace.length > 0) lines.push(failure.stack, '', ...trace, '')

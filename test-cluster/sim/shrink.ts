@@ -12,6 +12,8 @@ export interface Scenario {
   readonly nodes: number
   readonly seconds: number
   readonly bug: BugName | null
+  /** Turns transactions on or off. If this is left out, the seed decides. */
+  readonly transactions?: boolean | undefined
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
   readonly plan: readonly Decision[]
@@ -27,7 +29,7 @@ const usualRunsMax = 250
  * then without clients and features that it does not need. Returns null if the seed does not fail.
  */
 export async function shrink(
-  from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug'>,
+  from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions'>,
   say: (line: string) => void,
   runsMax: number = usualRunsMax,
 ): Promise<Scenario | null> {

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
+import { Tally } from './report.ts'
 import { type Outcome, Simulation } from './simulation.ts'
 import { Owner, World } from './world.ts'
 
@@ -52,6 +53,23 @@ test('voters of the quorum come and go among five nodes under faults', async () 
   expect(counts.votersRemoved).toBeGreaterThan(5)
   expect(counts.voterChanges).toBeGreaterThan(20)
 })
+
+test(
+  'transactions commit, abort and fail over under faults, the same way each time',
+  { timeout: 120_000 },
+  async () => {
+    const run = (seed: number) =>
+      new Simulation({ seed, nodes: 3, seconds: 6, transactions: true }).run()
+    const tally = new Tally()
+    for (let seed = 1; seed <= 8; seed++) tally.add(await run(seed))
+    expect(tally.failed.map(({ failure }) => failure)).toEqual([])
+    const { counts, marks } = tally.summary(0)
+    expect(counts['transactionsCommitted']).toBeGreaterThan(50)
+    expect(counts['transactionsAborted']).toBeGreaterThan(20)
+    expect(marks['transaction coordinator loaded: Ongoing']).toBeGreaterThan(0)
+    expect((await run(1)).hash).toBe((await run(1)).hash)
+  },
+)
 
 test('a seed is the same every time, also in a process that has done nothing else', async () => {
   const seed = 5

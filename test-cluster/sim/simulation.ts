@@ -12,7 +12,14 @@ import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Oracle } from './oracle.ts'
 import { type Decision, drawPlan } from './plan.ts'
-import { calmNetwork, drawSwarm, type FaultKind, streamsOf, type Swarm } from './swarm.ts'
+import {
+  calmNetwork,
+  drawSwarm,
+  type FaultKind,
+  type Streams,
+  streamsOf,
+  type Swarm,
+} from './swarm.ts'
 import { fieldsText, Trace } from './trace.ts'
 import { trimmed, type TrimName } from './trims.ts'
 import { Workload } from './workload.ts'
@@ -23,6 +30,8 @@ export interface SimulationOptions {
   readonly nodes: number
   /** Simulated seconds with faults. Recovery and checks come on top. */
   readonly seconds: number
+  /** Turns transactions on or off. If this is left out, the seed decides. */
+  readonly transactions?: boolean | undefined
   /** This plan replaces the one that is drawn from the seed. */
   readonly plan?: readonly Decision[]
   /** Parts of the seed's cluster that this run leaves out. */
@@ -63,6 +72,8 @@ const recoveryMaxMs = 60_000
 const finalReadsMaxMs = 120_000
 /** The time in which all brokers must be up and the topics created. */
 const warmUpMaxMs = 30_000
+/** A coordinator may still move to its preferred leader, and a call that the network lost has to time out. */
+const lastMovesMs = 10_000
 const traceLinesMax = 200
 const keepAliveEveryUs = 500_000
 /** A simulated second has about a thousand events. With a hundred times as many, nodes only keep each other busy. */
@@ -76,6 +87,7 @@ const expectedOfFailingDisk: ReadonlySet<string> = new Set([
   'partition offline',
   'checkpoint failed',
   'group coordinator cannot load its partition',
+  'transaction coordinator cannot load its partition',
   'node halts',
 ])
 
@@ -85,6 +97,7 @@ const expectedOfRot: ReadonlySet<string> = new Set([
   'replica damaged',
   'damaged records are not served',
   'damaged log is not compacted',
+  'transaction coordinator cannot load its partition',
   'partition offline',
   'group coordinator cannot load its partition',
 ])
@@ -118,7 +131,10 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options
     const streams = streamsOf(options.seed)
-    this.#swarm = trimmed(drawSwarm(streams, options.nodes), options.trims ?? [])
+    this.#swarm = trimmed(
+      drawSwarm(streams, options.nodes, options.transactions),
+      options.trims ?? [],
+    )
     this.#plan = options.plan ?? drawPlan(streams, this.#swarm, options.seconds)
     this.#trace = options.trace
       ? new Trace(traceLinesMax, options.trace === 'print' ? console.log : null)
@@ -144,6 +160,14 @@ export class Simulation {
       fetchTimeoutMs: this.#swarm.fetchTimeoutMs,
       properties: this.#swarm.properties,
       compacts: this.#swarm.compaction !== null,
+      transactions: this.#swarm.transactions && {
+        mark: name => this.#marks.hit(name),
+        deciding: () => {
+          const node = this.#nodes[world.current.id - 1]
+          if (node !== undefined) this.#nemesis.deciding(node)
+        },
+        trace: this.#trace && (what => this.#note(world.current.id, what)),
+      },
     })
     const { machines } = streams
     for (let id = 1; id <= this.#swarm.nodeCount; id++) this.#addNode(id, voters, machines.fork(id))
@@ -161,9 +185,14 @@ export class Simulation {
       rotten: (nodeId, topicId, partition) =>
         this.#oracle.logs.mirror(nodeId, topicId, partition)?.rots(),
     })
-    this.#workload = new Workload(
+    this.#workload = this.#newWorkload(streams)
+  }
+
+  #newWorkload(streams: Streams): Workload {
+    const [profile, checker] = [this.#swarm.transactions, this.#oracle.transactions]
+    return new Workload(
       {
-        world,
+        world: this.#world,
         network: this.#network,
         nodes: new Map(this.#nodes.map(node => [node.id, node])),
         history: this.#history,
@@ -175,6 +204,7 @@ export class Simulation {
       },
       this.#swarm,
       streams.clients,
+      profile && checker && { profile, checker, random: streams.transactionClients },
     )
   }
 
@@ -231,6 +261,7 @@ export class Simulation {
     this.#workload.drain()
     const busy = (): string => `busy: ${this.#workload.busy.join(', ')}`
     this.#runUntil('drain', recoveryMaxMs, () => this.#workload.isIdle, busy)
+    this.#endTransactions()
     this.#note(0, '== final reads')
     let isRead = false
     this.#workload.readAll(endOf).then(
@@ -242,6 +273,19 @@ export class Simulation {
     this.#runUntil('final reads', finalReadsMaxMs, () => isRead)
     this.#oracle.atEnd()
     checkHistory(this.#history, this.#oracle.logs)
+  }
+
+  /** V8: the transactions that clients have left open end by their time-out. */
+  #endTransactions(): void {
+    if (this.#swarm.transactions === null) return
+    const { timeoutMs, sweepMs } = this.#swarm.transactions
+    const open = (): string | null => this.#oracle.transactions?.unfinished() ?? null
+    this.#runUntil(
+      'V8: the end of transactions',
+      timeoutMs + sweepMs + lastMovesMs,
+      () => open() === null,
+      open,
+    )
   }
 
   #addNode(id: NodeId, voters: readonly NodeId[], random: Prng): void {
@@ -301,6 +345,9 @@ export class Simulation {
     }
     if (phrase === 'group coordinator loaded') {
       this.#oracle.offsetsLoaded(node.id, Number(fields['partition']))
+    }
+    if (phrase === 'transaction coordinator loaded') {
+      this.#check(() => this.#oracle.transactionsLoaded(node.id, Number(fields['partition'])))
     }
     if (this.#trace !== null && level !== 'trace') {
       this.#note(node.id, `${level.padEnd(5)} ${phrase} ${fieldsText(fields)}`)
@@ -385,12 +432,17 @@ export class Simulation {
   /** Runs before a disk operation fails and ends the process: the last chance to check what it did in this event. */
   #diskFails(victim: SimNode): boolean {
     if (this.#isLooking) return false
+    this.#check(() => this.#look(victim.id))
+    return true
+  }
+
+  /** Runs a check from within the product's code, which must not see its exception. */
+  #check(check: () => void): void {
     try {
-      if (this.#failure === null) this.#look(victim.id)
+      if (this.#failure === null) check()
     } catch (error) {
       this.#fail(error)
     }
-    return true
   }
 
   /** Returns all marks of this run, including those that the checkers have counted. */
@@ -404,6 +456,7 @@ export class Simulation {
       'reassignment: done': reassignmentsDone,
       'reassignment: cancelled': reassignmentsCancelled,
       'retention: batches deleted': this.#oracle.logs.starts.retained,
+      'offsets: pending at fail-over': this.#oracle.pendingOffsetsLoaded,
       ...this.#oracle.compactionMarks,
     }
     for (const state of this.#oracle.marks) counted[state] = 1
@@ -430,6 +483,7 @@ export class Simulation {
         generations: sum(members.map(({ generations }) => generations)),
         offsetCommits: sum(members.map(({ commits }) => commits)),
         ...admin.counts,
+        ...this.#oracle.transactions?.counts,
         deletions: this.#marks.counts['deleteRecords: done'] ?? 0,
         batchesRetained: this.#oracle.logs.starts.retained,
         quorumElections: this.#oracle.quorum.elections,

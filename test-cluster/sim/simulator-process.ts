@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
-import type { BugName } from './bank/mutations.ts'
+import { type BugName, transactionsOf } from './bank/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
 /** A seed takes a second or two; one that takes this long has an endless loop in it. */
@@ -47,7 +47,11 @@ export class SimulatorProcess {
         this.#child = null
         settle(died(options.seed))
       }
-      child.on('message', settle).on('exit', onExit).send(options)
+      const transactions = options.transactions ?? transactionsOf(this.#bug)
+      child
+        .on('message', settle)
+        .on('exit', onExit)
+        .send({ ...options, transactions })
     })
   }
 

@@ -26,6 +26,9 @@ export function streamsOf(seed: number) {
     compactionFaults: new Prng(seed, 119_019),
     quorum: new Prng(seed, 200_349),
     quorumFaults: new Prng(seed, 200_350),
+    transactions: new Prng(seed, 300_890),
+    transactionFaults: new Prng(seed, 300_891),
+    transactionClients: new Prng(seed, 300_892),
   }
 }
 
@@ -54,6 +57,7 @@ const faultGroups = {
   storageFaults: ['reconfigure', 'wipe', 'rot', 'rot-records', 'restore'],
   compactionFaults: ['kill-compacting'],
   quorumFaults: ['lose-disk'],
+  transactionFaults: ['strike-deciding'],
 } as const
 
 type FaultGroup = keyof typeof faultGroups
@@ -103,6 +107,8 @@ export interface Swarm {
   readonly giantBytes: number
   /** This is null if cleaners are off and records have no keys. */
   readonly compaction: CompactionProfile | null
+  /** This is null if no client uses transactions. */
+  readonly transactions: TransactionProfile | null
 }
 
 type Topic = Swarm['topics'][number]
@@ -115,9 +121,27 @@ export interface CompactionProfile {
   readonly turnUs: number
 }
 
+export interface TransactionProfile {
+  /** The versions of the transaction protocol that clients speak (KIP-890). */
+  readonly versions: readonly (1 | 2)[]
+  readonly timeoutMs: number
+  /** Coordinators look for transactions that have timed out at this interval. */
+  readonly sweepMs: number
+  readonly writers: number
+  readonly pauseMaxMs: number
+  /** One more writer uses the transactional id of the first. */
+  readonly hasRival: boolean
+  readonly copiers: number
+  /** Some requests arrive a second time, up to five seconds later. */
+  readonly replays: boolean
+  /** Verification is off, a client makes transactions hang, and an administrator aborts them. */
+  readonly hangs: boolean
+}
+
 const ms = 1000
 
-export function drawSwarm(streams: Streams, nodeCount: number): Swarm {
+/** A third of the seeds have transactions, unless `transactions` decides it. */
+export function drawSwarm(streams: Streams, nodeCount: number, transactions?: boolean): Swarm {
   let swarm = drawCluster(streams.cluster, nodeCount)
   if (streams.storage.chance(1, 3)) swarm = withStorageStress(swarm, streams.storage)
   if (streams.compaction.chance(1, 2)) {
@@ -126,6 +150,14 @@ export function drawSwarm(streams: Streams, nodeCount: number): Swarm {
   // An operator who removes voters while one of them has lost its disk may remove the majority that is left.
   if (streams.quorum.chance(1, 4) && !swarm.hasVoterChanges) {
     swarm = withFaults(swarm, 'quorumFaults', [500, 5_000])
+  }
+  const isDrawn = streams.transactions.chance(1, 3)
+  if (transactions ?? isDrawn) {
+    swarm = withFaults(
+      withTransactions(swarm, streams.transactions),
+      'transactionFaults',
+      [500, 5_000],
+    )
   }
   return swarm
 }
@@ -201,6 +233,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
     deletesRecords: false,
     giantBytes: 0,
     compaction: null,
+    transactions: null,
   }
 }
 
@@ -311,6 +344,48 @@ const drawPolicy = (random: Prng) => [
   { name: 'cleanup.policy', value: random.pick(['compact', 'compact', ...cleanupPolicies]) },
   { name: 'segment.ms', value: String(random.pick([100, 300, 1_000])) },
 ]
+
+/** Adds transactional clients. They take the place of some others, so that the seed costs about the same. */
+function withTransactions(swarm: Swarm, random: Prng): Swarm {
+  const level = random.pick([0, 1, 2, 2, 2, 2, 2, 2])
+  const hangs = level === 2 && random.chance(1, 5)
+  const sweepMs = random.pick([100, 500])
+  const properties = new Map([
+    ...swarm.properties,
+    ['test.transaction.version', String(level)],
+    ['test.transaction.first.epoch', random.pick(['0', '32760', '32765'])],
+    ['transaction.partition.verification.enable', String(!hangs)],
+    ['transaction.state.log.num.partitions', random.pick(['1', '2'])],
+    ['transaction.state.log.load.buffer.size', random.pick(['200', '5242880'])],
+    ['transaction.abort.timed.out.transaction.cleanup.interval.ms', String(sweepMs)],
+    ['transaction.remove.expired.transaction.cleanup.interval.ms', '700'],
+    ['transactional.id.expiration.ms', random.pick(['1000', '604800000', '604800000'])],
+  ])
+  const copiers = random.pick([0, 0, 2])
+  // Without verification any late batch of version 1 may hang, so only the stray client speaks that version then.
+  const versions = ([1, 2] as const).filter(version => (version === 1 ? !hangs : level === 2))
+  return {
+    ...swarm,
+    properties,
+    // A transaction needs several partitions at once, so few would end between faults at their full pace.
+    faults: swarm.faults.map(series => ({ ...series, gapMaxMs: 2 * series.gapMaxMs })),
+    producers: 1,
+    plainProducers: Math.min(swarm.plainProducers, 1),
+    members: 0,
+    pauseMaxMs: 300,
+    transactions: {
+      versions,
+      timeoutMs: random.pick([400, 1_000, 2_500]),
+      sweepMs,
+      writers: copiers > 0 ? 1 : random.between(2, 3),
+      pauseMaxMs: random.pick([150, 500]),
+      hasRival: random.chance(1, 2),
+      copiers,
+      replays: random.chance(2, 3),
+      hangs,
+    },
+  }
+}
 
 /** Adds configs to a topic. A config that the topic already has keeps its value. */
 function withConfigs(topic: Topic, more: Topic['configs']): Topic {

@@ -1,4 +1,11 @@
-import { calmNetwork, type Swarm } from './swarm.ts'
+import { calmNetwork, type Swarm, type TransactionProfile } from './swarm.ts'
+
+const ofTransactions =
+  (change: Partial<TransactionProfile>) =>
+  (swarm: Swarm): Swarm => ({
+    ...swarm,
+    transactions: swarm.transactions && { ...swarm.transactions, ...change },
+  })
 
 /** Parts of a seed that shrinking tries to leave out. */
 const trims = {
@@ -34,6 +41,10 @@ const trims = {
     ...swarm,
     compaction: swarm.compaction && { ...swarm.compaction, turnUs: 1 },
   }),
+  replays: ofTransactions({ replays: false }),
+  rival: ofTransactions({ hasRival: false }),
+  copiers: ofTransactions({ copiers: 0 }),
+  allButOneWriter: ofTransactions({ writers: 1 }),
   giants: swarm => ({ ...swarm, giantBytes: 0 }),
   admin: swarm => ({ ...swarm, hasAdmin: false }),
   group: swarm => ({ ...swarm, members: 0 }),

@@ -1,5 +1,6 @@
 import type { Prng } from '@trimaran/common'
-import { Admin } from './clients/admin.ts'
+import { offsetsTopic, stateTopic } from '../checkers/transactions/records.ts'
+import { Admin, churnTopic } from './clients/admin.ts'
 import { Consumer } from './clients/consumer.ts'
 import { GiantProducer } from './clients/giant-producer.ts'
 import { GroupMember } from './clients/group-member.ts'
@@ -7,11 +8,11 @@ import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
 import { Producer } from './clients/producer.ts'
 import { RecordDeleter } from './clients/record-deleter.ts'
 import { Reader } from './clients/reader.ts'
+import { copiesTopic } from './clients/transactions/copier.ts'
 import { Values } from './clients/values.ts'
 import { cleanupPolicies, type Swarm } from './swarm.ts'
+import { type TransactionSetting, TransactionWorkload } from './transaction-workload.ts'
 
-const churnTopic = 'churn'
-const offsetsTopic = '__consumer_offsets'
 /** min.insync.replicas of all topics: with fewer replicas, one broker that loses writes is one too many. */
 const replicasMin = 2
 const replicasMax = 4
@@ -42,9 +43,15 @@ export class Workload {
   readonly #random: Prng
   readonly #values: Values
   readonly #adminClient: KafkaClient
+  readonly #transactions: TransactionWorkload | null
   readonly #running = new Set<string>()
 
-  constructor(shared: ClientWorld, swarm: Swarm, random: Prng) {
+  constructor(
+    shared: ClientWorld,
+    swarm: Swarm,
+    random: Prng,
+    transactions: TransactionSetting | null,
+  ) {
     this.#shared = shared
     this.#swarm = swarm
     this.#random = random
@@ -52,6 +59,13 @@ export class Workload {
     this.topics = swarm.topics.map((_, at) => `topic-${at + 1}`)
     this.#adminClient = this.#client('admin')
     this.admin = new Admin(this.#adminClient)
+    this.#transactions =
+      transactions &&
+      new TransactionWorkload(shared, this.#values, this.#writtenTopics, transactions)
+  }
+
+  get #writtenTopics(): readonly string[] {
+    return this.#swarm.hasAdmin ? [...this.topics, churnTopic] : this.topics
   }
 
   /** The names of clients that have not finished what they began. */
@@ -76,6 +90,16 @@ export class Workload {
   async #begin(): Promise<void> {
     for (const [at, topic] of this.#swarm.topics.entries()) {
       await this.admin.create({ name: this.topics[at] ?? '', ...topic })
+    }
+    if (this.#transactions !== null) {
+      const configs = this.#swarm.compaction ? [{ name: 'cleanup.policy', value: 'compact' }] : []
+      await this.admin.create({
+        name: copiesTopic,
+        partitionCount: 1,
+        replicationFactor: 3,
+        configs,
+      })
+      for (const [name, client] of this.#transactions.clients) this.#spawn(name, client.run())
     }
     this.isReady = true
     for (let at = 0; at < this.#swarm.producers; at++) this.#produce(at, -1, true)
@@ -118,8 +142,7 @@ export class Workload {
   }
 
   #produce(at: number, acks: -1 | 0 | 1, isIdempotent: boolean): void {
-    const topics = this.#swarm.hasAdmin ? [...this.topics, churnTopic] : this.topics
-    const topic = this.#random.pick(topics)
+    const topic = this.#random.pick(this.#writtenTopics)
     const producer = new Producer(
       this.#client(`producer-${at}`),
       {
@@ -186,6 +209,7 @@ export class Workload {
     const random = this.#random.fork(streams.reassignments)
     const client = this.#client('reassigner', streams.reassigner)
     const topics = [...this.topics, ...this.topics, churnTopic, offsetsTopic]
+    if (this.#transactions !== null) topics.push(stateTopic, stateTopic)
     const nodeIds = [...this.#shared.nodes.keys()]
     while (!this.#shared.isDraining) {
       await client.sleep(random.between(50, 800))
@@ -239,8 +263,8 @@ export class Workload {
   /** Reads all partitions from beginning to end when everything else is over. */
   async readAll(endOf: (topicId: string, partition: number) => number): Promise<void> {
     const client = this.#client('final')
-    const names = this.#swarm.hasAdmin ? [...this.topics, churnTopic] : this.topics
-    await client.refresh(names)
+    if (this.#transactions !== null) await this.#transactions.fetchOffsets()
+    await client.refresh([...this.#writtenTopics, ...(this.#transactions ? [copiesTopic] : [])])
     const reader = new Reader(client, { maxWaitMs: 0, maxBytes: 1_000_000, fromFollowers: false })
     const addresses = [...client.topics.values()].flatMap(topic => topic.partitions)
     const positions = [...client.topics.values()].flatMap(topic =>

@@ -5,6 +5,7 @@ import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
 import { raftMutations } from './raft-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
+import { transactionMutations } from './transaction-mutations.ts'
 
 /** The bugs that `--bug NAME` puts into the product. A simulator that does not notice them is presumed broken. */
 export const mutations = {
@@ -14,8 +15,13 @@ export const mutations = {
   ...compactionMutations,
   ...controlMutations,
   ...groupMutations,
+  ...transactionMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof mutations
 export const bugNames = Object.keys(mutations) as readonly BugName[]
 export const isBugName = (name: string): name is BugName => Object.hasOwn(mutations, name)
+
+/** A bug of transactions runs with them in every seed, and any other bug in none. Without a bug the seed decides. */
+export const transactionsOf = (bug: BugName | null): boolean | undefined =>
+  bug === null ? undefined : Object.hasOwn(transactionMutations, bug)

@@ -8,6 +8,9 @@ export interface TopicSpec {
   readonly configs: readonly { readonly name: string; readonly value: string }[]
 }
 
+/** The administrator deletes this topic and creates it anew all the time. */
+export const churnTopic = 'churn'
+
 const partitionsMax = 8
 
 /** Creates and deletes topics, adds partitions, elects leaders, moves partitions and changes voters. */

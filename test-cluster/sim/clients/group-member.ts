@@ -9,7 +9,8 @@ import {
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
 import { type KafkaClient, NoAnswer } from './kafka-client.ts'
-import { type Position, Reader } from './reader.ts'
+import { type Position, Reader, type ReaderOptions } from './reader.ts'
+import type { Offsets } from './transactions/requests.ts'
 
 export interface MemberProfile {
   readonly group: string
@@ -20,11 +21,24 @@ export interface MemberProfile {
   readonly lifeMs: number
 }
 
+/** Takes the records that a member reads, and keeps the member's offsets in its place. */
+export interface Processor extends Pick<ReaderOptions, 'shown'> {
+  /** Returns null if the offsets are not known yet. */
+  positions(
+    topic: string,
+    topicId: string,
+    partitions: readonly number[],
+  ): Promise<Position[] | null>
+  /** Returns false if the member has to join again and go back to the committed offsets. */
+  commit(offsets: Offsets): Promise<boolean>
+}
+
 /** One member of a classic consumer group: joins, reads what it is assigned, commits what it has read. */
 export class GroupMember {
   readonly #client: KafkaClient
   readonly #profile: MemberProfile
   readonly #reader: Reader
+  readonly #processor: Processor | null
   #memberId = ''
   #generation = -1
   #coordinator: NodeId | null = null
@@ -36,10 +50,16 @@ export class GroupMember {
   generations = 0
   commits = 0
 
-  constructor(client: KafkaClient, profile: MemberProfile) {
+  constructor(client: KafkaClient, profile: MemberProfile, processor: Processor | null = null) {
+    this.#processor = processor
     this.#client = client
     this.#profile = profile
-    this.#reader = new Reader(client, { maxWaitMs: 50, maxBytes: 20_000, fromFollowers: false })
+    this.#reader = new Reader(client, {
+      maxWaitMs: 50,
+      maxBytes: 20_000,
+      fromFollowers: false,
+      shown: processor?.shown,
+    })
   }
 
   get reader(): Reader {
@@ -183,6 +203,7 @@ export class GroupMember {
     partitions: readonly number[],
   ): Promise<Position[] | null> {
     const { group, topic } = this.#profile
+    if (this.#processor !== null) return this.#processor.positions(topic, topicId, partitions)
     if (partitions.length === 0) return []
     const invokedAt = this.#client.nowUs
     const answer = await this.#ask(apis.offsetFetch, {
@@ -251,6 +272,12 @@ export class GroupMember {
     )
     const [first] = moved
     if (first === undefined) return
+    if (this.#processor !== null) {
+      const member = { generationId: this.#generation, memberId: this.#memberId }
+      this.isStable = await this.#processor.commit({ ...member, topic, positions: moved })
+      for (const { partition, offset } of moved) this.#committed.set(String(partition), offset)
+      return
+    }
     const commits = moved.map((position): OffsetCommit => ({
       process: this.#client.name,
       group,

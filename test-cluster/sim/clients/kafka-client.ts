@@ -54,6 +54,12 @@ export interface ClientOracle {
     readonly offset: number
     readonly value: number
   }): void
+  readCommitted(told: {
+    readonly topicId: string
+    readonly partition: number
+    readonly offset: number
+    readonly isShown: boolean
+  }): void
   /** A reader that reads on got no records from offset `from` up to `to`. */
   skipped(told: {
     readonly topicId: string
@@ -112,6 +118,11 @@ export class KafkaClient {
 
   get nowUs(): number {
     return this.shared.world.nowUs
+  }
+
+  /** The time that a client gives its records. */
+  get wallMs(): number {
+    return 1_700_000_000_000 + Math.floor(this.shared.world.nowMs)
   }
 
   sleep(ms: number): Promise<void> {

@@ -129,7 +129,7 @@ export class Producer {
       send,
       values,
       fillerBytes: random.between(0, fillerBytesMax),
-      timestampMs: 1_700_000_000_000 + Math.floor(shared.world.nowMs),
+      timestampMs: this.#client.wallMs,
       sequence: isIdempotent ? line.nextSequence : -1,
       ordinal: line.nextOrdinal++,
     }

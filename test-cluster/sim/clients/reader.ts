@@ -1,7 +1,9 @@
 import { apis, batchSizeBytes, decodeBatch, errorCodes } from '@trimaran/protocol'
 import type { NodeId } from '@trimaran/common'
+import type { Original } from '../../checkers/transactions/copies.ts'
 import { violated } from '../../checkers/violation.ts'
 import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
+import { AbortedFilter } from './transactions/aborted-filter.ts'
 import { numberOf } from './values.ts'
 
 export interface Position {
@@ -20,6 +22,8 @@ export interface ReaderOptions {
   readonly maxBytes: number
   /** True if the reader fetches from any replica now and then (KIP-392). */
   readonly fromFollowers: boolean
+  /** Gets each record that read_committed shows. Without it the reader draws the isolation level of each fetch. */
+  readonly shown?: ((record: Original) => void) | undefined
 }
 
 /** A leader that is cut off learns within its session that it leads no more: after three seconds at most here. */
@@ -112,12 +116,13 @@ export class Reader {
     const { maxWaitMs, maxBytes } = this.#options
     const invokedAt = client.nowUs
     const asked = new Map(positions.map(position => [position, position.offset]))
+    const isolationLevel = this.#options.shown ? 1 : client.random.between(0, 1)
     try {
       const answer = await client.call(node, apis.fetch, {
         maxWaitMs,
         minBytes: 1,
         maxBytes,
-        isolationLevel: client.random.between(0, 1),
+        isolationLevel,
         topics: positions.map(position => ({
           topic: position.topic,
           topicId: position.topicId,
@@ -159,8 +164,10 @@ export class Reader {
             )
           } else if (told.records !== null && told.records.length > 0) {
             this.#askLast(position)
+            const filter =
+              isolationLevel === 1 ? new AbortedFilter(told.abortedTransactions ?? []) : null
             hasRecords =
-              this.#take(position, told.records, told.highWatermark, invokedAt) || hasRecords
+              this.#take(position, told.records, { ...told, invokedAt, filter }) || hasRecords
           }
         }
       }
@@ -222,7 +229,16 @@ export class Reader {
     return nowUs - sinceUs >= staleLeaderMaxUs
   }
 
-  #take(position: Position, bytes: Uint8Array, highWatermark: number, invokedAt: number): boolean {
+  #take(
+    position: Position,
+    bytes: Uint8Array,
+    fetch: {
+      readonly highWatermark: number
+      readonly invokedAt: number
+      readonly filter: AbortedFilter | null
+    },
+  ): boolean {
+    const { highWatermark, invokedAt, filter } = fetch
     this.#outOfRangeSince.delete(name(position))
     const { shared, nowUs } = this.#client
     const records: { offset: number; value: number }[] = []
@@ -232,6 +248,8 @@ export class Reader {
       if (at + sizeBytes > bytes.length) break
       const { header, records: decoded } = decodeBatch(bytes.subarray(at, at + sizeBytes), 0)
       at += sizeBytes
+      const isShown = filter?.shows(header, decoded)
+      if (isShown === false && !header.isControl) shared.marks.hit('fetch: aborted data skipped')
       for (const record of decoded) {
         const { offset } = record
         if (offset < position.offset) continue
@@ -242,8 +260,12 @@ export class Reader {
           )
         }
         const value = numberOf(record)
-        shared.oracle.read({ topicId, partition, offset, value })
-        records.push({ offset, value })
+        if (!header.isControl) shared.oracle.read({ topicId, partition, offset, value })
+        if (isShown !== undefined)
+          shared.oracle.readCommitted({ topicId, partition, offset, isShown })
+        if (isShown === true) this.#options.shown?.({ topicId, partition, offset })
+        // Transactions are judged against the stored logs, which know more than a history.
+        if (!header.isTransactional) records.push({ offset, value })
         shared.oracle.skipped({ topicId, partition, from: position.offset, to: offset })
         position.offset = offset + 1
       }

@@ -1,0 +1,124 @@
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import type { CommittedLog } from '../committed-log.ts'
+import type { StoredBatch } from '../stored-batch.ts'
+import { violated } from '../violation.ts'
+import type { CoordinatorLogs, Transaction } from './coordinator-logs.ts'
+import { clientEpochMax, type Identity, identityText, isSameIdentity } from './records.ts'
+
+/** One transaction, as its client means it. */
+export interface Intent {
+  readonly identity: Identity
+  /** The version of the transaction protocol that the client speaks (KIP-890). */
+  readonly version: 1 | 2
+  /** True once the client has asked to commit. */
+  isCommit: boolean
+}
+
+export const isFence = (errorCode: number): boolean =>
+  errorCode === errorCodes.PRODUCER_FENCED ||
+  errorCode === errorCodes.INVALID_PRODUCER_EPOCH ||
+  errorCode === errorCodes.INVALID_PRODUCER_ID_MAPPING
+
+/** Compares what transactional producers mean and are told with the committed logs. */
+export class ToldProducers {
+  readonly #coordinators: CoordinatorLogs
+  readonly #intentOfValue = new Map<number, Intent>()
+  readonly #intents = new Map<Transaction, Intent>()
+  readonly #transactions = new Map<Intent, Transaction>()
+  /** The client instance that was given each identity. */
+  readonly #holders = new Map<string, string>()
+  /** For each id, the number of InitProducerId requests of new instances that may have taken effect unseen. */
+  readonly #newcomers = new Map<string, number>()
+
+  constructor(coordinators: CoordinatorLogs) {
+    this.#coordinators = coordinators
+  }
+
+  sending(intent: Intent, values: readonly number[]): void {
+    for (const value of values) this.#intentOfValue.set(value, intent)
+  }
+
+  /** T5: what a client means as one transaction is one transaction in the logs, and shares it with no other. */
+  stored(log: CommittedLog, batch: StoredBatch, transaction: Transaction): void {
+    const intent = this.#intentOfValue.get(batch.values?.[0] ?? 0)
+    if (intent === undefined) return
+    const where = `${log.name}@${batch.baseOffset}`
+    const isOwn =
+      (this.#intents.get(transaction) ?? intent) === intent &&
+      (this.#transactions.get(intent) ?? transaction) === transaction
+    if (!isOwn) violated('T5', `${where} is in ${transaction.name}, and was sent in another`)
+    this.#intents.set(transaction, intent)
+    this.#transactions.set(intent, transaction)
+    const mustBegin =
+      intent.version === 2 ? log.spans.of(batch)?.data[0] === batch : batch.baseOffset === 0
+    if (mustBegin && batch.baseSequence !== 0) {
+      violated(
+        'I1',
+        `${where}: producer ${identityText(batch)} begins with sequence ${batch.baseSequence}`,
+      )
+    }
+    this.decided(transaction)
+  }
+
+  /** T1: only its client commits a transaction. */
+  decided(transaction: Transaction): void {
+    if (
+      transaction.decision?.isCommit === true &&
+      this.#intents.get(transaction)?.isCommit === false
+    ) {
+      violated('T1', `${transaction.name} is committed, and its client has not asked for that`)
+    }
+  }
+
+  /** T1: an end that is confirmed is in the log. T12: an end is not refused if the log has it just so. */
+  ended(transactionalId: string, intent: Intent, errorCode: number): void {
+    const { identity, isCommit } = intent
+    const what = `the ${isCommit ? 'commit' : 'abort'} of ${transactionalId} ${identityText(identity)}`
+    if (errorCode === errorCodes.NONE) {
+      const transaction = this.#transactions.get(intent)
+      if (transaction === undefined || transaction.decision?.isCommit === isCommit) return
+      violated('T1', `${what} is confirmed, and ${transaction.name} has no such record`)
+    }
+    const newest = this.#coordinators.ids.get(transactionalId)?.newest
+    // An abort in the log may be that of a successor, which fences the client. A commit is the client's own.
+    const isRepeat =
+      isCommit && newest?.decision?.isCommit === true && isSameIdentity(newest.identity, identity)
+    // These clients never change their mind, so that only a fence can refuse them.
+    if (isRepeat || !isFence(errorCode))
+      violated('T12', `${what} is answered with ${errorInfo(errorCode).name}`)
+  }
+
+  /** I5: a producer is fenced only after a committed record has replaced its identity. */
+  fenced(identity: Identity, api: string, errorCode: number): void {
+    if (this.#coordinators.isRetired(identity)) return
+    violated(
+      'I5',
+      `${api} of ${identityText(identity)}, the newest identity, gets ${errorInfo(errorCode).name}`,
+    )
+  }
+
+  /** Counts an InitProducerId without an identity: 1 when it is sent, -1 when its effect is known. */
+  newcomer(transactionalId: string, change: 1 | -1): void {
+    this.#newcomers.set(transactionalId, (this.#newcomers.get(transactionalId) ?? 0) + change)
+  }
+
+  /** I5: a producer that repeats InitProducerId is not fenced by its own first attempt. */
+  initRefused(transactionalId: string, former: Identity, instance: string): void {
+    const id = this.#coordinators.ids.get(transactionalId)
+    if (!id?.replaced || !id.records.last || !isSameIdentity(id.replaced, former)) return
+    const holder = this.#holders.get(identityText(id.records.last)) ?? instance
+    if (holder !== instance || this.#newcomers.get(transactionalId) !== 0) return
+    violated('I5', `${instance} repeats InitProducerId as ${identityText(former)} and is fenced`)
+  }
+
+  /** V5: an identity is given to one client instance. */
+  given(identity: Identity, instance: string): void {
+    const text = identityText(identity)
+    const holder = this.#holders.get(text) ?? instance
+    if (holder !== instance) violated('V5', `${text} is given to ${holder} and to ${instance}`)
+    this.#holders.set(text, instance)
+    const { producerEpoch } = identity
+    if (producerEpoch < 0 || producerEpoch > clientEpochMax)
+      violated('T8', `${instance} is given ${text}`)
+  }
+}

@@ -1,0 +1,309 @@
+import { at, type Mutation } from './mutation.ts'
+
+const decisions = at('coordinator/src/transaction/decisions.ts')
+const activeId = at('coordinator/src/transaction/active-id.ts')
+const completion = at('coordinator/src/transaction/completion.ts')
+const records = at('coordinator/src/transaction/records.ts')
+const loader = at('coordinator/src/shard/loader.ts')
+const storedGroups = at('coordinator/src/group/stored-groups.ts')
+const offsets = at('coordinator/src/group/offsets.ts')
+const sender = at('broker/src/transactions/marker-sender.ts')
+const transactions = at('broker/src/transactions/transactions.ts')
+const verification = at('broker/src/transactions/verification.ts')
+const reads = at('broker/src/replication/consumer/consumer-reads.ts')
+const producers = at('log/src/producers/producer-state.ts')
+
+/** These mutations break transactions. Their seeds all run with transactional clients. */
+export const transactionMutations = {
+  B31: {
+    row: 'B31',
+    rule: 'a late EndTxn of the epoch before ends the next transaction (KAFKA-17754)',
+    edits: [
+      decisions(
+        '  const raisesEpoch =',
+        "  if (current?.state === 'Ongoing' && request.producerEpoch === current.producerEpoch - 1) request = { ...request, producerEpoch: current.producerEpoch }\n  const raisesEpoch =",
+      ),
+    ],
+  },
+  markersBeforeDecision: {
+    row: 'KAFKA-21349',
+    rule: 'markers are sent for a decision that is not below the high watermark yet',
+    edits: [
+      activeId(
+        'let wasStalled = false',
+        'let wasStalled = false\n    if (last !== null && last !== before && isPrepared(last)) this.#enter(last, 0)',
+      ),
+    ],
+  },
+  leaderlessIsDeleted: {
+    row: 'KAFKA-20734',
+    rule: 'a partition without a leader is taken for deleted, and gets no marker',
+    edits: [sender('state === undefined) {', 'state === undefined || state.leader < 0) {')],
+  },
+  loadsNothing: {
+    row: 'KAFKA-18137',
+    rule: 'a transaction coordinator whose load has to wait goes on with what it has',
+    edits: [
+      loader(
+        'await this.#pause(pauseMs)',
+        "if (this.#options.name.startsWith('transaction')) return this.#loaded()\n      await this.#pause(pauseMs)",
+      ),
+    ],
+  },
+  deposedRefuses: {
+    row: 'KAFKA-21181',
+    rule: 'a coordinator refuses from its memory, although it may be deposed',
+    edits: [
+      decisions("({ kind: 'write', next: current, answer })", "({ kind: 'answer', answer })"),
+    ],
+  },
+  lateCommitIsFatal: {
+    row: 'KAFKA-20785',
+    rule: 'a commit that comes just after the time-out gets INVALID_TXN_STATE',
+    edits: [decisions("current.state === 'CompleteAbort' && request.isCommit", 'false')],
+  },
+  repeatedMarkerRefused: {
+    row: 'KAFKA-19999',
+    rule: 'a marker of version 2 that comes again is refused for its epoch',
+    edits: [
+      producers(
+        'if (marker !== null) return checkMarker(',
+        "if (marker !== null && terms?.markerVersion === 2 && entry?.producerEpoch === header.producerEpoch) return rejected(errorCodes.INVALID_PRODUCER_EPOCH, '')\n    if (marker !== null) return checkMarker(",
+      ),
+    ],
+  },
+  B33: {
+    row: 'B33',
+    rule: 'the markers of a completion are lost in a re-election, so it never ends (KAFKA-16352)',
+    edits: [
+      activeId(
+        'resume(found: Transaction): void {',
+        'resume(found: Transaction): void {\n    queueMicrotask(() => this.#completion?.stop())',
+      ),
+    ],
+  },
+  B34: {
+    row: 'B34',
+    rule: 'the abort after a time-out leaves the epoch as it is, so the producer goes on (KAFKA-6119)',
+    edits: [
+      decisions(
+        "kind: 'write', next, answer: undefined,",
+        "kind: 'write', next: { ...current, state: 'PrepareAbort', transactionVersion: 0 }, answer: undefined,",
+      ),
+    ],
+  },
+  epochsRunOut: {
+    row: 'KAFKA-20090',
+    rule: 'an end at epoch 32766 takes no new producer id',
+    edits: [decisions('decided.producerEpoch < clientEpochMax ? -1 : spareProducerId', '-1')],
+  },
+  lastEpochNotStored: {
+    row: 'KAFKA-20357',
+    rule: 'the former identity is lost in a fail-over, so a producer that only repeats a request is fenced',
+    edits: [records('lastProducerEpoch: value.lastProducerEpoch', 'lastProducerEpoch: -1')],
+  },
+  emptyEndRefused: {
+    row: 'KAFKA-18464',
+    rule: 'the end of a transaction without data is taken for a repeat of the last end',
+    edits: [
+      decisions("!raisesEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'"),
+    ],
+  },
+  B35: {
+    row: 'B35',
+    rule: 'an InitProducerId whose write is refused uses up an epoch (KAFKA-9666)',
+    edits: [
+      activeId(
+        'refuseAll(coordinatorError(errorCode))',
+        "refuseAll(coordinatorError(errorCode))\n          if (last?.state === 'Empty' && values.length === 1) this.#shard.stored.replay(records[0])",
+      ),
+    ],
+  },
+  blockedAfterRefusal: {
+    row: 'KAFKA-5351',
+    rule: 'a transactional id stays blocked after the log has refused one of its writes',
+    edits: [
+      activeId(
+        'refuseAll(coordinatorError(errorCode))',
+        'refuseAll(coordinatorError(errorCode))\n          this.#isWoken = true',
+      ),
+    ],
+  },
+  B32: {
+    row: 'B32',
+    rule: 'a verification still counts behind the marker of its transaction (KAFKA-14884)',
+    edits: [
+      verification(
+        'if (mustAsk)',
+        'if (mustAsk && (request.addsPartitions || entry?.producerEpoch !== request.producerEpoch))',
+      ),
+    ],
+  },
+  secondBatchFirst: {
+    row: 'KAFKA-15591',
+    rule: 'a partition that has refused the first batch of a producer takes its second',
+    edits: [producers('header.baseSequence <= guard.firstSequenceMax', 'true')],
+  },
+  lateBatchIsFatal: {
+    row: 'KAFKA-19690',
+    rule: 'a batch behind the marker of a time-out gets INVALID_TXN_STATE, and is not fenced',
+    edits: [
+      producers(
+        'checkEpoch(entry, header) ??',
+        "(checkEpoch(entry, header) && rejected(errorCodes.INVALID_TXN_STATE, '')) ??",
+      ),
+    ],
+  },
+  B36: {
+    row: 'B36',
+    rule: 'a partition forgets the coordinator epoch of a marker, and lets an old coordinator in (KAFKA-9144)',
+    edits: [producers('entry.coordinatorEpoch = marker.coordinatorEpoch', '')],
+  },
+  clockProlongs: {
+    row: 'KAFKA-8803',
+    rule: 'a transaction does not time out while the wall clock is behind its start',
+    edits: [
+      activeId(
+        'Math.max(0, this.#shard.wallMs() - found.startedMs)',
+        'this.#shard.wallMs() - found.startedMs',
+      ),
+    ],
+  },
+  partitionsLeftOver: {
+    row: 'KAFKA-5268',
+    rule: 'the partitions of the last transaction count as added to the next',
+    edits: [
+      decisions('  partitions: noPartitions,\n  updatedMs', '  updatedMs'),
+      decisions("current?.state === 'Ongoing' &&\n", 'current !== null &&\n'),
+    ],
+  },
+  waitsForDeletedTopic: {
+    row: 'KAFKA-5202',
+    rule: 'a transaction waits for the marker of a deleted topic for ever',
+    edits: [sender('this.#settle(delivery, { errorCode: errorCodes.NONE })', '{}')],
+  },
+  B28: {
+    row: 'B28',
+    rule: 'compaction removes a marker whose records are still there (KAFKA-13727)',
+    edits: [
+      at('log/src/compaction/compaction-filter.ts')(
+        'if (rules.withData.delete(header.producerId)) return bytes',
+        '',
+      ),
+    ],
+  },
+  B38: {
+    row: 'B38',
+    rule: 'offsets take effect in the order of their markers (KAFKA-5247)',
+    edits: [storedGroups('else if (isOvertaken)', 'else if (false)')],
+  },
+  markerPastGroups: {
+    row: 'KAFKA-17507',
+    rule: 'a marker is acknowledged before its offsets are visible',
+    edits: [transactions('hosted.topicName === consumerOffsetsTopic', 'false')],
+  },
+  addsDeletedTopic: {
+    row: 'KAFKA-20077',
+    rule: 'a client is told to add the partition of a deleted topic again and again',
+    edits: [
+      at('broker/src/api/24-add-partitions-to-txn.ts')(
+        'problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED',
+        'errorCodes.CONCURRENT_TRANSACTIONS',
+      ),
+    ],
+  },
+  B27: {
+    row: 'B27',
+    rule: 'a partition opens a transaction before the coordinator has stored that (Redpanda)',
+    edits: [
+      activeId(
+        'if (round.mustWrite || start !== stored) {',
+        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#answer({ remarks: [], answers: round.answers.splice(0) })",
+      ),
+    ],
+  },
+  repeatedEndRefused: {
+    row: 'Redpanda 21340',
+    rule: 'an EndTxn that comes again is refused, because nothing is open',
+    edits: [
+      decisions("current.state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')", 'false'),
+    ],
+  },
+  B24: {
+    row: 'B24',
+    rule: 'the last stable offset passes a transaction whose marker is not replicated (Redpanda)',
+    edits: [producers('if (lastOffset >= highWatermark)', 'if (false)')],
+  },
+  abortLeavesOffsets: {
+    row: 'Redpanda 6423',
+    rule: 'the offsets of an aborted transaction stay unstable',
+    edits: [storedGroups('let overtaken = 0', 'let overtaken = 0\n    if (!isCommit) return 0')],
+  },
+  commitOfAborted: {
+    row: 'Redpanda 17921',
+    rule: 'a commit is confirmed although the transaction was aborted',
+    edits: [
+      decisions(
+        "current.state === 'CompleteAbort' && request.isCommit) {",
+        "current.state === 'CompleteAbort' && request.isCommit) {\n      return confirmed(current, granted(current))",
+      ),
+    ],
+  },
+  abortedUnsorted: {
+    row: 'franz-go',
+    rule: 'a fetch lists aborted transactions in the order of their markers',
+    edits: [
+      at('log/src/segment/aborted-lookup.ts')('.sort((a, b) => a.firstOffset - b.firstOffset)', ''),
+    ],
+  },
+  emptyAbortListed: {
+    row: 'librdkafka',
+    rule: 'an aborted transaction without data is listed, and hides other records',
+    edits: [
+      producers(
+        'if (firstOffset < 0) return null',
+        'if (firstOffset < 0) return { firstOffset: 0, lastOffset: header.lastOffset, producerId: header.producerId, committed: marker.isCommit }',
+      ),
+    ],
+  },
+  unstableIsRead: {
+    row: 'Bufstream',
+    rule: 'read_committed is served up to the high watermark, so aborted records are read',
+    edits: [
+      reads(
+        'isCommitted ? partition.lastStableOffset : partition.highWatermark',
+        'partition.highWatermark',
+      ),
+    ],
+  },
+  zombieCopies: {
+    row: null,
+    rule: 'a member of an old generation may commit offsets in a transaction (KIP-447)',
+    edits: [offsets('  return group.checkGeneration(request)', '  return errorCodes.NONE')],
+  },
+  identityGivenTwice: {
+    row: null,
+    rule: 'a new producer gets the epoch of the one that it replaces',
+    edits: [
+      decisions(
+        'grant(producerId, producerEpoch + 1, -1)',
+        'grant(producerId, producerEpoch + (isNewProducer ? 0 : 1), -1)',
+      ),
+    ],
+  },
+  markerKeepsEpoch: {
+    row: null,
+    rule: 'a partition takes a marker of an older producer epoch',
+    edits: [producers('const stale = checkEpoch(entry, header)', 'const stale = null')],
+  },
+  completesAtFirstMarker: {
+    row: null,
+    rule: 'a transaction is complete when the first partition has its marker',
+    edits: [
+      completion(
+        'result })\n        else this.#due.delete(partition)',
+        'result })\n        else this.#due.clear()',
+      ),
+    ],
+  },
+} as const satisfies Record<string, Mutation>

@@ -1,0 +1,116 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { Identity } from '../../../checkers/transactions/records.ts'
+import { violated } from '../../../checkers/violation.ts'
+import type { KafkaClient } from '../kafka-client.ts'
+import { answered, Coordinator, type Request, type Told } from './coordinators.ts'
+import { copiesTopic } from './copier.ts'
+import { Requests, type Target } from './requests.ts'
+import { drawTarget, type Scene } from './transactional-producer.ts'
+
+const transactionalId = 'stray'
+const missing = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
+
+/**
+ * Makes a transaction hang, by writing to a partition that it has not added while verification is off. Then it acts as
+ * an administrator with `kafka-transactions`: it finds the transaction and aborts it past the coordinator.
+ */
+export class HangingTransactions {
+  readonly #client: KafkaClient
+  readonly #scene: Scene
+  readonly #coordinator: Coordinator
+  readonly #requests: Requests
+
+  constructor(client: KafkaClient, scene: Scene) {
+    this.#client = client
+    this.#scene = scene
+    this.#coordinator = new Coordinator(client, 'transaction', transactionalId)
+    this.#requests = new Requests(transactionalId, 1, client.random)
+  }
+
+  async run(): Promise<void> {
+    const client = this.#client
+    const { random, shared } = client
+    for (let coordinatorEpoch = 1; !shared.isDraining; coordinatorEpoch++) {
+      await client.sleep(random.between(50, 500))
+      const target = await drawTarget(client, copiesTopic)
+      if (target === null) continue
+      const { producerId, offset } = await this.#hang(target)
+      await client.sleep(random.between(0, 800))
+      const identity = await this.#find(target, producerId, offset)
+      await this.#untilDone(target, abort(target, identity, coordinatorEpoch))
+      shared.marks.hit('admin: hanging transaction aborted')
+      // The partition has to refuse these markers; V2 and T9 notice one that gets into the log.
+      await client.sleep(random.between(0, 800))
+      await this.#askLeader(target, abort(target, identity, coordinatorEpoch - 1))
+      const former = { producerId, producerEpoch: Math.max(0, identity.producerEpoch - 1) }
+      await this.#askLeader(target, abort(target, former, coordinatorEpoch))
+    }
+  }
+
+  async #hang(target: Target): Promise<{ producerId: number; offset: number }> {
+    const { checker, values, timeoutMs } = this.#scene
+    const { producerId, producerEpoch } = await this.#coordinator.ask(
+      this.#requests.init(null, timeoutMs),
+    )
+    checker.strays.add(producerId)
+    const batch = { ...target, values: values.take(2), sequence: 0 }
+    const request = this.#requests.produce(
+      { producerId, producerEpoch },
+      [batch],
+      values,
+      this.#client.wallMs,
+    )
+    const { results } = await this.#untilDone(target, request)
+    return { producerId, offset: results[0]?.baseOffset ?? -1 }
+  }
+
+  /** T6: the partition describes the transaction as open, and its coordinator does not know of it. */
+  async #find(target: Target, producerId: number, offset: number): Promise<Identity> {
+    const topics = [{ name: target.topic, partitionIndexes: [target.partition] }]
+    const { producerEpoch } = await this.#untilDone(target, async (client, nodeId) => {
+      const answer = await client.call(nodeId, apis.describeProducers, { topics })
+      const open = answer.topics[0]?.partitions[0]?.activeProducers.find(
+        one => one.producerId === producerId && one.currentTxnStartOffset === offset,
+      )
+      return open === undefined
+        ? { ...missing, producerEpoch: -1 }
+        : { ...open, errorCode: errorCodes.NONE }
+    })
+    const known = await this.#coordinator.ask(async (client, nodeId) => {
+      const answer = await client.call(nodeId, apis.describeTransactions, {
+        transactionalIds: [transactionalId],
+      })
+      return answer.transactionStates[0] ?? { ...missing, topics: [] }
+    })
+    if (known.topics.length > 0)
+      violated('T6', `${transactionalId} is described with a partition that it never added`)
+    return { producerId, producerEpoch }
+  }
+
+  #askLeader<T extends Told>({ topic, partition }: Target, request: Request<T>): Promise<T | null> {
+    const leader = this.#client.topics.get(topic)?.partitions[partition]?.leader ?? -1
+    return answered(request(this.#client, leader))
+  }
+
+  async #untilDone<T extends Told>(target: Target, request: Request<T>): Promise<T> {
+    for (;;) {
+      const told = await this.#askLeader(target, request)
+      if (told?.errorCode === errorCodes.NONE) return told
+      await this.#client.sleep(this.#client.random.between(50, 200))
+      await this.#client.refresh([target.topic])
+    }
+  }
+}
+
+function abort(
+  { topic, partition }: Target,
+  identity: Identity,
+  coordinatorEpoch: number,
+): Request {
+  const topics = [{ name: topic, partitionIndexes: [partition] }]
+  const markers = [{ ...identity, transactionResult: false, topics, coordinatorEpoch }]
+  return async (client, nodeId) => {
+    const answer = await client.call(nodeId, apis.writeTxnMarkers, { markers })
+    return answer.markers[0]?.topics[0]?.partitions[0] ?? missing
+  }
+}

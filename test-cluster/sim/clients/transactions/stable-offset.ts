@@ -1,0 +1,33 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import { offsetKey } from '../../../checkers/transactions/records.ts'
+import type { TransactionChecker } from '../../../checkers/transactions/transaction-checker.ts'
+import type { Coordinator } from './coordinators.ts'
+
+/**
+ * Fetches a group's offset with `requireStable`, and has the response checked. Returns null while it is unstable, and if
+ * a deposed coordinator has answered: as in Kafka, such a node tells old offsets until it learns of its successor.
+ */
+export async function fetchStableOffset(
+  group: Coordinator,
+  { offsets }: TransactionChecker,
+  topic: string,
+  partition: number,
+): Promise<number | null> {
+  const body = {
+    groupId: group.key,
+    topics: [{ name: topic, partitionIndexes: [partition] }],
+    requireStable: true,
+  }
+  const { offset } = await group.ask(async (client, nodeId) => {
+    const asked = offsets.asking(nodeId, offsetKey(group.key, topic, partition))
+    const answer = await client.call(nodeId, apis.offsetFetch, body, { version: 7 })
+    const told = answer.topics[0]?.partitions[0]
+    const errorCode = answer.errorCode || (told?.errorCode ?? errorCodes.NONE)
+    client.shared.marks.told('offsets', errorCode)
+    if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) asked.told('unstable')
+    if (errorCode !== errorCodes.NONE || told === undefined) return { errorCode, offset: null }
+    asked.told(told.committedOffset)
+    return { errorCode, offset: asked.isCurrent ? told.committedOffset : null }
+  })
+  return offset
+}

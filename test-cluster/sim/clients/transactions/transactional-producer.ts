@@ -1,0 +1,326 @@
+import { must, type NodeId } from '@trimaran/common'
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import type { Identity } from '../../../checkers/transactions/records.ts'
+import { type Intent, isFence } from '../../../checkers/transactions/told-producers.ts'
+import type { TransactionChecker } from '../../../checkers/transactions/transaction-checker.ts'
+import { violated } from '../../../checkers/violation.ts'
+import { churnTopic } from '../admin.ts'
+import type { KafkaClient } from '../kafka-client.ts'
+import type { Values } from '../values.ts'
+import { answered, Coordinator, isBusy, type Request, type Told } from './coordinators.ts'
+import { type Batch, type Offsets, Requests, type Target } from './requests.ts'
+
+/** What all transactional clients of a seed share. */
+export interface Scene {
+  readonly checker: TransactionChecker
+  readonly values: Values
+  /** Old requests arrive over this client's connections. It is null in a seed without replays. */
+  readonly replayer: KafkaClient | null
+  /** The versions of the transaction protocol that clients may speak. */
+  readonly versions: readonly (1 | 2)[]
+  readonly timeoutMs: number
+}
+
+export type Write = Omit<Batch, 'sequence'>
+
+const sendRoundsMax = 6
+const replayOneIn = 8
+const repeatOneIn = 6
+
+/** After these errors a producer aborts. Any other error that is neither a fence nor retriable ends a real client. */
+const abortable: ReadonlySet<number> = new Set([
+  errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,
+  errorCodes.ILLEGAL_GENERATION,
+  errorCodes.UNKNOWN_MEMBER_ID,
+])
+
+/**
+ * One instance of a transactional producer, from its first InitProducerId until it is fenced.
+ *
+ * Version 1 of the protocol cannot tell a late request from one of the next transaction (KAFKA-17754). So a careful
+ * producer of that version takes a new epoch after any failure, and only requests of its former epochs are replayed. A
+ * careless one has any request replayed, and the checkers hold it to the invariants of the logs alone.
+ */
+export class TransactionalProducer {
+  isFenced = false
+  readonly #client: KafkaClient
+  readonly #scene: Scene
+  readonly #instance: string
+  readonly #version: 1 | 2
+  readonly #isCareful: boolean
+  readonly #coordinator: Coordinator
+  readonly #requests: Requests
+  readonly #sequences = new Map<string, number>()
+  #identity: Identity | null = null
+  /** The identity that the last EndTxn has given for the next transaction. */
+  #nextIdentity: Identity | null = null
+  #intent: Intent | null = null
+  #needsEpoch = true
+  /** True once the coordinator has confirmed a partition of this transaction. */
+  #hasAdded = false
+
+  constructor(
+    client: KafkaClient,
+    scene: Scene,
+    transactionalId: string,
+    { isCareless = false } = {},
+  ) {
+    this.#client = client
+    this.#scene = scene
+    this.#instance = `${client.name} of ${client.nowUs} µs`
+    this.#version = client.random.pick(scene.versions)
+    this.#isCareful = this.#version === 2 || !isCareless
+    this.#coordinator = new Coordinator(client, 'transaction', transactionalId)
+    this.#requests = new Requests(transactionalId, this.#version, client.random)
+  }
+
+  /** Returns false if the producer is fenced. */
+  async begin(): Promise<boolean> {
+    if (this.#nextIdentity !== null) this.#take(this.#nextIdentity)
+    if (this.#needsEpoch || this.#client.random.chance(1, 8)) await this.#init()
+    if (this.isFenced || this.#identity === null) return false
+    this.#intent = { identity: this.#identity, version: this.#version, isCommit: false }
+    this.#hasAdded = false
+    return true
+  }
+
+  /** Sends all batches at once, at most five to a partition. Returns false if the transaction has to be aborted. */
+  async send(writes: readonly Write[]): Promise<boolean> {
+    if (writes.length === 0) return true
+    const added = this.#addPartitions(writes)
+    // A careless producer may write at once, so that the verification meets the markers of its last transaction.
+    const isHasty = !this.#isCareful && this.#client.random.chance(1, 2)
+    const isSent = (isHasty || (await added)) && (await this.#deliver(writes, sendRoundsMax))
+    return (await added) && isSent
+  }
+
+  /** Aborts while batches are on their way, so that they race with the markers. */
+  async abortDuring(writes: readonly Write[]): Promise<void> {
+    const isAdded = writes.length > 0 && (await this.#addPartitions(writes))
+    const delivered = this.#client
+      .sleep(this.#client.random.pick([0, 1, 5, 20]))
+      .then(() => isAdded && this.#deliver(writes, 1))
+    await Promise.all([delivered, this.end(false)])
+    this.#needsEpoch ||= this.#version === 1
+  }
+
+  #addPartitions(writes: readonly Write[]): Promise<boolean> {
+    const targets = [...new Map(writes.map(write => [nameOf(write), write])).values()]
+    return this.#add(
+      'AddPartitionsToTxn',
+      this.#requests.addPartitions(this.#open.identity, targets),
+    )
+  }
+
+  async #deliver(writes: readonly Write[], roundsMax: number): Promise<boolean> {
+    const client = this.#client
+    const intent = this.#open
+    const left = new Set<Batch>()
+    for (const write of writes) {
+      const sequence = this.#sequences.get(nameOf(write)) ?? 0
+      this.#sequences.set(nameOf(write), sequence + write.values.length)
+      if (this.#isCareful) this.#scene.checker.producers.sending(intent, write.values)
+      left.add({ ...write, sequence })
+    }
+    for (let round = 0; round < roundsMax && !this.isFenced; round++) {
+      const byLeader = Map.groupBy(
+        left,
+        one => client.topics.get(one.topic)?.partitions[one.partition]?.leader ?? -1,
+      )
+      await Promise.all(
+        [...byLeader].flatMap(([leader, all]) =>
+          inRequests(all).map(batches => this.#produce(leader, batches, left)),
+        ),
+      )
+      if (left.size === 0) return true
+      await client.sleep(client.random.between(20, 200))
+      await client.refresh([...new Set(writes.map(({ topic }) => topic))])
+    }
+    return false
+  }
+
+  /** Returns false if the transaction has to be aborted. */
+  async sendOffsets(group: Coordinator, offsets: Offsets): Promise<boolean> {
+    const { identity } = this.#open
+    if (!(await this.#add('AddOffsetsToTxn', this.#requests.addOffsets(identity, group.key))))
+      return false
+    const request = this.#requests.commitOffsets(identity, group.key, offsets)
+    const { errorCode } = await group.ask(this.#watched('TxnOffsetCommit', request))
+    if (errorCode === errorCodes.ILLEGAL_GENERATION)
+      this.#client.shared.marks.hit('offsets: old generation refused')
+    return errorCode === errorCodes.NONE
+  }
+
+  /** Returns true if the coordinator has confirmed this end. A fenced producer tries it too, as a zombie would. */
+  async end(isCommit: boolean): Promise<boolean> {
+    if (this.#version === 1 && !this.#hasAdded) return true
+    const intent = this.#open
+    intent.isCommit = isCommit
+    const told = await this.#askPerhapsTwice(
+      'EndTxn',
+      this.#requests.end(intent.identity, isCommit),
+      one => {
+        if (this.#isCareful)
+          this.#scene.checker.producers.ended(this.#coordinator.key, intent, one.errorCode)
+      },
+    )
+    if (told.errorCode !== errorCodes.NONE) return false
+    if (this.#version === 2) this.#nextIdentity = told
+    return true
+  }
+
+  get #open(): Intent {
+    return must(this.#intent, 'a transaction has begun')
+  }
+
+  async #init(): Promise<void> {
+    const { producers } = this.#scene.checker
+    const { key } = this.#coordinator
+    const former = this.#identity
+    const request = this.#requests.init(former, this.#scene.timeoutMs)
+    const counted: typeof request = async (client, nodeId) => {
+      producers.newcomer(key, 1)
+      const told = await request(client, nodeId)
+      if (told.errorCode === errorCodes.NONE || isBusy(told)) producers.newcomer(key, -1)
+      return told
+    }
+    const told = await this.#askPerhapsTwice(
+      'InitProducerId',
+      former === null ? counted : request,
+      one => {
+        if (one.errorCode === errorCodes.NONE) producers.given(one, this.#instance)
+        else if (former !== null) producers.initRefused(key, former, this.#instance)
+      },
+    )
+    if (told.errorCode === errorCodes.NONE) this.#take(told)
+    else this.isFenced = true
+  }
+
+  #take({ producerId, producerEpoch }: Identity): void {
+    this.#identity = { producerId, producerEpoch }
+    this.#scene.checker.producers.given(this.#identity, this.#instance)
+    this.#nextIdentity = null
+    this.#sequences.clear()
+    this.#needsEpoch = false
+  }
+
+  /** In version 2 the leader adds a partition, so there is nothing to ask. */
+  async #add(api: string, request: Request): Promise<boolean> {
+    if (this.#version === 2) return true
+    const { errorCode } = await this.#coordinator.ask(this.#watched(api, request))
+    this.#hasAdded ||= errorCode === errorCodes.NONE
+    return errorCode === errorCodes.NONE
+  }
+
+  /** Takes the batches that are acknowledged out of `left`. */
+  async #produce(leader: NodeId, batches: readonly Batch[], left: Set<Batch>): Promise<void> {
+    const client = this.#client
+    const request = this.#requests.produce(
+      this.#open.identity,
+      batches,
+      this.#scene.values,
+      client.wallMs,
+    )
+    const told = await answered(this.#watched('Produce', request)(client, leader))
+    for (const [at, batch] of batches.entries()) {
+      const result = told?.results[at]
+      if (result?.errorCode !== errorCodes.NONE) continue
+      left.delete(batch)
+      // A request that names its topic may have reached a successor with another id.
+      if (batch.topic !== churnTopic)
+        client.shared.oracle.acked({ ...batch, baseOffset: result.baseOffset, acks: -1 })
+    }
+  }
+
+  /** Now and then the client acts as if the response had been lost. */
+  async #askPerhapsTwice<T extends Told>(
+    api: string,
+    request: Request<T>,
+    check: (told: T) => void,
+  ): Promise<T> {
+    const { random, shared } = this.#client
+    const first = await this.#coordinator.ask(this.#watched(api, request))
+    check(first)
+    if (
+      first.errorCode !== errorCodes.NONE ||
+      this.#identity === null ||
+      !random.chance(1, repeatOneIn)
+    )
+      return first
+    await this.#client.sleep(random.pick([0, 30, 600]))
+    const second = await this.#coordinator.ask(this.#watched(api, request))
+    check(second)
+    if (second.errorCode === errorCodes.NONE) shared.marks.hit(`txn: ${api} repeated`)
+    return second
+  }
+
+  /** Wraps a request so that each attempt may be replayed later, and each response is judged. */
+  #watched<T extends Told>(api: string, request: Request<T>): Request<T> {
+    return async (client, nodeId) => {
+      if (client.random.chance(1, replayOneIn)) void this.#replay(api, request, nodeId)
+      let isClean = false
+      try {
+        const told = await request(client, nodeId)
+        isClean = told.errorCode === errorCodes.NONE || isBusy(told)
+        if (told.errorCode !== errorCodes.NONE) this.#refused(api, told.errorCode)
+        return told
+      } finally {
+        if (!isClean && (this.#isCareful || client.random.chance(1, 4))) this.#needsEpoch = true
+      }
+    }
+  }
+
+  #refused(api: string, errorCode: number): void {
+    this.#client.shared.marks.told('txn', errorCode)
+    const { name, retriable } = errorInfo(errorCode)
+    if (isFence(errorCode) && this.#identity !== null) {
+      this.#scene.checker.producers.fenced(this.#identity, api, errorCode)
+      this.isFenced = true
+      return
+    }
+    // In version 2 the epoch fences a late batch, and nothing is verified (KAFKA-19690).
+    const isUnverified =
+      this.#version === 1 &&
+      (errorCode === errorCodes.INVALID_TXN_STATE || errorCode === errorCodes.TRANSACTION_ABORTABLE)
+    if (!retriable && !isUnverified && !abortable.has(errorCode)) {
+      violated('T13', `${api} of ${this.#coordinator.key} is answered with ${name}`)
+    }
+  }
+
+  async #replay(api: string, request: Request, nodeId: NodeId): Promise<void> {
+    const { replayer } = this.#scene
+    const identity = this.#identity
+    if (replayer === null || identity === null) return
+    const { random, shared } = replayer
+    await replayer.sleep(random.between(0, random.pick([10, 100, 500, 5_000])))
+    if (
+      shared.isDraining ||
+      (this.#version === 1 && this.#isCareful && this.#identity === identity)
+    )
+      return
+    const told = await answered(request(replayer, nodeId))
+    if (told === null) return
+    shared.marks.told('txn', told.errorCode)
+    if (api === 'EndTxn' && isFence(told.errorCode)) shared.marks.hit('txn: EndTxn too late')
+  }
+}
+
+const nameOf = ({ topic, partition }: Target): string => `${topic}-${partition}`
+
+/** Spreads batches over requests in their order, since a request holds one batch of a partition. */
+function inRequests(batches: readonly Batch[]): Batch[][] {
+  const requests: Batch[][] = []
+  for (const line of Map.groupBy(batches, nameOf).values()) {
+    for (const [at, batch] of line.entries()) (requests[at] ??= []).push(batch)
+  }
+  return requests
+}
+
+/** Returns a random partition of the topic, or null if the client cannot learn of one. */
+export async function drawTarget(client: KafkaClient, topic: string): Promise<Target | null> {
+  if (!client.topics.has(topic)) await client.refresh([topic])
+  const partitions = client.topics.get(topic)?.partitions ?? []
+  if (partitions.length === 0) return null
+  const { topicId, partition } = client.random.pick(partitions)
+  return { topic, topicId, partition }
+}

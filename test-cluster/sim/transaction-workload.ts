@@ -1,0 +1,78 @@
+import type { Prng } from '@trimaran/common'
+import { copierGroup } from '../checkers/transactions/copies.ts'
+import type { TransactionChecker } from '../checkers/transactions/transaction-checker.ts'
+import { Consumer } from './clients/consumer.ts'
+import { GroupMember } from './clients/group-member.ts'
+import { type ClientWorld, KafkaClient } from './clients/kafka-client.ts'
+import { Copier, copiesTopic } from './clients/transactions/copier.ts'
+import { HangingTransactions } from './clients/transactions/hanging.ts'
+import type { Scene } from './clients/transactions/transactional-producer.ts'
+import { Writer } from './clients/transactions/writer.ts'
+import type { Values } from './clients/values.ts'
+import type { TransactionProfile } from './swarm.ts'
+
+export interface TransactionSetting {
+  readonly profile: TransactionProfile
+  readonly checker: TransactionChecker
+  readonly random: Prng
+}
+
+/** The transactional clients of a seed. They write to the topics of the other clients, between the plain records. */
+export class TransactionWorkload {
+  readonly clients = new Map<string, { run(): Promise<void> }>()
+  readonly #writers: Writer[] = []
+
+  constructor(
+    shared: ClientWorld,
+    values: Values,
+    topics: readonly string[],
+    setting: TransactionSetting,
+  ) {
+    const { profile, checker, random } = setting
+    const { versions, timeoutMs, pauseMaxMs } = profile
+    const replayer = profile.replays ? new KafkaClient(shared, 'replayer', random.fork(0)) : null
+    const scene: Scene = { checker, values, replayer, versions, timeoutMs }
+    const add = <T extends { run(): Promise<void> }>(
+      name: string,
+      make: (client: KafkaClient) => T,
+    ): T => {
+      const client = new KafkaClient(shared, name, random.fork(this.clients.size + 1))
+      // A coordinator waits a second for the metadata of a partition that it does not know.
+      client.requestTimeoutMs = 1_200
+      const made = make(client)
+      this.clients.set(name, made)
+      return made
+    }
+    for (let at = 0; at < profile.writers; at++) {
+      const own = { transactionalId: `writer-${at}`, topics, pauseMaxMs }
+      this.#writers.push(add(own.transactionalId, client => new Writer(client, scene, own)))
+    }
+    if (profile.hasRival) {
+      const own = { transactionalId: 'writer-0', topics, pauseMaxMs: 1_500 }
+      this.#writers.push(add('rival', client => new Writer(client, scene, own)))
+    }
+    const member = {
+      group: copierGroup,
+      topic: topics[0] ?? '',
+      sessionTimeoutMs: 1_000,
+      heartbeatIntervalMs: 200,
+      lifeMs: 0,
+    }
+    for (let at = 0; at < profile.copiers; at++) {
+      add(`copier-${at}`, client => new GroupMember(client, member, new Copier(client, scene)))
+    }
+    if (profile.hangs) {
+      add('stray', client => new HangingTransactions(client, scene))
+      add(
+        'reader of copies',
+        client =>
+          new Consumer(client, copiesTopic, { maxWaitMs: 300, maxBytes: 500, fromFollowers: true }),
+      )
+    }
+  }
+
+  /** Fetches the writers' offsets when all transactions have ended, so that the checker sees one that stays unstable. */
+  async fetchOffsets(): Promise<void> {
+    for (const writer of this.#writers) await writer.fetchOffset()
+  }
+}
