@@ -189,15 +189,12 @@ test.each([1, 2, 3])(
       const partition = random.between(0, 1)
       const topics = [topicOffsets(cluster, 'orders', offset, partition)]
       const client = cluster.client(offset % 2 === 0 ? 2 : 3)
+      const plain = { groupId: 'g', generationIdOrMemberEpoch: -1, memberId: '', topics }
       const roll = random.between(0, 9)
       if (roll < 4) expect(await stage(5, 0, { topics })).toEqual([NONE])
       else if (roll < 7) await end(5, random.chance(2, 3))
       else if (roll < 8) await answerOf(cluster, groups().deleteGroup('g'))
-      else
-        await answerOf(
-          cluster,
-          client.call(apis.offsetCommit, 2, { groupId: 'g', memberId: '', topics }),
-        )
+      else await answerOf(cluster, client.call(apis.offsetCommit, 2, plain))
       const live = await offsets()
       const { sizeBytes } = hosted()
       await cluster.clock.run(500)

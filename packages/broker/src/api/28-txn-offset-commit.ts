@@ -28,6 +28,7 @@ export const txnOffsetCommit = handler({
   handle: (request, context) =>
     throughGate(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
+    throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
