@@ -13,13 +13,12 @@ if (tool === '') {
   )
 }
 
-/** Cases of requests that are not served, and two that end early because they begin with such a request. */
+/** Cases of requests that are not served, and one that ends early because it begins with such a request. */
 const notServed = [
   '^(share|consumer)/',
   '^admin/(quotas|quota-throttles|scram|acls|tokens|move-dirs|telemetry)',
   '^cluster/update-features',
   '^configs/list',
-  '^groups/coordinator-hash',
   '^frames/cut/GetTelemetrySubscriptions',
 ]
 /** With fewer comparisons, most of the cases were missing or did not run. */
