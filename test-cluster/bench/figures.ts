@@ -6,6 +6,7 @@ export type Unit =
   | 'MB'
   | 'MB/s'
   | 'records/s'
+  | 'per s'
   | 'cores'
   | 'times'
   | 'simulated s per s'

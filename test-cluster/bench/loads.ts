@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline'
 import { promisify } from 'node:util'
 import { runConsume } from 'trimaran/perf'
 import type { Address } from './client.ts'
+import { buildGoProgram } from './go-program.ts'
 import { bootstrapOf, megabytesPerSecond, produceTo } from './load.ts'
 import type { BenchContext } from './measurement.ts'
 
@@ -35,25 +36,18 @@ export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   ]
   if (absent.length > 0) context.progress(`left out: ${absent.join(', ')}`)
   return [
-    ...(hasGo ? [franzGo(await buildFranzGo(context))] : []),
+    ...(hasGo ? [franzGo(await buildGoProgram(context, 'load'))] : []),
     ...(context.perfTest === null ? [] : [perfTest(context.perfTest, context)]),
     ...(hasKcat ? [kcat(writeLines(context))] : []),
     generator,
   ]
 }
 
-const isThere = (command: string, argument: string): Promise<boolean> =>
+export const isThere = (command: string, argument: string): Promise<boolean> =>
   run(command, [argument]).then(
     () => true,
     () => false,
   )
-
-async function buildFranzGo({ root, directory }: BenchContext): Promise<string> {
-  const program = join(directory, 'franz-go-load')
-  const cwd = join(root, 'test-cluster', 'compat', 'clients', 'go')
-  await run('go', ['build', '-o', program, './load'], { cwd })
-  return program
-}
 
 const franzGo = (program: string): Load => ({
   name: 'three franz-go clients',

@@ -35,6 +35,7 @@ import { startProcesses } from './start-processes.ts'
 import { sustained } from './sustained.ts'
 import { throughput } from './throughput.ts'
 import { topics } from './topics.ts'
+import { transactions } from './transactions.ts'
 import { trickle } from './trickle.ts'
 
 const measurements: readonly Measurement[] = [
@@ -47,6 +48,7 @@ const measurements: readonly Measurement[] = [
   topics,
   trickle,
   simulator,
+  transactions,
   hostile,
   throughput,
   sustained,

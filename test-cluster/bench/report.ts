@@ -43,6 +43,8 @@ export function withUnit(value: number, unit: Unit): string {
       return `${Math.round(value)} MB/s`
     case 'records/s':
       return `${Math.round(value / 1000).toLocaleString('en-US')} k/s`
+    case 'per s':
+      return `${Math.round(value).toLocaleString('en-US')}/s`
     case 'cores':
       return value.toFixed(value < 0.1 ? 3 : 2)
     case 'times':

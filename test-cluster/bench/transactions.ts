@@ -1,0 +1,162 @@
+/** Measures transactions as an application has them, with franz-go. */
+import { runOk } from '../support/run.ts'
+import { createTopic, layoutOf, untilGiven, withConnection } from './client.ts'
+import { untilHealthy, type Cluster } from './cluster.ts'
+import { median, quantile, type Figure } from './figures.ts'
+import { buildGoProgram } from './go-program.ts'
+import { bootstrapOf } from './load.ts'
+import { isThere } from './loads.ts'
+import { deleteTopics } from './many-topics.ts'
+import type { BenchContext, Measurement } from './measurement.ts'
+import { untilWrittenBack } from './page-cache.ts'
+import { figureOf, type RunningTurns } from './running.ts'
+import { inTurns } from './turns.ts'
+
+const usualRounds = 3
+const partitions = 3
+const recordBytes = 100
+const writtenRecords = 100
+/** This is the default of `max.poll.records` in Apache's consumer. */
+const copiedRecords = 500
+const sourceRecords = 1_000_000
+const seconds = { write: 6, paused: 2, copy: 4 } as const
+/** After this pause the markers of the transaction before are written, so the next one does not wait for them. */
+const pauseMs = 30
+/** A JVM compiles a method after thousands of calls. Many producers make them sooner than one, and it gets more time. */
+const warmUp = { clientsOfMode: 6, seconds: 15, besideSeconds: 110 } as const
+const loadTimeoutMs = 300_000
+
+const topic = `transactions-${process.pid}`
+const source = `${topic}-source`
+
+interface LoadReport {
+  readonly records: number
+  readonly elapsedMs: number
+  /** The time of each transaction. */
+  readonly tookMs: readonly number[]
+}
+type Load = (flags: Readonly<Record<string, string | number>>) => Promise<LoadReport>
+
+interface Taken {
+  readonly perSecond: number
+  readonly p50Ms: number
+  readonly p99Ms: number
+  readonly pausedP50Ms: number
+  readonly copiedPerSecond: number
+}
+
+export const transactions: Measurement = {
+  name: 'transactions',
+  title: 'transactions of one producer per second, their latency, and a copy with its offsets',
+  async measure(context) {
+    if (!(await isThere('go', 'version')))
+      return { figures: [], settings: 'not measured, because its client needs Go.' }
+    const program = await buildGoProgram(context, 'transaction-load')
+    const once = { rounds: 1, besideRounds: 1, needsControl: false, needsProcesses: false }
+    const { ours, beside } = await inTurns(context, once, cluster =>
+      measureCluster(context, cluster, loadOf(program, cluster)),
+    )
+    return {
+      figures: figuresOf({ ours: ours.flat(), beside: beside.flat() }),
+      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; Kafka then backs off for 20 ms. The row with a pause leaves that out. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, one beside for ${warmUp.besideSeconds} s.`,
+    }
+  },
+}
+
+function figuresOf(turns: RunningTurns<Taken>): Figure[] {
+  const latency = 'transactions: begin → commit answered'
+  const half = { unit: 'ms', ratioMust: { below: 0.5 } } as const
+  const rate = `transactions of one producer, ${writtenRecords} records each`
+  const copy = 'transactions: records copied with their offsets'
+  return [
+    figureOf(
+      turns,
+      { name: rate, unit: 'per s', ratioMust: { atLeast: 1.5 } },
+      each => each.perSecond,
+    ),
+    figureOf(turns, { name: `${latency}, p50`, ...half }, each => each.p50Ms),
+    figureOf(turns, { name: `${latency}, p99`, ...half }, each => each.p99Ms),
+    figureOf(
+      turns,
+      { name: `${latency} after a pause of ${pauseMs} ms, p50`, unit: 'ms' },
+      each => each.pausedP50Ms,
+    ),
+    figureOf(
+      turns,
+      { name: copy, unit: 'records/s', ratioMust: { atLeast: 1.2 } },
+      each => each.copiedPerSecond,
+    ),
+  ]
+}
+
+/** Each run has a transactional id and a group of its own, so a copy begins at the start of the source. */
+function loadOf(program: string, { addresses }: Cluster): Load {
+  const servers = bootstrapOf(addresses)
+  const common = { servers, topic, source, 'source-records': sourceRecords, bytes: recordBytes }
+  let runs = 0
+  return async flags => {
+    const all = Object.entries({ ...common, id: `${topic}-${++runs}`, ...flags })
+    const args = all.map(([name, value]) => `-${name}=${value}`)
+    const { stdout } = await runOk(program, args, { timeoutMs: loadTimeoutMs })
+    return JSON.parse(stdout) as LoadReport
+  }
+}
+
+async function measureCluster(
+  context: BenchContext,
+  cluster: Cluster,
+  load: Load,
+): Promise<Taken[]> {
+  const rounds = context.rounds(usualRounds)
+  const all: Taken[] = []
+  try {
+    await cluster.launch()
+    await prepare(cluster, load)
+    for (let at = 1; at <= rounds; at++) {
+      await untilWrittenBack()
+      const taken = await measureRound(load)
+      context.progress(
+        `${at}/${rounds}${cluster.label}: ${Math.round(taken.perSecond)}/s, p50 ${taken.p50Ms.toFixed(1)} p99 ${taken.p99Ms.toFixed(1)} ms, copy ${Math.round(taken.copiedPerSecond)} records/s`,
+      )
+      all.push(taken)
+    }
+    return all
+  } finally {
+    // An error of the clean-up must not hide that of the measurement.
+    if (cluster.isLasting) await deleteTopics(cluster.addresses, [topic, source]).catch(() => null)
+    await cluster.stop()
+  }
+}
+
+/** Creates the topics, fills the source, and warms the cluster up. */
+async function prepare({ addresses, label }: Cluster, load: Load): Promise<void> {
+  await untilHealthy(addresses)
+  await withConnection(addresses, async admin => {
+    for (const name of [topic, source]) {
+      await createTopic(admin, { name, partitions })
+      await untilGiven(`topic ${name} is in sync`, () => layoutOf(admin, name, { inSync: true }))
+    }
+  })
+  await load({ mode: 'fill' })
+  const time = `${label === '' ? warmUp.seconds : warmUp.besideSeconds}s`
+  const clients = ['write', 'copy'].flatMap(mode =>
+    Array.from({ length: warmUp.clientsOfMode }, () =>
+      load({ mode, records: writtenRecords, for: time }),
+    ),
+  )
+  await Promise.all(clients)
+}
+
+async function measureRound(load: Load): Promise<Taken> {
+  const write = { mode: 'write', records: writtenRecords }
+  const copied = await load({ mode: 'copy', records: copiedRecords, for: `${seconds.copy}s` })
+  const paused = await load({ ...write, for: `${seconds.paused}s`, pause: `${pauseMs}ms` })
+  const { tookMs, elapsedMs } = await load({ ...write, for: `${seconds.write}s` })
+  return {
+    perSecond: (tookMs.length * 1000) / elapsedMs,
+    p50Ms: median(tookMs),
+    p99Ms: quantile(tookMs, 0.99),
+    pausedP50Ms: median(paused.tookMs),
+    copiedPerSecond: (copied.records * 1000) / copied.elapsedMs,
+  }
+}
