@@ -87,7 +87,7 @@ describe.skipIf(!anyToolchain)('clients of other languages', { timeout }, () => 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'trimaran-clients-'))
     const startedMs = performance.now()
-    const built = await buildPrograms(directory)
+    const built = await buildPrograms(directory, 'steps')
     const { programs } = built
     isWhole = built.isWhole
     measured(`${programs.length} programs were built in ${seconds(performance.now() - startedMs)}`)

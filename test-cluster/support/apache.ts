@@ -1,4 +1,4 @@
-import { type Outcome, ownEnvironment, run, runOk } from './run.ts'
+import { type Outcome, ownEnvironment, run, Running, runOk } from './run.ts'
 
 /** The path of a script that runs Apache Kafka's own tools: `SCRIPT tool kafka-topics ARGS…`. */
 const script = process.env['TRIMARAN_APACHE_KAFKA'] ?? ''
@@ -27,6 +27,12 @@ export const apache = (
 /** Returns the outcome of a tool that may fail or end by its own time-out. */
 export const apacheOutcome = (name: string, args: readonly string[]): Promise<Outcome> =>
   run(script, ['tool', name, ...args], { env: environment(), timeoutMs: 120_000 })
+
+/** Starts a tool of another release, which the script takes from KAFKA_VERSION. Signals must reach the JVM. */
+export const startApache = (version: string, name: string, args: readonly string[]): Running =>
+  new Running(script, ['tool', name, ...args], {
+    env: { ...environment(), KAFKA_VERSION: version },
+  })
 
 /** Returns the fields of each line of a table. They are separated by spaces or tabs. */
 export const rows = (stdout: string): string[][] =>

@@ -4,6 +4,7 @@ import {
   Producer,
   stringDeserializers,
   stringSerializers,
+  type ProducerOptions,
 } from '@platformatic/kafka'
 
 export type StringConsumer = Consumer<string, string, string, string>
@@ -15,7 +16,10 @@ const patience = { retries: 100, retryDelay: 100, connectTimeout: 1000 } as cons
 export const platformaticAdmin = (brokers: readonly string[]): Admin =>
   new Admin({ clientId: 'trimaran-tests', bootstrapBrokers: [...brokers], ...patience })
 
-export const platformaticProducer = (brokers: readonly string[]): StringProducer =>
+export const platformaticProducer = (
+  brokers: readonly string[],
+  options: Partial<ProducerOptions<string, string, string, string>> = {},
+): StringProducer =>
   new Producer({
     clientId: 'trimaran-tests',
     bootstrapBrokers: [...brokers],
@@ -23,6 +27,7 @@ export const platformaticProducer = (brokers: readonly string[]): StringProducer
     idempotent: true,
     acks: -1,
     ...patience,
+    ...options,
   })
 
 export function platformaticConsumer(brokers: readonly string[], groupId: string): StringConsumer {

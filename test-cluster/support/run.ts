@@ -71,6 +71,19 @@ export class Running {
     this.child.stdin?.end()
   }
 
+  async kill(): Promise<void> {
+    this.child.kill('SIGKILL')
+    await this.#exited
+  }
+
+  /** Throws, with the end of the tool's error output, if it has ended. */
+  assertAlive(): void {
+    const { exitCode, signalCode, spawnfile } = this.child
+    const end = exitCode ?? signalCode
+    if (end !== null)
+      throw new Error(`${spawnfile} ended with ${end}:\n${this.stderr.slice(-4000)}`)
+  }
+
   get stdout(): string {
     return Buffer.concat(this.#stdout).toString()
   }

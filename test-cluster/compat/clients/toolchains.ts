@@ -1,10 +1,10 @@
 /** Builds the programs of this folder with whatever of Go, Python and Java is there. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { copyJars, javaArguments } from '../../support/java.ts'
+import { apacheVersions, copyJars, javaArguments } from '../../support/java.ts'
 import { installed, runOk } from '../../support/run.ts'
 
-/** One client: a command that takes bootstrap servers and a prefix for its topics. */
+/** One client: a command whose next argument is the bootstrap servers. */
 export interface Program {
   readonly id: string
   readonly command: string
@@ -14,23 +14,36 @@ export interface Program {
 interface Toolchain {
   /** Commands that must succeed here, each with its arguments. */
   readonly needs: readonly (readonly [string, ...string[]])[]
-  readonly build: (directory: string) => Promise<readonly Program[]>
+  readonly build: (directory: string, suite: Suite) => Promise<readonly Program[]>
 }
 
 const own = import.meta.dirname
 const buildTimeoutMs = 600_000
-const goClients = ['franz-go', 'kafka-go', 'sarama']
-const javaVersions = ['2.8.2', '3.9.1', '4.3.1']
+
+/** The programs of each test: folders of Go and files of Python by the id of their client, and releases of Java. */
+const suites = {
+  steps: {
+    go: { 'franz-go': 'franz-go', 'kafka-go': 'kafka-go', sarama: 'sarama' },
+    python: { confluent: 'confluent', 'kafka-python': 'kafka_python' },
+    java: apacheVersions,
+  },
+  transactions: {
+    go: { 'franz-go': 'transactions' },
+    python: { confluent: 'transactions' },
+    java: [],
+  },
+}
+type Suite = keyof typeof suites
 
 const toolchains: readonly Toolchain[] = [
   {
     needs: [['go', 'version']],
-    build: async directory => {
+    build: async (directory, suite) => {
       const cwd = join(own, 'go')
-      const folders = goClients.map(name => `./${name}`)
+      const folders = Object.values(suites[suite].go).map(name => `./${name}`)
       await runOk('go', ['build', '-o', directory, ...folders], { cwd, timeoutMs: buildTimeoutMs })
-      return goClients.map(name => ({
-        id: name,
+      return Object.entries(suites[suite].go).map(([id, name]) => ({
+        id,
         command: join(directory, name),
         args: [],
       }))
@@ -38,14 +51,14 @@ const toolchains: readonly Toolchain[] = [
   },
   {
     needs: [['python3', '-m', 'venv', '--help']],
-    build: async directory => {
+    build: async (directory, suite) => {
       const python = join(directory, 'bin', 'python')
       const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check']
       const requirements = join(own, 'python', 'requirements.txt')
       await runOk('python3', ['-m', 'venv', directory])
       await runOk(python, [...install, '-r', requirements], { timeoutMs: buildTimeoutMs })
-      return ['confluent', 'kafka_python'].map(name => ({
-        id: name.replace('_', '-'),
+      return Object.entries(suites[suite].python).map(([id, name]) => ({
+        id,
         command: python,
         args: ['-B', join(own, 'python', `${name}.py`)],
       }))
@@ -56,9 +69,9 @@ const toolchains: readonly Toolchain[] = [
       ['java', '-version'],
       ['mvn', '--version'],
     ],
-    build: async directory => {
+    build: async (directory, suite) => {
       const programs: Program[] = []
-      for (const version of javaVersions) {
+      for (const version of suites[suite].java) {
         const jars = join(directory, version)
         await copyJars(join(own, 'java', 'pom.xml'), jars, { 'kafka.version': version })
         programs.push({
@@ -86,14 +99,14 @@ export interface Built {
   readonly isWhole: boolean
 }
 
-export async function buildPrograms(directory: string): Promise<Built> {
+export async function buildPrograms(directory: string, suite: Suite): Promise<Built> {
   const programs: Program[] = []
   let isWhole = there.length === toolchains.length
   for (const [at, toolchain] of there.entries()) {
     const folder = join(directory, String(at))
     mkdirSync(folder)
     try {
-      programs.push(...(await toolchain.build(folder)))
+      programs.push(...(await toolchain.build(folder, suite)))
     } catch (error) {
       // A laptop without access to the registries cannot build them. In CI that is a failure.
       if (process.env['CI'] === 'true') throw error

@@ -1,0 +1,31 @@
+import { Running, until } from '../../support/run.ts'
+import type { TransactionalClient } from './client.ts'
+
+const answerTimeoutMs = 90_000
+
+/** Drives a client of another language: its program answers each line of JSON with one. */
+export function programClient(program: string, args: readonly string[]): TransactionalClient {
+  const running = new Running(program, args)
+  let askedCount = 0
+  const ask =
+    (verb: string) =>
+    async (command: object): Promise<string[]> => {
+      const at = askedCount++
+      await running.write(`${JSON.stringify({ do: verb, ...command })}\n`)
+      const answer = (): string | undefined => {
+        running.assertAlive()
+        return running.stdout.split('\n').slice(0, -1)[at]
+      }
+      const line = await until(`${program} answers "${verb}"`, answer, answerTimeoutMs)
+      const { values, error } = JSON.parse(line) as { values: string[] | null; error?: string }
+      if (error !== undefined) throw new Error(error)
+      return values ?? []
+    }
+  return {
+    begin: ask('begin'),
+    end: ask('end'),
+    copy: ask('copy'),
+    read: ask('read'),
+    close: () => running.kill(),
+  }
+}
