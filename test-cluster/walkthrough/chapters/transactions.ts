@@ -1,28 +1,16 @@
 import { expect } from 'vitest'
 import { kafkaJs } from '../../support/kafkajs.ts'
-import { NotSupported, type KafkaFolder } from '../kafka-folder.ts'
+import type { KafkaFolder } from '../kafka-folder.ts'
 import type { Chapter } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
-
-async function needTransactions(kafka: KafkaFolder): Promise<void> {
-  const versions = await kafka.ok(`kafka-broker-api-versions.sh ${bootstrap}`)
-  if (versions.includes('AddPartitionsToTxn(24): UNSUPPORTED'))
-    throw new NotSupported('there are no transactions; idempotent producers work')
-}
-
-/** This behaviour only shows inside the coordinator, so a test there has to prove it. */
-async function needProof(kafka: KafkaFolder): Promise<never> {
-  await needTransactions(kafka)
-  throw new Error('there are transactions: this row names the test that proves it')
-}
+const deaths = 'test-cluster/hostile/transactions.test.ts'
 
 const reader = (topic: string, isolation: string): string =>
   `kafka-console-consumer.sh ${bootstrap} --topic ${topic} --from-beginning --isolation-level ${isolation}`
 
 /** Writes a record to each of two topics and commits the offset of a group, all in one transaction. */
 async function writeTogether(kafka: KafkaFolder, name: string): Promise<void> {
-  await needTransactions(kafka)
   const client = kafkaJs(kafka.brokers)
   const admin = client.admin()
   // kafkajs commits in a transaction only to a group whose coordinator is there already.
@@ -42,7 +30,6 @@ async function writeTogether(kafka: KafkaFolder, name: string): Promise<void> {
 }
 
 async function abort(kafka: KafkaFolder): Promise<void> {
-  await needTransactions(kafka)
   const producer = kafkaJs(kafka.brokers).producer({ transactionalId: 'undone' })
   await producer.connect()
   const transaction = await producer.transaction()
@@ -56,7 +43,6 @@ async function abort(kafka: KafkaFolder): Promise<void> {
 
 /** The second producer with a transactional id fences the first one and ends its transaction. */
 async function fence(kafka: KafkaFolder): Promise<void> {
-  await needTransactions(kafka)
   const client = kafkaJs(kafka.brokers)
   const [first, second] = [0, 1].map(() => client.producer({ transactionalId: 'one' }))
   await first!.connect()
@@ -82,13 +68,20 @@ export const transactions: Chapter = {
       what: 'a transaction over several topics, offsets included',
       check: kafka => writeTogether(kafka, 'together'),
     },
-    { id: 'E03', what: 'a commit in two phases outlives its coordinator', check: needProof },
-    { id: 'E04', what: 'the transaction coordinator moves with its partition', check: needProof },
+    {
+      id: 'E03',
+      what: 'a commit in two phases outlives its coordinator',
+      proof: [deaths, 'the next coordinator completes what a dead one has decided'],
+    },
+    {
+      id: 'E04',
+      what: 'the transaction coordinator moves with its partition',
+      proof: [deaths, 'the coordinator moves with its partition'],
+    },
     {
       id: 'E05',
       what: 'the log of transactions is a topic',
       check: async kafka => {
-        await needTransactions(kafka)
         const command = `kafka-topics.sh ${bootstrap} --describe --topic __transaction_state`
         expect(await kafka.ok(command)).toContain('PartitionCount: 50')
       },
@@ -99,7 +92,11 @@ export const transactions: Chapter = {
       what: '`initTransactions`, write, commit, and only then are records read',
       check: kafka => writeTogether(kafka, 'in-steps'),
     },
-    { id: 'E08', what: 'transactions survive a restart of the cluster', check: needProof },
+    {
+      id: 'E08',
+      what: 'transactions survive a restart of the cluster',
+      proof: [deaths, 'open and decided transactions outlive the death of all nodes'],
+    },
     {
       id: 'D07',
       what: '`canal.mq.transaction=true`',
