@@ -4,6 +4,7 @@ import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
 import { bootstrapOf, partitionCount, withTopic } from './load.ts'
 import { loadsOf, recordBytes, stretchCount, stretchMs, type Load } from './loads.ts'
+import { withMachinePause } from './machine-pauses.ts'
 import type { Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning, type RunningTurns } from './running.ts'
@@ -29,6 +30,8 @@ interface Round {
   readonly modestP99Ms: number
   /** The longest delay of an event loop, or null if the cluster does not report it. */
   readonly standstillMs: number | null
+  /** The longest delay of a thread that only sleeps. */
+  readonly machinePauseMs: number
   /** The processor time of all nodes, or null if it cannot be read. */
   readonly cpuMsPerMegabyte: number | null
 }
@@ -100,18 +103,31 @@ function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
       ...pairOf(turns, ({ standstillMs }) => standstillMs),
       must: [{ of: 'max', below: 100 }],
     },
+    {
+      name: `longest standstill of a thread that only sleeps beside ${name}`,
+      unit: 'ms',
+      ...pairOf(turns, ({ machinePauseMs }) => machinePauseMs),
+      must: [],
+    },
   ]
 }
 
-const told = ({ rate, lowest, modestP99Ms, standstillMs, cpuMsPerMegabyte }: Round): string =>
-  `${rate.toFixed(0)} MB/s, at least ${(lowest * 100).toFixed(0)} % of it; other client p99 ${modestP99Ms.toFixed(0)} ms, standstill ${standstillMs?.toFixed(0) ?? '?'} ms, ${cpuMsPerMegabyte?.toFixed(1) ?? '?'} ms of CPU per MB`
+const told = ({
+  rate,
+  lowest,
+  modestP99Ms,
+  standstillMs,
+  machinePauseMs,
+  cpuMsPerMegabyte,
+}: Round): string =>
+  `${rate.toFixed(0)} MB/s, at least ${(lowest * 100).toFixed(0)} % of it; other client p99 ${modestP99Ms.toFixed(0)} ms, standstill ${standstillMs?.toFixed(0) ?? '?'} ms (machine ${machinePauseMs.toFixed(0)} ms), ${cpuMsPerMegabyte?.toFixed(1) ?? '?'} ms of CPU per MB`
 
 async function measureRound(addresses: readonly Address[], load: Load, at: number): Promise<Round> {
   const topic = `sustained-${at}-${process.pid}-${load.name.replaceAll(/\W/g, '')}`
   const modestTopic = `${topic}-modest`
   const pids = pidsOf(await processesAt(addresses))
   const processorTime = (): number => pids?.reduce((sum, pid) => sum + processorMs(pid), 0) ?? 0
-  const bothAtOnce = async (): Promise<Round> => {
+  const bothAtOnce = async (): Promise<Omit<Round, 'machinePauseMs'>> => {
     const delaysBefore = await delaysOf(addresses)
     const beforeMs = processorTime()
     const startMs = performance.now()
@@ -136,7 +152,12 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
       cpuMsPerMegabyte: pids === null ? null : usedMs / (rate * elapsedSeconds),
     }
   }
-  return withTopic(addresses, topic, () => withTopic(addresses, modestTopic, bothAtOnce), settings)
+  return withTopic(
+    addresses,
+    topic,
+    () => withTopic(addresses, modestTopic, () => withMachinePause(bothAtOnce)),
+    settings,
+  )
 }
 
 /** How late the event loops of the nodes have been since they started. */
