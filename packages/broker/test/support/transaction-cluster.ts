@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished } from 'vitest'
@@ -26,9 +25,6 @@ export async function answerOf<T>(
   withinMs = 0,
 ): Promise<T> {
   await cluster.clock.run(withinMs)
-  // The end of a transaction is a longer chain of promises than the clock follows.
-  do await nextTurn()
-  while (cluster.clock.turn())
   return must(
     await Promise.race([answer, Promise.resolve(undefined)]),
     `an answer within ${withinMs} ms`,

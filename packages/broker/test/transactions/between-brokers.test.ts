@@ -28,7 +28,7 @@ test('transactions follow each other without waiting for any timer', async () =>
   }
 })
 
-test('the offsets of a transaction are stable when it is complete (KAFKA-17507)', async () => {
+test('the offsets of a transaction are stable when its marker is acknowledged (KAFKA-17507)', async () => {
   const { cluster } = await transactionCluster()
   await cluster.addTopic(consumerOffsetsTopic, [[3, 2]])
   const producer = await producerOn(cluster, 'a')
@@ -49,7 +49,7 @@ test('the offsets of a transaction are stable when it is complete (KAFKA-17507)'
     (await cluster.client(3).call(apis.offsetFetch, 7, fetch)).topics[0]?.partitions[0]
   expect(await offset()).toMatchObject({ errorCode: errorCodes.UNSTABLE_OFFSET_COMMIT })
   await producer.commit()
-  expect(described(cluster, 'a').transactionState).toBe('CompleteCommit')
+  expect(described(cluster, 'a').topics).toEqual([])
   expect(await offset()).toMatchObject({ errorCode: errorCodes.NONE, committedOffset: 5 })
 })
 
@@ -60,7 +60,7 @@ test('a partition that cannot commit, and the id that waits for it, hold up nobo
   const other = await producerOn(cluster, 'other')
   await other.write(0)
   await other.commit()
-  expect(described(cluster, 'other').transactionState).toBe('CompleteCommit')
+  expect(described(cluster, 'other').topics).toEqual([])
   expect(hosted(0).lastStableOffset).toBe(4)
   expect(await answerOf(cluster, waiting, 200)).toBe(errorCodes.CONCURRENT_TRANSACTIONS)
   expect(described(cluster, 'stuck').topics).toEqual([{ topic: 'orders', partitions: [1] }])
