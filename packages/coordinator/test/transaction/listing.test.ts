@@ -77,7 +77,7 @@ test('patterns that are invalid, beyond RE2 or too large are refused', () => {
     '\\pL'.repeat(9),
   ]
   for (const text of [...invalid, ...large])
-    expect(() => new Pattern(text), text).toThrow(PatternError)
+    expect(() => new Pattern(text), `the pattern ${text}`).toThrow(PatternError)
 })
 
 const drawText = (random: Prng, pieces: readonly string[], countMax: number) =>
@@ -103,7 +103,7 @@ test('random patterns match what they match in JavaScript', () => {
     const texts = Array.from({ length: 20 }, () => drawText(random, ['a', 'b', '1', ' '], 4))
     expect(
       texts.filter(text => matches(ours, text) !== theirs.test(text)),
-      source,
+      `the pattern ${source}`,
     ).toEqual([])
   }
 })
