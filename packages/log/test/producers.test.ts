@@ -253,7 +253,9 @@ test('a snapshot gives back what it was made of, and one flipped bit is noticed'
     states.apply(readBatchHeader(batch({ ...options, isTransactional: producerId === 2 }), 0), null)
   }
   states.apply(readBatchHeader(batch({ producerId: 2, producerEpoch: 0, baseOffset: 12 }), 0), {
-    committed: false,
+    producerId: 2,
+    producerEpoch: 0,
+    isCommit: false,
     coordinatorEpoch: 4,
   })
   const summary = {
