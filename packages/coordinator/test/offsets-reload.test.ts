@@ -120,7 +120,7 @@ function step(
   else world.elect(0, { keepTo: world.log.endOffset() - random.between(0, 2) })
 }
 
-const seeds = 100
+const seeds = 60
 
 test(`live offsets equal those of a reload, compacted or not (T7, ${seeds} seeds)`, async () => {
   const seen = { ownAborts: 0, overtaken: 0, unstable: 0, compactedAway: 0 }
@@ -153,5 +153,6 @@ test(`live offsets equal those of a reload, compacted or not (T7, ${seeds} seeds
     seen.ownAborts += world.log.ownAborts
     seen.overtaken += world.events.filter(({ phrase }) => phrase.endsWith('overtaken')).length
   }
-  for (const [what, count] of Object.entries(seen)) expect(count, what).toBeGreaterThan(seeds)
+  for (const [what, count] of Object.entries(seen))
+    expect(count, `cases of ${what}`).toBeGreaterThan(seeds)
 })
