@@ -157,7 +157,7 @@ test('DescribeLogDirs shows replicas with their sizes, all or those asked for', 
   ).toEqual([['payments', [1]]])
 })
 
-test('producer ids are handed out with epoch 0, transactional ids refused', async () => {
+test('producer ids are handed out with epoch 0, and a transactional id needs its coordinator', async () => {
   const ask = (transactionalId: string | null) =>
     client.call(apis.initProducerId, 4, {
       transactionalId,
@@ -170,5 +170,5 @@ test('producer ids are handed out with epoch 0, transactional ids refused', asyn
   expect(first).toMatchObject({ errorCode: errorCodes.NONE, producerEpoch: 0 })
   expect(second.producerId).not.toBe(first.producerId)
   expect((await ask('')).errorCode).toBe(errorCodes.INVALID_REQUEST)
-  expect((await ask('t')).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
+  expect((await ask('t')).errorCode).toBe(errorCodes.NOT_COORDINATOR)
 })

@@ -91,7 +91,7 @@ export class Transactions {
       logEvent,
       replicas,
       addPartitions: request => this.addPartitions(request),
-      isEnabled: () => this.isVerificationEnabled,
+      isEnabled: () => this.#isVerificationEnabled(),
       producerIdExpirationMs: config.producerIdExpirationMs,
     })
     this.#log.reportLeadershipTo(this.coordinator)
@@ -107,7 +107,7 @@ export class Transactions {
   }
 
   /** The value of `transaction.partition.verification.enable`, which may change while the broker runs. */
-  get isVerificationEnabled(): boolean {
+  #isVerificationEnabled(): boolean {
     const { image, config, nodeId } = this.#options
     for (const { values } of brokerConfigLayers(image(), config.properties, nodeId)) {
       const value = values.get('transaction.partition.verification.enable')
