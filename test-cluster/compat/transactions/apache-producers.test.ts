@@ -9,6 +9,8 @@ import { TransactionProbe } from '../../support/transaction-probe.ts'
 const downloadTimeoutMs = 600_000
 const toolTimeoutMs = 120_000
 const timeout = 300_000
+/** Frequent questions would take the processor from a JVM that starts. */
+const pollPauseMs = 200
 const copier = 'org.apache.kafka.tools.TransactionalMessageCopier'
 
 describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, () => {
@@ -50,7 +52,7 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
       tool.assertAlive()
       return (await probe.ends(topic, { readCommitted })).some(end => end > 20)
     }
-    await until(`${topic} has records`, hasWritten, toolTimeoutMs)
+    await until(`${topic} has records`, hasWritten, toolTimeoutMs, pollPauseMs)
   }
 
   describe.each(apacheVersions)('%s', version => {
@@ -99,9 +101,10 @@ describe.skipIf(!apacheIsThere)("transactions of Apache's tools", { timeout }, (
         '--num-records 5000 --record-size 100 --throughput 5000 --transaction-duration-ms 20',
       )
       expect(await finish(later)).toMatch(/^5000 records sent/m)
-      expect((await earlier.outcome(toolTimeoutMs)).stderr).toMatch(
-        /(ProducerFenced|InvalidProducerEpoch)Exception/,
-      )
+      // Some releases only print the error and go on.
+      const fenced = /(ProducerFenced|InvalidProducerEpoch)Exception/
+      await until('the earlier run is fenced', () => fenced.test(earlier.stderr), toolTimeoutMs)
+      await earlier.kill()
       const committed = await probe.values(topic)
       expect(committed.map(({ length }) => length)).toEqual(Array.from({ length: 5000 }, () => 100))
       expect(await readCommitted(topic, 5000)).toEqual(committed)

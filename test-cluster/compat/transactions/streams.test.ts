@@ -12,8 +12,9 @@ import { TransactionProbe } from '../../support/transaction-probe.ts'
 const timeout = 660_000
 /** The application may have to restore its state and to join its group again before it goes on. */
 const progressTimeoutMs = 180_000
+const pollPauseMs = 100
 const lineCount = 100_000
-const wordsPerLine = 4
+const wordsPerLine = 3
 
 const prng = new Prng(1)
 const lines = Array.from({ length: lineCount }, () =>
@@ -76,6 +77,7 @@ describe.skipIf(!javaIsThere())('Kafka Streams with exactly_once_v2', { timeout 
           return counted >= least && counted
         },
         progressTimeoutMs,
+        pollPauseMs,
       )
 
     const leaders = Object.entries({

@@ -11,8 +11,14 @@ import org.apache.kafka.streams.StreamsBuilder;
  * lines, the topic of counts, which also names the application, and a directory for its state.
  */
 public final class WordCount {
-  /** The pause makes the work last for seconds on any machine, so that the test can kill a node in the midst of it. */
-  private static final long LINE_PAUSE_NS = 100_000;
+  private static final long PAUSE_NS = 10_000_000;
+  private static final int LINES_PER_PAUSE = 100;
+  private static int lineCount;
+
+  /** Makes the work last for seconds on any machine, so that the test can kill a node in the midst of it. */
+  private static void slowDown() {
+    if (++lineCount % LINES_PER_PAUSE == 0) LockSupport.parkNanos(PAUSE_NS);
+  }
 
   public static void main(String[] arguments) throws IOException {
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "warn");
@@ -27,7 +33,7 @@ public final class WordCount {
     StreamsBuilder builder = new StreamsBuilder();
     builder
         .<String, String>stream(arguments[1])
-        .peek((key, line) -> LockSupport.parkNanos(LINE_PAUSE_NS))
+        .peek((key, line) -> slowDown())
         .flatMapValues(line -> List.of(line.split(" ")))
         .groupBy((key, word) -> word)
         .count()
