@@ -56,7 +56,7 @@ export class Copier implements Processor {
     const producer = this.#producer
     const target = await drawTarget(client, copiesTopic)
     // A long pause makes this copier a zombie: its partitions move to another member meanwhile.
-    await client.sleep(random.chance(1, 20) ? 1_500 : random.between(0, 200))
+    await client.sleep(random.chance(1, 10) ? 1_500 : random.between(0, 200))
     if (target === null || !(await producer.begin())) return false
     const values = this.#read.splice(0).map(original => {
       const [value = 0] = this.#scene.values.take(1)
@@ -64,7 +64,7 @@ export class Copier implements Processor {
       return value
     })
     // This generation stands for a request that was built before the last rebalance.
-    const generationId = Math.max(0, offsets.generationId - (random.chance(1, 30) ? 1 : 0))
+    const generationId = Math.max(0, offsets.generationId - (random.chance(1, 12) ? 1 : 0))
     const isWhole =
       (await producer.send(values.length > 0 ? [{ ...target, values }] : [])) &&
       (await producer.sendOffsets(this.#group, { ...offsets, generationId }))

@@ -24,7 +24,7 @@ export interface Scene {
 export type Write = Omit<Batch, 'sequence'>
 
 const sendRoundsMax = 6
-const replayOneIn = 8
+const replayOneIn = 3
 const repeatOneIn = 6
 
 /** After these errors a producer aborts. Any other error that is neither a fence nor retriable ends a real client. */
@@ -89,7 +89,7 @@ export class TransactionalProducer {
     if (writes.length === 0) return true
     const added = this.#addPartitions(writes)
     // A careless producer may write at once, so that the verification meets the markers of its last transaction.
-    const isHasty = !this.#isCareful && this.#client.random.chance(1, 2)
+    const isHasty = !this.#isCareful && this.#client.random.chance(3, 4)
     const isSent = (isHasty || (await added)) && (await this.#deliver(writes, sendRoundsMax))
     return (await added) && isSent
   }
@@ -257,7 +257,8 @@ export class TransactionalProducer {
   /** Wraps a request so that each attempt may be replayed later, and each response is judged. */
   #watched<T extends Told>(api: string, request: Request<T>): Request<T> {
     return async (client, nodeId) => {
-      if (client.random.chance(1, replayOneIn)) void this.#replay(api, request, nodeId)
+      if (client.random.chance(1, api === 'Produce' ? 2 * replayOneIn : replayOneIn))
+        void this.#replay(api, request, nodeId)
       let isClean = false
       try {
         const told = await request(client, nodeId)
@@ -292,7 +293,7 @@ export class TransactionalProducer {
     const identity = this.#identity
     if (replayer === null || identity === null) return
     const { random, shared } = replayer
-    await replayer.sleep(random.between(0, random.pick([10, 100, 500, 5_000])))
+    await replayer.sleep(random.between(0, random.pick([10, 100, 300, 300, 5_000])))
     if (
       shared.isDraining ||
       (this.#version === 1 && this.#isCareful && this.#identity === identity)

@@ -1,7 +1,7 @@
 import { apis } from '@trimaran/protocol'
 import type { KafkaClient } from '../kafka-client.ts'
 import { Coordinator, firstError } from './coordinators.ts'
-import { type Offsets, offsetTopics } from './requests.ts'
+import { type Offsets, offsetTopics, type Target } from './requests.ts'
 import { fetchStableOffset } from './stable-offset.ts'
 import {
   drawTarget,
@@ -28,6 +28,7 @@ export class Writer {
   readonly #profile: WriterProfile
   readonly #group: Coordinator
   readonly #offsetsTopic: string
+  #lastTarget: Target | null = null
 
   constructor(client: KafkaClient, scene: Scene, profile: WriterProfile) {
     this.#client = client
@@ -44,12 +45,14 @@ export class Writer {
     for (let life = 1; !shared.isDraining; life++) {
       const id = random.chance(1, 5) ? `${client.name}-${life}` : transactionalId
       const producer = new TransactionalProducer(client, this.#scene, id, {
-        isCareless: random.chance(1, 3),
+        isCareless: random.chance(1, 2),
       })
       for (let isAlive = true; isAlive && !shared.isDraining;) {
         isAlive = (await producer.begin()) && (await this.#transact(producer)) && !producer.isFenced
-        if (random.chance(2, 3)) await client.sleep(random.between(0, pauseMaxMs))
-        if (random.chance(1, 3)) await this.fetchOffset()
+        // The next transaction may begin at once, while the markers of this one are on their way.
+        if (random.chance(1, 2)) continue
+        await client.sleep(random.between(0, pauseMaxMs))
+        if (random.chance(1, 2)) await this.fetchOffset()
       }
     }
   }
@@ -81,8 +84,9 @@ export class Writer {
     const { random } = this.#client
     const writes: Write[] = []
     for (let left = random.pick([1, 2, 2, 3, 5]); left > 0; left--) {
-      const same = random.chance(1, 2) ? writes.at(-1) : undefined
+      const same = random.chance(1, 2) ? this.#lastTarget : null
       const target = same ?? (await drawTarget(this.#client, random.pick(this.#profile.topics)))
+      this.#lastTarget = target
       if (target !== null)
         writes.push({ ...target, values: this.#scene.values.take(random.between(1, 3)) })
     }
