@@ -41,7 +41,7 @@ export const transactionLogValue = message({
     producerEpoch: int16,
     /** Only two-phase commit (KIP-939) sets this. */
     nextProducerEpoch: tagged(3, '1+', int16, -1),
-    /** Kafka stores this since KAFKA-20357. Release 4.3 skips the tag. */
+    /** A retry is known by this after a fail-over (KAFKA-20357). The tag is the first that Kafka 4.3 leaves free. */
     lastProducerEpoch: tagged(4, '1+', int16, -1),
     transactionTimeoutMs: int32,
     transactionStatus: int8,
