@@ -75,7 +75,15 @@ test(
 
 test('transactions stay whole while leaders are killed', { timeout: 120_000 }, async () => {
   const history = join(scratch, 'transactions.jsonl')
-  const options = ['--scenario', 'leader-kill', '--transactions', '--duration', '6']
+  const options = [
+    '--scenario',
+    'leader-kill',
+    '--transactions',
+    '--duration',
+    '8',
+    '--rate',
+    '200',
+  ]
   const { code, stdout } = await chaosRun(23_000, history, ...options).outcome(110_000)
   const { evidence, doubts, transactions } = JSON.parse(stdout) as Verdict
   expect({ code, evidence, doubts }).toEqual({ code: 0, evidence: [], doubts: [] })
