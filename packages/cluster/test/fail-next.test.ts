@@ -232,7 +232,7 @@ function codesIn(fields: Struct, value: Record<string, unknown>, version: number
   return Object.entries(fields).flatMap(([name, { wire, facts }]) => {
     if (facts.since !== undefined && !inVersions(facts.since, version)) return []
     const own = value[name]
-    if (name === 'errorCode') return [own as number]
+    if (name === 'errorCode' || name === 'partitionErrorCode') return [own as number]
     if (typeof wire !== 'object' || !('array' in wire) || own === null) return []
     const of = wire.array.wire
     if (typeof of !== 'object' || !('struct' in of)) return []
@@ -260,7 +260,7 @@ test.for(Object.values(apis).map(api => [api.name, api] as const))(
       const failed = codes.filter(code => code === UNKNOWN_TOPIC_OR_PARTITION)
       // The request has two topics with two partitions each, so an error per partition occurs four times.
       const { topics } = failing ?? {}
-      const isPerPartition = [0, 1, 2, 8, 21, 23].includes(api.key)
+      const isPerPartition = [0, 1, 2, 8, 21, 23, 27, 28].includes(api.key)
       expect(failed.length).toBeGreaterThanOrEqual(isPerPartition ? 4 : topics === null ? 1 : 2)
     }
   },

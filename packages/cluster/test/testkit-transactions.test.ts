@@ -131,28 +131,3 @@ test('failNext fails the offsets of one topic in a transaction, and the others a
     .poll(() => fetchCommitted(client, 'billing', null))
     .toEqual(new Map([['payments-0', 7]]))
 })
-
-const identity = { transactionalId: 'shop', producerId: 1, producerEpoch: 0 }
-const topics = [{ name: 'orders', partitions: [0], partitionIndexes: [0] }]
-
-test.each([
-  ['addPartitionsToTxn', 3, { v3AndBelowTopics: topics }],
-  ['addOffsetsToTxn', 4, { ...identity, groupId: 'billing' }],
-  ['endTxn', 5, { ...identity, committed: true }],
-  [
-    'writeTxnMarkers',
-    1,
-    { markers: [{ ...identity, transactionResult: false, coordinatorEpoch: 0, topics }] },
-  ],
-  ['describeTransactions', 0, { transactionalIds: ['shop'] }],
-  ['listTransactions', 0, { stateFilters: [], producerIdFilters: [] }],
-] as const)('failNext answers %s with its error', async (api, version, request) => {
-  const { cluster, client } = await setUp()
-  cluster.failNext({ api, error: errorCodes.CLUSTER_AUTHORIZATION_FAILED })
-  const answer = await (
-    await client.broker(1)
-  ).requestVersion(apis[api] as never, version, request as never)
-  expect(JSON.stringify(answer)).toMatch(
-    new RegExp(`errorCode":${errorCodes.CLUSTER_AUTHORIZATION_FAILED}\\b`, 'i'),
-  )
-})
