@@ -109,7 +109,7 @@ export const transactionMutations = {
       decisions("!raisesEpoch && current.state !== 'Ongoing'", "current.state !== 'Ongoing'"),
     ],
   },
-  B35: {
+  refusalBurnsEpoch: {
     row: 'B35',
     rule: 'an InitProducerId whose write is refused uses up an epoch (KAFKA-9666)',
     edits: [
@@ -154,7 +154,7 @@ export const transactionMutations = {
       ),
     ],
   },
-  B36: {
+  coordinatorEpochForgotten: {
     row: 'B36',
     rule: 'a partition forgets the coordinator epoch of a marker, and lets an old coordinator in (KAFKA-9144)',
     edits: [producers('entry.coordinatorEpoch = marker.coordinatorEpoch', '')],
