@@ -21,8 +21,8 @@ export function openTransactionsOf(
   for (const hosted of replicas.partitions()) {
     if (hosted.role !== 'leader' || hosted.lastStableOffset >= hosted.highWatermark) continue
     let idleMs = 0
-    for (const entry of replicas.reads.producers(hosted.topicId, hosted.partition).producers) {
-      if (entry.currentTransactionFirstOffset < 0 || entry.lastTimestampMs < 0) continue
+    for (const entry of hosted.openTransactions()) {
+      if (entry.lastTimestampMs < 0) continue
       idleMs = Math.max(idleMs, nowMs - entry.lastTimestampMs)
     }
     idleMaxMs = Math.max(idleMaxMs, idleMs)
