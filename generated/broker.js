@@ -1,7 +1,8 @@
-import { AssertionError, ByPartition, ClusterError, EndOfTurn, Histogram, MetricsRegistry, OffsetWaiters, Slots, TimerQueue, WeakPairs, assert, backoffMs, bean, braced, countBounds, emptyBytes, errorCodes, errorInfo, giveBack, labelText, must, partitionKey, pause, pushHead, quantiles, randomUuid, shortTimeBounds, sizeBounds, timeBounds, valueOf, zeroUuid } from "./common.js";
-import { ProtocolError, Reader, apis, batchBaseOffset, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeResponse, forEachBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
-import { Settings, brokerConfigDef, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
-import { GroupCoordinator } from "./coordinator.js";
+import { AssertionError, ByPartition, ClusterError, EndOfTurn, Histogram, MetricsRegistry, OffsetWaiters, Slots, Timer, TimerQueue, WeakPairs, assert, backoffMs, bean, braced, countBounds, emptyBytes, errorCodes, errorInfo, giveBack, labelText, must, partitionKey, pause, pushHead, quantiles, randomUuid, shortTimeBounds, sizeBounds, timeBounds, valueOf, zeroUuid } from "./common.js";
+import { ProtocolError, Reader, apis, batchBaseOffset, batchSizeBytes, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeMarkerBatch, encodeResponse, forEachBatch, isTransactionalBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
+import { Settings, brokerConfigDef, brokerConfigLayers, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
+import { GroupCoordinator, TransactionCoordinator, coordinatorError, describeTransactionError, identityError, listTransactionsError } from "./coordinator.js";
+import { findDuplicate } from "./log.js";
 // packages/broker/src/connection.ts
 var CloseConnection = class extends Error {
 	name = "CloseConnection";
@@ -23,14 +24,15 @@ function recompress(batch, header, config) {
 	};
 	try {
 		const { records } = decodeBatch(batch, 0, { maxDecompressedBytes });
-		const { producerId, producerEpoch, baseSequence } = header;
+		const { producerId, producerEpoch, baseSequence, isTransactional } = header;
 		const encoded = encodeBatch({
 			records,
 			compression: codec,
 			...levelOf(codec, config),
 			producerId,
 			producerEpoch,
-			baseSequence
+			baseSequence,
+			isTransactional
 		});
 		if (encoded.length > maxMessageBytes) {
 			const errorMessage = `The record batch is ${encoded.length} bytes long as ${compressionType}, which the topic wants; it allows ${maxMessageBytes}.`;
@@ -153,6 +155,68 @@ var LeaderHints = class {
 	}
 };
 const partitionOf = (topic, partition) => topic?.partitions[partition];
+// packages/broker/src/transactions/produce-gate.ts
+function throughGate(connection, append) {
+	const appended = connection.produceGate?.then(append) ?? append();
+	if (!(appended instanceof Promise)) return appended.answer;
+	const open = () => {
+		if (connection.produceGate === gate) connection.produceGate = void 0;
+	};
+	const gate = appended.then(open, open);
+	connection.produceGate = gate;
+	return appended.then(({ answer }) => answer);
+}
+// packages/broker/src/transactions/verified-batches.ts
+const abortableVersionMin = 11;
+const addingVersionMin = 12;
+const noSingleProducer = {
+	kind: "refused",
+	errorCode: errorCodes.INVALID_PRODUCER_ID_MAPPING,
+	errorMessage: "the transactional batches of a request must all have the same producer id and epoch"
+};
+const abandoned = {
+	kind: "refused",
+	errorCode: errorCodes.NETWORK_EXCEPTION,
+	errorMessage: "the connection was closed while the batch waited"
+};
+function withVerifiedBatches(verification, { transactionalId, apiVersion, connection, batches }, append) {
+	const partitions = batches.filter(({ header }) => header.isTransactional);
+	if (partitions[0] === void 0) return append(batches);
+	const refuseAll = (verdict) => append(judged(batches, partitions.map(() => verdict)));
+	if (connection.closed) return refuseAll(abandoned);
+	const { producerId, producerEpoch } = partitions[0].header;
+	if (!partitions.every(({ header }) => header.producerId === producerId && header.producerEpoch === producerEpoch) || producerId < 0 || producerEpoch < 0) return refuseAll(noSingleProducer);
+	const request = {
+		transactionalId,
+		producerId,
+		producerEpoch,
+		addsPartitions: apiVersion >= addingVersionMin,
+		knowsAbortable: apiVersion >= abortableVersionMin,
+		partitions
+	};
+	const finish = (verdicts) => {
+		if (connection.closed) return refuseAll(abandoned);
+		const appended = append(judged(batches, verdicts));
+		verification.onAppended(request);
+		return appended;
+	};
+	const verdicts = verification.verify(request);
+	return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts);
+}
+function judged(batches, verdicts) {
+	let next = 0;
+	return batches.map((part) => {
+		if (!part.header.isTransactional) return part;
+		const verdict = verdicts[next++];
+		return verdict.kind === "guarded" ? {
+			...part,
+			guard: verdict.guard
+		} : {
+			...part,
+			refusal: verdict
+		};
+	});
+}
 // packages/broker/src/api/handler.ts
 function handler(definition) {
 	return definition;
@@ -167,15 +231,9 @@ const produce = handler({
 		max: 13
 	},
 	handle: (request, context) => {
+		if (request.transactionalId !== null || context.connection.produceGate !== void 0) return throughGate(context.connection, () => verifyAndAppend(request, context));
 		const { topics, batches } = checkRequest(request, context);
-		const acknowledged = context.replicas.produces.append({
-			acks: request.acks,
-			timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs$1),
-			partitions: batches
-		});
-		giveBackRecords(request);
-		const finish = request.acks === 0 ? closeOnError : answer$3;
-		return acknowledged.then((results) => finish(topics, results, context));
+		return append(request, topics, batches, context);
 	},
 	errorResponse: ({ topicData }, errorCode) => ({
 		throttleTimeMs: 0,
@@ -186,6 +244,28 @@ const produce = handler({
 		}))
 	})
 });
+function verifyAndAppend(request, context) {
+	const { topics, batches } = checkRequest(request, context);
+	const { transactionalId } = request;
+	if (transactionalId === null) return { answer: append(request, topics, batches, context) };
+	const { verification, connection, header } = context;
+	return withVerifiedBatches(verification, {
+		transactionalId,
+		apiVersion: header.apiVersion,
+		connection,
+		batches
+	}, (verified) => ({ answer: append(request, topics, verified, context) }));
+}
+function append(request, topics, batches, context) {
+	const acknowledged = context.replicas.produces.append({
+		acks: request.acks,
+		timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs$1),
+		partitions: batches
+	});
+	giveBackRecords(request);
+	const finish = request.acks === 0 ? closeOnError : answer$2;
+	return acknowledged.then((results) => finish(topics, results, context));
+}
 function giveBackRecords({ topicData }) {
 	for (const { partitionData } of topicData) for (const { records } of partitionData) if (records !== null) giveBack(records);
 }
@@ -252,7 +332,7 @@ function checkBatch(request, topic, { index, records }, unpacking, context) {
 		inspectCompressed: context.config.inspectCompressed || config.compressionType !== "producer"
 	});
 	if (!checked.ok) return failed$14(index, checked.errorCode, checked.errorMessage, checked.recordErrors);
-	if (checked.header.isTransactional) return request.transactionalId === null ? failed$14(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED) : failed$14(index, errorCodes.INVALID_TXN_STATE, "transactions are not supported");
+	if (checked.header.isTransactional && request.transactionalId === null) return failed$14(index, errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
 	const stored = recompress(records, checked.header, config);
 	if (stored.kind === "refused") return failed$14(index, stored.errorCode, stored.errorMessage);
 	const { batch, header } = stored;
@@ -272,7 +352,7 @@ const failed$14 = (index, errorCode, errorMessage = null, recordErrors = []) => 
 	logAppendTimeMs: -1,
 	logStartOffset: -1
 });
-function answer$3(topics, results, context) {
+function answer$2(topics, results, context) {
 	const hints = new LeaderHints(context.image(), context.connection.listenerName);
 	return {
 		responses: topics.map(({ name, topicId, partitions }) => ({
@@ -358,7 +438,7 @@ const fetch = handler({
 			topics
 		}, context);
 		const maxBytes = Math.min(Math.max(request.maxBytes, 0), context.config.fetchMaxBytes, answerMaxBytes);
-		const { responses, ...rest } = answer$2(plan, await context.replicas.reads.fetch({
+		const { responses, ...rest } = answer$1(plan, await context.replicas.reads.fetch({
 			maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs$1),
 			minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
 			maxBytes,
@@ -447,7 +527,7 @@ function planReads(request, context) {
 		isUrgent
 	};
 }
-function answer$2(plan, results, context) {
+function answer$1(plan, results, context) {
 	const hints = new LeaderHints(context.image(), context.connection.listenerName);
 	let sizeBytes = 0;
 	for (const { records } of results) sizeBytes += records.length;
@@ -795,6 +875,24 @@ function withoutOffline(answer) {
 		isrNodes: answer.isrNodes.filter(online)
 	};
 }
+// packages/broker/src/api/offset-commits.ts
+const exists = (found, partition) => found?.partitions[partition] !== void 0;
+const existingOffsets = (topic, found) => ({
+	name: found?.name ?? topic.name,
+	partitions: topic.partitions.filter((partition) => exists(found, partition.partitionIndex)).map((partition) => ({
+		partition: partition.partitionIndex,
+		offset: partition.committedOffset,
+		leaderEpoch: partition.committedLeaderEpoch,
+		metadata: partition.committedMetadata
+	}))
+});
+function partitionErrors(topic, found, codeAt, missing = errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+	let next = 0;
+	return topic.partitions.map(({ partitionIndex }) => ({
+		partitionIndex,
+		errorCode: exists(found, partitionIndex) ? codeAt(next++) ?? errorCodes.UNKNOWN_SERVER_ERROR : missing
+	}));
+}
 // packages/broker/src/api/08-offset-commit.ts
 const firstVersionWithGroupIdNotFound = 9;
 const firstVersionWithTopicIds$1 = 10;
@@ -807,17 +905,7 @@ const offsetCommit = handler({
 	handle: async (request, context) => {
 		const { apiVersion } = context.header;
 		const image = context.image();
-		const requested = request.topics.map((topic) => {
-			const found = apiVersion >= firstVersionWithTopicIds$1 ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name);
-			const partitionCount = found?.partitions.length ?? 0;
-			const isThere = (index) => index >= 0 && index < partitionCount;
-			return {
-				topic,
-				name: found?.name ?? topic.name,
-				isKnown: found !== void 0,
-				isThere
-			};
-		});
+		const found = request.topics.map((topic) => apiVersion >= firstVersionWithTopicIds$1 ? image.topicsById.get(topic.topicId) : image.topicsByName.get(topic.name));
 		const committed = await context.groups.commitOffsets({
 			groupId: request.groupId,
 			generationId: request.generationIdOrMemberEpoch,
@@ -825,22 +913,14 @@ const offsetCommit = handler({
 			groupInstanceId: request.groupInstanceId,
 			retentionTimeMs: request.retentionTimeMs,
 			knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
-			topics: requested.map(({ topic, name, isThere }) => ({
-				name,
-				partitions: topic.partitions.filter((partition) => isThere(partition.partitionIndex)).map((partition) => ({
-					partition: partition.partitionIndex,
-					offset: partition.committedOffset,
-					leaderEpoch: partition.committedLeaderEpoch,
-					metadata: partition.committedMetadata
-				}))
-			}))
+			topics: request.topics.map((topic, at) => existingOffsets(topic, found[at]))
 		});
 		return {
 			throttleTimeMs: 0,
-			topics: requested.map(({ topic, isKnown, isThere }, at) => answer$1(topic, {
-				committed: committed.topics[at],
-				missing: isKnown ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context),
-				isThere
+			topics: request.topics.map((topic, at) => ({
+				name: topic.name,
+				topicId: topic.topicId,
+				partitions: partitionErrors(topic, found[at], (index) => committed.topics[at]?.partitions[index]?.errorCode, found[at] ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopic(context))
 			}))
 		};
 	},
@@ -854,17 +934,6 @@ const offsetCommit = handler({
 	})) })
 });
 const unknownTopic = (context) => context.header.apiVersion >= firstVersionWithTopicIds$1 ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
-function answer$1(topic, outcome) {
-	const results = outcome.committed?.partitions.values();
-	return {
-		name: topic.name,
-		topicId: topic.topicId,
-		partitions: topic.partitions.map(({ partitionIndex }) => ({
-			partitionIndex,
-			errorCode: outcome.isThere(partitionIndex) ? results?.next().value?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR : outcome.missing
-		}))
-	};
-}
 // packages/broker/src/api/09-offset-fetch.ts
 const firstVersionWithGroupErrors = 2;
 const firstVersionWithGroups = 8;
@@ -985,8 +1054,9 @@ const findCoordinator = handler({
 		max: 6
 	},
 	handle: (request, context) => {
-		if (context.image().topicsByName.has("__consumer_offsets") || request.keyType !== keyTypes.group) return answer(request, context);
-		return untilCreated(context).then(() => answer(request, context));
+		const topic = placementOf(request.keyType, context)?.topic;
+		if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context);
+		return untilCreated(topic, context).then(() => answer(request, context));
 	},
 	errorResponse: ({ coordinatorKeys }, errorCode) => ({
 		...none(errorCode, null),
@@ -996,9 +1066,20 @@ const findCoordinator = handler({
 		}))
 	})
 });
-async function untilCreated(context) {
-	const isThere = context.imageWaiters.until((image) => image.topicsByName.has(consumerOffsetsTopic));
-	const created = context.topicCreator.create(context.config.consumerOffsetsTopic);
+function placementOf(keyType, { config, groups, transactions }) {
+	if (keyType === keyTypes.group) return {
+		topic: config.consumerOffsetsTopic,
+		keys: groups
+	};
+	if (keyType !== keyTypes.transaction) return null;
+	return {
+		topic: config.transactionStateTopic,
+		keys: transactions.coordinator
+	};
+}
+async function untilCreated(topic, context) {
+	const isThere = context.imageWaiters.until((image) => image.topicsByName.has(topic.name));
+	const created = context.topicCreator.create(topic);
 	await Promise.race([isThere, created.then((comes) => comes ? isThere : void 0)]);
 }
 function answer(request, context) {
@@ -1015,10 +1096,10 @@ function answer(request, context) {
 	};
 }
 function find(key, keyType, context) {
-	if (keyType === keyTypes.transaction) return none(errorCodes.UNSUPPORTED_VERSION, "This cluster has no transactions.");
-	if (keyType !== keyTypes.group) return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`);
+	const placement = placementOf(keyType, context);
+	if (placement === null) return none(errorCodes.INVALID_REQUEST, `There are no coordinators of type ${keyType}.`);
 	const image = context.image();
-	const leader = (image.topicsByName.get("__consumer_offsets")?.partitions)?.[context.groups.partitionFor(key)]?.leader ?? -1;
+	const leader = (image.topicsByName.get(placement.topic.name)?.partitions)?.[placement.keys.partitionFor(key)]?.leader ?? -1;
 	const endpoint = endpointOf(image.brokers.get(leader), context.connection.listenerName);
 	if (endpoint === void 0 || !isAlive(image, leader)) return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null);
 	const { host, port } = endpoint;
@@ -1220,17 +1301,27 @@ const saslHandshake = handler({
 	})
 });
 // packages/broker/src/features.ts
-const supportedFeatures = [{
-	name: "metadata.version",
-	minVersion: 7,
-	maxVersion: 30,
-	finalizedVersion: 30
-}, {
-	name: "kraft.version",
-	minVersion: 1,
-	maxVersion: 1,
-	finalizedVersion: 1
-}];
+const transactionVersionOf = (settings) => settings.number("test.transaction.version");
+const featuresOf = (settings) => [
+	{
+		name: "metadata.version",
+		minVersion: 7,
+		maxVersion: 30,
+		finalizedVersion: 30
+	},
+	{
+		name: "kraft.version",
+		minVersion: 1,
+		maxVersion: 1,
+		finalizedVersion: 1
+	},
+	{
+		name: "transaction.version",
+		minVersion: 0,
+		maxVersion: 2,
+		finalizedVersion: transactionVersionOf(settings)
+	}
+];
 // packages/broker/src/api/18-api-versions.ts
 const softwarePattern = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 const softwareLengthMax = 256;
@@ -1259,18 +1350,20 @@ const apiVersions = (table) => handler({
 				version
 			};
 		}
-		const features = supportedFeatures.filter((feature) => apiVersion >= 4 || feature.minVersion > 0);
+		const features = featuresOf(new Settings(context.config.properties));
+		const finalized = features.filter((feature) => feature.finalizedVersion > 0);
+		const supported = features.filter((feature) => apiVersion >= 4 || feature.minVersion > 0);
 		return {
 			errorCode: errorCodes.NONE,
 			apiKeys: [...table()],
 			throttleTimeMs: 0,
-			supportedFeatures: features.map(({ name, minVersion, maxVersion }) => ({
+			supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
 				name,
 				minVersion,
 				maxVersion
 			})),
 			finalizedFeaturesEpoch: context.image().endOffset,
-			finalizedFeatures: supportedFeatures.map(({ name, finalizedVersion }) => ({
+			finalizedFeatures: finalized.map(({ name, finalizedVersion }) => ({
 				name,
 				maxVersionLevel: finalizedVersion,
 				minVersionLevel: finalizedVersion
@@ -1479,7 +1572,7 @@ const deleteTopics = handler({
 		const refused = new Set();
 		for (const topic of asked) {
 			const id = resolvedId(topic, context);
-			const problem = duplicates.has(id) ? "Duplicate topic name or id." : problemOf(topic);
+			const problem = duplicates.has(id) ? "Duplicate topic name or id." : problemOf$1(topic);
 			if (problem === null) wanted.push(topic);
 			else if (!refused.has(id)) {
 				refused.add(id);
@@ -1505,7 +1598,7 @@ function resolvedId({ name, topicId }, context) {
 	if (name === null) return topicId;
 	return context.image().topicsByName.get(name)?.id ?? `name ${name}`;
 }
-function problemOf({ name, topicId }) {
+function problemOf$1({ name, topicId }) {
 	if (name !== null && topicId !== "AAAAAAAAAAAAAAAAAAAAAA") return "You may not specify both topic name and topic id.";
 	return name === null && topicId === "AAAAAAAAAAAAAAAAAAAAAA" ? "Neither topic name nor id were specified." : null;
 }
@@ -1602,25 +1695,32 @@ const failed$7 = ({ partitionIndex }, errorCode) => ({
 	lowWatermark: -1,
 	errorCode
 });
+// packages/broker/src/api/fenced-code.ts
+const fencedCodeFor = ({ apiVersion }, firstVersionWithFenced, errorCode) => errorCode === errorCodes.PRODUCER_FENCED && apiVersion < firstVersionWithFenced ? errorCodes.INVALID_PRODUCER_EPOCH : errorCode;
 // packages/broker/src/api/22-init-producer-id.ts
+const firstVersionWithFenced$3 = 4;
 const initProducerId = handler({
 	api: apis.initProducerId,
 	versions: {
 		min: 0,
 		max: 5
 	},
-	handle: async (request, context) => {
-		const { transactionalId } = request;
-		if (transactionalId === "") return failed$6(errorCodes.INVALID_REQUEST);
+	handle: async (request, { transactions, producerIds, connection, header }) => {
+		const { transactionalId, producerId, producerEpoch } = request;
+		if (producerId === -1 !== (producerEpoch === -1)) return failed$6(errorCodes.INVALID_REQUEST);
 		if (transactionalId !== null) {
-			const { clientId } = context.header;
-			context.logEvent("warn", "transactional producer refused", {
+			const response = await transactions.coordinator.initProducerId({
+				...request,
 				transactionalId,
-				clientId
+				connection
 			});
-			return failed$6(errorCodes.UNSUPPORTED_VERSION);
+			return {
+				throttleTimeMs: 0,
+				...response,
+				errorCode: fencedCodeFor(header, firstVersionWithFenced$3, response.errorCode)
+			};
 		}
-		const next = await context.producerIds.next();
+		const next = await producerIds.next();
 		return next.kind === "assigned" ? {
 			throttleTimeMs: 0,
 			errorCode: errorCodes.NONE,
@@ -1632,9 +1732,7 @@ const initProducerId = handler({
 });
 const failed$6 = (errorCode) => ({
 	throttleTimeMs: 0,
-	errorCode,
-	producerId: -1,
-	producerEpoch: -1
+	...identityError(errorCode)
 });
 // packages/broker/src/api/23-offset-for-leader-epoch.ts
 const offsetForLeaderEpoch = handler({
@@ -1682,6 +1780,276 @@ const failed$5 = (partition, errorCode) => ({
 	leaderEpoch: -1,
 	endOffset: -1
 });
+// packages/broker/src/api/24-add-partitions-to-txn.ts
+const firstVersionWithFenced$2 = 2;
+const firstVersionOfBrokers = 4;
+const addPartitionsToTxn = handler({
+	api: apis.addPartitionsToTxn,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: async (request, context) => {
+		if (context.header.apiVersion >= firstVersionOfBrokers) {
+			const results = request.transactions.map(async (transaction) => ({
+				transactionalId: transaction.transactionalId,
+				topicResults: await add(transaction, context)
+			}));
+			return {
+				throttleTimeMs: 0,
+				errorCode: errorCodes.NONE,
+				resultsByTransaction: await Promise.all(results)
+			};
+		}
+		return {
+			throttleTimeMs: 0,
+			resultsByTopicV3AndBelow: await add({
+				transactionalId: request.v3AndBelowTransactionalId,
+				producerId: request.v3AndBelowProducerId,
+				producerEpoch: request.v3AndBelowProducerEpoch,
+				verifyOnly: false,
+				topics: request.v3AndBelowTopics
+			}, context)
+		};
+	},
+	errorResponse: (request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode,
+		resultsByTopicV3AndBelow: topicResults(request.v3AndBelowTopics, () => errorCode)
+	})
+});
+async function add({ topics, ...transaction }, context) {
+	const { header, connection } = context;
+	const partitions = topics.flatMap((each) => each.partitions.map((partition) => ({
+		topic: each.name,
+		partition
+	})));
+	const areKnown = () => partitions.every((each) => problemOf(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
+	if (!areKnown()) await context.imageWaiters.until(areKnown);
+	const problems = partitions.map((each) => problemOf(each, context));
+	if (problems.some((problem) => problem !== void 0)) return topicResults(topics, (at) => problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED);
+	const transactionVersion = header.apiVersion >= firstVersionOfBrokers ? 2 : 0;
+	const codes = await context.transactions.coordinator.addPartitions({
+		...transaction,
+		partitions,
+		transactionVersion,
+		connection
+	});
+	return topicResults(topics, (at) => fencedCodeFor(header, firstVersionWithFenced$2, must(codes[at], "each partition has an answer")));
+}
+function problemOf({ topic, partition }, context) {
+	const isForOffsets = topic === "__consumer_offsets" && context.header.apiVersion >= firstVersionOfBrokers;
+	if (internalTopics.has(topic) && !isForOffsets) return errorCodes.TOPIC_AUTHORIZATION_FAILED;
+	return partitionOf(context.image().topicsByName.get(topic), partition) !== void 0 ? void 0 : errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+}
+function topicResults(topics, codeAt) {
+	let at = 0;
+	return topics.map(({ name, partitions }) => ({
+		name,
+		resultsByPartition: partitions.map((partitionIndex) => ({
+			partitionIndex,
+			partitionErrorCode: codeAt(at++)
+		}))
+	}));
+}
+// packages/broker/src/api/25-add-offsets-to-txn.ts
+const firstVersionWithFenced$1 = 2;
+const addOffsetsToTxn = handler({
+	api: apis.addOffsetsToTxn,
+	versions: {
+		min: 0,
+		max: 4
+	},
+	handle: async ({ groupId, ...transaction }, context) => {
+		const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic);
+		if (!isThere()) await untilCreated(context.config.consumerOffsetsTopic, context);
+		if (!isThere()) return {
+			throttleTimeMs: 0,
+			errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE
+		};
+		const codes = await context.transactions.coordinator.addPartitions({
+			...transaction,
+			partitions: [{
+				topic: consumerOffsetsTopic,
+				partition: context.groups.partitionFor(groupId)
+			}],
+			verifyOnly: false,
+			transactionVersion: 0,
+			connection: context.connection
+		});
+		const errorCode = must(codes[0], "the partition has an answer");
+		return {
+			throttleTimeMs: 0,
+			errorCode: fencedCodeFor(context.header, firstVersionWithFenced$1, errorCode)
+		};
+	},
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		errorCode
+	})
+});
+// packages/broker/src/api/26-end-txn.ts
+const firstVersionWithFenced = 2;
+const firstVersionWithNewIdentity = 5;
+const endTxn = handler({
+	api: apis.endTxn,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: async ({ committed, ...transaction }, { transactions, header, connection }) => {
+		const response = await transactions.coordinator.endTransaction({
+			...transaction,
+			isCommit: committed,
+			transactionVersion: header.apiVersion >= firstVersionWithNewIdentity ? 2 : 0,
+			connection
+		});
+		return {
+			throttleTimeMs: 0,
+			...response,
+			errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode)
+		};
+	},
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		...identityError(errorCode)
+	})
+});
+// packages/broker/src/api/27-write-txn-markers.ts
+const markersPerRequestMax = 1e3;
+const writeTxnMarkers = handler({
+	api: apis.writeTxnMarkers,
+	versions: {
+		min: 1,
+		max: 2
+	},
+	handle: async (request, context) => {
+		if (markerCountOf(request) > markersPerRequestMax) return responseTo(request, () => errorCodes.INVALID_REQUEST);
+		const { clock, config } = context;
+		const timeout = Promise.withResolvers();
+		const cancel = clock.wakeAt(clock.monotonicMs() + config.requestTimeoutMs, () => timeout.resolve(errorCodes.REQUEST_TIMED_OUT));
+		const writes = request.markers.flatMap(({ topics, transactionResult, ...fields }) => {
+			const marker = {
+				...fields,
+				isCommit: transactionResult
+			};
+			return topics.flatMap(({ name, partitionIndexes }) => partitionIndexes.map((partition) => write(marker, name, partition, context)));
+		});
+		const codes = await Promise.all(writes.map((code) => Promise.race([code, timeout.promise])));
+		cancel();
+		return responseTo(request, (at) => codes[at]);
+	},
+	errorResponse: (request, errorCode) => responseTo(request, () => errorCode)
+});
+const markerCountOf = ({ markers }) => markers.flatMap(({ topics }) => topics).reduce((sum, topic) => sum + topic.partitionIndexes.length, 0);
+async function write(marker, name, partition, context) {
+	const topic = context.image().topicsByName.get(name);
+	const state = partitionOf(topic, partition);
+	if (topic === void 0 || !state?.replicas.includes(context.nodeId)) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
+	if (name === "__transaction_state") return errorCodes.INVALID_TOPIC_EXCEPTION;
+	if (marker.producerId < 0) return errorCodes.INVALID_REQUEST;
+	if (marker.producerEpoch < 0) return errorCodes.INVALID_PRODUCER_EPOCH;
+	const target = {
+		topicId: topic.id,
+		partition,
+		leaderEpoch: state.leaderEpoch
+	};
+	const { errorCode } = await context.transactions.appendMarker({
+		...target,
+		marker
+	});
+	if (errorCode !== errorCodes.NONE) return errorCode;
+	context.logEvent("warn", "transaction marker written by a client", {
+		topic: name,
+		partition,
+		...marker,
+		clientId: context.header.clientId,
+		client: context.connection.remoteAddress
+	});
+	return errorCode;
+}
+function responseTo({ markers }, codeAt) {
+	let at = 0;
+	return { markers: markers.map(({ producerId, topics }) => ({
+		producerId,
+		topics: topics.map(({ name, partitionIndexes }) => ({
+			name,
+			partitions: partitionIndexes.map((partitionIndex) => ({
+				partitionIndex,
+				errorCode: codeAt(at++)
+			}))
+		}))
+	})) };
+}
+// packages/broker/src/api/28-txn-offset-commit.ts
+const firstVersionWithLoadInProgress = 2;
+const firstVersionWithAbortable = 4;
+const firstVersionThatAdds = 5;
+const txnOffsetCommit = handler({
+	api: apis.txnOffsetCommit,
+	versions: {
+		min: 0,
+		max: 5
+	},
+	handle: (request, context) => throughGate(context.connection, () => verifyAndCommit(request, context)),
+	errorResponse: ({ topics }, errorCode) => ({
+		throttleTimeMs: 0,
+		topics: topics.map(({ name, partitions }) => ({
+			name,
+			partitions: partitions.map(({ partitionIndex }) => ({
+				partitionIndex,
+				errorCode
+			}))
+		}))
+	})
+});
+function verifyAndCommit(request, context) {
+	const errorCode = context.groups.transactionalCommitError(request);
+	const topicId = context.image().topicsByName.get(consumerOffsetsTopic)?.id;
+	if (errorCode !== errorCodes.NONE || topicId === void 0 || context.connection.closed) {
+		const refusal = refused$2(request, errorCode || errorCodes.NOT_COORDINATOR, context);
+		return { answer: Promise.resolve(refusal) };
+	}
+	const { transactionalId, producerId, producerEpoch, groupId } = request;
+	const verdicts = context.verification.verify({
+		transactionalId,
+		producerId,
+		producerEpoch,
+		addsPartitions: context.header.apiVersion >= firstVersionThatAdds,
+		knowsAbortable: context.header.apiVersion >= firstVersionWithAbortable,
+		partitions: [{
+			topicId,
+			partition: context.groups.partitionFor(groupId)
+		}]
+	});
+	const finish = ([verdict]) => ({ answer: commit(request, verdict, context) });
+	return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts);
+}
+async function commit(request, verdict, context) {
+	if (verdict.kind === "refused") return refused$2(request, coordinatorError(verdict.errorCode), context);
+	const { topicsByName } = context.image();
+	const committed = await context.groups.commitTransactionalOffsets({
+		...request,
+		guard: verdict.guard,
+		requester: context.connection,
+		topics: request.topics.map((topic) => existingOffsets(topic, topicsByName.get(topic.name)))
+	});
+	return {
+		throttleTimeMs: 0,
+		topics: request.topics.map((topic, at) => ({
+			name: topic.name,
+			partitions: partitionErrors(topic, topicsByName.get(topic.name), (index) => knownCode(committed.topics[at]?.partitions[index]?.errorCode, context))
+		}))
+	};
+}
+const refused$2 = (request, errorCode, context) => ({
+	throttleTimeMs: 0,
+	topics: request.topics.map((topic) => ({
+		name: topic.name,
+		partitions: partitionErrors(topic, context.image().topicsByName.get(topic.name), () => knownCode(errorCode, context))
+	}))
+});
+const knownCode = (errorCode, { header }) => errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS && header.apiVersion < firstVersionWithLoadInProgress ? errorCodes.COORDINATOR_NOT_AVAILABLE : errorCode;
 // packages/broker/src/api/29-describe-acls.ts
 const describeAcls = handler({
 	api: apis.describeAcls,
@@ -1715,23 +2083,23 @@ const refusedPlan = (errorMessage, errorCode = errorCodes.INVALID_REQUEST) => ({
 	errorCode,
 	errorMessage
 });
-const keyOf$1 = (resource) => `${resource.resourceType} ${resource.resourceName}`;
+const keyOf$2 = (resource) => `${resource.resourceType} ${resource.resourceName}`;
 async function alterResources(asked, validateOnly, context) {
-	const duplicates = duplicatesOf(asked.map(keyOf$1));
+	const duplicates = duplicatesOf(asked.map(keyOf$2));
 	const answers = new Map();
 	const resources = [];
 	for (const resource of asked) {
 		const { resourceType, resourceName } = resource;
-		const plan = duplicates.has(keyOf$1(resource)) ? refusedPlan("Each resource must appear at most once.") : resource.plan;
+		const plan = duplicates.has(keyOf$2(resource)) ? refusedPlan("Each resource must appear at most once.") : resource.plan;
 		const kind = kindOf(resourceType);
-		if (plan.kind === "refused") answers.set(keyOf$1(resource), {
+		if (plan.kind === "refused") answers.set(keyOf$2(resource), {
 			...plan,
 			resourceType,
 			resourceName
 		});
 		else if (kind === null) {
 			const errorMessage = `Configurations of resource type ${resourceType} are not supported.`;
-			answers.set(keyOf$1(resource), {
+			answers.set(keyOf$2(resource), {
 				errorCode: errorCodes.INVALID_REQUEST,
 				errorMessage,
 				resourceType,
@@ -1743,7 +2111,7 @@ async function alterResources(asked, validateOnly, context) {
 			changes: plan.changes
 		});
 	}
-	if (resources.length > 0) for (const answer of await send(resources, validateOnly, context)) answers.set(keyOf$1(answer), answer);
+	if (resources.length > 0) for (const answer of await send(resources, validateOnly, context)) answers.set(keyOf$2(answer), answer);
 	return [...answers.values()];
 }
 async function send(resources, validateOnly, context) {
@@ -2142,11 +2510,11 @@ const alterPartitionReassignments = handler({
 	handle: async (request, context) => {
 		const { allowReplicationFactorChange } = request;
 		const asked = askedOf(request);
-		const duplicates = duplicatesOf(asked.map(keyOf));
-		const { answers, failure } = await reassign(asked.filter((each) => !duplicates.has(keyOf(each))), request, context);
+		const duplicates = duplicatesOf(asked.map(keyOf$1));
+		const { answers, failure } = await reassign(asked.filter((each) => !duplicates.has(keyOf$1(each))), request, context);
 		for (const each of asked) {
 			const errorMessage = `${each.topic}-${each.partition} is named more than once.`;
-			if (duplicates.has(keyOf(each))) answers.push({
+			if (duplicates.has(keyOf$1(each))) answers.push({
 				...each,
 				errorCode: errorCodes.INVALID_REQUEST,
 				errorMessage
@@ -2177,7 +2545,7 @@ const askedOf = ({ topics }) => topics.flatMap(({ name, partitions }) => partiti
 	partition: partitionIndex,
 	replicas
 })));
-const keyOf = ({ topic, partition }) => `${topic}/${partition}`;
+const keyOf$1 = ({ topic, partition }) => `${topic}/${partition}`;
 async function reassign(wanted, { timeoutMs, allowReplicationFactorChange }, context) {
 	const { clock, controller, imageWaiters } = context;
 	const deadlineMs = clock.monotonicMs() + timeoutMs;
@@ -2204,8 +2572,8 @@ async function reassign(wanted, { timeoutMs, allowReplicationFactorChange }, con
 			errorMessage
 		});
 	}
-	const done = new Set(doneOf(answers).map(keyOf));
-	const begun = wanted.filter((each) => done.has(keyOf(each)));
+	const done = new Set(doneOf(answers).map(keyOf$1));
+	const begun = wanted.filter((each) => done.has(keyOf$1(each)));
 	logChange(context, "partitions reassigned", begun.map(({ topic, partition, replicas }) => replicas === null ? `${topic}-${partition} back` : `${topic}-${partition} to ${replicas.join(",")}`));
 	await imageWaiters.until((image) => begun.every((each) => isShown(image, each)));
 	return {
@@ -2509,25 +2877,28 @@ const describeProducers = handler({
 			throttleTimeMs: 0,
 			topics: Array.from(asked, ([name, partitions]) => {
 				const topic = image.topicsByName.get(name);
+				const errorMessage = topic === void 0 ? topicNameProblem(name) : null;
+				const missing = errorMessage === null ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : errorCodes.INVALID_TOPIC_EXCEPTION;
 				return {
 					name,
 					partitions: Array.from(partitions, (partitionIndex) => {
 						const { errorCode, producers } = topic !== void 0 && partitionOf(topic, partitionIndex) !== void 0 ? context.replicas.reads.producers(topic.id, partitionIndex) : {
-							errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+							errorCode: missing,
 							producers: []
 						};
+						const activeProducers = Array.from(producers, (producer) => ({
+							producerId: producer.producerId,
+							producerEpoch: producer.producerEpoch,
+							lastSequence: producer.batches.at(-1)?.lastSequence ?? -1,
+							lastTimestamp: producer.lastTimestampMs,
+							coordinatorEpoch: producer.coordinatorEpoch,
+							currentTxnStartOffset: producer.currentTransactionFirstOffset
+						}));
 						return {
 							partitionIndex,
 							errorCode,
-							errorMessage: null,
-							activeProducers: Array.from(producers, (producer) => ({
-								producerId: producer.producerId,
-								producerEpoch: producer.producerEpoch,
-								lastSequence: producer.batches.at(-1)?.lastSequence ?? -1,
-								lastTimestamp: producer.lastTimestampMs,
-								coordinatorEpoch: producer.coordinatorEpoch,
-								currentTxnStartOffset: producer.currentTransactionFirstOffset
-							}))
+							errorMessage,
+							activeProducers
 						};
 					})
 				};
@@ -2569,6 +2940,38 @@ const unregisterBroker = handler({
 		throttleTimeMs: 0,
 		errorCode,
 		errorMessage: null
+	})
+});
+// packages/broker/src/api/65-describe-transactions.ts
+const describeTransactions = handler({
+	api: apis.describeTransactions,
+	versions: {
+		min: 0,
+		max: 0
+	},
+	handle: ({ transactionalIds }, { transactions }) => ({
+		throttleTimeMs: 0,
+		transactionStates: Array.from(new Set(transactionalIds), (id) => transactions.coordinator.describe(id))
+	}),
+	errorResponse: ({ transactionalIds }, errorCode) => ({
+		throttleTimeMs: 0,
+		transactionStates: transactionalIds.map((id) => describeTransactionError(id, errorCode))
+	})
+});
+// packages/broker/src/api/66-list-transactions.ts
+const listTransactions = handler({
+	api: apis.listTransactions,
+	versions: {
+		min: 0,
+		max: 2
+	},
+	handle: async (request, context) => ({
+		throttleTimeMs: 0,
+		...await context.transactions.coordinator.list(request)
+	}),
+	errorResponse: (_request, errorCode) => ({
+		throttleTimeMs: 0,
+		...listTransactionsError(errorCode)
 	})
 });
 // packages/broker/src/api/74-list-config-resources.ts
@@ -2787,6 +3190,7 @@ const handlers = [
 	listOffsets,
 	metadata,
 	offsetCommit,
+	txnOffsetCommit,
 	offsetFetch,
 	findCoordinator,
 	joinGroup,
@@ -2798,6 +3202,12 @@ const handlers = [
 	deleteRecords,
 	initProducerId,
 	offsetForLeaderEpoch,
+	addPartitionsToTxn,
+	addOffsetsToTxn,
+	endTxn,
+	writeTxnMarkers,
+	describeTransactions,
+	listTransactions,
 	describeAcls,
 	describeLogDirs,
 	deleteGroups,
@@ -3076,7 +3486,7 @@ var TopicAutoCreator = class {
 	}
 	requested(name) {
 		if (topicNameProblem(name) !== null || name === "__cluster_metadata") return errorCodes.INVALID_TOPIC_EXCEPTION;
-		if (name !== "__transaction_state") this.create(this.#definition(name));
+		this.create(this.#definition(name));
 		return errorCodes.UNKNOWN_TOPIC_OR_PARTITION;
 	}
 	create(topic) {
@@ -3093,6 +3503,7 @@ var TopicAutoCreator = class {
 	}
 	#definition(name) {
 		if (name === "__consumer_offsets") return this.#config.consumerOffsetsTopic;
+		if (name === "__transaction_state") return this.#config.transactionStateTopic;
 		return {
 			name,
 			...this.#config.autoCreated,
@@ -3118,11 +3529,23 @@ var TopicAutoCreator = class {
 		this.#logEvent(level, "topic not created automatically", {
 			topic: topic.name,
 			errorCode,
-			errorMessage
+			errorMessage,
+			...adviceFor(topic, errorCode)
 		});
 		return false;
 	}
 };
+function adviceFor({ name, replicationFactor }, errorCode) {
+	if (!internalTopics.has(name)) return {};
+	const keys = name === "__consumer_offsets" ? "offsets.topic" : "transaction.state.log";
+	switch (errorCode) {
+		case errorCodes.INVALID_REPLICATION_FACTOR: return { advice: `run ${replicationFactor} brokers, or lower ${keys}.replication.factor and restart` };
+		case errorCodes.INVALID_PARTITIONS:
+		case errorCodes.POLICY_VIOLATION: return { advice: `lower ${keys}.num.partitions and restart` };
+		case errorCodes.INVALID_CONFIG: return { advice: `raise ${keys}.segment.bytes and restart` };
+		default: return {};
+	}
+}
 // packages/broker/src/broker-gauges.ts
 const stateNumbers = {
 	notRunning: 0,
@@ -3201,6 +3624,19 @@ function registerBrokerGauges(registry, clock, read) {
 	registry.gauge(bean("kafka.server", "ReplicaFetcherManager", "MaxLag", "Records that the slowest replica here is behind its leader"), () => replication().maxLag, { clientid: "Replica" });
 	registry.gauge(bean("kafka.server", "KafkaServer", "BrokerState", "1 starting, 2 recovery, 3 running, 6 handing over, 7 shutting down"), () => stateNumbers[read.state()]);
 	registerGroupGauges(registry, oncePerMoment(clock, read.groups));
+	registerTransactionGauges(registry, oncePerMoment(clock, read.transactions));
+}
+function registerTransactionGauges(registry, status) {
+	const gaugesOf = (domain, type) => (name, count, help) => registry.gauge(bean(domain, type, name, help), () => status()[count]);
+	const coordinator = gaugesOf("kafka.coordinator.transaction", "TransactionStateManager");
+	coordinator("NumTransactionalIds", "ids", "Transactional ids coordinated here");
+	coordinator("NumOngoing", "ongoing", "Transactions that have begun and are not decided");
+	coordinator("NumCompleting", "completing", "Decided transactions that wait for their markers");
+	coordinator("OldestCompletingMs", "oldestCompletingMs", "How long the oldest of them has waited");
+	coordinator("NumMarkersDue", "markersDue", "Markers that no partition has acknowledged yet");
+	const leader = gaugesOf("kafka.server", "ReplicaManager");
+	leader("OpenTransactionMaxIdleMs", "idleMaxMs", "Longest time since an open transaction last wrote to a partition led here");
+	leader("PartitionsWithLateTransactionsCount", "latePartitions", "Partitions led here with a transaction that should have timed out");
 }
 function registerGroupGauges(registry, groups) {
 	const groupBean = (name, help) => bean("kafka.coordinator.group", "GroupMetadataManager", name, help);
@@ -3497,77 +3933,84 @@ function errorCodeIn(body) {
 	if (typeof body !== "object" || body === null || !("errorCode" in body)) return errorCodes.NONE;
 	return typeof body.errorCode === "number" ? body.errorCode : errorCodes.NONE;
 }
-// packages/broker/src/groups.ts
+// packages/broker/src/coordinator-log.ts
 const appendTimeoutMs = 3e4;
 const watermarkPollMs = 50;
 const broker = {
 	closed: false,
 	onClose: () => () => {}
 };
-var Groups = class {
-	coordinator;
-	#endListening;
-	#log;
-	constructor(options) {
-		const { clock, random, config, image, replicas, logEvent } = options;
-		this.#log = new ReplicatedOffsetsLog(options);
-		this.coordinator = new GroupCoordinator({
-			clock,
-			random,
-			logEvent,
-			log: this.#log,
-			config: {
-				...config.groups,
-				topicIdOf: (name) => image().topicsByName.get(name)?.id,
-				offsetsPartitionCount: () => image().topicsByName.get("__consumer_offsets")?.partitions.length ?? config.consumerOffsetsTopic.partitionCount
-			}
-		});
-		this.#endListening = replicas.onLeadership({
-			onElected: (topicName, partition, leaderEpoch) => {
-				if (topicName === "__consumer_offsets") this.coordinator.elected(partition, leaderEpoch);
-			},
-			onResigned: (topicName, partition) => {
-				if (topicName === "__consumer_offsets") this.coordinator.resigned(partition);
-			}
-		});
-	}
-	onMetadata(delta) {
-		for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic.name);
-	}
-	stop() {
-		this.#endListening();
-		this.coordinator.stop();
-		this.#log.stop();
-	}
-};
-var ReplicatedOffsetsLog = class {
+var ReplicatedLog = class {
+	#topic;
 	#options;
+	#endListening;
 	#stopped = false;
-	constructor(options) {
+	constructor(topic, options) {
+		this.#topic = topic;
 		this.#options = options;
 	}
+	reportLeadershipTo(coordinator) {
+		this.#endListening = this.#options.replicas.onLeadership({
+			onElected: (topicName, partition, leaderEpoch) => {
+				if (topicName === this.#topic) coordinator.elected(partition, leaderEpoch);
+			},
+			onResigned: (topicName, partition) => {
+				if (topicName === this.#topic) coordinator.resigned(partition);
+			}
+		});
+	}
+	get partitionCount() {
+		return this.#options.image().topicsByName.get(this.#topic)?.partitions.length;
+	}
 	stop() {
+		this.#endListening?.();
 		this.#stopped = true;
 	}
-	async append(partition, leaderEpoch, batch) {
+	async append(partition, leaderEpoch, batch, guard) {
 		const topicId = this.#topicId();
 		if (topicId === void 0) return { kind: "lost" };
 		if (batch.length > this.#maxMessageBytes()) return {
 			kind: "refused",
 			errorCode: errorCodes.MESSAGE_TOO_LARGE
 		};
+		const target = {
+			topicId,
+			partition,
+			leaderEpoch
+		};
 		const [result] = await this.#options.replicas.produces.append({
 			acks: -1,
 			timeoutMs: appendTimeoutMs,
 			partitions: [{
-				topicId,
-				partition,
+				...target,
 				batch,
 				header: readBatchHeader(batch, 0),
-				leaderEpoch
+				...guard && { guard }
 			}]
 		});
-		if (result === void 0) return { kind: "lost" };
+		return result === void 0 ? { kind: "lost" } : this.#outcomeOf(target, result);
+	}
+	async appendMarker(partition, leaderEpoch, marker) {
+		const topicId = this.#topicId();
+		if (topicId === void 0) return { kind: "lost" };
+		const { errorCode, offset, producer } = await this.#options.replicas.markers.append(topicId, partition, marker, leaderEpoch);
+		if (producer !== void 0) return {
+			kind: "refused",
+			errorCode,
+			producer
+		};
+		const appended = {
+			errorCode,
+			baseOffset: offset,
+			lastOffset: offset
+		};
+		return this.#outcomeOf({
+			topicId,
+			partition,
+			leaderEpoch
+		}, appended);
+	}
+	#outcomeOf(target, result) {
 		const { errorCode, baseOffset, lastOffset } = result;
 		switch (errorCode) {
 			case errorCodes.NONE: return {
@@ -3585,9 +4028,7 @@ var ReplicatedOffsetsLog = class {
 					errorCode
 				};
 				return this.#awaitOutcome({
-					topicId,
-					partition,
-					leaderEpoch,
+					...target,
 					baseOffset,
 					endOffset: lastOffset + 1
 				});
@@ -3619,11 +4060,11 @@ var ReplicatedOffsetsLog = class {
 		return topicId === void 0 ? null : this.#led(topicId, partition, leaderEpoch) ?? null;
 	}
 	#topicId() {
-		return this.#options.image().topicsByName.get(consumerOffsetsTopic)?.id;
+		return this.#options.image().topicsByName.get(this.#topic)?.id;
 	}
 	#maxMessageBytes() {
 		const { image, config } = this.#options;
-		return effectiveTopicConfig(image(), config.properties, consumerOffsetsTopic).maxMessageBytes;
+		return effectiveTopicConfig(image(), config.properties, this.#topic).maxMessageBytes;
 	}
 	#led(topicId, partition, leaderEpoch) {
 		const hosted = this.#options.replicas.partition(topicId, partition);
@@ -3641,6 +4082,34 @@ var ReplicatedOffsetsLog = class {
 			await pause(clock, watermarkPollMs);
 		}
 		return { kind: "lost" };
+	}
+};
+// packages/broker/src/groups.ts
+var Groups = class {
+	coordinator;
+	#log;
+	constructor(options) {
+		const { clock, random, config, image, logEvent } = options;
+		this.#log = new ReplicatedLog(consumerOffsetsTopic, options);
+		this.coordinator = new GroupCoordinator({
+			clock,
+			random,
+			logEvent,
+			log: this.#log,
+			config: {
+				...config.groups,
+				topicIdOf: (name) => image().topicsByName.get(name)?.id,
+				offsetsPartitionCount: () => this.#log.partitionCount ?? config.consumerOffsetsTopic.partitionCount
+			}
+		});
+		this.#log.reportLeadershipTo(this.coordinator);
+	}
+	onMetadata(delta) {
+		for (const topic of delta.removedTopics.values()) this.coordinator.topicDeleted(topic.name);
+	}
+	stop() {
+		this.coordinator.stop();
+		this.#log.stop();
 	}
 };
 // packages/broker/src/image-waiters.ts
@@ -4350,6 +4819,9 @@ var ConsumerReads = class {
 		}
 		return this.purgatory.park(request, parkedAt, requester);
 	}
+	peek(request) {
+		return this.#attempt(request, true) ?? [];
+	}
 	listOffset(request) {
 		const { partition, errorCode } = this.#find(request);
 		if (!partition) return listOffsetError(errorCode);
@@ -4387,10 +4859,6 @@ var ConsumerReads = class {
 		});
 		if (!partition) return {
 			errorCode,
-			producers: []
-		};
-		if (!partition.leading) return {
-			errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
 			producers: []
 		};
 		return {
@@ -4445,7 +4913,7 @@ var ConsumerReads = class {
 			})) : emptyBytes;
 			return {
 				...resultOf$1(partition),
-				abortedTransactions: isCommitted ? records.length > 0 ? log.abortedTransactions(fetchOffset, endOffset) : [] : null,
+				abortedTransactions: isCommitted ? abortedIn(records, log, fetchOffset) : null,
 				records
 			};
 		} catch (error) {
@@ -4492,6 +4960,12 @@ var ConsumerReads = class {
 		} : result;
 	}
 };
+function abortedIn(batches, log, fetchOffset) {
+	let lastAt = -1;
+	for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) if (isTransactionalBatch(batches, at)) lastAt = at;
+	if (lastAt < 0) return [];
+	return log.abortedTransactions(fetchOffset, batchBaseOffset(batches, lastAt) + 1);
+}
 function endOfEmptied(batches) {
 	let endOffset = null;
 	for (let at = 0; at < batches.length;) {
@@ -5268,6 +5742,7 @@ var FollowerSide = class {
 		const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark);
 		const startMoves = startOffset > log.logStartOffset;
 		if (startMoves) {
+			if (partition.lastStableOffset < startOffset) this.#consumers.wake(partition);
 			log.incrementLogStartOffset(startOffset);
 			partition.checkOrder();
 		}
@@ -6129,6 +6604,68 @@ var LeaderSide = class {
 		this.sessions.stop();
 	}
 };
+// packages/broker/src/replication/leader/markers.ts
+var Markers = class {
+	#context;
+	#produces;
+	constructor(context, produces) {
+		this.#context = context;
+		this.#produces = produces;
+	}
+	async append(topicId, partition, marker, leaderEpoch) {
+		const { clock, table, logEvent } = this.#context;
+		const hosted = table.get(topicId, partition);
+		const entry = hosted?.producer(marker.producerId);
+		const producer = {
+			producerEpoch: entry?.producerEpoch ?? -1,
+			coordinatorEpoch: entry?.coordinatorEpoch ?? -1,
+			hasOpenTransaction: entry !== void 0 && entry.currentTransactionFirstOffset >= 0
+		};
+		const batch = encodeMarkerBatch(marker, clock.wallMs());
+		const part = {
+			topicId,
+			partition,
+			batch,
+			header: readBatchHeader(batch, 0),
+			markerVersion: marker.transactionVersion,
+			...leaderEpoch !== void 0 && { leaderEpoch }
+		};
+		const { errorCode, baseOffset: offset } = (await this.#produces.append({
+			acks: -1,
+			timeoutMs: null,
+			partitions: [part]
+		}))[0];
+		const note = (phrase) => logEvent("debug", phrase, {
+			topic: hosted?.topicName,
+			partition,
+			...marker
+		});
+		switch (errorCode) {
+			case errorCodes.INVALID_PRODUCER_EPOCH:
+				note("marker refused: old producer epoch");
+				return {
+					errorCode,
+					offset,
+					producer
+				};
+			case errorCodes.TRANSACTION_COORDINATOR_FENCED:
+				note("marker refused: old coordinator");
+				return {
+					errorCode,
+					offset,
+					producer
+				};
+			case errorCodes.NOT_ENOUGH_REPLICAS:
+				note("marker refused: too few replicas");
+				break;
+			case errorCodes.NONE: if (!producer.hasOpenTransaction) note("marker found no open transaction");
+		}
+		return {
+			errorCode,
+			offset
+		};
+	}
+};
 // packages/broker/src/replication/leader/produce.ts
 var Produces = class {
 	#context;
@@ -6154,7 +6691,7 @@ var Produces = class {
 		}
 		if (!produce.isPending) return Promise.resolve(results);
 		this.parkedCount++;
-		if (request.acks === -1 && hasFollowers) produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs);
+		if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs);
 		return promise;
 	}
 	#appendBatch(part, acks) {
@@ -6165,11 +6702,15 @@ var Produces = class {
 		if (partition.failure) return refused(errorCodes.KAFKA_STORAGE_ERROR);
 		if (!leading) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
 		if (part.leaderEpoch !== void 0 && part.leaderEpoch !== leading.leaderEpoch) return refused(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader);
+		if (part.refusal) return {
+			...refused(part.refusal.errorCode),
+			errorMessage: part.refusal.errorMessage
+		};
 		if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS);
 		const endBefore = log.logEndOffset;
 		const startMs = clock.monotonicMs();
 		try {
-			const appended = log.appendAsLeader(part.batch, leading.leaderEpoch);
+			const appended = log.appendAsLeader(part.batch, leading.leaderEpoch, part);
 			if (appended.kind === "rejected") return {
 				...refused(appended.errorCode),
 				errorMessage: appended.errorMessage
@@ -6588,6 +7129,12 @@ var Partition = class {
 	get claimsLater() {
 		return this.fsyncsBeforeAck || this.log.unwritten !== null;
 	}
+	producer(producerId) {
+		return this.log.producer(producerId);
+	}
+	openTransactions() {
+		return this.log.openTransactions();
+	}
 	endOffsetForEpoch(epoch) {
 		const { leading, log } = this;
 		return leading ? endOffsetAtLeader(epoch, log, leading) : log.endOffsetForEpoch(epoch);
@@ -6831,7 +7378,10 @@ var Housekeeping = class {
 		const { context, leaderSide } = this.#options;
 		const nowWallMs = context.clock.wallMs();
 		partition.log.rollIfDue(nowWallMs);
-		if (partition.log.enforceRetention(partition.highWatermark, nowWallMs) > 0) leaderSide.sessions.wake(partition.positions);
+		const { lastStableOffset } = partition;
+		const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs);
+		if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition);
+		else if (removed > 0) leaderSide.sessions.wake(partition.positions);
 	}
 	#flushIfDue(partition) {
 		const { clock } = this.#options.context;
@@ -6931,6 +7481,7 @@ const replicasPerTurn = 250;
 const registrationCheckMs = 20;
 var ReplicaManager = class {
 	produces;
+	markers;
 	reads;
 	replicaFetches;
 	recordDeletions;
@@ -6978,6 +7529,7 @@ var ReplicaManager = class {
 		this.#leaderSide = new LeaderSide(context, this.reads.purgatory, flusher);
 		this.#followerSide = new FollowerSide(context, this.reads.purgatory, flusher, options.peers);
 		this.produces = new Produces(context, this.#leaderSide);
+		this.markers = new Markers(context, this.produces);
 		this.replicaFetches = new ReplicaFetches(context, this.#leaderSide);
 		this.recordDeletions = new RecordDeletions(context, this.#leaderSide);
 		this.#housekeeping = new Housekeeping({
@@ -7274,9 +7826,487 @@ var ReplicaManager = class {
 		return Promise.resolve();
 	}
 };
+// packages/broker/src/transactions/marker-receiver.ts
+const answerWaitMs = 200;
+var MarkerReceiver = class {
+	#clock;
+	#append;
+	#timers;
+	#pending = new Map();
+	#lastCalls = new Map();
+	constructor(clock, append) {
+		this.#clock = clock;
+		this.#append = append;
+		this.#timers = new TimerQueue(clock);
+	}
+	serve(request) {
+		const { brokerId, brokerEpoch, sequence, writes } = request;
+		const results = writes.map(() => ({ errorCode: errorCodes.REQUEST_TIMED_OUT }));
+		if (this.#isOvertaken(request)) return Promise.resolve({ results });
+		this.#lastCalls.set(brokerId, {
+			brokerEpoch,
+			sequence
+		});
+		const { promise, resolve } = Promise.withResolvers();
+		const answer = () => {
+			this.#timers.cancel(deadline);
+			resolve({ results: [...results] });
+		};
+		const deadline = this.#timers.at(this.#clock.monotonicMs() + answerWaitMs, answer);
+		let openCount = writes.length;
+		for (const [at, write] of writes.entries()) {
+			const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`;
+			this.#write(key, write, (result) => {
+				results[at] = result;
+				if (--openCount === 0) answer();
+			});
+		}
+		return promise;
+	}
+	stop() {
+		this.#timers.stop();
+	}
+	#isOvertaken({ brokerId, brokerEpoch, sequence }) {
+		const last = this.#lastCalls.get(brokerId);
+		if (last === void 0) return false;
+		return brokerEpoch === last.brokerEpoch ? sequence <= last.sequence : brokerEpoch < last.brokerEpoch;
+	}
+	#write(key, write, report) {
+		const known = this.#pending.get(key);
+		if (known !== void 0) {
+			known.report = report;
+			return;
+		}
+		const pending = { report };
+		this.#pending.set(key, pending);
+		this.#append(write).then((result) => {
+			this.#pending.delete(key);
+			pending.report(result);
+		});
+	}
+};
+// packages/broker/src/transactions/marker-sender.ts
+const retryStepMs = 10;
+const retryPauseMaxMs = 500;
+const writesPerCallMax = 500;
+const finalCodes = new Set([
+	errorCodes.NONE,
+	errorCodes.INVALID_PRODUCER_EPOCH,
+	errorCodes.TRANSACTION_COORDINATOR_FENCED
+]);
+var RetryingMarkerSender = class {
+	#options;
+	#deliveries = new Set();
+	#due = new Set();
+	#timers;
+	#endOfTurn;
+	#lastId = 0;
+	constructor(options) {
+		this.#options = options;
+		this.#timers = new TimerQueue(options.clock);
+		this.#endOfTurn = new EndOfTurn(options.clock, () => this.#attempt([...this.#due]));
+	}
+	get size() {
+		return this.#deliveries.size;
+	}
+	send(marker, partitions, settled) {
+		const deliveries = partitions.map((target) => {
+			const delivery = {
+				id: ++this.#lastId,
+				topic: target.topic,
+				partition: target.partition,
+				marker,
+				settle: (result) => settled(target, result),
+				retry: new Timer(() => this.#makeDue(delivery)),
+				attempt: null,
+				failures: 0
+			};
+			this.#deliveries.add(delivery);
+			return delivery;
+		});
+		this.#attempt(deliveries);
+		return () => {
+			for (const delivery of deliveries) this.#forget(delivery);
+		};
+	}
+	onMetadata(image) {
+		for (const delivery of this.#deliveries) {
+			const { attempt } = delivery;
+			const topic = image.topicsByName.get(delivery.topic);
+			const leaderEpoch = topic?.partitions[delivery.partition]?.leaderEpoch;
+			if (topic?.id === attempt?.topicId && leaderEpoch === attempt?.leaderEpoch) continue;
+			delivery.failures = 0;
+			this.#makeDue(delivery);
+		}
+	}
+	stop() {
+		for (const delivery of this.#deliveries) this.#forget(delivery);
+		this.#timers.stop();
+		this.#endOfTurn.stop();
+	}
+	#makeDue(delivery) {
+		this.#due.add(delivery);
+		this.#endOfTurn.request();
+	}
+	#attempt(deliveries) {
+		const image = this.#options.image();
+		const byLeader = new Map();
+		for (const delivery of deliveries) {
+			this.#unschedule(delivery);
+			const { id, marker, partition } = delivery;
+			const topic = image.topicsByName.get(delivery.topic);
+			const state = topic?.partitions[partition];
+			if (topic === void 0 || state === void 0) {
+				this.#log("marker not needed: the partition is deleted", delivery);
+				Promise.resolve().then(() => this.#settle(delivery, { errorCode: errorCodes.NONE }));
+				continue;
+			}
+			const { leader, leaderEpoch } = state;
+			delivery.attempt = {
+				id,
+				marker,
+				topicId: topic.id,
+				partition,
+				leaderEpoch
+			};
+			if (leader < 0) {
+				this.#log("marker waits for a leader", delivery);
+				continue;
+			}
+			const attempts = byLeader.get(leader) ?? [];
+			attempts.push([delivery, delivery.attempt]);
+			byLeader.set(leader, attempts);
+		}
+		for (const [leader, attempts] of byLeader) while (attempts.length > 0) this.#call(leader, attempts.splice(0, writesPerCallMax));
+	}
+	async #call(leader, attempts) {
+		const writes = attempts.map(([, write]) => write);
+		const results = await this.#options.write(leader, writes);
+		for (const [at, [delivery, write]] of attempts.entries()) {
+			if (delivery.attempt !== write) continue;
+			const result = results?.[at] ?? { errorCode: errorCodes.NETWORK_EXCEPTION };
+			if (finalCodes.has(result.errorCode)) this.#settle(delivery, result);
+			else this.#retryLater(delivery, result.errorCode);
+		}
+	}
+	#retryLater(delivery, errorCode) {
+		this.#log("marker will be sent again", delivery, { errorCode });
+		if (errorCode === errorCodes.REQUEST_TIMED_OUT) delivery.failures = 0;
+		const pauseMs = backoffMs(retryStepMs, delivery.failures++, retryPauseMaxMs);
+		this.#timers.arm(delivery.retry, pauseMs - Math.floor(this.#options.clock.monotonicMs()) % retryStepMs);
+	}
+	#settle(delivery, result) {
+		if (this.#forget(delivery)) delivery.settle(result);
+	}
+	#forget(delivery) {
+		this.#unschedule(delivery);
+		return this.#deliveries.delete(delivery);
+	}
+	#unschedule(delivery) {
+		delivery.attempt = null;
+		this.#due.delete(delivery);
+		this.#timers.cancel(delivery.retry);
+	}
+	#log(phrase, { topic, partition, marker }, fields = {}) {
+		this.#options.logEvent("debug", phrase, {
+			topic,
+			partition,
+			...marker,
+			...fields
+		});
+	}
+};
+// packages/broker/src/transactions/open-transactions.ts
+const lateMarginMs = 3e5;
+function openTransactionsOf(replicas, nowMs, maxTimeoutMs) {
+	let idleMaxMs = 0;
+	let latePartitions = 0;
+	for (const hosted of replicas.partitions()) {
+		if (hosted.role !== "leader" || hosted.lastStableOffset >= hosted.highWatermark) continue;
+		let idleMs = 0;
+		for (const entry of hosted.openTransactions()) {
+			if (entry.lastTimestampMs < 0) continue;
+			idleMs = Math.max(idleMs, nowMs - entry.lastTimestampMs);
+		}
+		idleMaxMs = Math.max(idleMaxMs, idleMs);
+		if (idleMs > maxTimeoutMs + lateMarginMs) latePartitions++;
+	}
+	return {
+		idleMaxMs,
+		latePartitions
+	};
+}
+var PeerCalls = class {
+	#openCounts = new Map();
+	async make(to, call) {
+		if (this.#openCount(to) >= 1024) return null;
+		this.#openCounts.set(to, this.#openCount(to) + 1);
+		try {
+			return await call();
+		} catch (error) {
+			if (error instanceof ClusterError) return null;
+			throw error;
+		} finally {
+			this.#openCounts.set(to, this.#openCount(to) - 1);
+		}
+	}
+	#openCount(to) {
+		return this.#openCounts.get(to) ?? 0;
+	}
+};
+var FirstSequences = class {
+	#clock;
+	#expirationMs;
+	#offered = new Map();
+	constructor(clock, expirationMs) {
+		this.#clock = clock;
+		this.#expirationMs = expirationMs;
+	}
+	lowest(name, header) {
+		const nowMs = this.#clock.monotonicMs();
+		for (const [key, { sinceMs }] of this.#offered) {
+			if (this.#offered.size < 2e4 && nowMs - sinceMs < this.#expirationMs) break;
+			this.#offered.delete(key);
+		}
+		const key = keyOf(name, header);
+		const offered = this.#offered.get(key) ?? {
+			sequence: header.baseSequence,
+			sinceMs: nowMs
+		};
+		offered.sequence = Math.min(offered.sequence, header.baseSequence);
+		this.#offered.set(key, offered);
+		return offered.sequence;
+	}
+	forget(name, header) {
+		if (this.#offered.size > 0) this.#offered.delete(keyOf(name, header));
+	}
+};
+const keyOf = ({ topicId, partition }, header) => `${topicId}/${partition}/${header.producerId}/${header.producerEpoch}`;
+// packages/broker/src/transactions/verification.ts
+const leftToTheAppend = {
+	kind: "guarded",
+	guard: {
+		leaderEpoch: -1,
+		logEndOffset: 0,
+		firstSequenceMax: 0
+	}
+};
+var Verification = class {
+	#options;
+	#firstSequences;
+	constructor(options) {
+		this.#options = options;
+		this.#firstSequences = new FirstSequences(options.clock, options.producerIdExpirationMs);
+	}
+	verify(request) {
+		const questions = [];
+		const verdicts = request.partitions.map((part, index) => {
+			const { topicId, partition, header } = part;
+			const hosted = this.#options.replicas.partition(topicId, partition);
+			const entry = hosted?.producer(request.producerId);
+			const firstSequenceMax = request.addsPartitions ? 0 : this.#firstSequenceMax(part, hosted);
+			if (hosted?.role !== "leader") return leftToTheAppend;
+			if (entry && entry.producerEpoch > request.producerEpoch) return leftToTheAppend;
+			if (entry && header && findDuplicate(entry, header)) return leftToTheAppend;
+			const mustAsk = entry && entry.currentTransactionFirstOffset >= 0 ? entry.producerEpoch !== request.producerEpoch : request.addsPartitions || this.#options.isEnabled();
+			const coordinatorEpoch = entry?.coordinatorEpoch ?? -1;
+			if (mustAsk) questions.push({
+				index,
+				topic: hosted.topicName,
+				partition,
+				coordinatorEpoch
+			});
+			const { leaderEpoch, logEndOffset } = hosted;
+			return {
+				kind: "guarded",
+				guard: {
+					leaderEpoch,
+					logEndOffset,
+					firstSequenceMax
+				}
+			};
+		});
+		return questions.length === 0 ? verdicts : this.#ask(request, questions, verdicts);
+	}
+	onAppended({ producerId, addsPartitions, partitions }) {
+		if (addsPartitions) return;
+		for (const part of partitions) {
+			const hosted = this.#options.replicas.partition(part.topicId, part.partition);
+			if (part.header && hosted?.producer(producerId)) this.#firstSequences.forget(part, part.header);
+		}
+	}
+	#firstSequenceMax(part, hosted) {
+		const { header } = part;
+		if (header === void 0) return 0;
+		if (hosted?.producer(header.producerId)) return header.baseSequence;
+		const lowest = this.#firstSequences.lowest(part, header);
+		return hosted?.logEndOffset === 0 ? 0 : lowest;
+	}
+	async #ask(request, questions, verdicts) {
+		const { transactionalId, producerId, producerEpoch, addsPartitions } = request;
+		const codes = await this.#options.addPartitions({
+			transactionalId,
+			producerId,
+			producerEpoch,
+			verifyOnly: !addsPartitions,
+			transactionVersion: addsPartitions ? 2 : 0,
+			seenCoordinatorEpoch: questions.reduce((seen, each) => Math.max(seen, each.coordinatorEpoch), -1),
+			partitions: questions.map(({ topic, partition }) => ({
+				topic,
+				partition
+			}))
+		});
+		for (const [at, { index, topic, partition }] of questions.entries()) {
+			const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE;
+			if (code === errorCodes.NONE) continue;
+			verdicts[index] = refusal(code, request);
+			const fields = {
+				topic,
+				partition,
+				producerId,
+				producerEpoch,
+				error: errorInfo(code).name
+			};
+			this.#options.logEvent("debug", "verification refused", fields);
+		}
+		return verdicts;
+	}
+};
+function refusal(code, request) {
+	const refused = (errorCode, errorMessage) => ({
+		kind: "refused",
+		errorCode,
+		errorMessage
+	});
+	const answered = `the transaction coordinator answered ${errorInfo(code).name}`;
+	switch (code) {
+		case errorCodes.PRODUCER_FENCED:
+		case errorCodes.INVALID_PRODUCER_EPOCH: return refused(errorCodes.INVALID_PRODUCER_EPOCH, `epoch ${request.producerEpoch} is not the current one of producer ${request.producerId}: its transaction has ended or timed out, or another producer has taken its transactional id`);
+		case errorCodes.TRANSACTION_ABORTABLE:
+		case errorCodes.INVALID_TXN_STATE: return refused(request.knowsAbortable ? code : errorCodes.INVALID_TXN_STATE, "the partition is not part of an ongoing transaction: add it before writing to it");
+		case errorCodes.INVALID_PRODUCER_ID_MAPPING:
+		case errorCodes.INVALID_REQUEST: return refused(code, answered);
+		default: return refused(code === errorCodes.CONCURRENT_TRANSACTIONS && request.addsPartitions ? code : errorCodes.NOT_ENOUGH_REPLICAS, `${answered}: try again`);
+	}
+}
+// packages/broker/src/transactions/transactions.ts
+var Transactions = class {
+	coordinator;
+	verification;
+	#options;
+	#log;
+	#sender;
+	#receiver;
+	#addCalls = new PeerCalls();
+	#markerCalls = new PeerCalls();
+	#markerSequence = 0;
+	constructor(options) {
+		const { clock, logEvent, config, image, replicas, producerIds } = options;
+		this.#options = options;
+		this.#log = new ReplicatedLog(transactionStateTopic, options);
+		this.#receiver = new MarkerReceiver(clock, (write) => this.appendMarker(write));
+		this.#sender = new RetryingMarkerSender({
+			clock,
+			logEvent,
+			image,
+			write: (leader, writes) => this.#sendMarkers(leader, writes)
+		});
+		this.coordinator = new TransactionCoordinator({
+			clock,
+			logEvent,
+			producerIds,
+			log: this.#log,
+			markers: this.#sender,
+			config: {
+				...config.transactions,
+				statePartitionCount: () => this.#log.partitionCount ?? config.transactionStateTopic.partitionCount
+			}
+		});
+		this.verification = new Verification({
+			clock,
+			logEvent,
+			replicas,
+			addPartitions: (request) => this.addPartitions(request),
+			isEnabled: () => this.#isVerificationEnabled(),
+			producerIdExpirationMs: config.producerIdExpirationMs
+		});
+		this.#log.reportLeadershipTo(this.coordinator);
+	}
+	status() {
+		const { replicas, clock, config } = this.#options;
+		return {
+			...this.coordinator.counts(),
+			...openTransactionsOf(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
+			markersDue: this.#sender.size
+		};
+	}
+	#isVerificationEnabled() {
+		const { image, config, nodeId } = this.#options;
+		for (const { values } of brokerConfigLayers(image(), config.properties, nodeId)) {
+			const value = values.get("transaction.partition.verification.enable");
+			if (value !== void 0) return value.trim().toLowerCase() === "true";
+		}
+		return true;
+	}
+	async addPartitions(request) {
+		const { nodeId, peers } = this.#options;
+		const to = this.#coordinatorOf(request.transactionalId);
+		let response = null;
+		if (to === nodeId) response = await this.addOrVerify(request);
+		else if (to !== -1) response = await this.#addCalls.make(to, () => peers.addOrVerify(to, request));
+		return request.partitions.map((_, at) => response?.errorCodes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE);
+	}
+	async addOrVerify(request) {
+		const { nodeId, image, imageWaiters } = this.#options;
+		const { transactionalId, partitions, verifyOnly } = request;
+		const exists = ({ topic, partition }) => partitionOf(image().topicsByName.get(topic), partition) !== void 0;
+		const refusal = (errorCode) => ({ errorCodes: partitions.map(() => errorCode) });
+		if (!verifyOnly && !partitions.every(exists)) {
+			await imageWaiters.until(() => partitions.every(exists));
+			if (!partitions.every(exists)) return refusal(errorCodes.COORDINATOR_NOT_AVAILABLE);
+		}
+		if (this.#coordinatorOf(transactionalId) !== nodeId) return refusal(errorCodes.NOT_COORDINATOR);
+		return { errorCodes: await this.coordinator.addPartitions(request) };
+	}
+	writeMarkers(request) {
+		return this.#receiver.serve(request);
+	}
+	appendMarker({ topicId, partition, leaderEpoch, marker }) {
+		const { replicas, groups } = this.#options;
+		const hosted = replicas.partition(topicId, partition);
+		if (hosted?.role !== "leader" || hosted.leaderEpoch !== leaderEpoch) return Promise.resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER });
+		if (hosted.topicName === "__consumer_offsets") return groups.writeMarker(partition, marker);
+		return replicas.markers.append(topicId, partition, marker, leaderEpoch);
+	}
+	onMetadata(image) {
+		this.#sender.onMetadata(image);
+	}
+	stop() {
+		this.coordinator.stop();
+		this.#sender.stop();
+		this.#receiver.stop();
+		this.#log.stop();
+	}
+	#coordinatorOf(transactionalId) {
+		const topic = this.#options.image().topicsByName.get(transactionStateTopic);
+		return partitionOf(topic, this.coordinator.partitionFor(transactionalId))?.leader ?? -1;
+	}
+	async #sendMarkers(to, writes) {
+		const { nodeId, brokerEpoch, peers } = this.#options;
+		const sequence = ++this.#markerSequence;
+		const request = {
+			brokerId: nodeId,
+			brokerEpoch: brokerEpoch(),
+			sequence,
+			writes
+		};
+		return (await (to === nodeId ? this.writeMarkers(request) : this.#markerCalls.make(to, () => peers.writeMarkers(to, request))))?.results ?? null;
+	}
+};
 // packages/broker/src/broker.ts
 var Broker = class {
 	metrics;
+	transactions;
 	#options;
 	#lifecycle;
 	#replicas;
@@ -7309,29 +8339,9 @@ var Broker = class {
 			brokerEpoch,
 			...options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }
 		});
-		const topicCreator = new TopicAutoCreator({
-			clock,
-			controller,
-			config,
-			logEvent
-		});
-		this.#groups = new Groups({
-			clock,
-			random,
-			config,
-			image,
-			replicas: this.#replicas,
-			logEvent
-		});
 		this.#imageWaiters = new ImageWaiters(clock, image);
-		const consumerSessions = new ConsumerSessions({
-			clock,
-			random,
-			slots: config.fetchSessionSlots
-		});
-		const services = {
+		const shared = {
 			nodeId,
-			clusterId,
 			config,
 			clock,
 			random,
@@ -7339,15 +8349,37 @@ var Broker = class {
 			image,
 			brokerEpoch,
 			replicas: this.#replicas,
-			groups: this.#groups.coordinator,
-			consumerSessions,
-			controller,
-			topicCreator,
 			imageWaiters: this.#imageWaiters,
 			producerIds: new ProducerIds({
 				controller,
 				brokerId: nodeId,
 				brokerEpoch
+			})
+		};
+		this.#groups = new Groups(shared);
+		const groups = this.#groups.coordinator;
+		this.transactions = new Transactions({
+			...shared,
+			groups,
+			peers: options.peers
+		});
+		const services = {
+			...shared,
+			clusterId,
+			groups,
+			transactions: this.transactions,
+			verification: this.transactions.verification,
+			consumerSessions: new ConsumerSessions({
+				clock,
+				random,
+				slots: config.fetchSessionSlots
+			}),
+			controller,
+			topicCreator: new TopicAutoCreator({
+				clock,
+				controller,
+				config,
+				logEvent
 			}),
 			metrics: this.metrics
 		};
@@ -7355,8 +8387,9 @@ var Broker = class {
 		registerBrokerGauges(this.metrics.registry, clock, {
 			state: () => this.#lifecycle.state,
 			replication: () => this.#replicas.status(),
-			consumerSessions: () => consumerSessions,
-			groups: () => this.#groups.coordinator.status()
+			consumerSessions: () => services.consumerSessions,
+			groups: () => this.#groups.coordinator.status(),
+			transactions: () => this.transactions.status()
 		});
 	}
 	get image() {
@@ -7384,6 +8417,7 @@ var Broker = class {
 		this.#image = image;
 		this.#replicas.onMetadata(delta, image);
 		this.#groups.onMetadata(delta);
+		this.transactions.onMetadata(image);
 		for (const topic of delta.removedTopics.values()) if (!image.topicsByName.has(topic.name)) this.metrics.topicDeleted(topic.name);
 		this.#lifecycle.onMetadata(image);
 		this.#imageWaiters.onImage(image);
@@ -7423,6 +8457,7 @@ var Broker = class {
 	async #stop() {
 		this.#lifecycle.stop();
 		this.#imageWaiters.stop();
+		this.transactions.stop();
 		this.#groups.stop();
 		await this.#replicas.shutdown();
 	}
@@ -7478,8 +8513,10 @@ function brokerConfig(given, { endpoints, nodeHost, nodePort, directoryId }) {
 		sessionTimeoutMs: settings.number("broker.session.timeout.ms"),
 		producerIdExpirationMs: settings.number("producer.id.expiration.ms"),
 		consumerOffsetsTopic: offsetsTopic(settings),
+		transactionStateTopic: stateTopic(settings),
 		replication: replicationConfig(settings),
-		groups: groupConfig(settings)
+		groups: groupConfig(settings),
+		transactions: transactionConfig(settings)
 	};
 }
 function offsetsTopic(settings) {
@@ -7499,6 +8536,35 @@ function offsetsTopic(settings) {
 			{
 				name: "segment.bytes",
 				value: String(settings.number("offsets.topic.segment.bytes"))
+			}
+		]
+	};
+}
+function stateTopic(settings) {
+	return {
+		name: transactionStateTopic,
+		partitionCount: settings.number("transaction.state.log.num.partitions"),
+		replicationFactor: settings.number("transaction.state.log.replication.factor"),
+		configs: [
+			{
+				name: "cleanup.policy",
+				value: "compact"
+			},
+			{
+				name: "compression.type",
+				value: "uncompressed"
+			},
+			{
+				name: "min.insync.replicas",
+				value: settings.text("transaction.state.log.min.isr")
+			},
+			{
+				name: "segment.bytes",
+				value: settings.text("transaction.state.log.segment.bytes")
+			},
+			{
+				name: "unclean.leader.election.enable",
+				value: "false"
 			}
 		]
 	};
@@ -7525,6 +8591,15 @@ const groupConfig = (settings) => ({
 	offsetsRetentionCheckIntervalMs: settings.number("offsets.retention.check.interval.ms"),
 	offsetsCommitTimeoutMs: settings.number("offsets.commit.timeout.ms"),
 	offsetsLoadBufferBytes: settings.number("offsets.load.buffer.size")
+});
+const transactionConfig = (settings) => ({
+	transactionVersion: transactionVersionOf(settings),
+	firstEpoch: settings.number("test.transaction.first.epoch"),
+	maxTimeoutMs: settings.number("transaction.max.timeout.ms"),
+	timeoutCheckIntervalMs: settings.number("transaction.abort.timed.out.transaction.cleanup.interval.ms"),
+	idExpirationMs: settings.number("transactional.id.expiration.ms"),
+	expirationCheckIntervalMs: settings.number("transaction.remove.expired.transaction.cleanup.interval.ms"),
+	loadBufferBytes: settings.number("transaction.state.log.load.buffer.size")
 });
 // packages/broker/src/controller-endpoint.ts
 var ControllerEndpoint = class {
@@ -7619,6 +8694,6 @@ function itemMetricsText(broker) {
 	};
 	return partitionsText(broker.partitions()) + groupsText(broker.groups.committed(), endOf);
 }
-export { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, ImageWaiters, brokerConfig, consumerOffsetsTopic, errorResponses, internalTopics, itemMetricsText, itemsText, partitionBeans, registryBeans, topicReplicaConfig };
+export { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, ImageWaiters, brokerConfig, consumerOffsetsTopic, errorResponses, internalTopics, itemMetricsText, itemsText, partitionBeans, registryBeans, topicReplicaConfig, transactionStateTopic };
 
 //# sourceMappingURL=broker.js.map

@@ -37,6 +37,7 @@ var HistoryFile = class {
 			values,
 			keys,
 			tombstones,
+			transaction: send.transaction,
 			acks,
 			idempotent
 		});
@@ -59,6 +60,32 @@ var HistoryFile = class {
 			op,
 			time: this.now,
 			error
+		});
+	}
+	beginTransaction(process, version) {
+		const op = this.#nextOp++;
+		this.#write({
+			f: "txn",
+			type: "invoke",
+			op,
+			time: this.now,
+			process,
+			version
+		});
+		return op;
+	}
+	endTransaction(op, type) {
+		this.#write({
+			f: "txn",
+			type,
+			op,
+			time: this.now
+		});
+	}
+	stableEnd(end) {
+		this.#write({
+			f: "stable-end",
+			...end
 		});
 	}
 	poll({ process, partition, invokedAt: invoked, stream, records }) {
@@ -147,9 +174,9 @@ async function readHistory(path) {
 const clock = (ms) => `${(ms / 1e3).toFixed(3)} s`.padStart(11);
 // packages/cli/src/commands/chaos-report.ts
 const secondsText = (ms) => `${(ms / 1e3).toFixed(ms < 1e4 ? 2 : 1)} s`;
+const bad = (amount) => amount === 0 ? "0" : red(String(amount));
 function verdictLines(verdict, file, { countLeaderAcks }) {
 	const { records, lost, duplicated, reordered } = verdict;
-	const bad = (amount) => amount === 0 ? "0" : red(String(amount));
 	const unknown = records.unknown === 0 ? "" : dim(` (${records.unknown} more of unknown outcome)`);
 	return [
 		headline(verdict),
@@ -158,6 +185,7 @@ function verdictLines(verdict, file, { countLeaderAcks }) {
 		`  lost          ${bad(lost)}${uncountedText(records.leaderOnly, countLeaderAcks)}`,
 		`  duplicated    ${bad(duplicated)}`,
 		`  reordered     ${bad(reordered)}`,
+		...transactionLines(verdict),
 		...otherLines(verdict),
 		...compactionLines(verdict),
 		...progressLines(verdict),
@@ -177,8 +205,21 @@ const summed = new Set([
 	"duplicate",
 	...reorderings
 ]);
-function otherLines({ anomalies, evidence, doubts }) {
-	return [...Object.entries(anomalies).filter(([name]) => !summed.has(name)).map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`), ...evidence.length > 0 ? doubts.map((doubt) => `  ${yellow(doubt)}`) : []];
+const transactionLabels = new Map([
+	["torn-transaction", "torn"],
+	["aborted-read", "aborted reads"],
+	["hanging-transaction", "left hanging"]
+]);
+const hasTransactions = ({ transactions }) => Object.values(transactions).some((amount) => amount > 0);
+function transactionLines(verdict) {
+	if (!hasTransactions(verdict)) return [];
+	const { committed, aborted, unknown } = verdict.transactions;
+	return [`  transactions  ${count(committed, "commit")}, ${count(aborted, "abort")}, ${count(unknown, "unknown outcome")}`, ...[...transactionLabels].map(([name, label]) => `  ${label.padEnd(13)} ${bad(verdict.anomalies[name] ?? 0)}`)];
+}
+function otherLines(verdict) {
+	const { anomalies, evidence, doubts } = verdict;
+	const isShown = (name) => summed.has(name) || hasTransactions(verdict) && transactionLabels.has(name);
+	return [...Object.entries(anomalies).filter(([name]) => !isShown(name)).map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`), ...evidence.length > 0 ? doubts.map((doubt) => `  ${yellow(doubt)}`) : []];
 }
 function compactionLines({ compaction }) {
 	const { topics, keys, cleaned } = compaction;

@@ -7,7 +7,7 @@ import { judge } from "./verdict.js";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
 import { Prng, errorCodes, shellWord } from "./common.js";
 import { CliError, UsageError, count, exitCodes, parseOverrides } from "./tool.js";
-import { ClusterClient, PartitionReader, Producer, deleteTopics, listOffsets, outcomeText, withClient } from "./client2.js";
+import { ClusterClient, PartitionReader, Producer, TransactionalProducer, deleteTopics, listOffsets, outcomeText, withClient } from "./client2.js";
 import { ProcessCluster, newCluster, postToNode, signal, spawnNode, startNodes, stopNodes, until, untilHealed, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
 import { faults, isFault, meansOf, remedyOf, routes, scenarios } from "./scenarios.js";
 import { tmpdir } from "node:os";
@@ -83,6 +83,7 @@ var LoadCounters = class {
 	unknown = 0;
 	errors = 0;
 	read = 0;
+	committed = 0;
 	lastError = "";
 	#lastAckMs = new Map();
 	#acknowledged = 0;
@@ -157,13 +158,11 @@ function numberOf({ key, value, headers }) {
 	return isSame(sent.key, key) && isSame(sent.value, value) ? number : -1;
 }
 const isSame = (sent, read) => sent === null || read === null ? sent === read : Buffer.compare(sent, read) === 0;
-// packages/chaos/src/load/partition-writer.ts
-const recordsPerSendMax = 100;
 const batchBytes = 1e6;
-const requestTimeoutMs = 1500;
-const deliveryTimeoutMs = 6e4;
-const errorPauseMs$1 = 100;
-const pauseMsMax = 50;
+const timeouts = {
+	requestTimeoutMs: 1500,
+	deliveryTimeoutMs: 6e4
+};
 async function writePartition(options) {
 	const { recordsPerSecond, counters, isStopped } = options;
 	const intervalMs = 1e3 / recordsPerSecond;
@@ -172,24 +171,25 @@ async function writePartition(options) {
 	while (!isStopped()) {
 		const waitMs = nextDueMs - performance.now();
 		if (waitMs > 0) {
-			await setTimeout$1(Math.min(waitMs, pauseMsMax));
+			await setTimeout$1(Math.min(waitMs, 50));
 			continue;
 		}
 		try {
 			sender ??= await Sender.open(options);
 		} catch (error) {
 			counters.failed(error.message);
-			await setTimeout$1(errorPauseMs$1);
+			await setTimeout$1(100);
 			continue;
 		}
 		const due = Math.floor(-waitMs / intervalMs) + 1;
-		const count = Math.min(due, recordsPerSendMax);
+		const count = Math.min(due, 100);
 		nextDueMs = due > count ? performance.now() : nextDueMs + count * intervalMs;
-		if (await writeOnce(options, sender, count)) continue;
+		if (await writeOnce(options, count, sender.send)) continue;
 		sender = null;
 	}
 }
-async function writeOnce({ process, topic, partition, acks, file, counters }, sender, count) {
+async function writeOnce(options, count, send) {
+	const { process, topic, partition, acks, transaction, file, counters } = options;
 	const values = counters.takeValues(count);
 	const name = `${topic.name}/${partition}`;
 	const keyed = topic.compaction === null ? null : values.map(keyedNumber);
@@ -199,21 +199,21 @@ async function writeOnce({ process, topic, partition, acks, file, counters }, se
 		values,
 		acks,
 		atMostOnce: acks === -1,
+		...transaction === void 0 ? {} : { transaction },
 		...keyed === null ? {} : {
 			keys: keyed.map(({ key }) => key),
 			tombstones: keyed.flatMap(({ number, isTombstone }) => isTombstone ? [number] : [])
 		}
 	});
-	const records = keyed === null ? values.map(plainRecord) : keyed.map(keyedRecord);
-	const { baseOffset, error } = await sender.send(records);
-	if (error === null) {
-		file.acknowledged(op, baseOffset);
+	const outcome = await send(keyed === null ? values.map(plainRecord) : keyed.map(keyedRecord)).catch((error) => error);
+	if (typeof outcome === "number") {
+		file.acknowledged(op, outcome);
 		counters.acknowledged(name, count);
 		return true;
 	}
-	file.unknown(op, error);
+	file.unknown(op, outcome.message);
 	counters.unknown += count;
-	counters.failed(error);
+	counters.failed(outcome.message);
 	return false;
 }
 var Sender = class Sender {
@@ -226,8 +226,7 @@ var Sender = class Sender {
 			topic: topic.name,
 			acks,
 			batchBytes,
-			deliveryTimeoutMs,
-			requestTimeoutMs,
+			...timeouts,
 			onDelivery: (delivery) => this.#delivery = delivery
 		});
 	}
@@ -236,29 +235,23 @@ var Sender = class Sender {
 		await sender.#producer.open();
 		return sender;
 	}
-	async send(records) {
+	send = async (records) => {
+		for (const record of records) await this.#producer.send(record, this.#partition);
+		await this.#producer.flush();
+		const delivery = this.#delivery;
 		this.#delivery = null;
-		try {
-			for (const record of records) await this.#producer.send(record, this.#partition);
-			await this.#producer.flush();
-			return this.#delivery ?? {
-				baseOffset: -1,
-				error: "the producer told nothing"
-			};
-		} catch (error) {
-			return {
-				baseOffset: -1,
-				error: error.message
-			};
-		}
-	}
+		if (delivery?.error !== null) throw new Error(delivery?.error ?? "the producer told nothing");
+		return delivery.baseOffset;
+	};
 };
 // packages/chaos/src/load/reading.ts
 const errorPauseMs = 100;
 const drainTimeoutMs = 12e4;
 const drainAttempts = 3;
+const rereadOffsets = 1e3;
+const logOf = ({ topic, partition }) => `${topic}/${partition}`;
 function note({ file, process, counters }, stream, invokedAt, records) {
-	const groups = Map.groupBy(records, (record) => `${record.topic}/${record.partition}`);
+	const groups = Map.groupBy(records, logOf);
 	for (const [partition, group] of groups) file.poll({
 		process,
 		partition,
@@ -282,21 +275,26 @@ function positionsFromStart(options) {
 		}, -2) ?? 0
 	}))));
 }
-async function offsetOf({ client, counters }, { topic, partition }, timestamp) {
+async function offsetOf({ client, counters }, { topic, partition }, timestamp, readCommitted = false) {
 	try {
-		return (await listOffsets(client, topic, [partition], timestamp)).get(partition) ?? null;
+		return (await listOffsets(client, topic, [partition], timestamp, readCommitted)).get(partition) ?? null;
 	} catch (error) {
 		counters.failed(error.message);
 		return null;
 	}
 }
+const rewound = (starts, former) => starts.map((start, at) => ({
+	...start,
+	nextOffset: Math.max(start.nextOffset, (former[at]?.nextOffset ?? 0) - rereadOffsets)
+}));
 async function follow(options, isStopped) {
 	const { client, process, file, counters } = options;
 	let reader = null;
+	let positions = [];
 	let stream = 0;
 	while (!isStopped()) try {
 		if (reader === null) {
-			const positions = await positionsFromStart(options);
+			positions = rewound(await positionsFromStart(options), positions);
 			reader = new PartitionReader(client, { readCommitted: true });
 			reader.assign(positions);
 			stream++;
@@ -309,32 +307,174 @@ async function follow(options, isStopped) {
 		await setTimeout$1(errorPauseMs);
 	}
 }
-async function readAll(options) {
+async function awaitStableEnds(options, settleMs) {
+	const deadlineMs = performance.now() + settleMs;
+	const held = new Set();
+	const settle = async (position) => {
+		const partition = logOf(position);
+		for (;;) {
+			const highWatermark = await offsetOf(options, position, -1);
+			const lastStableOffset = await offsetOf(options, position, -1, true);
+			if (highWatermark === null || lastStableOffset === null) return;
+			const isHeld = lastStableOffset < highWatermark;
+			if (!isHeld || performance.now() > deadlineMs) {
+				if (isHeld) held.add(partition);
+				return options.file.stableEnd({
+					partition,
+					lastStableOffset,
+					highWatermark
+				});
+			}
+			await setTimeout$1(errorPauseMs);
+		}
+	};
+	await Promise.all((await positionsFromStart(options)).map(settle));
+	return held;
+}
+async function readAll(options, held) {
 	for (let attempt = 1;; attempt++) try {
-		return await readOnce(options, `${options.process}#${attempt}`);
+		return await readOnce(options, held, `${options.process}#${attempt}`);
 	} catch (error) {
 		if (attempt === drainAttempts) throw error;
 		options.counters.failed(error.message);
 	}
 }
-async function readOnce(options, stream) {
+async function readOnce(options, held, stream) {
 	const { client, file } = options;
 	const deadlineMs = performance.now() + drainTimeoutMs;
 	const positions = await positionsFromStart(options);
 	const ends = new Map();
 	await Promise.all(positions.map(async (position) => {
 		const end = await offsetOf(options, position, -1);
-		if (end !== null) ends.set(position, end);
+		if (end !== null && !held.has(logOf(position))) ends.set(position, end);
 	}));
 	const isBehind = (position) => position.nextOffset < (ends.get(position) ?? 0);
 	const reader = new PartitionReader(client, { readCommitted: true });
 	reader.assign([...ends.keys()]);
 	while (positions.some(isBehind) && performance.now() < deadlineMs) note(options, stream, file.now, await reader.poll());
 	const isRead = (position) => ends.has(position) && !isBehind(position);
-	for (const position of positions.filter(isRead)) file.readToEnd(`${position.topic}/${position.partition}`, stream);
+	for (const position of positions.filter(isRead)) file.readToEnd(logOf(position), stream);
 	return positions.filter((position) => !isRead(position)).map(({ topic, partition }) => `${topic}-${partition}`);
 }
+// packages/chaos/src/load/transaction-writer.ts
+const transactionTimeoutMs = 5e3;
+const transactionSettings = { "transaction.abort.timed.out.transaction.cleanup.interval.ms": "1000" };
+const endings = Object.entries({
+	commit: 379,
+	abort: 90,
+	fence: 15,
+	crash: 15,
+	vanish: 1
+}).flatMap(([ending, times]) => Array.from({ length: times }, () => ending));
+const partitionsPerTransactionMax = 4;
+const batchesPerSecond = 40;
+var TransactionWriter = class {
+	#options;
+	#producer = null;
+	#idNumber = 1;
+	#nextDueMs = 0;
+	#hasCommitted = false;
+	#lastError = "it had no error";
+	constructor(options) {
+		this.#options = options;
+	}
+	get doubts() {
+		if (this.#hasCommitted) return [];
+		return [`${this.#options.process} committed no transaction (${this.#lastError})`];
+	}
+	async run() {
+		const { counters, isStopped } = this.#options;
+		while (!isStopped()) {
+			const waitMs = this.#nextDueMs - performance.now();
+			if (waitMs > 0) {
+				await setTimeout$1(Math.min(waitMs, 50));
+				continue;
+			}
+			try {
+				await this.#transact(this.#producer ?? await this.#takeOver());
+			} catch (error) {
+				this.#producer = null;
+				this.#lastError = error.message;
+				counters.failed(this.#lastError);
+				await setTimeout$1(100);
+			}
+		}
+	}
+	async #takeOver() {
+		const { client, topics, process, versionMax } = this.#options;
+		const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`;
+		const options = {
+			...timeouts,
+			transactionalId,
+			transactionTimeoutMs,
+			versionMax
+		};
+		this.#producer = await TransactionalProducer.open(client, options);
+		return this.#producer;
+	}
+	async #transact(producer) {
+		const { file, process, random, counters } = this.#options;
+		const ending = random.pick(endings);
+		const transaction = file.beginTransaction(process, producer.version);
+		let outcome = "fail";
+		try {
+			switch (await this.#write(producer, transaction) ? ending : "abort") {
+				case "commit":
+					outcome = "info";
+					await producer.commit();
+					outcome = "ok";
+					counters.committed++;
+					this.#hasCommitted = true;
+					break;
+				case "abort":
+					await producer.abort();
+					break;
+				case "fence":
+					await this.#takeOver();
+					outcome = await producer.commit().then(() => "ok", () => "fail");
+					break;
+				case "crash":
+					outcome = "info";
+					await this.#crash(producer);
+					break;
+				case "vanish":
+					this.#producer = null;
+					this.#idNumber++;
+			}
+		} finally {
+			file.endTransaction(transaction, outcome);
+		}
+	}
+	async #crash(producer) {
+		const committing = setTimeout$1(this.#options.random.between(0, 5)).then(() => producer.commit());
+		this.#producer = null;
+		await Promise.allSettled([committing, this.#takeOver()]);
+	}
+	async #write(producer, transaction) {
+		const { topics, random, recordsPerSecond } = this.#options;
+		const places = topics.flatMap((topic) => Array.from({ length: topic.partitions }, (_, partition) => ({
+			topic,
+			partition
+		})));
+		const chosen = Array.from({ length: random.between(2, partitionsPerTransactionMax) }).flatMap(() => places.length === 0 ? [] : places.splice(random.between(0, places.length - 1), 1));
+		const countMax = Math.min(Math.ceil(2 * recordsPerSecond / batchesPerSecond), 100);
+		this.#nextDueMs = performance.now();
+		const sends = [...chosen, ...chosen.filter(() => random.chance(1, 2))].map(({ topic, partition }) => {
+			const count = random.between(1, countMax);
+			this.#nextDueMs += count * 1e3 / recordsPerSecond;
+			return writeOnce({
+				...this.#options,
+				topic,
+				partition,
+				acks: -1,
+				transaction
+			}, count, (records) => producer.send(topic.name, partition, records));
+		});
+		return (await Promise.all(sends)).every(Boolean);
+	}
+};
 // packages/chaos/src/load/load.ts
+const hangingAfterMs = 45e3;
 const clientTimeouts = {
 	retryTimeoutMs: 1e4,
 	queryTimeoutMs: 1e3,
@@ -344,6 +484,7 @@ var Load = class {
 	counters;
 	#options;
 	#clients = [];
+	#transactionWriters = [];
 	#writing = Promise.resolve();
 	#reading = Promise.resolve();
 	#stopWriting = false;
@@ -353,7 +494,8 @@ var Load = class {
 		this.counters = new LoadCounters(options.topics.flatMap(({ name, partitions }) => Array.from({ length: partitions }, (_, partition) => `${name}/${partition}`)));
 	}
 	start() {
-		const { topics, producers, consumers, acks, recordsPerSecond, file } = this.#options;
+		const { topics, producers, consumers, acks, transactions, file } = this.#options;
+		const recordsPerSecond = this.#options.recordsPerSecond / (transactions ? 2 : 1);
 		const { counters } = this;
 		for (const { name, partitions, compaction } of topics) {
 			if (compaction === null) continue;
@@ -383,25 +525,45 @@ var Load = class {
 				counters
 			}, () => this.#stopReading);
 		});
-		this.#writing = Promise.all(writers.flat());
+		if (transactions) this.#transactionWriters = this.#newTransactionWriters(recordsPerSecond);
+		this.#writing = Promise.all([...writers.flat(), ...this.#transactionWriters.map((writer) => writer.run())]);
 		this.#reading = Promise.all(readers);
 		this.#writing.catch(() => {});
 		this.#reading.catch(() => {});
 	}
-	async finish() {
-		const { topics, file } = this.#options;
+	#newTransactionWriters(recordsPerSecond) {
+		const { topics, producers, seed, file } = this.#options;
+		const length = 2 * producers;
+		return Array.from({ length }, (_, at) => {
+			const process = `transactor-${at + 1}`;
+			return new TransactionWriter({
+				client: this.#client(`chaos-${process}`),
+				process,
+				topics,
+				versionMax: at % 2 === 0 ? 1 : 2,
+				recordsPerSecond: recordsPerSecond / length,
+				random: new Prng(seed, at + 1),
+				file,
+				counters: this.counters,
+				isStopped: () => this.#stopWriting
+			});
+		});
+	}
+	async finish(settleMs = hangingAfterMs) {
+		const { topics, transactions, file } = this.#options;
 		this.#stopWriting = true;
 		await this.#writing;
-		const unread = await readAll({
+		const reading = {
 			client: this.#client("chaos-final"),
 			process: "final",
 			topics,
 			file,
 			counters: this.counters
-		});
+		};
+		const unread = await readAll(reading, transactions ? await awaitStableEnds(reading, settleMs) : new Set());
 		this.#stopReading = true;
 		await this.#reading;
-		return unread;
+		return [...unread.map((partition) => `${partition} could not be read to its end`), ...this.#transactionWriters.flatMap((writer) => writer.doubts)];
 	}
 	async close() {
 		this.#stopWriting = true;
@@ -521,8 +683,7 @@ async function runChaos(options) {
 		doubts.push(...await playRounds(options, nemesis));
 		if (!struck) doubts.push("no node was struck");
 		say(`${clock(file.now)}  everything is read once more`);
-		const unread = await load.finish();
-		doubts.push(...unread.map((partition) => `${partition} could not be read to its end`));
+		doubts.push(...await load.finish());
 	} catch (error) {
 		doubts.push(error.message);
 	} finally {
@@ -569,7 +730,7 @@ async function playRound(scenario, nemesis, random, partitions, pause) {
 	await scenario.round(scene);
 	await nemesis.bringBack();
 }
-function live({ file, say }, nemesis, load) {
+function live({ file, say, transactions }, nemesis, load) {
 	let before = 0;
 	let beforeMs = performance.now();
 	let busy = false;
@@ -588,6 +749,7 @@ function live({ file, say }, nemesis, load) {
 			const struck = [...nemesis.troubles].map(([node, faults]) => `${[...faults].join("+")} ${node}`);
 			const parts = [
 				`${rate.toFixed(0)} records/s`,
+				...transactions ? [`commits ${counters.committed}`] : [],
 				`errors ${counters.errors}`,
 				`controller ${controller < 0 ? "-" : controller}`,
 				`leaders ${leaders.length === 0 ? "-" : leaders.map((each) => each < 0 ? "-" : each).join(" ")}`,
@@ -1093,6 +1255,7 @@ async function temporaryStage(options, scenario, say) {
 	const settings = [
 		...Object.entries(means.includes("route") ? { "test.faults": "true" } : {}),
 		...Object.entries(scenario.compacts === true ? cleaningSettings : {}),
+		...Object.entries(options.transactions === true ? transactionSettings : {}),
 		...Object.entries(scenario.settings ?? {}),
 		...parseOverrides(options.override)
 	];
@@ -1144,6 +1307,7 @@ async function leaveTopics(bootstrapServer, kept, names) {
 const mentionsMax = 6e6;
 async function runVerb(options) {
 	if (options.rate * options.duration * (2 + options.consumers) > mentionsMax) throw new UsageError(`${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, "consumer")}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`);
+	if (options.transactions === true && options.acks !== "all") throw new UsageError("Transactions are written with --acks all; leave out --acks 1.");
 	const scenario = await scenarioOf(options.scenario);
 	const seed = options.seed ?? Math.floor(Math.random() * 1e6);
 	const say = (line) => options.json === true ? void process.stderr.write(`${line}\n`) : printLine(line);
@@ -1182,7 +1346,7 @@ async function runVerb(options) {
 		release();
 	}
 }
-async function perform({ acks, duration, rate, partitions, producers, consumers }, { scenario, seed, topics, stage, path, interrupt, say }) {
+async function perform({ acks, duration, rate, partitions, producers, consumers, transactions = false }, { scenario, seed, topics, stage, path, interrupt, say }) {
 	const { bootstrapServers } = stage;
 	const names = topics.map(({ name }) => name);
 	const target = await stage.target(names);
@@ -1196,7 +1360,8 @@ async function perform({ acks, duration, rate, partitions, producers, consumers 
 		seed,
 		topics: names,
 		acks,
-		rate
+		rate,
+		transactions
 	});
 	let doubts = [];
 	try {
@@ -1212,6 +1377,7 @@ async function perform({ acks, duration, rate, partitions, producers, consumers 
 			partitions,
 			producers,
 			consumers,
+			transactions,
 			file,
 			acks: acks === "1" ? 1 : -1,
 			recordsPerSecond: rate

@@ -151,6 +151,7 @@ const chaos = family("chaos", "inject faults into a cluster, and check its guara
 		"--rate <records/s>": withDefault(1e3, wholeNumber("rate of all producers together", 1)),
 		"--seed <number>": wholeNumber("decides which nodes fail, and when (default: random)", 0),
 		"--acks <acks>": oneOf(["all", "1"], "with 1 records may be lost, and the verdict says which"),
+		"--transactions": "write half of the records in transactions, and look for torn, aborted and hanging ones",
 		"--partitions <count>": withDefault(6, wholeNumber("partitions of the topic under test", 1)),
 		"--producers <count>": withDefault(2, wholeNumber("each writes to every partition", 1)),
 		"--consumers <count>": withDefault(1, wholeNumber("each reads during the run", 0)),
@@ -168,6 +169,7 @@ const chaos = family("chaos", "inject faults into a cluster, and check its guara
 	examples: [
 		"trimaran chaos run --scenario leader-kill",
 		"trimaran chaos run --scenario mix --duration 600 --seed 7",
+		"trimaran chaos run --scenario power-loss --transactions",
 		"trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster",
 		"trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh",
 		"trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
@@ -345,12 +347,13 @@ const consume = verb("consume", {
 		"-e, --exit-at-end": "stop at the end of every partition",
 		"--timeout-ms <ms>": wholeNumber("stop when nothing came for so long", 1),
 		"-f, --format <format>": withDefault("value", "value, key-value, json, or text with %t %p %o %T %k %v \\n \\t"),
-		"--isolation <level>": oneOf(["read_uncommitted", "read_committed"]),
+		"--isolation <level>": oneOf(["read_uncommitted", "read_committed"], "read_committed leaves out aborted transactions, and waits for open ones"),
 		...bootstrapOption
 	},
 	examples: [
 		"trimaran consume orders --from-beginning",
 		"trimaran consume orders --group billing",
+		"trimaran consume orders --from-beginning --isolation read_committed",
 		"trimaran consume orders --partition 2 --offset 1000 -n 10 --format '%p %o %v\\n'"
 	],
 	load: async () => (await import("./consume.js")).consume
@@ -574,6 +577,43 @@ const topics = family("topics", "create, list, describe, change and delete topic
 		load: async () => (await import("./topics2.js")).remove
 	})
 ]);
-export { bootstrapOf, chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics };
+// packages/cli/src/program/transactions.ts
+const transactions = family("transactions", "transactions: which are open, which hang, and how to end them", [
+	verb("list", {
+		description: "show transactional ids, or what holds read_committed consumers back",
+		options: {
+			"--open": "only ids whose transaction is not over",
+			"--topic <topic>": "instead of ids: the open transactions in the partitions of this topic",
+			"--hanging": "instead of ids: transactions in partitions that no coordinator will end",
+			...clientOptions
+		},
+		examples: [
+			"trimaran transactions list --open",
+			"trimaran transactions list --topic orders",
+			"trimaran transactions list --hanging"
+		],
+		load: async () => (await import("./transactions.js")).list
+	}),
+	verb("describe", {
+		description: "show the state, the producer and the partitions of a transactional id",
+		arguments: ["<id>"],
+		options: clientOptions,
+		examples: ["trimaran transactions describe billing-1"],
+		load: async () => (await import("./transactions.js")).describe
+	}),
+	verb("abort", {
+		description: "abort the open transaction of an id, or the hanging ones of a partition",
+		arguments: [["[id]", "a transactional id; its producer is fenced and has to start again"]],
+		options: {
+			"--topic <topic>": "instead of an id: the topic in which a transaction hangs",
+			"-p, --partition <number>": wholeNumber("its partition", 0),
+			"--start-offset <offset>": wholeNumber("only the transaction that begins there", 0),
+			...clientOptions
+		},
+		examples: ["trimaran transactions abort billing-1", "trimaran transactions abort --topic orders --partition 2"],
+		load: async () => (await import("./transactions.js")).abort
+	})
+]);
+export { bootstrapOf, chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics, transactions };
 
 //# sourceMappingURL=cli-program.js.map

@@ -15,6 +15,8 @@ export declare const Producer: typeof import("./client.js", { with: { "resolutio
 export type Producer = import("./client.js", { with: { "resolution-mode": "import" } }).Producer
 export declare const RetriableError: typeof import("./client.js", { with: { "resolution-mode": "import" } }).RetriableError
 export type RetriableError = import("./client.js", { with: { "resolution-mode": "import" } }).RetriableError
+export declare const TransactionalProducer: typeof import("./client.js", { with: { "resolution-mode": "import" } }).TransactionalProducer
+export type TransactionalProducer = import("./client.js", { with: { "resolution-mode": "import" } }).TransactionalProducer
 export declare const byLeader: typeof import("./client.js", { with: { "resolution-mode": "import" } }).byLeader
 export declare const commitOffsets: typeof import("./client.js", { with: { "resolution-mode": "import" } }).commitOffsets
 export declare const earliest: typeof import("./client.js", { with: { "resolution-mode": "import" } }).earliest

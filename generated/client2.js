@@ -3,6 +3,60 @@ import { FrameReader, FramingError, apis, consumerProtocolAssignment, consumerPr
 import { CliError, exitCodes, productVersion } from "./tool.js";
 import { connect } from "node:net";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
+// packages/client/src/fetched-records.ts
+const abortMarker = 0;
+function fetchedRecords(records, nextOffset, abortedTransactions) {
+	const taken = [];
+	let next = nextOffset;
+	const aborted = new AbortedProducers(abortedTransactions ?? []);
+	forEachBatch(records, (header, at) => {
+		if (!aborted.wrote(header, records, at) && !header.isControl) {
+			const { timestampType } = header;
+			for (const record of decodeBatch(records, at).records) if (record.offset >= nextOffset) taken.push({
+				...record,
+				timestampType
+			});
+		}
+		next = Math.max(next, header.lastOffset + 1);
+	});
+	return {
+		records: taken,
+		nextOffset: next
+	};
+}
+function skippedOffsets(records, nextOffset, abortedTransactions) {
+	const skipped = {
+		count: 0,
+		nextOffset
+	};
+	const aborted = new AbortedProducers(abortedTransactions ?? []);
+	forEachBatch(records, (header, at) => {
+		skipped.nextOffset = header.lastOffset + 1;
+		if (aborted.wrote(header, records, at) || header.isControl) skipped.count += skipped.nextOffset - Math.max(header.baseOffset, nextOffset);
+	});
+	return skipped;
+}
+var AbortedProducers = class {
+	#ahead;
+	#open = new Set();
+	constructor(transactions) {
+		this.#ahead = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset);
+	}
+	wrote(header, records, at) {
+		for (let next = this.#ahead.at(-1); next !== void 0; next = this.#ahead.at(-1)) {
+			if (next.firstOffset > header.lastOffset) break;
+			this.#open.add(next.producerId);
+			this.#ahead.pop();
+		}
+		if (!header.isTransactional || !this.#open.has(header.producerId)) return false;
+		if (header.isControl && isAbort(records, at)) this.#open.delete(header.producerId);
+		return true;
+	}
+};
+function isAbort(records, at) {
+	const key = decodeBatch(records, at).records[0]?.key ?? null;
+	return key !== null && key.length >= 4 && key[3] === abortMarker;
+}
 // packages/client/src/connection.ts
 var ConnectionError = class extends Error {
 	name = "ConnectionError";
@@ -85,10 +139,13 @@ var KafkaConnection = class KafkaConnection {
 		const version = Math.min(theirs.max, ours.max);
 		return version >= Math.max(theirs.min, ours.min) ? version : null;
 	}
-	async request(definition, body, timeoutMs = this.#requestTimeoutMs) {
+	request(definition, body, timeoutMs = this.#requestTimeoutMs) {
+		return this.requestUpTo(definition, 1e400, body, timeoutMs);
+	}
+	async requestUpTo(definition, versionMax, body, timeoutMs = this.#requestTimeoutMs) {
 		const version = this.versionOf(definition);
 		if (version === null) throw new ConnectionError(`${this.host}:${this.port} does not speak ${definition.name}`);
-		return this.requestVersion(definition, version, body, timeoutMs);
+		return this.requestVersion(definition, Math.min(version, versionMax), body, timeoutMs);
 	}
 	async requestVersion(definition, version, body, timeoutMs = this.#requestTimeoutMs) {
 		const frame = await this.#exchange(definition, version, body, timeoutMs);
@@ -218,6 +275,7 @@ var ClusterClient = class {
 		if (known !== void 0) {
 			const connection = await known;
 			if (connection.isOpen) return connection;
+			if (this.#connections.get(key) !== known) return this.#open(use, host, port);
 		}
 		const opening = KafkaConnection.connect({
 			host,
@@ -347,20 +405,21 @@ var ClusterClient = class {
 		});
 	}
 	async coordinator(groupId) {
-		return this.retry(async () => {
-			const answer = await this.request(apis.findCoordinator, {
-				key: groupId,
-				keyType: 0,
-				coordinatorKeys: [groupId]
-			}, this.#queryTimeoutMs);
-			const found = answer.coordinators[0] ?? answer;
-			if (found.errorCode !== errorCodes.NONE) throw new RetriableError(outcomeText(found.errorCode, found.errorMessage), errorInfo(found.errorCode).retriable);
-			this.#addresses.set(found.nodeId, {
-				host: found.host,
-				port: found.port
-			});
-			return this.#open("data", found.host, found.port);
+		return this.retry(async () => this.broker(await this.findCoordinator("group", groupId)));
+	}
+	async findCoordinator(kind, key) {
+		const answer = await this.request(apis.findCoordinator, {
+			key,
+			keyType: kind === "group" ? 0 : 1,
+			coordinatorKeys: [key]
+		}, this.#queryTimeoutMs);
+		const found = answer.coordinators[0] ?? answer;
+		if (found.errorCode !== errorCodes.NONE) throw new RetriableError(outcomeText(found.errorCode, found.errorMessage), errorInfo(found.errorCode).retriable);
+		this.#addresses.set(found.nodeId, {
+			host: found.host,
+			port: found.port
 		});
+		return found.nodeId;
 	}
 	async retry(attempt) {
 		const deadlineMs = performance.now() + (this.#options.retryTimeoutMs ?? retryTimeoutMs);
@@ -654,13 +713,135 @@ function murmur2(key) {
 	return hash ^ hash >>> 15;
 }
 const partitionForKey = (key, partitionCount) => (murmur2(key) & 0x7fffffff) % partitionCount;
-// packages/client/src/producer.ts
-const defaultBatchBytes = 262144;
+// packages/client/src/batch-sender.ts
 const deliveryTimeoutMs = 12e4;
 const requestTimeoutMs$1 = 3e4;
 const retryPauseMs$1 = 20;
 const firstDelayToldMs = 2e3;
 const delayToldEveryMs = 1e4;
+var BatchSender = class {
+	#client;
+	#options;
+	#topic = null;
+	constructor(client, options) {
+		this.#client = client;
+		this.#options = options;
+	}
+	async open() {
+		this.#topic ??= await this.#client.topic(this.#options.topic, true);
+	}
+	get partitionCount() {
+		return this.#topic?.partitions.length ?? 1;
+	}
+	send(partition, records, numbers) {
+		const nowMs = Date.now();
+		const batch = encodeBatch({
+			records: records.map(({ key, value, headers, timestampMs }) => ({
+				key,
+				value,
+				headers: headers ?? [],
+				timestampMs: timestampMs ?? nowMs
+			})),
+			compression: this.#options.compression ?? "none",
+			isTransactional: this.#options.transactional !== void 0,
+			...numbers
+		});
+		return this.#deliver(partition, batch);
+	}
+	get #requestTimeoutMs() {
+		return this.#options.requestTimeoutMs ?? requestTimeoutMs$1;
+	}
+	async #deliver(partition, batch) {
+		const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs);
+		let error = "no leader was found";
+		let failedId = -1;
+		let tellMs = performance.now() + firstDelayToldMs;
+		for (;;) {
+			try {
+				const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch);
+				if (errorCode === errorCodes.NONE) return {
+					baseOffset,
+					error: null
+				};
+				error = outcomeText(errorCode, errorMessage);
+				if (!errorInfo(errorCode).retriable) break;
+			} catch (caught) {
+				if (!(caught instanceof ConnectionError)) throw caught;
+				error = caught.message;
+			}
+			if (performance.now() > deadlineMs || this.#client.isClosed) break;
+			if (performance.now() > tellMs) {
+				tellMs = performance.now() + delayToldEveryMs;
+				this.#tellDelay(partition, error);
+			}
+			await setTimeout$1(retryPauseMs$1);
+			const leaderId = this.#leaderOf(partition);
+			if (leaderId === failedId) this.#client.doubt(leaderId);
+			failedId = leaderId;
+			await this.#refresh();
+		}
+		return {
+			baseOffset: -1,
+			error
+		};
+	}
+	#tellDelay(partition, error) {
+		const known = this.#topic?.partitions.find((one) => one.partitionIndex === partition);
+		this.#options.onDelay?.({
+			partition,
+			error,
+			leader: known?.leaderId ?? -1,
+			inSync: known?.isrNodes ?? [],
+			replicas: known?.replicaNodes ?? []
+		});
+	}
+	async #refresh() {
+		try {
+			const answer = await this.#client.metadata([this.#options.topic]);
+			if (answer.topics[0]?.errorCode === errorCodes.NONE) this.#topic = answer.topics[0];
+		} catch {}
+	}
+	#leaderOf(partition) {
+		return (this.#topic?.partitions.find((one) => one.partitionIndex === partition))?.leaderId ?? -1;
+	}
+	async #attempt(partition, batch) {
+		const topic = this.#topic;
+		const leaderId = this.#leaderOf(partition);
+		if (topic === null || leaderId < 0) return {
+			errorCode: errorCodes.LEADER_NOT_AVAILABLE,
+			errorMessage: null,
+			baseOffset: -1
+		};
+		const connection = await this.#client.broker(leaderId);
+		const { transactional } = this.#options;
+		const body = {
+			transactionalId: transactional?.id ?? null,
+			acks: this.#options.acks,
+			timeoutMs: this.#requestTimeoutMs,
+			topicData: [{
+				name: this.#options.topic,
+				topicId: topic.topicId,
+				partitionData: [{
+					index: partition,
+					records: batch
+				}]
+			}]
+		};
+		if (this.#options.acks === 0) {
+			await connection.sendUnanswered(apis.produce, body);
+			return {
+				errorCode: errorCodes.NONE,
+				errorMessage: null,
+				baseOffset: -1
+			};
+		}
+		const outcome = (await connection.requestUpTo(apis.produce, transactional?.produceVersionMax ?? 1e400, body, Math.ceil(this.#requestTimeoutMs * 4 / 3))).responses[0]?.partitionResponses[0];
+		if (outcome === void 0) throw new ConnectionError("the broker answered a produce request without its partition");
+		return outcome;
+	}
+};
+// packages/client/src/producer.ts
+const defaultBatchBytes = 262144;
 const bufferedBytesMax = 33554432;
 const recordOverheadBytes = 24;
 const sizeOf = ({ key, value, headers = [] }) => headers.reduce((sum, header) => sum + header.key.length + (header.value?.length ?? 0), (key?.length ?? 0) + (value?.length ?? 0) + recordOverheadBytes);
@@ -683,7 +864,7 @@ var Producer = class {
 	#client;
 	#options;
 	#queues = new Map();
-	#topic = null;
+	#sender;
 	#producerId = -1;
 	#producerEpoch = -1;
 	#bufferedBytes = 0;
@@ -692,9 +873,10 @@ var Producer = class {
 	constructor(client, options) {
 		this.#client = client;
 		this.#options = options;
+		this.#sender = new BatchSender(client, options);
 	}
 	async open() {
-		this.#topic = await this.#client.topic(this.#options.topic, true);
+		await this.#sender.open();
 		if (this.#options.acks !== -1) return;
 		await this.#client.retry(async () => {
 			const answer = await this.#client.request(apis.initProducerId, {
@@ -748,7 +930,7 @@ var Producer = class {
 		return queue;
 	}
 	#choosePartition(record) {
-		const partitionCount = this.#topic?.partitions.length ?? 1;
+		const { partitionCount } = this.#sender;
 		if (record.key !== null) return partitionForKey(record.key, partitionCount);
 		if (this.#stickyPartition < 0) this.#stickyPartition = Math.floor(Math.random() * partitionCount);
 		return this.#stickyPartition;
@@ -768,164 +950,32 @@ var Producer = class {
 	get #batchBytes() {
 		return this.#options.batchBytes ?? defaultBatchBytes;
 	}
-	get #requestTimeoutMs() {
-		return this.#options.requestTimeoutMs ?? requestTimeoutMs$1;
-	}
 	async #deliver(queue, records) {
-		const batch = this.#encode(queue, records);
-		const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs);
-		let error = "no leader was found";
-		let failedId = -1;
-		let tellMs = performance.now() + firstDelayToldMs;
-		for (;;) {
-			try {
-				const outcome = await this.#attempt(queue.partition, batch);
-				if (outcome.errorCode === errorCodes.NONE) {
-					queue.nextSequence = sequenceAfter(queue.nextSequence, records.length);
-					return {
-						partition: queue.partition,
-						records,
-						baseOffset: outcome.baseOffset,
-						error: null
-					};
-				}
-				error = outcomeText(outcome.errorCode, outcome.errorMessage);
-				if (!errorInfo(outcome.errorCode).retriable) break;
-			} catch (caught) {
-				if (!(caught instanceof ConnectionError)) throw caught;
-				error = caught.message;
-			}
-			if (performance.now() > deadlineMs || this.#client.isClosed) break;
-			if (performance.now() > tellMs) {
-				tellMs = performance.now() + delayToldEveryMs;
-				this.#tellDelay(queue.partition, error);
-			}
-			await setTimeout$1(retryPauseMs$1);
-			const leaderId = this.#leaderOf(queue.partition);
-			if (leaderId === failedId) this.#client.doubt(leaderId);
-			failedId = leaderId;
-			await this.#refresh();
-		}
-		queue.epochBumps++;
-		queue.nextSequence = 0;
-		return {
-			partition: queue.partition,
-			records,
-			baseOffset: -1,
-			error
-		};
-	}
-	#tellDelay(partition, error) {
-		const known = this.#topic?.partitions.find((one) => one.partitionIndex === partition);
-		this.#options.onDelay?.({
-			partition,
-			error,
-			leader: known?.leaderId ?? -1,
-			inSync: known?.isrNodes ?? [],
-			replicas: known?.replicaNodes ?? []
-		});
-	}
-	async #refresh() {
-		try {
-			const answer = await this.#client.metadata([this.#options.topic]);
-			if (answer.topics[0]?.errorCode === errorCodes.NONE) this.#topic = answer.topics[0];
-		} catch {}
-	}
-	#encode(queue, records) {
-		const nowMs = Date.now();
-		return encodeBatch({
-			records: records.map(({ key, value, headers, timestampMs }) => ({
-				key,
-				value,
-				headers: headers ?? [],
-				timestampMs: timestampMs ?? nowMs
-			})),
-			compression: this.#options.compression ?? "none",
+		const { partition } = queue;
+		const { baseOffset, error } = await this.#sender.send(partition, records, {
 			producerId: this.#producerId,
 			producerEpoch: this.#producerId < 0 ? -1 : this.#producerEpoch + queue.epochBumps,
 			baseSequence: this.#producerId < 0 ? -1 : queue.nextSequence
 		});
-	}
-	#leaderOf(partition) {
-		return (this.#topic?.partitions.find((one) => one.partitionIndex === partition))?.leaderId ?? -1;
-	}
-	async #attempt(partition, batch) {
-		const topic = this.#topic;
-		const leaderId = this.#leaderOf(partition);
-		if (topic === null || leaderId < 0) return {
-			errorCode: errorCodes.LEADER_NOT_AVAILABLE,
-			errorMessage: null,
-			baseOffset: -1
-		};
-		const connection = await this.#client.broker(leaderId);
-		const body = {
-			transactionalId: null,
-			acks: this.#options.acks,
-			timeoutMs: this.#requestTimeoutMs,
-			topicData: [{
-				name: this.#options.topic,
-				topicId: topic.topicId,
-				partitionData: [{
-					index: partition,
-					records: batch
-				}]
-			}]
-		};
-		if (this.#options.acks === 0) {
-			await connection.sendUnanswered(apis.produce, body);
+		if (error === null) {
+			queue.nextSequence = sequenceAfter(queue.nextSequence, records.length);
 			return {
-				errorCode: errorCodes.NONE,
-				errorMessage: null,
-				baseOffset: -1
+				partition,
+				records,
+				baseOffset,
+				error
 			};
 		}
-		const outcome = (await connection.request(apis.produce, body, Math.ceil(this.#requestTimeoutMs * 4 / 3))).responses[0]?.partitionResponses[0];
-		if (outcome === void 0) throw new ConnectionError("the broker answered a produce request without its partition");
-		return outcome;
+		queue.epochBumps++;
+		queue.nextSequence = 0;
+		return {
+			partition,
+			records,
+			baseOffset,
+			error
+		};
 	}
 };
-// packages/client/src/fetched-records.ts
-const abortMarker = 0;
-function fetchedRecords(records, nextOffset, abortedTransactions) {
-	const taken = [];
-	let next = nextOffset;
-	const aborted = new AbortedProducers(abortedTransactions ?? []);
-	forEachBatch(records, (header, at) => {
-		if (!aborted.wrote(header, records, at) && !header.isControl) {
-			const { timestampType } = header;
-			for (const record of decodeBatch(records, at).records) if (record.offset >= nextOffset) taken.push({
-				...record,
-				timestampType
-			});
-		}
-		next = Math.max(next, header.lastOffset + 1);
-	});
-	return {
-		records: taken,
-		nextOffset: next
-	};
-}
-var AbortedProducers = class {
-	#ahead;
-	#open = new Set();
-	constructor(transactions) {
-		this.#ahead = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset);
-	}
-	wrote(header, records, at) {
-		for (let next = this.#ahead.at(-1); next !== void 0; next = this.#ahead.at(-1)) {
-			if (next.firstOffset > header.lastOffset) break;
-			this.#open.add(next.producerId);
-			this.#ahead.pop();
-		}
-		if (!header.isTransactional || !this.#open.has(header.producerId)) return false;
-		if (header.isControl && isAbort(records, at)) this.#open.delete(header.producerId);
-		return true;
-	}
-};
-function isAbort(records, at) {
-	const key = decodeBatch(records, at).records[0]?.key ?? null;
-	return key !== null && key.length >= 4 && key[3] === abortMarker;
-}
 // packages/client/src/reader.ts
 const earliest = -2;
 const latest = -1;
@@ -1072,7 +1122,7 @@ var PartitionReader = class {
 	async #goOn(position) {
 		const { topic, partition, nextOffset } = position;
 		const offsetOf = async (timestamp) => {
-			return (await listOffsets(this.#client, topic, [partition], timestamp)).get(partition) ?? 0;
+			return (await listOffsets(this.#client, topic, [partition], timestamp, this.#readCommitted)).get(partition) ?? 0;
 		};
 		const start = await offsetOf(-2);
 		const to = nextOffset < start ? start : await offsetOf(this.#whenGone?.to ?? -1);
@@ -1088,6 +1138,180 @@ var PartitionReader = class {
 		if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE) throw new ClientError(`Offset ${position.nextOffset} of ${position.topic}-${position.partition} is not in its log.`, { kind: "offsetOutOfRange" });
 		if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) throw new ClientError(`${position.topic}-${position.partition}: ${outcomeText(errorCode)}`);
 		this.#stale.add(position.topic);
+	}
+};
+// packages/client/src/coordinator-link.ts
+const noIdentity = {
+	producerId: -1,
+	producerEpoch: -1
+};
+var CoordinatorLink = class {
+	#client;
+	#transactionalId;
+	#nodeId = null;
+	constructor(client, transactionalId) {
+		this.#client = client;
+		this.#transactionalId = transactionalId;
+	}
+	ask(request) {
+		const client = this.#client;
+		return client.retry(async () => {
+			this.#nodeId ??= await client.findCoordinator("transaction", this.#transactionalId);
+			const nodeId = this.#nodeId;
+			try {
+				const answer = await request(await client.broker(nodeId), nodeId);
+				if (answer.errorCode !== errorCodes.NONE) throw this.#refusal(answer.errorCode);
+				return answer;
+			} catch (error) {
+				client.doubt(nodeId);
+				this.#nodeId = null;
+				throw error;
+			}
+		});
+	}
+	async nextIdentity(transactionTimeoutMs, former = noIdentity) {
+		const request = {
+			transactionalId: this.#transactionalId,
+			transactionTimeoutMs,
+			...former
+		};
+		const { producerId, producerEpoch } = await this.ask((coordinator) => coordinator.request(apis.initProducerId, request));
+		return {
+			producerId,
+			producerEpoch
+		};
+	}
+	#refusal(errorCode) {
+		const text = `Transactional id "${this.#transactionalId}": ${outcomeText(errorCode)}`;
+		return errorInfo(errorCode).retriable ? new RetriableError(text, true) : new ClientError(text);
+	}
+};
+// packages/client/src/transactional-producer.ts
+const transactionTimeoutMs = 6e4;
+const requestVersionsMax = {
+	1: {
+		produce: 11,
+		endTxn: 4
+	},
+	2: {
+		produce: 1e400,
+		endTxn: 1e400
+	}
+};
+const addPartitionsVersionMax = 3;
+var TransactionalProducer = class TransactionalProducer {
+	version;
+	#client;
+	#options;
+	#coordinator;
+	#senders = new Map();
+	#nextSequences = new Map();
+	#lastSends = new Map();
+	#identity = noIdentity;
+	#ready = Promise.resolve();
+	constructor(client, options, version) {
+		this.version = version;
+		this.#client = client;
+		this.#options = options;
+		this.#coordinator = new CoordinatorLink(client, options.transactionalId);
+	}
+	static async open(client, options) {
+		const { finalizedFeatures } = await client.request(apis.apiVersions, softwareOf("trimaran"));
+		const version = (finalizedFeatures.find(({ name }) => name === "transaction.version")?.maxVersionLevel ?? 0) >= 2 ? options.versionMax ?? 2 : 1;
+		const producer = new TransactionalProducer(client, options, version);
+		await producer.#takeEpoch();
+		return producer;
+	}
+	send(topic, partition, records) {
+		const name = partitionName(topic, partition);
+		const sent = (this.#lastSends.get(name) ?? this.#ready.then(() => this.#add(topic, partition))).then(() => this.#write(topic, partition, records));
+		sent.catch(() => {});
+		this.#lastSends.set(name, sent);
+		return sent;
+	}
+	commit() {
+		return this.#end(true);
+	}
+	abort() {
+		return this.#end(false);
+	}
+	async #end(committed) {
+		const sends = [...this.#lastSends.values()];
+		this.#lastSends.clear();
+		if (sends.length === 0) return void await this.#ready;
+		const ended = Promise.all(sends).then(() => this.#sendEnd(committed));
+		this.#ready = ended.then((attempts) => this.version === 1 && attempts > 1 ? this.#takeEpoch() : null);
+		this.#ready.catch(() => {});
+		await ended;
+	}
+	async #sendEnd(committed) {
+		const request = {
+			transactionalId: this.#options.transactionalId,
+			...this.#identity,
+			committed
+		};
+		let attempts = 0;
+		const { producerId, producerEpoch } = await this.#coordinator.ask((coordinator) => {
+			attempts++;
+			return coordinator.requestUpTo(apis.endTxn, requestVersionsMax[this.version].endTxn, request);
+		});
+		if (this.version === 2) this.#become({
+			producerId,
+			producerEpoch
+		});
+		return attempts;
+	}
+	async #takeEpoch() {
+		const timeoutMs = this.#options.transactionTimeoutMs ?? transactionTimeoutMs;
+		this.#become(await this.#coordinator.nextIdentity(timeoutMs, this.#identity));
+	}
+	#become(identity) {
+		this.#identity = identity;
+		this.#nextSequences.clear();
+	}
+	async #add(topic, partition) {
+		await this.#senderOf(topic).open();
+		if (this.version === 2) return;
+		const request = {
+			v3AndBelowTransactionalId: this.#options.transactionalId,
+			v3AndBelowProducerId: this.#identity.producerId,
+			v3AndBelowProducerEpoch: this.#identity.producerEpoch,
+			v3AndBelowTopics: [{
+				name: topic,
+				partitions: [partition]
+			}]
+		};
+		await this.#coordinator.ask(async (coordinator) => {
+			return { errorCode: ((await coordinator.requestUpTo(apis.addPartitionsToTxn, addPartitionsVersionMax, request)).resultsByTopicV3AndBelow[0]?.resultsByPartition[0])?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR };
+		});
+	}
+	async #write(topic, partition, records) {
+		const name = partitionName(topic, partition);
+		const baseSequence = this.#nextSequences.get(name) ?? 0;
+		const numbers = {
+			...this.#identity,
+			baseSequence
+		};
+		const { baseOffset, error } = await this.#senderOf(topic).send(partition, records, numbers);
+		if (error !== null) throw new ClientError(`${name}: ${error}`);
+		this.#nextSequences.set(name, sequenceAfter(baseSequence, records.length));
+		return baseOffset;
+	}
+	#senderOf(topic) {
+		const known = this.#senders.get(topic);
+		if (known !== void 0) return known;
+		const transactional = {
+			id: this.#options.transactionalId,
+			produceVersionMax: requestVersionsMax[this.version].produce
+		};
+		const sender = new BatchSender(this.#client, {
+			...this.#options,
+			topic,
+			acks: -1,
+			transactional
+		});
+		this.#senders.set(topic, sender);
+		return sender;
 	}
 };
 // packages/client/src/delete-topics.ts
@@ -1115,6 +1339,7 @@ var Subscription = class {
 	#member;
 	#names = [];
 	#uncommitted = new Map();
+	#unfinished = new Map();
 	#topics = [];
 	#shape = "";
 	#known = null;
@@ -1148,7 +1373,7 @@ var Subscription = class {
 			return [];
 		}
 		try {
-			return await this.#reader.poll(waitMs);
+			return await this.#read(waitMs);
 		} catch (error) {
 			const { length } = this.#topics;
 			await this.#look();
@@ -1156,14 +1381,39 @@ var Subscription = class {
 			return [];
 		}
 	}
+	async #read(waitMs) {
+		if (this.#member === null) return this.#reader.poll(waitMs);
+		const { positions } = this.#reader;
+		const before = positions.map(({ nextOffset }) => nextOffset);
+		const records = await this.#reader.poll(waitMs);
+		const lasts = new Map(records.map((record) => [nameOf(record), record.offset]));
+		for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
+			if (next === before[at]) continue;
+			const name = partitionName(topic, partition);
+			const last = lasts.get(name) ?? this.#unfinished.get(name)?.last;
+			if (last === void 0) this.#uncommitted.set(name, {
+				topic,
+				partition,
+				offset: next
+			});
+			else this.#unfinished.set(name, {
+				last,
+				next
+			});
+		}
+		return records;
+	}
 	done({ topic, partition, offset }) {
 		if (this.#member === null) return;
-		const next = {
+		const name = partitionName(topic, partition);
+		const unfinished = this.#unfinished.get(name);
+		const isLast = unfinished?.last === offset;
+		if (isLast) this.#unfinished.delete(name);
+		this.#uncommitted.set(name, {
 			topic,
 			partition,
-			offset: offset + 1
-		};
-		this.#uncommitted.set(partitionName(topic, partition), next);
+			offset: isLast ? unfinished.next : offset + 1
+		});
 	}
 	async commit() {
 		const offsets = [...this.#uncommitted.values()];
@@ -1200,6 +1450,7 @@ var Subscription = class {
 		this.#mustAssign = true;
 		const owned = this.#member === null ? partitionsOf(this.#topics) : await this.#member.join();
 		this.#reader.assign(await this.#positionsFor(owned));
+		this.#unfinished.clear();
 		this.#mustAssign = false;
 		this.#options.onAssigned?.(owned);
 	}
@@ -1237,6 +1488,6 @@ const partitionsOf = (topics) => topics.flatMap(({ name, partitions }) => partit
 	topic: name ?? "",
 	partition: partitionIndex
 })));
-export { ClientError, ClusterClient, ConnectionError, GroupMember, KafkaConnection, PartitionReader, Producer, RetriableError, Subscription, byLeader, commitOffsets, deleteTopics, earliest, fetchCommitted, fetchCommittedOffsets, latest, listOffsets, murmur2, nameOf, outcomeText, parseBootstrap, partitionForKey, partitionName, softwareOf, withClient };
+export { ClientError, ClusterClient, ConnectionError, CoordinatorLink, GroupMember, KafkaConnection, PartitionReader, Producer, RetriableError, Subscription, TransactionalProducer, byLeader, commitOffsets, deleteTopics, earliest, fetchCommitted, fetchCommittedOffsets, latest, listOffsets, murmur2, nameOf, outcomeText, parseBootstrap, partitionForKey, partitionName, skippedOffsets, softwareOf, withClient };
 
 //# sourceMappingURL=client2.js.map

@@ -4,6 +4,7 @@ import { Reader, apiByKey, apis, codecsOf, decodeRequestHeader, decodeResponse, 
 import { inspect, types } from "node:util";
 import { CloseConnection, consumerOffsetsTopic, errorResponses, internalTopics } from "./broker.js";
 import { isMainThread } from "node:worker_threads";
+import { skippedOffsets } from "./client2.js";
 import { partitionFor } from "./coordinator.js";
 import { join } from "node:path";
 import { effectiveTopicConfig, emptyImage, parseConfigValue, topicConfigs } from "./metadata.js";
@@ -147,6 +148,7 @@ const topicListsByKey = new Map([
 	[apis.createTopics.key, sameNames],
 	[apis.deleteRecords.key, sameNames],
 	[apis.offsetForLeaderEpoch.key, sameNames],
+	[apis.txnOffsetCommit.key, sameNames],
 	[apis.createPartitions.key, {
 		asked: "topics",
 		answered: "results"
@@ -215,21 +217,79 @@ function effectOf({ errorCode, isStored, delayMs }) {
 		...delayMs > 0 ? [`${delayMs} ms late`] : []
 	].join(", ");
 }
+// packages/cluster/src/in-process/transactions.ts
+function transactionsOf({ all, image }) {
+	const partitions = image?.topicsByName.get("__transaction_state")?.partitions ?? [];
+	return all.flatMap(({ nodeId, node }) => {
+		const coordinator = node?.broker?.transactions.coordinator;
+		if (coordinator === void 0) return [];
+		const isOwn = (id) => partitions[coordinator.partitionFor(id)]?.leader === nodeId;
+		return coordinator.describeOpen().filter(({ transactionalId }) => isOwn(transactionalId)).map((each) => ({
+			transactionalId: each.transactionalId,
+			state: each.transactionState,
+			coordinator: nodeId,
+			producerId: each.producerId,
+			producerEpoch: each.producerEpoch,
+			startedMs: each.transactionStartTimeMs,
+			timeoutMs: each.transactionTimeoutMs,
+			partitions: each.topics.flatMap(({ topic, partitions: numbers }) => numbers.map((partition) => ({
+				topic,
+				partition
+			})))
+		}));
+	}).sort((a, b) => a.transactionalId < b.transactionalId ? -1 : 1);
+}
+function openTransactionsIn(members, { topic, topicId, partition, leader }, transactions) {
+	const reads = members.liveNode(leader)?.broker?.replicas.reads;
+	const known = transactions.filter(({ partitions }) => partitions.some((each) => each.topic === topic && each.partition === partition));
+	return [...reads?.producers(topicId, partition).producers ?? []].filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0).map(({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
+		transactionalId: known.find((each) => each.producerId === producerId)?.transactionalId ?? null,
+		producerId,
+		producerEpoch,
+		firstOffset
+	})).sort((a, b) => a.firstOffset - b.firstOffset);
+}
+async function endTransactions(members, waits) {
+	if (members.image?.topicsByName.has("__transaction_state") !== true) return;
+	const anything = {
+		stateFilters: [],
+		producerIdFilters: [],
+		durationFilter: -1,
+		transactionalIdPattern: null
+	};
+	await waits.until(async () => {
+		const coordinators = members.live.flatMap(({ broker }) => broker?.transactions.coordinator ?? []);
+		const lists = await Promise.all(coordinators.map((each) => each.list(anything)));
+		const open = transactionsOf(members);
+		for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {
+			const request = {
+				transactionalId,
+				transactionTimeoutMs,
+				producerId: -1,
+				producerEpoch: -1
+			};
+			await members.liveNode(coordinator)?.broker?.transactions.coordinator.initProducerId(request);
+		}
+		return open.length === 0 && lists.every((each) => each.errorCode === errorCodes.NONE) || null;
+	}, "the open transactions did not end");
+}
 // packages/cluster/src/in-process/explain.ts
 function explain(sources) {
 	const { clusterId, controller, members, cuts, requests, clockAheadMs } = sources;
-	const nodes = members.map(({ nodeId, state, address, connectionCount, node }) => ({
+	const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
 		nodeId,
 		state,
 		address,
 		clients: connectionCount,
 		status: node?.status() ?? null
 	}));
+	const transactions = transactionsOf(members);
 	const account = {
 		clusterId,
 		controller,
 		nodes,
-		partitions: partitionsOf(nodes, controller !== null),
+		partitions: partitionsOf(nodes, controller !== null, (each) => openTransactionsIn(members, each, transactions)),
+		transactions,
 		cuts,
 		failing: requests.rules.map((rule) => ({
 			api: rule.failing.api.name,
@@ -246,7 +306,7 @@ function explain(sources) {
 	};
 }
 const bootstrapServersOf = (nodes) => nodes.map(({ address }) => address).join(",");
-function partitionsOf(nodes, hasController) {
+function partitionsOf(nodes, hasController, openIn) {
 	const told = nodes.flatMap(({ nodeId, status }) => status === null ? [] : [{
 		nodeId,
 		status
@@ -280,6 +340,8 @@ function partitionsOf(nodes, hasController) {
 			replicas,
 			isr,
 			highWatermark: led?.local.highWatermark ?? null,
+			lastStableOffset: led?.local.lastStableOffset ?? null,
+			openTransactions: openIn(each),
 			logEndOffsets: copies.map(({ nodeId, logEndOffset }) => ({
 				nodeId,
 				logEndOffset
@@ -327,6 +389,7 @@ function textOf(account) {
 			""
 		], partitions.map((one) => partitionRow(one, states))),
 		...leaderless.length === 0 ? [] : ["", ...leaderless],
+		...transactionLines(account.transactions, partitions),
 		...cuts.length + failing.length === 0 && clockAheadMs === 0 ? [] : [""],
 		...cuts.length === 0 ? [] : [`Cut: ${cuts.map(({ from, to }) => `${from} → ${to}`).join(", ")}.`],
 		...failing.map(failingText),
@@ -381,6 +444,38 @@ function remarks({ leader, replicas, isr, leading }, states) {
 		...pretenders.map((nodeId) => `node ${nodeId} still believes to lead it`)
 	];
 }
+function transactionLines(transactions, partitions) {
+	const rows = transactions.map((each) => [
+		each.transactionalId,
+		each.state,
+		...[
+			each.coordinator,
+			each.producerId,
+			each.producerEpoch
+		].map(String),
+		`${each.timeoutMs} ms`,
+		each.partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(", ")
+	]);
+	const lines = [...table([
+		"TRANSACTION",
+		"STATE",
+		"COORDINATOR",
+		"PRODUCER",
+		"EPOCH",
+		"TIMEOUT",
+		"PARTITIONS"
+	], rows), ...partitions.filter((one) => one.lastStableOffset !== one.highWatermark).map(heldBackText)];
+	return lines.length === 0 ? [] : ["", ...lines];
+}
+function heldBackText(one) {
+	const { topic, partition, lastStableOffset, highWatermark, openTransactions } = one;
+	return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${holderText(openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0)))}.`;
+}
+function holderText(holder) {
+	if (holder === void 0) return "a marker that is not replicated yet";
+	if (holder.transactionalId !== null) return `transaction ${holder.transactionalId}`;
+	return `a transaction of producer ${holder.producerId} that no running coordinator knows`;
+}
 function failingText({ api, error, left, nodeId, topic }) {
 	const where = `${nodeId === null ? "" : ` to node ${nodeId}`}${topic === null ? "" : ` of topic ${topic}`}`;
 	return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`;
@@ -425,6 +520,7 @@ function watchForgotten(brokers, lookMs = checkEveryMs) {
 // packages/cluster/src/in-process/groups.ts
 const latestTimestamp = -1;
 const earliestTimestamp = -2;
+const pieceBytes = 1048576;
 var Groups = class {
 	#members;
 	#waits;
@@ -525,8 +621,9 @@ var Groups = class {
 				partition
 			};
 			const [start, end] = [endOf(broker, at, earliestTimestamp), endOf(broker, at, latestTimestamp)];
-			if (start === null || end === null) return 1e400;
-			return sum + Math.max(0, end - Math.max(start, committed.get(partition) ?? -1));
+			if (!broker || start === null || end === null) return 1e400;
+			const from = Math.max(start, committed.get(partition) ?? -1);
+			return sum + Math.max(0, end - from - skippedFrom(broker, at, from));
 		}, 0);
 	}
 };
@@ -539,6 +636,33 @@ function endOf(broker, at, timestamp) {
 		currentLeaderEpoch: -1
 	});
 	return found?.errorCode === errorCodes.NONE ? found.offset : null;
+}
+function skippedFrom({ replicas: { reads } }, at, from) {
+	const { producers } = reads.producers(at.topicId, at.partition);
+	if (![...producers].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)) return 0;
+	const part = {
+		...at,
+		currentLeaderEpoch: -1,
+		lastFetchedEpoch: -1,
+		maxBytes: pieceBytes
+	};
+	for (let fetchOffset = from, total = 0;;) {
+		const [read] = reads.peek({
+			maxWaitMs: 0,
+			minBytes: 0,
+			maxBytes: pieceBytes,
+			isolation: "readCommitted",
+			allowFollower: false,
+			partitions: [{
+				...part,
+				fetchOffset
+			}]
+		});
+		const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions);
+		if (skipped === void 0 || skipped.nextOffset <= fetchOffset) return total;
+		total += skipped.count;
+		fetchOffset = skipped.nextOffset;
+	}
 }
 const isPassing = (errorCode) => errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable;
 // packages/cluster/src/in-process/link-faults.ts
@@ -701,9 +825,12 @@ function memberConfig(nodeId, options, logEvent, joins = null) {
 	const replicas = String(Math.min(3, options.nodes));
 	const loaded = loadConfig({ overrides: {
 		"offsets.topic.replication.factor": replicas,
+		"transaction.state.log.replication.factor": replicas,
+		"transaction.state.log.min.isr": options.nodes >= 3 ? "2" : "1",
 		"default.replication.factor": replicas,
 		"group.initial.rebalance.delay.ms": "0",
 		"offsets.topic.num.partitions": "3",
+		"transaction.state.log.num.partitions": "3",
 		...asText(config),
 		"node.id": String(nodeId),
 		"process.roles": "broker,controller",
@@ -1601,6 +1728,7 @@ var Cluster = class {
 		const brokerCount = this.nodeIds.length;
 		await this.#waits.for(Promise.all(this.#members.live.map((node) => node.whenImage((image) => unfencedCount(image) === brokerCount))), "not every node took its place again");
 		await this.#settings.restore();
+		await endTransactions(this.#members, this.#waits);
 		await this.#groups.deleteAll();
 		await this.#topics.deleteAll();
 	}
@@ -1657,7 +1785,7 @@ var Cluster = class {
 		return explain({
 			clusterId: this.#clusterId,
 			controller: this.controller(),
-			members: this.#members.all,
+			members: this.#members,
 			cuts: this.#links.cuts,
 			requests: this.#requests,
 			clockAheadMs: this.#clock.aheadMs

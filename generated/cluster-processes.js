@@ -311,6 +311,7 @@ function nodeSettings(state, node) {
 	const voters = state.nodes.filter((each) => each.joined !== true).map((voter) => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(",");
 	const servers = state.nodes.filter((each) => each.id !== node.id).map((each) => `127.0.0.1:${each.nodePort}`).join(",");
 	const replicas = String(Math.min(3, state.nodes.length));
+	const inSyncMin = state.nodes.length >= 3 ? "2" : "1";
 	return new Map([
 		["process.roles", "broker,controller"],
 		["node.id", String(node.id)],
@@ -321,7 +322,9 @@ function nodeSettings(state, node) {
 		["http.listener", `127.0.0.1:${node.httpPort}`],
 		["default.replication.factor", replicas],
 		["offsets.topic.replication.factor", replicas],
-		["min.insync.replicas", state.nodes.length >= 3 ? "2" : "1"],
+		["transaction.state.log.replication.factor", replicas],
+		["transaction.state.log.min.isr", inSyncMin],
+		["min.insync.replicas", inSyncMin],
 		["group.initial.rebalance.delay.ms", "0"]
 	]);
 }

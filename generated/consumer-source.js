@@ -1,7 +1,7 @@
 import { ClusterClient, GroupMember, PartitionReader, Subscription, listOffsets } from "./client2.js";
 import { UsageError } from "./tool.js";
 import { logLine } from "./log2.js";
-import { isTrue, wholeSetting } from "./settings.js";
+import { isReadCommitted, isTrue, wholeSetting } from "./settings.js";
 import { setTimeout } from "node:timers/promises";
 import { matchingTopics, namedTopics } from "./topic-search.js";
 // packages/cli/src/scripts/data/shown-group.ts
@@ -41,7 +41,7 @@ function recordSource(client, clientOptions, options, settings) {
 	const partition = options.wholeNumber("partition");
 	if (partition === void 0 && options.has("offset")) throw new UsageError("The partition is required when offset is specified.");
 	const findTopics = topicsOf(client, options, settings);
-	const readCommitted = (options.one("isolation-level") ?? settings.get("isolation.level")) === "read_committed";
+	const readCommitted = isReadCommitted(options.one("isolation-level") ?? settings.get("isolation.level"));
 	if (partition !== void 0) {
 		if (groupId !== null) throw new UsageError("Options group and partition cannot be specified together.");
 		const start = startOf(options);
@@ -118,10 +118,10 @@ var OnePartition = class {
 		return this.#reader.poll(waitMs);
 	}
 	async #place() {
-		const { topic, partition, start } = this.#wanted;
+		const { topic, partition, start, readCommitted } = this.#wanted;
 		const { partitions } = await this.#client.topic(topic, true);
 		if (!partitions.some(({ partitionIndex }) => partitionIndex === partition)) throw new UsageError(`${topic} has ${partitions.length} partitions, and no ${partition}.`);
-		const nextOffset = start >= 0 ? start : (await listOffsets(this.#client, topic, [partition], start)).get(partition) ?? 0;
+		const nextOffset = start >= 0 ? start : (await listOffsets(this.#client, topic, [partition], start, readCommitted)).get(partition) ?? 0;
 		this.#reader.assign([{
 			topic,
 			partition,

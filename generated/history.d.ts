@@ -50,6 +50,12 @@ export interface Transaction {
   /** A `failed` transaction was aborted. */
   status: 'open' | 'acked' | 'failed' | 'unknown';
 }
+/** Says how far read_committed consumers get in a partition, after every transaction has had the time to end. */
+export interface StableEnd {
+  readonly partition: PartitionName;
+  readonly lastStableOffset: number;
+  readonly highWatermark: number;
+}
 /** A partition that keeps the last record of each key, and may drop the earlier ones at any time. */
 export interface CompactedPartition {
   /** Records that are older may be gone altogether; Infinity means that only compaction takes records away. */
@@ -136,6 +142,7 @@ export declare class History {
   readonly commits: OffsetCommit[];
   readonly offsetFetches: OffsetFetch[];
   readonly transactions: Transaction[];
+  readonly stableEnds: StableEnd[];
   readonly faults: Fault[];
   readonly compacted: Map<string, CompactedPartition>;
   /** Partitions that were deleted while the history was recorded, so that their records may be gone. */
@@ -156,7 +163,7 @@ export interface Anomaly {
   readonly offsets: readonly number[];
 }
 /** Names are those of Jepsen's Kafka workload where it has one. */
-export type AnomalyName = 'lost-write' | 'unseen' | 'lost-key' | 'stale-key' | 'duplicate' | 'inconsistent-offsets' | 'aborted-read' | 'nonmonotonic-poll' | 'poll-skip' | 'int-nonmonotonic-poll' | 'int-poll-skip' | 'nonmonotonic-send' | 'int-nonmonotonic-send' | 'int-send-skip' | 'precommitted-read' | 'torn-transaction' | 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime' | 'realtime-inversion' | 'end-goes-back' | 'start-goes-back' | 'two-owners' | 'older-generation' | 'lost-commit';
+export type AnomalyName = 'lost-write' | 'unseen' | 'lost-key' | 'stale-key' | 'duplicate' | 'inconsistent-offsets' | 'aborted-read' | 'nonmonotonic-poll' | 'poll-skip' | 'int-nonmonotonic-poll' | 'int-poll-skip' | 'nonmonotonic-send' | 'int-nonmonotonic-send' | 'int-send-skip' | 'precommitted-read' | 'torn-transaction' | 'hanging-transaction' | 'G0' | 'G1c' | 'G1c-process' | 'G1c-realtime' | 'realtime-inversion' | 'end-goes-back' | 'start-goes-back' | 'two-owners' | 'older-generation' | 'lost-commit';
 /** Goes through a history and tells every place where one promise was not kept. */
 export type Finder = (history: History) => Iterable<Anomaly>;
 /** A record that was sent to a compacted partition and may be in it. */
@@ -275,8 +282,15 @@ export interface Verdict {
     readonly leaderOnly: number;
     /** The client never learned whether these records were written. */
     readonly unknown: number;
+    /** These records were refused, or their transactions were aborted. */
     readonly refused: number;
     readonly read: number;
+  };
+  /** Says how transactions ended, as far as their clients know. */
+  readonly transactions: {
+    readonly committed: number;
+    readonly aborted: number;
+    readonly unknown: number;
   };
   /** Says how much compaction had to do, and how much it did. */
   readonly compaction: {

@@ -1,5 +1,5 @@
 import { expect } from "@jest/globals";
-import { d as StartClusterOptions } from "./types-index2.js";
+import { p as StartClusterOptions } from "./types-index2.js";
 import { r as Fixtures, t as ClusterTest } from "./types-lending-tests.js";
 import { r as TestCluster } from "./types-local-cluster.js";
 /** A test of Jest that has a cluster: `test('…', async ({ cluster }) => …)`. */

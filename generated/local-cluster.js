@@ -109,11 +109,11 @@ var TopicAccess = class {
 	}
 	#offsets(topic, positions, timestamp) {
 		const partitions = positions.map(({ partition }) => partition);
-		return listOffsets(this.#client, topic, partitions, timestamp);
+		return listOffsets(this.#client, topic, partitions, timestamp, true);
 	}
 	async #gather(positions, wantsMore, { isOpen, untilMs }) {
 		const reader = new PartitionReader(this.#client, {
-			readCommitted: false,
+			readCommitted: true,
 			maxWaitMs: 0
 		});
 		const found = [];
@@ -203,6 +203,18 @@ var ClusterWaits = class {
 			seen: () => cluster.topicNames().includes(topic) ? "it has none" : `there is no such topic; ${listed("topic", cluster.topicNames())}`
 		});
 	}
+	async markers(topic) {
+		const { cluster, waitMs } = this.#sources;
+		const due = () => cluster.explain().transactions.filter(({ state, partitions }) => state !== "Ongoing" && partitions.some((each) => each.topic === topic));
+		for (const { transactionalId, startedMs, state } of due()) {
+			const isSame = (other) => other.transactionalId === transactionalId && other.startedMs === startedMs;
+			await this.#until(waitMs(), {
+				look: () => due().some(isSame) ? null : true,
+				wanted: `the markers in topic ${topic}`,
+				seen: () => `transaction ${transactionalId} is in ${state}`
+			});
+		}
+	}
 	async #until(timeoutMs, { look, wanted, seen }) {
 		const untilMs = performance$1.now() + timeoutMs;
 		for (;;) {
@@ -248,11 +260,12 @@ var LocalCluster = class extends Cluster {
 	#nodeCount = this.nodeIds.length;
 	#waitMs = defaultWaitMs;
 	#lastWaitEndsMs = 1e400;
-	until = new ClusterWaits({
+	#clusterWaits = new ClusterWaits({
 		cluster: this,
 		topics: () => this.#access,
 		waitMs: () => this.waitMs
 	});
+	until = this.#clusterWaits;
 	constructor(options = {}) {
 		super({
 			...options,
@@ -292,6 +305,7 @@ var LocalCluster = class extends Cluster {
 	}
 	async records(topic) {
 		this.#mustExist(topic);
+		await this.#clusterWaits.markers(topic);
 		return (await this.#access.read(topic, performance.now() + this.waitMs)).map(toStored);
 	}
 	get isAsStarted() {

@@ -1,5 +1,5 @@
 import { ByPartition, ClusterError, Slots, assert, emptyBytes, errorCodes, lend, letGo, must, partitionKey, passOn, share } from "./common.js";
-import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, encodeBatch, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
+import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, decodeMarkerBatch, encodeBatch, encodeMarkerBatch, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
 // packages/log/src/directory/checkpoints.ts
 const decoder = new TextDecoder("utf-8", { fatal: false });
 const encoder = new TextEncoder();
@@ -417,6 +417,8 @@ var LeaderEpochs = class {
 		this.#starts = starts;
 	}
 };
+const openTransactionCountMax = 1e4;
+const exhaustedEpoch = 32767;
 const undeterminedMax = 1e3;
 const sequenceCount = 2 ** 31;
 const silenceMs = 3e5;
@@ -427,9 +429,11 @@ const next = { kind: "next" };
 var ProducerStates = class {
 	#entries = noEntries;
 	#open = noneOpen;
+	#firstOpenOffset = null;
 	#undetermined = noneUndetermined;
 	#changedAt = 0;
 	#lookedAtWallMs = -1e400;
+	#forgottenMarkerOffset = -1;
 	get count() {
 		return this.#entries.size;
 	}
@@ -442,19 +446,40 @@ var ProducerStates = class {
 	entries() {
 		return this.#entries.values();
 	}
+	*openTransactions() {
+		for (const producerId of this.#open.keys()) yield this.#entries.get(producerId);
+	}
 	get undetermined() {
 		return this.#undetermined;
 	}
-	check(header, marker) {
+	check(header, marker, leaderEpoch, terms) {
 		const entry = this.#entries.get(header.producerId);
-		if (marker !== null) return checkMarker(entry, header, marker);
-		if (entry === void 0) return next;
+		if (marker !== null) return checkMarker(entry, header, marker, terms?.markerVersion ?? 0);
+		const opening = header.isTransactional ? this.#checkOpening(entry, header, leaderEpoch, terms?.guard) : null;
+		if (entry === void 0) return opening ?? next;
 		const duplicate = findDuplicate(entry, header);
 		if (duplicate !== void 0) return {
 			kind: "duplicate",
 			batch: duplicate
 		};
-		return checkEpoch(entry, header) ?? checkSequence(entry, header) ?? checkTransaction(entry, header);
+		return checkEpoch(entry, header) ?? opening ?? checkSequence(entry, header) ?? checkTransaction(entry, header);
+	}
+	#checkOpening(entry, header, leaderEpoch, guard) {
+		if (entry !== void 0 && isInOpenTransaction(entry, header)) return null;
+		if (this.#open.size >= 1e4 && !this.#open.has(header.producerId)) return rejected(errorCodes.NOT_ENOUGH_REPLICAS, `the partition has ${openTransactionCountMax} open transactions, which is the limit: try again when one has ended`);
+		if (guard === void 0) return null;
+		if (guard.leaderEpoch !== leaderEpoch || this.#forgottenMarkerOffset >= guard.logEndOffset) return rejected(errorCodes.NOT_ENOUGH_REPLICAS, "the partition has changed while the transaction was verified: try again");
+		if ((entry?.markers?.lastUnfencedOffset ?? -1) >= guard.logEndOffset) return rejected(errorCodes.INVALID_TXN_STATE, `the transaction of producer ${header.producerId} has ended while the batch was verified`, "batch refused: its marker came first");
+		if (entry !== void 0 || header.baseSequence <= guard.firstSequenceMax) return null;
+		return rejected(errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER, `producer ${header.producerId} epoch ${header.producerEpoch}: sequence ${header.baseSequence}, expected ${guard.firstSequenceMax}`, "batch refused: an earlier one is due");
+	}
+	noteMarker({ producerId, lastOffset }, transactionVersion) {
+		const entry = this.#entries.get(producerId);
+		if (entry === void 0) return;
+		entry.markers = {
+			lastOffset,
+			lastUnfencedOffset: transactionVersion < 2 ? lastOffset : entry.markers?.lastUnfencedOffset ?? -1
+		};
 	}
 	apply(header, marker) {
 		const entry = this.#touch(header.producerId);
@@ -478,6 +503,7 @@ var ProducerStates = class {
 		if (header.isTransactional && entry.currentTransactionFirstOffset < 0) {
 			entry.currentTransactionFirstOffset = header.baseOffset;
 			this.#open.set(header.producerId, header.baseOffset);
+			this.#firstOpenOffset ??= header.baseOffset;
 		}
 		return null;
 	}
@@ -511,48 +537,51 @@ var ProducerStates = class {
 		if (firstOffset < 0) return null;
 		entry.currentTransactionFirstOffset = -1;
 		this.#open.delete(header.producerId);
+		if (firstOffset === this.#firstOpenOffset) this.#firstOpenOffset = this.#open.values().next().value ?? null;
 		const decided = {
 			firstOffset,
 			lastOffset: header.lastOffset
 		};
-		this.#undetermined.push(decided);
-		if (this.#undetermined.length > undeterminedMax) this.#mergeOldest();
+		this.#addUndetermined(decided);
 		return {
 			...decided,
 			producerId: header.producerId,
-			committed: marker.committed
+			committed: marker.isCommit
 		};
 	}
-	#mergeOldest() {
-		const [first, second] = this.#undetermined.splice(0, 2);
-		assert(first !== void 0 && second !== void 0, "there are two transactions to merge");
-		this.#undetermined.unshift({
-			firstOffset: Math.min(first.firstOffset, second.firstOffset),
-			lastOffset: Math.max(first.lastOffset, second.lastOffset)
-		});
+	#addUndetermined(decided) {
+		const list = this.#undetermined;
+		while ((list.at(-1)?.firstOffset ?? -1) > decided.firstOffset) list.pop();
+		list.push(decided);
+		if (list.length <= undeterminedMax) return;
+		const { firstOffset } = list.shift();
+		list[0] = {
+			firstOffset,
+			lastOffset: list[0].lastOffset
+		};
 	}
 	#dropLongestSilent() {
 		for (const entry of this.#entries.values()) {
 			if (entry.currentTransactionFirstOffset >= 0) continue;
-			this.#entries.delete(entry.producerId);
+			this.#forget(entry);
 			return;
 		}
 	}
+	#forget({ producerId, markers }) {
+		this.#entries.delete(producerId);
+		this.#forgottenMarkerOffset = Math.max(this.#forgottenMarkerOffset, markers?.lastOffset ?? -1);
+	}
 	firstUnstableOffset(highWatermark) {
-		let replicated = 0;
-		while (replicated < this.#undetermined.length) {
-			const { lastOffset } = this.#undetermined[replicated];
-			if (lastOffset >= highWatermark) break;
-			replicated++;
+		const list = this.#undetermined;
+		while (list.length > 0) {
+			const { firstOffset, lastOffset } = list[0];
+			if (lastOffset >= highWatermark) return Math.min(firstOffset, this.#firstOpenOffset ?? firstOffset);
+			list.shift();
 		}
-		if (replicated > 0) this.#undetermined.splice(0, replicated);
-		let first = this.firstOpenOffset();
-		for (const { firstOffset } of this.#undetermined) if (first === null || firstOffset < first) first = firstOffset;
-		return first;
+		return this.#firstOpenOffset;
 	}
 	firstOpenOffset() {
-		const first = this.#open.values().next();
-		return first.done === true ? null : first.value;
+		return this.#firstOpenOffset;
 	}
 	expire(nowWallMs, expirationMs) {
 		const sinceMs = nowWallMs - this.#lookedAtWallMs;
@@ -564,7 +593,7 @@ var ProducerStates = class {
 			entry.isSilent = true;
 			if (!isSilent || entry.currentTransactionFirstOffset >= 0) continue;
 			if (nowWallMs - entry.lastTimestampMs < expirationMs) continue;
-			this.#entries.delete(entry.producerId);
+			this.#forget(entry);
 			expired++;
 		}
 		return expired;
@@ -576,20 +605,24 @@ var ProducerStates = class {
 		const open = entries.filter((entry) => entry.currentTransactionFirstOffset >= 0);
 		open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset);
 		for (const entry of open) this.#open.set(entry.producerId, entry.currentTransactionFirstOffset);
-		this.#undetermined = [...undetermined];
+		this.#firstOpenOffset = open[0]?.currentTransactionFirstOffset ?? null;
+		this.#undetermined = [];
+		for (const decided of undetermined) this.#addUndetermined(decided);
 	}
 };
-function rejected(errorCode, errorMessage) {
+function rejected(errorCode, errorMessage, event) {
 	return {
 		kind: "rejected",
 		errorCode,
-		errorMessage
+		errorMessage,
+		...event && { event }
 	};
 }
 function findDuplicate(entry, header) {
 	if (entry.producerEpoch !== header.producerEpoch || header.baseSequence < 0) return void 0;
 	return entry.batches.find((batch) => batch.lastSequence === header.lastSequence && batch.offsetDelta === header.lastOffsetDelta);
 }
+const isInOpenTransaction = (entry, header) => entry.currentTransactionFirstOffset >= 0 && entry.producerEpoch === header.producerEpoch;
 function checkEpoch(entry, header) {
 	if (header.producerEpoch >= entry.producerEpoch) return null;
 	return rejected(errorCodes.INVALID_PRODUCER_EPOCH, `producer ${header.producerId} has epoch ${entry.producerEpoch}, not ${header.producerEpoch}`);
@@ -605,10 +638,11 @@ function checkTransaction(entry, header) {
 	if (entry.currentTransactionFirstOffset < 0 || header.isTransactional) return next;
 	return rejected(errorCodes.INVALID_TXN_STATE, `producer ${header.producerId} has an open transaction, the batch is not part of it`);
 }
-function checkMarker(entry, header, marker) {
+function checkMarker(entry, header, marker, transactionVersion) {
 	if (entry === void 0) return next;
 	const stale = checkEpoch(entry, header);
 	if (stale !== null) return stale;
+	if (transactionVersion >= 2 && isInOpenTransaction(entry, header) && header.producerEpoch < exhaustedEpoch) return rejected(errorCodes.INVALID_PRODUCER_EPOCH, `the open transaction of producer ${header.producerId} needs a marker with an epoch above ${entry.producerEpoch}`);
 	if (marker.coordinatorEpoch < entry.coordinatorEpoch) return rejected(errorCodes.TRANSACTION_COORDINATOR_FENCED, `the marker has coordinator epoch ${marker.coordinatorEpoch}, but the log has seen epoch ${entry.coordinatorEpoch}`);
 	return next;
 }
@@ -631,9 +665,12 @@ function abortedAt(index, number) {
 		lastStableOffset: int64At(bytes, at + 26)
 	};
 }
-function truncateAborted(index, endOffset) {
+function abortedCountBelow(index, offset) {
 	const { bytes } = index;
-	index.truncateTo(index.countWhile((at) => int64At(bytes, at + 18) < endOffset));
+	return index.countWhile((at) => int64At(bytes, at + 18) < offset);
+}
+function truncateAborted(index, endOffset) {
+	index.truncateTo(abortedCountBelow(index, endOffset));
 }
 // packages/log/src/producers/producer-snapshot.ts
 const snapshotVersion = 1;
@@ -714,7 +751,7 @@ function decodeProducerSnapshot(bytes) {
 	if (int16At(bytes, 0) !== snapshotVersion) return null;
 	if (uint32At(bytes, 2) !== crc32c(bytes, entriesAt, bytes.length)) return null;
 	const count = int32At(bytes, entriesAt);
-	if (count < 0 || count > 5e4) return null;
+	if (count < 0) return null;
 	let at = headBytes;
 	if (at + count * entryBytes > bytes.length) return null;
 	const entries = [];
@@ -839,20 +876,6 @@ function removeSnapshots(disk, directory, isUnwanted) {
 	if (unwanted.length > 0) disk.syncDirectory(directory);
 }
 // packages/log/src/producers/replay.ts
-const abortType = 0;
-const commitType = 1;
-const markerBytesMax = 1024;
-function readMarker(batch) {
-	const record = decodeBatch(batch, 0, { maxDecompressedBytes: markerBytesMax }).records[0];
-	if (record === void 0 || record.key === null || record.key.length < 4) return null;
-	const type = int16At(record.key, 2);
-	if (type !== abortType && type !== commitType) return null;
-	if (record.value === null || record.value.length < 6) return null;
-	return {
-		committed: type === commitType,
-		coordinatorEpoch: int32At(record.value, 2)
-	};
-}
 function applyBatch(states, header, marker, indexes) {
 	if (header.producerId < 0 || header.isControl && marker === null) return;
 	const decided = states.apply(header, marker);
@@ -865,7 +888,7 @@ function applyBatch(states, header, marker, indexes) {
 	});
 }
 function applyScanned(states, batch, indexes) {
-	const marker = batch.header.isControl ? readMarker(batch.bytes()) : null;
+	const marker = batch.header.isControl ? decodeMarkerBatch(batch.bytes()) : null;
 	applyBatch(states, batch.header, marker, indexes);
 }
 function replayProducers(disk, directory, segments, endOffset) {
@@ -1474,6 +1497,7 @@ var Segment = class {
 	writtenAtWallMs = null;
 	indexes = null;
 	summary = null;
+	decidedBelow = null;
 	isDetached = false;
 	#notesKnown = true;
 	#hints = noHints;
@@ -1902,6 +1926,16 @@ var Segments = class {
 		this.#knowNotes(segment);
 		return segment.maxTimestampMs;
 	}
+	decidedBelow(segment) {
+		segment.decidedBelow ??= readSnapshot(this.context.disk, this.directory, segment.baseOffset)?.entries.reduce((lowest, { currentTransactionFirstOffset: first }) => first < 0 ? lowest : Math.min(lowest, first), segment.baseOffset) ?? 0;
+		return segment.decidedBelow;
+	}
+	mayHaveAborted(segment) {
+		this.#knowNotes(segment);
+		if (segment.indexes !== null) return segment.indexes.aborted.count > 0;
+		const path = segmentFilePath(this.directory, segment.baseOffset, "txnindex");
+		return segment.summary?.abortedCrc !== 0 || this.context.disk.exists(path);
+	}
 	writtenAtMs(segment) {
 		segment.writtenAtWallMs ??= this.context.disk.modifiedAtMs?.(segment.file.path) ?? segment.openedAtWallMs;
 		return segment.writtenAtWallMs;
@@ -1938,11 +1972,12 @@ var Segments = class {
 	}
 	detached(sources) {
 		const { files, disk, clock } = this.context;
-		const { baseOffset } = must(sources[0], "a group has a segment");
+		const { baseOffset, decidedBelow } = must(sources[0], "a group has a segment");
 		const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`;
 		const segment = new Segment(baseOffset, PooledFile.create(files, disk, path), this, clock.wallMs());
 		segment.writtenAtWallMs = Math.max(...sources.map((source) => this.writtenAtMs(source)));
 		segment.isDetached = true;
+		segment.decidedBelow = decidedBelow;
 		segment.indexes = emptyIndexes(this.directory, baseOffset);
 		return segment;
 	}
@@ -2181,10 +2216,20 @@ var AbortedData = class {
 		else list.push(aborted);
 	}
 	has(header) {
-		if (!header.isTransactional || header.isControl) return false;
+		return header.isTransactional && !header.isControl && this.of(header) !== null;
+	}
+	of(header) {
 		const list = this.#byProducer.get(header.producerId);
-		if (list === void 0) return false;
-		return list.some(({ firstOffset, lastOffset }) => header.baseOffset >= firstOffset && header.baseOffset < lastOffset);
+		if (list === void 0) return null;
+		let low = 0;
+		let high = list.length;
+		while (low < high) {
+			const middle = low + high >>> 1;
+			if (list[middle].lastOffset < header.baseOffset) low = middle + 1;
+			else high = middle;
+		}
+		const found = list[low];
+		return found !== void 0 && found.firstOffset <= header.baseOffset ? found : null;
 	}
 };
 const unpackedBytesMax = 1024 ** 3;
@@ -2210,12 +2255,19 @@ function filterBatch(bytes, header, rules) {
 }
 function filterMarker(bytes, header, rules) {
 	if (header.producerId < 0) return bytes;
+	const isOpenInSnapshot = rules.openAtStart().delete(header.producerId);
 	if (rules.withData.delete(header.producerId)) return bytes;
-	if (header.hasDeleteHorizon) return isPast(header, rules) ? endOfEpoch(header, rules) : bytes;
-	return rewritten(header, recordsOf$1(bytes), rules.nowWallMs + rules.deleteRetentionMs);
+	if (!header.hasDeleteHorizon) return rewritten(header, recordsOf$1(bytes), rules.nowWallMs + rules.deleteRetentionMs);
+	return !isPast(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules) ? bytes : endOfEpoch(header, rules);
+}
+function isLastOfProducer(header, rules) {
+	const producer = rules.producers.get(header.producerId);
+	return producer?.producerEpoch === header.producerEpoch && producer.lastTimestampMs === header.maxTimestampMs;
 }
 function emptied(header, rules) {
-	return (header.producerId < 0 ? void 0 : rules.producers.get(header.producerId))?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset) === true ? rewritten(header, [], null) : endOfEpoch(header, rules);
+	if ((header.producerId < 0 ? void 0 : rules.producers.get(header.producerId))?.batches.some(({ lastOffset }) => lastOffset === header.lastOffset) !== true) return endOfEpoch(header, rules);
+	if (header.isTransactional) rules.withData.add(header.producerId);
+	return rewritten(header, [], null);
 }
 function endOfEpoch({ lastOffset, partitionLeaderEpoch, maxTimestampMs }, rules) {
 	return rules.epochs.epochAt(lastOffset + 1) !== partitionLeaderEpoch ? closingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null;
@@ -2288,6 +2340,7 @@ var Compaction = class {
 	#limits;
 	#number;
 	#steps;
+	#removedMarkerCount = 0;
 	constructor(state, limits, count, dirtyFrom) {
 		this.#state = state;
 		this.#limits = limits;
@@ -2347,7 +2400,8 @@ var Compaction = class {
 		state.context.logEvent("debug", "log compacted", {
 			directory: segments.directory,
 			endOffset: state.firstDirtyOffset,
-			removedBytes: bytesBefore - state.sizeBytes
+			removedBytes: bytesBefore - state.sizeBytes,
+			removedMarkerCount: this.#removedMarkerCount
 		});
 	}
 	#replace(sources, cleaned) {
@@ -2376,10 +2430,14 @@ var Compaction = class {
 		}
 		return sources.length;
 	}
-	*#copy(group, endOffset, rules) {
+	*#copy(group, endOffset, rulesOfPass) {
 		const { segments, epochs } = this.#state;
 		const { config } = this.#limits;
 		const cleaned = segments.detached(group);
+		const rules = {
+			...rulesOfPass,
+			openAtStart: openTransactionsAt(segments, cleaned.baseOffset)
+		};
 		let nextOffset = cleaned.baseOffset;
 		let lastTimestampMs = -1;
 		let isWhole = false;
@@ -2397,15 +2455,16 @@ var Compaction = class {
 				const parts = [];
 				for (const _ of inSteps(segment, (bytes, header) => {
 					lastTimestampMs = header.maxTimestampMs;
+					const entry = header.isControl && rules.withData.has(header.producerId) ? rules.aborted.of(header) : null;
+					if (entry !== null) appendAborted(aborted, entry);
 					const kept = filterBatch(bytes, header, rules);
 					if (kept !== null) parts.push(kept);
+					else if (header.isControl) this.#removedMarkerCount++;
 				})) {
 					append(parts);
 					parts.length = 0;
 					yield;
 				}
-				const from = segments.indexesOf(segment).aborted;
-				for (let at = 0; at < from.count; at++) appendAborted(aborted, abortedAt(from, at));
 			}
 			if (nextOffset < endOffset) {
 				const lastOffset = endOffset - 1;
@@ -2419,6 +2478,10 @@ var Compaction = class {
 		return cleaned;
 	}
 };
+function openTransactionsAt(segments, offset) {
+	let open;
+	return () => open ??= new Set(Array.from(segments.producersAt(offset).openTransactions(), (entry) => entry.producerId));
+}
 function sizeOf(parts) {
 	let sizeBytes = 0;
 	for (const part of parts) sizeBytes += part.length;
@@ -2469,7 +2532,7 @@ function readFollowerBatches(records, expected) {
 		batches.push({
 			header,
 			at,
-			marker: header.isControl ? readMarker(records.subarray(at, end)) : null
+			marker: header.isControl ? decodeMarkerBatch(records.subarray(at, end)) : null
 		});
 		nextOffset = header.lastOffset + 1;
 		latestEpoch = Math.max(latestEpoch, header.partitionLeaderEpoch);
@@ -2848,6 +2911,28 @@ function jitterMs(segment, config) {
 	for (const character of segment.file.path) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 16777619);
 	return (hash >>> 0) % rangeMs;
 }
+// packages/log/src/segment/aborted-lookup.ts
+function abortedBetween(segments, from, to) {
+	return inMarkerOrder(segments, from, to).map(({ producerId, firstOffset }) => ({
+		producerId,
+		firstOffset
+	})).sort((a, b) => a.firstOffset - b.firstOffset);
+}
+function inMarkerOrder(segments, from, to) {
+	const found = [];
+	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
+		const segment = segments.at(number);
+		if (segment.baseOffset >= to && segments.decidedBelow(segment) >= to) break;
+		if (!segments.mayHaveAborted(segment)) continue;
+		const { aborted } = segments.indexesOf(segment);
+		for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
+			const entry = abortedAt(aborted, at);
+			if (entry.firstOffset < to) found.push(entry);
+			if (entry.lastStableOffset >= to) return found;
+		}
+	}
+	return found;
+}
 // packages/log/src/segment/lookups.ts
 function findTimestamp(segments, wanted) {
 	let number = Math.max(0, segments.floor(wanted.from));
@@ -2916,21 +3001,6 @@ function recordsOf(batch) {
 			timestampMs: maxTimestampMs
 		}];
 	}
-}
-function abortedBetween(segments, from, to) {
-	const found = [];
-	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-		const { aborted } = segments.indexesOf(segments.at(number));
-		for (let at = 0; at < aborted.count; at++) {
-			const entry = abortedAt(aborted, at);
-			if (entry.lastOffset >= from && entry.firstOffset < to) found.push({
-				producerId: entry.producerId,
-				firstOffset: entry.firstOffset
-			});
-			if (entry.lastStableOffset >= to) return found;
-		}
-	}
-	return found;
 }
 // packages/log/src/tail-cache.ts
 const usualBytesMax = 1048576;
@@ -3238,6 +3308,12 @@ var PartitionLog = class {
 	producers() {
 		return this.#state.producers.entries();
 	}
+	producer(producerId) {
+		return this.#state.producers.get(producerId);
+	}
+	openTransactions() {
+		return this.#state.producers.openTransactions();
+	}
 	get startsInsideSegment() {
 		const { segments } = this.#state;
 		return segments !== null && this.logStartOffset > segments.first.baseOffset;
@@ -3245,12 +3321,12 @@ var PartitionLog = class {
 	get firstDirtyOffset() {
 		return this.#state.firstDirtyOffset;
 	}
-	appendAsLeader(batch, leaderEpoch) {
+	appendAsLeader(batch, leaderEpoch, terms) {
 		const state = this.#writable();
 		const unstamped = readBatchHeader(batch, 0);
 		assert(unstamped.sizeBytes === batch.length, "a leader appends exactly one batch");
 		assert(leaderEpoch >= this.latestEpoch, `append in epoch ${leaderEpoch} after ${this.latestEpoch}`);
-		if (batch.length > this.config.segmentBytes) {
+		if (batch.length > this.config.segmentBytes && !unstamped.isControl) {
 			const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${this.config.segmentBytes}`;
 			return {
 				kind: "rejected",
@@ -3258,10 +3334,17 @@ var PartitionLog = class {
 				errorMessage
 			};
 		}
-		const marker = unstamped.isControl ? readMarker(batch) : null;
+		const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null;
 		if (unstamped.producerId >= 0) {
-			const verdict = state.producers.check(unstamped, marker);
-			if (verdict.kind === "rejected") return verdict;
+			const verdict = state.producers.check(unstamped, marker, leaderEpoch, terms);
+			if (verdict.kind === "rejected") {
+				const { event, errorMessage } = verdict;
+				if (event) this.#context.logEvent("debug", event, {
+					directory: this.directory,
+					errorMessage
+				});
+				return verdict;
+			}
 			if (verdict.kind === "duplicate") {
 				const { lastOffset, offsetDelta, timestampMs } = verdict.batch;
 				const logAppendTimeMs = this.config.timestampType === "LogAppendTime" ? timestampMs : -1;
@@ -3272,6 +3355,7 @@ var PartitionLog = class {
 					logAppendTimeMs
 				};
 			}
+			if (unstamped.isTransactional && marker === null) this.#abortOlder(unstamped, leaderEpoch);
 		}
 		stampBatch(batch, 0, state.logEndOffset, leaderEpoch);
 		let logAppendTimeMs = -1;
@@ -3284,6 +3368,7 @@ var PartitionLog = class {
 			header,
 			marker
 		}]);
+		if (marker !== null) state.producers.noteMarker(header, terms?.markerVersion ?? 0);
 		state.tail ??= new TailCache(this.#context.tails);
 		state.tail.append(header.baseOffset, state.logEndOffset, batch);
 		return {
@@ -3292,6 +3377,25 @@ var PartitionLog = class {
 			lastOffset: header.lastOffset,
 			logAppendTimeMs
 		};
+	}
+	#abortOlder({ producerId, producerEpoch: newEpoch }, leaderEpoch) {
+		const entry = this.producer(producerId);
+		if (!entry || entry.currentTransactionFirstOffset < 0 || entry.producerEpoch === newEpoch) return;
+		const { producerEpoch, coordinatorEpoch, currentTransactionFirstOffset: firstOffset } = entry;
+		const batch = encodeMarkerBatch({
+			producerId,
+			producerEpoch,
+			coordinatorEpoch,
+			isCommit: false
+		}, this.#context.clock.wallMs());
+		assert(this.appendAsLeader(batch, leaderEpoch).kind === "appended", "a log takes its own marker");
+		this.#context.logEvent("warn", "open transaction of an older epoch aborted", {
+			directory: this.directory,
+			producerId,
+			producerEpoch,
+			firstOffset,
+			hint: "this replica lacks its marker: it was elected uncleanly, or it no longer leads"
+		});
 	}
 	appendAsFollower(records) {
 		const state = this.#writable();
@@ -3407,6 +3511,13 @@ var PartitionLog = class {
 		assert(to <= state.logEndOffset, "a log starts before its end");
 		if (state.segments === null || to <= state.logStartOffset) return;
 		state.logStartOffset = to;
+		if ((state.producers.firstOpenOffset() ?? to) < to) {
+			const fields = {
+				directory: this.directory,
+				logStartOffset: to
+			};
+			this.#context.logEvent("debug", "log starts inside an open transaction", fields);
+		}
 		state.epochs.truncateFromStart(to);
 		if (this.startsInsideSegment) this.#context.events.startMoved();
 	}
@@ -3430,9 +3541,10 @@ var PartitionLog = class {
 		const state = this.#state;
 		if (state.segments === null) return null;
 		if (!config.cleanupCompact || this.#context.failed !== null) return null;
+		const firstUnstable = state.producers.firstUnstableOffset(highWatermark);
 		return planCompaction(state, {
 			config,
-			stableOffset: this.lastStableOffset(highWatermark),
+			stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark),
 			nowWallMs,
 			deletionsMayGo
 		});
@@ -3455,7 +3567,8 @@ var PartitionLog = class {
 				summary,
 				epochsCrc: null
 			});
-			state.segments.create(state.logEndOffset);
+			const next = state.segments.create(state.logEndOffset);
+			next.decidedBelow = state.producers.firstOpenOffset() ?? state.logEndOffset;
 			state.flusher.namesChanged();
 		});
 		state.flusher.flushTo(state.logEndOffset).catch(() => void 0);
@@ -4066,6 +4179,6 @@ function isFile(disk, path) {
 		throw error;
 	}
 }
-export { LogDirectory, decodeProducerSnapshot, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter };
+export { LogDirectory, decodeProducerSnapshot, findDuplicate, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter };
 
 //# sourceMappingURL=log.js.map

@@ -3,6 +3,7 @@ import { UsageError } from "./tool.js";
 import { printLine } from "./output2.js";
 import { clusterOptions, controllerOption, withCluster } from "./cluster2.js";
 import { flag, one } from "./options.js";
+import { tabbedTable } from "./columns.js";
 import { subcommandOf } from "./subcommand.js";
 import { describedQuorum } from "./quorum.js";
 // packages/cli/src/scripts/admin/metadata-quorum.ts
@@ -82,14 +83,12 @@ function tellReplication(quorum, isHuman) {
 		timeText(member.lastCaughtUpTimestampMs),
 		status
 	];
-	const head = "NodeId DirectoryId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp Status".split(" ");
 	const rows = [
-		head,
+		"NodeId DirectoryId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp Status".split(" "),
 		...voters.map((each) => rowOf(each, each.id === quorum.leaderId ? "Leader" : "Follower")),
 		...quorum.observers.map((each) => rowOf(each, "Observer"))
 	];
-	const widths = head.map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
-	for (const row of rows) printLine(row.map((cell, at) => `${cell.padEnd(widths[at] ?? 0)}\t`).join(""));
+	printLine(tabbedTable(rows));
 }
 export { metadataQuorum };
 

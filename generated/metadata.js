@@ -2220,6 +2220,8 @@ node.advertised.listener | string | null | R |  | The host:port that other nodes
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
 test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
+test.transaction.first.epoch | int | 0 | R | 0..32766 | The epoch with which a new transactional id begins, so that tests reach the last one soon.
+test.transaction.version | int | 2 | R | 0..2 | The finalized level of transaction.version, for tests of older clusters' protocol. All nodes need the same.
 `, "broker");
 const settingDef = (key) => ownConfigs.get(key) ?? brokerConfigDef(key);
 var Settings = class {

@@ -6,7 +6,7 @@ import { tellGone } from "./consumer-source.js";
 import { logLine } from "./log2.js";
 import { pollPatiently } from "./patience.js";
 import { RecordSink, maxBlockMsOf } from "./record-sink.js";
-import { settingsOf } from "./settings.js";
+import { isReadCommitted, settingsOf } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
 import { matchingTopics } from "./topic-search.js";
 // packages/cli/src/scripts/data/mirror-maker.ts
@@ -43,7 +43,7 @@ const mirrorMaker = {
 		const subscription = new Subscription(source, {
 			findTopics: matchingTopics(source, includedBy(options), false),
 			groupId: from.get("group.id") ?? "mirror-maker",
-			readCommitted: from.get("isolation.level") === "read_committed",
+			readCommitted: isReadCommitted(from.get("isolation.level")),
 			startAt: from.get("auto.offset.reset") === "earliest" ? -2 : -1,
 			autoCommitMs: options.wholeNumber("offset.commit.interval.ms") ?? commitIntervalMs,
 			tellGone

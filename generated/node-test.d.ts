@@ -1,5 +1,5 @@
 import { TestContext, TestOptions } from "node:test";
-import { d as StartClusterOptions } from "./types-index2.js";
+import { p as StartClusterOptions } from "./types-index2.js";
 import { r as Fixtures } from "./types-lending-tests.js";
 import { r as TestCluster } from "./types-local-cluster.js";
 /** The function of a test gets these. */

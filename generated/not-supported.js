@@ -7,7 +7,7 @@ import { parseOptions } from "./options.js";
 import { columns } from "./columns.js";
 import { listedGroups } from "./groups3.js";
 // packages/cli/src/scripts/admin/not-supported.ts
-const absent = ({ purpose, lists, apiKey, head, why }) => ({
+const absent = ({ purpose, lists, apiKey, why }) => ({
 	purpose,
 	takesAnything: true,
 	options: clusterOptions,
@@ -17,7 +17,6 @@ const absent = ({ purpose, lists, apiKey, head, why }) => ({
 		await withCluster(placeIn(args), context, async (client) => {
 			const { apiKeys } = await client.request(apis.apiVersions, softwareOf(context.name));
 			if (apiKeys.some((each) => each.apiKey === apiKey)) throw new CliError(`This cluster is not Trimaran's; only Kafka's own ${context.name}.sh can list them.`);
-			if (head !== void 0) printLine(head);
 		});
 	}
 });
@@ -41,13 +40,6 @@ const delegationTokens = absent({
 	lists: ["--describe"],
 	apiKey: 41,
 	why: "Delegation tokens are not supported: clients connect without one."
-});
-const transactions = absent({
-	purpose: "Shows transactions.",
-	lists: ["list"],
-	apiKey: 66,
-	head: "TransactionalId	Coordinator	ProducerId	TransactionState	",
-	why: "Transactions are not supported. Producers that are idempotent write every record once."
 });
 const clientMetrics = absent({
 	purpose: "Shows and changes which metrics clients send.",
@@ -73,6 +65,6 @@ const groupsOf = (type, why) => ({
 });
 const shareGroups = groupsOf("Share", "Share groups are not supported. Consumer groups are: kafka-consumer-groups.sh.");
 const streamsGroups = groupsOf("Streams", "Streams groups are not supported. Applications of Kafka Streams run as consumer groups: kafka-consumer-groups.sh.");
-export { acls, clientMetrics, delegationTokens, shareGroups, streamsGroups, transactions };
+export { acls, clientMetrics, delegationTokens, shareGroups, streamsGroups };
 
 //# sourceMappingURL=not-supported.js.map

@@ -16,6 +16,13 @@ const red = paint(31);
 const green = paint(32);
 const yellow = paint(33);
 const table = (head, rows) => textTable(head, rows, { paintTitle: bold }).join("\n");
+function ago(timestampMs, nowMs) {
+	if (timestampMs < 0) return "-";
+	const ms = Math.max(0, nowMs - timestampMs);
+	if (ms < 1e3) return `${ms} ms ago`;
+	if (ms < 12e4) return `${Math.round(ms / 1e3)} s ago`;
+	return ms < 72e5 ? `${Math.round(ms / 6e4)} min ago` : `${Math.round(ms / 36e5)} h ago`;
+}
 function messageOf(error) {
 	if (!(error instanceof Error)) return String(error);
 	const { problem } = error;
@@ -36,6 +43,6 @@ function printStack(error) {
 	if (process.env["TRIMARAN_DEBUG"] === void 0 || error instanceof CliError) return;
 	if (error instanceof Error) process.stderr.write(`${error.stack}\n`);
 }
-export { bold, dim, green, messageOf, printJson, printLine, printStack, red, table, writeOut, yellow };
+export { ago, bold, dim, green, messageOf, printJson, printLine, printStack, red, table, writeOut, yellow };
 
 //# sourceMappingURL=output2.js.map

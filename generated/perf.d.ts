@@ -1,4 +1,4 @@
-import { i as Compression } from "./types-index3.js";
+import { s as Compression } from "./types-index3.js";
 /** A histogram as threads send it to each other. */
 interface HistogramData {
   readonly buckets: Float64Array;
@@ -87,6 +87,15 @@ interface ProduceOptions extends LoadOptions {
   /** A batch that is not acknowledged by then ends the load. */
   readonly deliveryTimeoutMs?: number;
   readonly retryBackoffMs?: number;
+  /**
+   * One producer writes in transactions under this id, and commits each after `durationMs`. It has one batch under way
+   * per partition, whatever `maxInFlight`, `lingerMs` and `partitioner` say.
+   */
+  readonly transactions?: {
+    readonly id: string;
+    readonly durationMs: number;
+    readonly timeoutMs?: number;
+  };
 }
 /** A load of consumers: what is read, and for how long. */
 interface ConsumeOptions extends LoadOptions {
@@ -106,7 +115,7 @@ interface ConsumeOptions extends LoadOptions {
   readonly fetchMaxWaitMs?: number;
 }
 /** A load whose records are followed from the producer to the consumer. */
-interface EndToEndOptions extends Omit<ProduceOptions, 'workers' | 'producers' | 'payloadFile' | 'throughput'> {
+interface EndToEndOptions extends Omit<ProduceOptions, 'workers' | 'producers' | 'payloadFile' | 'throughput' | 'transactions'> {
   readonly throughput: number;
   readonly fetchMaxWaitMs?: number;
 }

@@ -1,10 +1,11 @@
 import { beside, errorCodes, errorInfo } from "./common.js";
 import { DECOMPRESSED_BYTES_MAX, Writer, apis, batchCrc, compressions, decodeResponse, encodeBatch, forEachBatch, int16At, int32At, recordCursor, responseReader, sequenceAfter, setInt16, setInt32, setInt64, uint32At } from "./protocol.js";
-import { ClientError, ClusterClient, ConnectionError, GroupMember, listOffsets, outcomeText, parseBootstrap, partitionName } from "./client2.js";
+import { ClientError, ClusterClient, ConnectionError, GroupMember, TransactionalProducer, listOffsets, outcomeText, parseBootstrap, partitionName } from "./client2.js";
 import { existsSync, readFileSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { Worker } from "node:worker_threads";
 import { connect } from "node:net";
+import { setTimeout as setTimeout$1 } from "node:timers/promises";
 // packages/perf/src/histogram.ts
 const subBuckets = 128;
 const subBits = 7;
@@ -315,6 +316,7 @@ function checkProduce(options) {
 		...plain
 	};
 	checkSizes(checked);
+	checkTransactions(checked);
 	checkEnd("numRecords or durationMs", checked.numRecords, checked.durationMs);
 	if (![
 		-1,
@@ -347,6 +349,14 @@ function checkSizes(checked) {
 	if (recordSizeBytes !== void 0 && payloadFile !== void 0) wrong("recordSizeBytes and payloadFile exclude each other.");
 	if (checked.payloadDelimiter === "") wrong("payloadDelimiter must not be empty.");
 	if (payloadFile !== void 0 && !existsSync(payloadFile)) wrong(`There is no file ${payloadFile} to take payloads from.`);
+}
+function checkTransactions({ transactions, idempotence, producers }) {
+	if (transactions === void 0) return;
+	if (transactions.id === "") wrong("The transactional id must not be empty.");
+	whole("transactions.durationMs", transactions.durationMs, 1);
+	whole("transactions.timeoutMs", transactions.timeoutMs, 1);
+	if (!idempotence) wrong("transactions need idempotence and acks -1 (all).");
+	if (producers > 1) wrong(`A transactional id is for one producer, not for ${producers}.`);
 }
 function checkEnd(what, ...ends) {
 	if (ends.every((end) => end === void 0 || end === false)) wrong(`The load has no end: ${what} is needed.`);
@@ -897,6 +907,12 @@ var LoadCluster = class {
 	}
 	partitions(topic) {
 		return [...this.layout(topic).leaders.keys()].toSorted((a, b) => a - b);
+	}
+	chosenPartitions(topic, partitions = this.partitions(topic)) {
+		const known = this.partitions(topic);
+		const unknown = partitions.find((partition) => !known.includes(partition));
+		if (unknown !== void 0 || partitions.length === 0) throw new ClientError(`Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`, { kind: "badOption" });
+		return partitions;
 	}
 	refresh() {
 		this.#refreshing ??= this.#ask().finally(() => this.#refreshing = null);
@@ -2071,10 +2087,7 @@ var ProduceWork = class {
 	async open() {
 		const { topic } = this.#options;
 		await this.cluster.open([topic]);
-		const partitions = this.#options.partitions ?? this.cluster.partitions(topic);
-		const known = this.cluster.partitions(topic);
-		const unknown = partitions.find((partition) => !known.includes(partition));
-		if (unknown !== void 0 || partitions.length === 0) throw new ClientError(`Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`, { kind: "badOption" });
+		const partitions = this.cluster.chosenPartitions(topic, this.#options.partitions);
 		const { clientId, acks } = this.#options;
 		const format = new ProduceFormat({
 			version: await this.cluster.version(apis.produce, 9),
@@ -2355,12 +2368,111 @@ var EndToEndWork = class {
 		};
 	}
 };
+// packages/perf/src/transaction-work.ts
+const abortMsMax = 2e3;
+var TransactionWork = class {
+	#settle = Promise.withResolvers();
+	done = this.#settle.promise;
+	#tally = new Tally();
+	#options;
+	#transactions;
+	#cluster;
+	#producer = null;
+	#values = [];
+	#partitions = [];
+	#startedMs = 0;
+	#taken = 0;
+	#isStopped = false;
+	constructor(options, transactions) {
+		this.#options = options;
+		this.#transactions = transactions;
+		this.#cluster = new LoadCluster(options);
+		this.done.catch(() => {});
+	}
+	async open() {
+		const { topic, partitions } = this.#options;
+		const { id, timeoutMs } = this.#transactions;
+		await this.#cluster.open([topic]);
+		this.#partitions = this.#cluster.chosenPartitions(topic, partitions);
+		this.#values = payloads(this.#options);
+		this.#producer = await TransactionalProducer.open(this.#cluster.client, {
+			...this.#options,
+			transactionalId: id,
+			...timeoutMs === void 0 ? {} : { transactionTimeoutMs: timeoutMs }
+		});
+	}
+	start() {
+		if (this.#producer === null) return;
+		this.#startedMs = performance.now();
+		this.#tally.fromMs = this.#startedMs + this.#options.warmUpMs;
+		this.#tally.untilMs = this.#tally.fromMs + (this.#options.durationMs ?? 1e400);
+		this.#settle.resolve(this.#run(this.#producer));
+	}
+	get #recordsLeft() {
+		if (this.#isStopped || performance.now() >= this.#tally.untilMs) return 0;
+		return (this.#options.numRecords ?? 1e400) - this.#taken;
+	}
+	async #run(producer) {
+		while (this.#recordsLeft > 0) {
+			const commitAtMs = performance.now() + this.#transactions.durationMs;
+			await Promise.all(this.#partitions.map((partition) => this.#write(producer, partition, commitAtMs)));
+			await producer.commit();
+		}
+	}
+	async #write(producer, partition, untilMs) {
+		const { topic, throughput, batchBytes } = this.#options;
+		const intervalMs = throughput > 0 ? 1e3 / throughput : 0;
+		for (;;) {
+			const nowMs = performance.now();
+			const left = this.#recordsLeft;
+			if (left === 0 || nowMs >= untilMs) return;
+			const dueMs = throughput > 0 ? this.#startedMs + this.#taken * intervalMs : nowMs;
+			if (dueMs > nowMs) {
+				await setTimeout$1(Math.min(dueMs, untilMs) - nowMs);
+				continue;
+			}
+			const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left;
+			const values = fill(this.#values, this.#taken, batchBytes).slice(0, Math.min(due, left));
+			this.#taken += values.length;
+			this.#tally.requests++;
+			await producer.send(topic, partition, values.map((value) => ({
+				key: null,
+				value
+			})));
+			const ackedMs = performance.now();
+			for (const [at, { length }] of values.entries()) {
+				this.#tally.count(1, length, ackedMs);
+				this.#tally.delay(ackedMs - dueMs - at * intervalMs, 1, ackedMs);
+			}
+		}
+	}
+	stop() {
+		this.#isStopped = true;
+	}
+	formed() {}
+	tick() {}
+	beat() {
+		return this.#tally.beat();
+	}
+	async close() {
+		this.stop();
+		const aborted = this.#producer?.abort().catch(() => {});
+		await Promise.race([aborted, setTimeout$1(abortMsMax, null, { ref: false })]);
+		await this.#cluster.client.close();
+	}
+	outcome() {
+		return {
+			tally: this.#tally.outcome(),
+			consumed: null
+		};
+	}
+};
 // packages/perf/src/serve.ts
 const tickMs = 1e3;
 function workOf(assignment, post) {
 	const { share } = assignment;
 	switch (assignment.kind) {
-		case "produce": return new ProduceWork(assignment.options, share);
+		case "produce": return assignment.options.transactions === void 0 ? new ProduceWork(assignment.options, share) : new TransactionWork(assignment.options, assignment.options.transactions);
 		case "consume": return new ConsumeWork(assignment.options, share, (membership) => post({
 			type: "joined",
 			membership

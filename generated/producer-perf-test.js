@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -9,10 +10,11 @@ import { bootstrapServersFor, clusterOptions, readText, tidyHosts, untilReached 
 import { flag, many, one } from "./options.js";
 import { everyInterval, printMetrics, untilSignal } from "./load.js";
 import { logLine } from "./log2.js";
-import { settingsOf } from "./settings.js";
+import { settingsOf, wholeSetting } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
 // packages/cli/src/scripts/data/producer-perf-test.ts
 const monotonicMax = 1e6;
+const transactionDurationMs = 3e3;
 const producerPerfTest = {
 	purpose: "Writes many records to a topic and says how long they took.",
 	options: {
@@ -30,8 +32,8 @@ const producerPerfTest = {
 		"warmup-records": one("So many are written first and not measured."),
 		"reporting-interval": one("Milliseconds between two lines of progress."),
 		"print-metrics": flag("Print the counters of the client at the end."),
-		"transactional-id": one("Not supported."),
-		"transaction-duration-ms": one("Not supported.")
+		"transactional-id": one("Write in transactions, under this id."),
+		"transaction-duration-ms": one("Commit a transaction after so many milliseconds; 3000 by default.")
 	},
 	run: async (options, context) => {
 		const load = loadOf(options, context);
@@ -77,7 +79,7 @@ function loadOf(options, context) {
 		if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`);
 		settings.set(text.slice(0, at), text.slice(at + 1));
 	}
-	if (options.has("transactional-id") || settings.has("transactional.id")) throw new UsageError("Transactions are not supported here.");
+	const transactions = takeTransactions(options, settings);
 	const bootstrap = settings.get("bootstrap.servers");
 	const isNamed = options.has("bootstrap-server") || options.has("broker-list");
 	const ignored = [...settings.keys()].filter((key) => !isProducerProperty(key));
@@ -86,11 +88,26 @@ function loadOf(options, context) {
 	const throughput = Number(options.one("throughput") ?? -1);
 	return {
 		...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
+		...transactions,
 		bootstrapServers: !isNamed && bootstrap !== void 0 ? tidyHosts(bootstrap) : bootstrapServersFor(options, context),
 		topic: options.need("topic"),
 		numRecords: Number(options.need("num-records")),
 		throughput: throughput <= 0 ? -1 : throughput
 	};
+}
+function takeTransactions(options, settings) {
+	const id = options.one("transactional-id") ?? settings.get("transactional.id");
+	const durationMs = options.wholeNumber("transaction-duration-ms");
+	if (id === void 0 && durationMs === void 0) return {};
+	if (durationMs !== void 0 && durationMs <= 0) throw new UsageError("--transaction-duration-ms should be greater than zero.");
+	const timeoutMs = wholeSetting(settings, "transaction.timeout.ms");
+	settings.delete("transactional.id");
+	settings.delete("transaction.timeout.ms");
+	return { transactions: {
+		id: id ?? `performance-producer-${randomUUID()}`,
+		durationMs: durationMs ?? transactionDurationMs,
+		...timeoutMs === void 0 ? {} : { timeoutMs }
+	} };
 }
 async function ensureTopic(bootstrapServers, topic) {
 	const client = new ClusterClient({ bootstrapServers });

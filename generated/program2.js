@@ -1,6 +1,6 @@
 import { Command, CommanderError } from "./commander.js";
 import { CliError, exitCodes, productVersion } from "./tool.js";
-import { chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics } from "./cli-program.js";
+import { chaos, cluster, configs, consume, dumpLog, elect, groups, perf, produce, quorum, reassign, script, scripts, start, topics, transactions } from "./cli-program.js";
 // packages/cli/src/program.ts
 const verbs = [
 	start,
@@ -11,6 +11,7 @@ const verbs = [
 	perf,
 	chaos,
 	groups,
+	transactions,
 	configs,
 	quorum,
 	elect,

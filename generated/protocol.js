@@ -769,6 +769,145 @@ const offsetForLeaderEpoch = api({
 		}))
 	}
 });
+// packages/protocol/src/apis/24-add-partitions-to-txn.ts
+const topics = array(struct({
+	name: string,
+	partitions: array(int32)
+}));
+const topicResults = array(struct({
+	name: string,
+	resultsByPartition: array(struct({
+		partitionIndex: int32,
+		partitionErrorCode: int16
+	}))
+}));
+const addPartitionsToTxn = api({
+	key: 24,
+	name: "AddPartitionsToTxn",
+	versions: "0-5",
+	flexible: "3+",
+	request: {
+		transactions: since("4+", array(struct({
+			transactionalId: string,
+			producerId: int64,
+			producerEpoch: int16,
+			verifyOnly: boolean,
+			topics
+		}))),
+		v3AndBelowTransactionalId: since("0-3", string),
+		v3AndBelowProducerId: since("0-3", int64),
+		v3AndBelowProducerEpoch: since("0-3", int16),
+		v3AndBelowTopics: since("0-3", topics)
+	},
+	response: {
+		throttleTimeMs: int32,
+		errorCode: since("4+", int16),
+		resultsByTransaction: since("4+", array(struct({
+			transactionalId: string,
+			topicResults
+		}))),
+		resultsByTopicV3AndBelow: since("0-3", topicResults)
+	}
+});
+// packages/protocol/src/apis/25-add-offsets-to-txn.ts
+const addOffsetsToTxn = api({
+	key: 25,
+	name: "AddOffsetsToTxn",
+	versions: "0-4",
+	flexible: "3+",
+	request: {
+		transactionalId: string,
+		producerId: int64,
+		producerEpoch: int16,
+		groupId: string
+	},
+	response: {
+		throttleTimeMs: int32,
+		errorCode: int16
+	}
+});
+// packages/protocol/src/apis/26-end-txn.ts
+const endTxn = api({
+	key: 26,
+	name: "EndTxn",
+	versions: "0-5",
+	flexible: "3+",
+	request: {
+		transactionalId: string,
+		producerId: int64,
+		producerEpoch: int16,
+		committed: boolean
+	},
+	response: {
+		throttleTimeMs: int32,
+		errorCode: int16,
+		producerId: since("5+", int64, -1),
+		producerEpoch: since("5+", int16, -1)
+	}
+});
+// packages/protocol/src/apis/27-write-txn-markers.ts
+const writeTxnMarkers = api({
+	key: 27,
+	name: "WriteTxnMarkers",
+	versions: "1-2",
+	flexible: "1+",
+	request: { markers: array(struct({
+		producerId: int64,
+		producerEpoch: int16,
+		transactionResult: boolean,
+		topics: array(struct({
+			name: string,
+			partitionIndexes: array(int32)
+		})),
+		coordinatorEpoch: int32,
+		transactionVersion: since("2+", int8)
+	})) },
+	response: { markers: array(struct({
+		producerId: int64,
+		topics: array(struct({
+			name: string,
+			partitions: array(struct({
+				partitionIndex: int32,
+				errorCode: int16
+			}))
+		}))
+	})) }
+});
+// packages/protocol/src/apis/28-txn-offset-commit.ts
+const txnOffsetCommit = api({
+	key: 28,
+	name: "TxnOffsetCommit",
+	versions: "0-5",
+	flexible: "3+",
+	request: {
+		transactionalId: string,
+		groupId: string,
+		producerId: int64,
+		producerEpoch: int16,
+		generationId: since("3+", int32, -1),
+		memberId: since("3+", string),
+		groupInstanceId: since("3+", nullable(string)),
+		topics: array(struct({
+			name: string,
+			partitions: array(struct({
+				partitionIndex: int32,
+				committedOffset: int64,
+				committedLeaderEpoch: since("2+", int32, -1),
+				committedMetadata: nullable(string)
+			}))
+		}))
+	},
+	response: {
+		throttleTimeMs: int32,
+		topics: array(struct({
+			name: string,
+			partitions: array(struct({
+				partitionIndex: int32,
+				errorCode: int16
+			}))
+		}))
+	}
+});
 // packages/protocol/src/apis/29-describe-acls.ts
 const describeAcls = api({
 	key: 29,
@@ -1107,6 +1246,11 @@ const apis = {
 	deleteRecords,
 	initProducerId,
 	offsetForLeaderEpoch,
+	addPartitionsToTxn,
+	addOffsetsToTxn,
+	endTxn,
+	writeTxnMarkers,
+	txnOffsetCommit,
 	describeAcls,
 	describeConfigs,
 	alterConfigs,
@@ -1219,6 +1363,51 @@ const apis = {
 			throttleTimeMs: int32,
 			errorCode: int16,
 			errorMessage: nullable(string)
+		}
+	}),
+	describeTransactions: api({
+		key: 65,
+		name: "DescribeTransactions",
+		versions: "0",
+		flexible: "0+",
+		request: { transactionalIds: array(string) },
+		response: {
+			throttleTimeMs: int32,
+			transactionStates: array(struct({
+				errorCode: int16,
+				transactionalId: string,
+				transactionState: string,
+				transactionTimeoutMs: int32,
+				transactionStartTimeMs: int64,
+				producerId: int64,
+				producerEpoch: int16,
+				topics: array(struct({
+					topic: string,
+					partitions: array(int32)
+				}))
+			}))
+		}
+	}),
+	listTransactions: api({
+		key: 66,
+		name: "ListTransactions",
+		versions: "0-2",
+		flexible: "0+",
+		request: {
+			stateFilters: array(string),
+			producerIdFilters: array(saturatedInt64),
+			durationFilter: since("1+", saturatedInt64, -1),
+			transactionalIdPattern: since("2+", nullable(string))
+		},
+		response: {
+			throttleTimeMs: int32,
+			errorCode: int16,
+			unknownStateFilters: array(string),
+			transactionStates: array(struct({
+				transactionalId: string,
+				producerId: int64,
+				transactionState: string
+			}))
 		}
 	}),
 	listConfigResources: api({
@@ -2241,6 +2430,41 @@ function decodeForward(definition, encoded, lastVersion = knownVersionMax) {
 	if (version < 0) throw new ProtocolError(`there is no version ${version} of ${definition.name}`);
 	return codecOf(definition, Math.min(version, lastVersion)).decode(reader);
 }
+// packages/protocol/src/internal/transaction-state.ts
+const keyVersion = 0;
+const valueVersion = 1;
+const transactionLogKey = message({
+	name: "TransactionLogKey",
+	versions: "0",
+	flexible: "none",
+	fields: { transactionalId: string }
+});
+const transactionLogValue = message({
+	name: "TransactionLogValue",
+	versions: "0-1",
+	flexible: "1+",
+	fields: {
+		producerId: int64,
+		previousProducerId: tagged(0, "1+", int64, -1),
+		nextProducerId: tagged(1, "1+", int64, -1),
+		producerEpoch: int16,
+		nextProducerEpoch: tagged(3, "1+", int16, -1),
+		lastProducerEpoch: tagged(4, "1+", int16, -1),
+		transactionTimeoutMs: int32,
+		transactionStatus: int8,
+		transactionPartitions: nullable(array(struct({
+			topic: string,
+			partitionIds: array(int32)
+		}))),
+		transactionLastUpdateTimestampMs: int64,
+		transactionStartTimestampMs: int64,
+		clientTransactionVersion: tagged(2, "1+", int16)
+	}
+});
+const encodeTransactionLogKey = (transactionalId) => encodeVersioned(transactionLogKey, keyVersion, { transactionalId });
+const encodeTransactionLogValue = (value) => encodeVersioned(transactionLogValue, valueVersion, value);
+const decodeTransactionLogKey = (key) => new Reader(key).int16() === keyVersion ? decodeVersioned(transactionLogKey, key).transactionalId : null;
+const decodeTransactionLogValue = (value) => decodeVersioned(transactionLogValue, value);
 // packages/protocol/src/records/crc32c.ts
 const nativeBytesMin = 200;
 const polynomial = 0x82f63b78;
@@ -2285,6 +2509,7 @@ const compressions = [
 const sequenceCount = 2 ** 31;
 const batchBaseOffset = (bytes, at) => int64At(bytes, at);
 const batchSizeBytes = (bytes, at) => int32At(bytes, at + 8) + 12;
+const isTransactionalBatch = (bytes, at) => (int16At(bytes, at + 21) & 16) !== 0;
 function sequenceAfter(sequence, delta) {
 	return (sequence + delta) % sequenceCount;
 }
@@ -2832,6 +3057,42 @@ function headersOf(cursor) {
 	return headers;
 }
 const part = (bytes, at, length) => length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + at, length);
+// packages/protocol/src/records/marker.ts
+const abortType = 0;
+const commitType = 1;
+const keyBytes = 4;
+const valueBytes = 6;
+const markerBytesMax = 1024;
+function encodeMarkerBatch(marker, nowMs) {
+	const key = new Uint8Array(keyBytes);
+	setInt16(key, 2, marker.isCommit ? commitType : abortType);
+	const value = new Uint8Array(valueBytes);
+	setInt32(value, 2, marker.coordinatorEpoch);
+	return encodeBatch({
+		records: [{
+			timestampMs: nowMs,
+			key,
+			value
+		}],
+		producerId: marker.producerId,
+		producerEpoch: marker.producerEpoch,
+		isTransactional: true,
+		isControl: true
+	});
+}
+function decodeMarkerBatch(bytes, at = 0) {
+	const { header, records } = decodeBatch(bytes, at, { maxDecompressedBytes: markerBytesMax });
+	const { key, value } = records[0] ?? {};
+	if (!key || key.length < keyBytes || !value || value.length < valueBytes) return null;
+	const type = int16At(key, 2);
+	if (type !== abortType && type !== commitType) return null;
+	return {
+		producerId: header.producerId,
+		producerEpoch: header.producerEpoch,
+		coordinatorEpoch: int32At(value, 2),
+		isCommit: type === commitType
+	};
+}
 // packages/protocol/src/records/validate.ts
 const zstdApiVersionMin = 7;
 const decompressedRatioMax = 32;
@@ -2966,6 +3227,6 @@ function walk(bytes, header, cursor, rules) {
 		header: readBatchHeader(bytes, 0)
 	};
 }
-export { DECOMPRESSED_BYTES_MAX, FrameReader, FramingError, ProtocolError, Reader, Writer, api, apiByKey, apis, array, batchBaseOffset, batchCrc, batchSizeBytes, boolean, bytes, codecOf, codecsOf, compressions, consumerProtocolAssignment, consumerProtocolSubscription, crc32c, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeOffsetCommitValue, decodeRequestHeader, decodeResponse, decodeVersioned, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeOffsetCommitKey, encodeOffsetCommitValue, encodeRequest, encodeResponse, encodeVersioned, float64, forEachBatch, groupMetadataValue, inVersions, int16, int16At, int32, int32At, int64, int64At, int8, nullable, offsetCommitValue, readBatchHeader, recordCursor, responseBytesMax, responseReader, sequenceAfter, setInt16, setInt32, setInt64, since, stampAppendTime, stampBatch, string, struct, supports, tagged, uint16, uint32At, uuid, validateProduceBatch, verifyBatchCrc, versionRange };
+export { DECOMPRESSED_BYTES_MAX, FrameReader, FramingError, ProtocolError, Reader, Writer, api, apiByKey, apis, array, batchBaseOffset, batchCrc, batchSizeBytes, boolean, bytes, codecOf, codecsOf, compressions, consumerProtocolAssignment, consumerProtocolSubscription, crc32c, decodeBatch, decodeConsumerOffsetsKey, decodeConsumerSubscription, decodeGroupMetadataValue, decodeMarkerBatch, decodeOffsetCommitValue, decodeRequestHeader, decodeResponse, decodeTransactionLogKey, decodeTransactionLogValue, decodeVersioned, encodeBatch, encodeGroupMetadataKey, encodeGroupMetadataValue, encodeMarkerBatch, encodeOffsetCommitKey, encodeOffsetCommitValue, encodeRequest, encodeResponse, encodeTransactionLogKey, encodeTransactionLogValue, encodeVersioned, float64, forEachBatch, groupMetadataValue, inVersions, int16, int16At, int32, int32At, int64, int64At, int8, isTransactionalBatch, nullable, offsetCommitValue, readBatchHeader, recordCursor, responseBytesMax, responseReader, sequenceAfter, setInt16, setInt32, setInt64, since, stampAppendTime, stampBatch, string, struct, supports, tagged, transactionLogKey, transactionLogValue, uint16, uint32At, uuid, validateProduceBatch, verifyBatchCrc, versionRange };
 
 //# sourceMappingURL=protocol.js.map

@@ -1,14 +1,7 @@
-import { bold, dim, printJson, printLine, table } from "./output2.js";
+import { ago, bold, dim, printJson, printLine, table } from "./output2.js";
 import { withClient } from "./client3.js";
 import { describedQuorum } from "./quorum.js";
 // packages/cli/src/commands/quorum.ts
-function ago(timestampMs, nowMs) {
-	if (timestampMs < 0) return "-";
-	const ms = Math.max(0, nowMs - timestampMs);
-	if (ms < 1e3) return `${ms} ms ago`;
-	if (ms < 12e4) return `${Math.round(ms / 1e3)} s ago`;
-	return ms < 72e5 ? `${Math.round(ms / 6e4)} min ago` : `${Math.round(ms / 36e5)} h ago`;
-}
 async function status(options) {
 	await withClient(options, async (client) => {
 		const quorum = await describedQuorum(client);

@@ -3,9 +3,9 @@ import { AssertionError, ClusterError, Histogram, Meter, MetricsRegistry, Prng, 
 import { FrameReader, FramingError, crc32c } from "./protocol.js";
 import { MetadataLoader, Settings, brokerConfigs, controllerCalls, emptyImage, encodeRecords, encodeSnapshot, ownConfigs, parseConfigValue, settingDef, topicConfigs } from "./metadata.js";
 import { Broker, BrokerMetrics, CloseConnection, ControllerEndpoint, ImageWaiters, brokerConfig, itemMetricsText, itemsText, partitionBeans, registryBeans, topicReplicaConfig } from "./broker.js";
+import { LogDirectory } from "./log.js";
 import { require_minimal } from "./protobuf.js";
 import { Controller } from "./controller.js";
-import { LogDirectory } from "./log.js";
 import { RaftDriver } from "./raft.js";
 import module from "node:module";
 import * as fs from "node:fs";
@@ -777,12 +777,6 @@ const listed = (items) => items.length < 2 ? items.join("") : `${items.slice(0, 
 const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 // packages/server/src/config/inert-keys.ts
 const promised = [
-	"add.partitions.to.txn.",
-	"transaction.abort.timed.out.transaction.cleanup.interval.ms",
-	"transaction.max.timeout.ms",
-	"transaction.partition.verification.enable",
-	"transaction.two.phase.commit.enable",
-	"transactional.id.expiration.ms",
 	"connection.failed.authentication.delay.ms",
 	"connections.max.reauth.ms",
 	"delegation.token.",
@@ -811,9 +805,11 @@ const promised = [
 	"controlled.shutdown.enable",
 	"controller.quorum.auto.join.enable",
 	"log.preallocate",
-	"offsets.topic.compression.codec"
+	"offsets.topic.compression.codec",
+	"transaction.two.phase.commit.enable"
 ];
 const tuning = [
+	"add.partitions.to.txn.",
 	"background.threads",
 	"controller.quorum.append.linger.ms",
 	"controller.quorum.fetch.max.bytes",
@@ -856,9 +852,7 @@ const tuning = [
 	"socket.listen.backlog.size",
 	"socket.receive.buffer.bytes",
 	"socket.send.buffer.bytes",
-	"telemetry.max.bytes",
-	"transaction.remove.expired.transaction.cleanup.interval.ms",
-	"transaction.state.log."
+	"telemetry.max.bytes"
 ];
 const usual = ["inter.broker.listener.name", "security.inter.broker.protocol"];
 function inertKind(key, value = "") {
@@ -1985,6 +1979,59 @@ const replicaFetch = {
 		partitions: list$1(2, fetchResult)
 	}
 };
+const addOrVerify = {
+	number: 19,
+	request: {
+		transactionalId: text(1),
+		producerId: int(2),
+		producerEpoch: int(3),
+		verifyOnly: bool(4),
+		transactionVersion: int(5),
+		partitions: list$1(6, {
+			topic: text(1),
+			partition: int(2)
+		}),
+		seenCoordinatorEpoch: int(7)
+	},
+	response: { errorCodes: ints$1(1) }
+};
+const writeMarkers = {
+	number: 20,
+	request: {
+		brokerId: int(1),
+		brokerEpoch: int(2),
+		sequence: int(3),
+		writes: list$1(4, {
+			id: int(1),
+			topicId: text(2),
+			partition: int(3),
+			leaderEpoch: int(4),
+			marker: message(5, {
+				producerId: int(1),
+				producerEpoch: int(2),
+				coordinatorEpoch: int(3),
+				isCommit: bool(4),
+				transactionVersion: int(5)
+			})
+		})
+	},
+	response: { results: list$1(1, {
+		errorCode: int(1),
+		producer: nullable$1(message(2, {
+			producerEpoch: int(1),
+			coordinatorEpoch: int(2),
+			hasOpenTransaction: bool(3)
+		}))
+	}) }
+};
+const markerResultsToWire = ({ results }) => ({ results: results.map(({ errorCode, producer = null }) => ({
+	errorCode,
+	producer
+})) });
+const markerResultsFromWire = ({ results }) => ({ results: results.map(({ errorCode, producer }) => ({
+	errorCode,
+	...producer && { producer }
+})) });
 // packages/server/src/rpc/envelope.ts
 const hello = {
 	clusterId: text(1),
@@ -2003,9 +2050,15 @@ const chunk = {
 	sizeBytes: int(1),
 	piece: bytes(2)
 };
+const brokerCalls = {
+	replicaFetch,
+	addOrVerify,
+	writeMarkers
+};
+const isBrokerCall = (call) => call in brokerCalls;
 const calls = {
 	...controllerCalls,
-	replicaFetch
+	...brokerCalls
 };
 const helloCodec = codecOf("hello", hello);
 const failureCodec = codecOf("failure", failure);
@@ -4505,6 +4558,29 @@ var QuorumMetadataLog = class {
 		};
 	}
 };
+// packages/server/src/rpc/broker-channel.ts
+const fetchMarginMs = 2e3;
+const transactionCallTimeoutMs = 3e3;
+var PeerBrokerChannel = class {
+	#rpc;
+	constructor(rpc) {
+		this.#rpc = rpc;
+	}
+	fetch(leader, request) {
+		return this.#rpc.request(leader, "replicaFetch", request, request.maxWaitMs + fetchMarginMs);
+	}
+	addOrVerify(coordinator, request) {
+		return this.#rpc.request(coordinator, "addOrVerify", request, transactionCallTimeoutMs);
+	}
+	writeMarkers(leader, request) {
+		return this.#rpc.request(leader, "writeMarkers", request, transactionCallTimeoutMs).then(markerResultsFromWire);
+	}
+};
+const brokerServers = {
+	replicaFetch: (broker, request) => broker.replicaFetch(request),
+	addOrVerify: (broker, request) => broker.transactions.addOrVerify(request),
+	writeMarkers: (broker, request) => broker.transactions.writeMarkers(request).then(markerResultsToWire)
+};
 // packages/server/src/rpc/check-sender.ts
 function checkSender(from, body) {
 	const request = body;
@@ -4761,17 +4837,6 @@ var PeerRpc = class {
 	}
 };
 const knownCode = (code) => Object.hasOwn(clusterErrorCodes, code) ? code : "RPC_INVALID";
-// packages/server/src/rpc/replica-channel.ts
-const fetchMarginMs = 2e3;
-var PeerReplicaChannel = class {
-	#rpc;
-	constructor(rpc) {
-		this.#rpc = rpc;
-	}
-	fetch(leader, request) {
-		return this.#rpc.request(leader, "replicaFetch", request, request.maxWaitMs + fetchMarginMs);
-	}
-};
 // packages/server/src/node.ts
 const handOverMaxMs = 5e3;
 var ClusterNode = class {
@@ -4846,7 +4911,7 @@ var ClusterNode = class {
 			ports: this.#ports,
 			logs: this.#logs,
 			controller: this.#channel,
-			peers: new PeerReplicaChannel(this.#rpc),
+			peers: new PeerBrokerChannel(this.#rpc),
 			onFatal: (error) => this.#failStop.fail(error),
 			metrics,
 			...options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }
@@ -5075,9 +5140,10 @@ var ClusterNode = class {
 	async #serve(from, call, request) {
 		try {
 			checkSender(from, request);
-			if (call !== "replicaFetch") return await (await this.#activation.whenActive()).request(call, request);
+			const kind = call;
+			if (!isBrokerCall(kind)) return await (await this.#activation.whenActive()).request(kind, request);
 			if (this.broker === null) throw new ClusterError("RPC_INVALID", `node ${this.#options.config.nodeId} is not a broker`);
-			return await this.broker.replicaFetch(request);
+			return await brokerServers[kind](this.broker, request);
 		} catch (error) {
 			if (!(error instanceof ClusterError)) this.#failStop.fail(error);
 			throw error;

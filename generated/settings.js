@@ -18,6 +18,11 @@ function wholeSetting(settings, name) {
 	if (/^\d{1,15}$/.test(text.trim())) return Number(text);
 	throw new UsageError(`${name} must be a whole number, not "${text}".`);
 }
-export { isTrue, settingsOf, wholeSetting };
+function isReadCommitted(level = "read_uncommitted") {
+	const name = level.trim().toLowerCase();
+	if (name === "read_committed" || name === "read_uncommitted") return name === "read_committed";
+	throw new UsageError(`isolation.level is read_committed or read_uncommitted, not "${level}".`);
+}
+export { isReadCommitted, isTrue, settingsOf, wholeSetting };
 
 //# sourceMappingURL=settings.js.map

@@ -22,7 +22,7 @@ const adminScripts = {
 	"kafka-streams-application-reset": async () => (await import("./streams-reset.js")).streamsReset,
 	"kafka-streams-groups": async () => (await notSupported()).streamsGroups,
 	"kafka-topics": async () => (await import("./topics3.js")).topics,
-	"kafka-transactions": async () => (await notSupported()).transactions
+	"kafka-transactions": async () => (await import("./transactions2.js")).transactions
 };
 // packages/cli/src/scripts/data/index.ts
 const share = async () => (await import("./share-consumer.js")).shareConsumer;

@@ -1,5 +1,5 @@
-import { array, bytes, groupMetadataValue, int16, int32, int64, int8, nullable, offsetCommitValue, string, struct, tagged, uint16, uuid } from "./protocol.js";
-import { keyMessage, keyed, valueMessage } from "./keyed-messages.js";
+import { array, bytes, groupMetadataValue, int16, int32, int64, int8, nullable, offsetCommitValue, string, struct, tagged, transactionLogKey, transactionLogValue, uint16, uuid } from "./protocol.js";
+import { keyMessage, keyed } from "./keyed-messages.js";
 // packages/cli/src/dump/messages/group-messages.ts
 const ofGroup = { groupId: string };
 const ofMember = {
@@ -200,23 +200,8 @@ const groupMessages = new Map([
 ]);
 // packages/cli/src/dump/messages/transaction-messages.ts
 const transactionMessages = new Map([[0, {
-	key: keyMessage("TransactionLogKey", { transactionalId: string }),
-	value: valueMessage("TransactionLogValue", {
-		producerId: int64,
-		previousProducerId: tagged(0, "1+", int64, -1),
-		nextProducerId: tagged(1, "1+", int64, -1),
-		producerEpoch: int16,
-		nextProducerEpoch: tagged(3, "1+", int16, -1),
-		transactionTimeoutMs: int32,
-		transactionStatus: int8,
-		transactionPartitions: nullable(array(struct({
-			topic: string,
-			partitionIds: array(int32)
-		}))),
-		transactionLastUpdateTimestampMs: int64,
-		transactionStartTimestampMs: int64,
-		clientTransactionVersion: tagged(2, "1+", int16)
-	}, "0-1", "1+")
+	key: transactionLogKey,
+	value: transactionLogValue
 }]]);
 export { groupMessages, transactionMessages };
 

@@ -1,5 +1,5 @@
 import { C as DiskFile, D as VolumeSize, E as Random, S as Disk, T as LogLevel, _ as ProducerId, a as Timer, b as Uuid, d as BrokerEpoch, f as BrokerId, g as PartitionEpoch, h as Offset, i as VoterRefusal, l as ClusterError, m as NodeId, n as Voter, o as TimerQueue, p as LeaderEpoch, r as VoterChange, s as Slots, t as HostPort, v as QuorumEpoch, w as LogEvent, x as Clock, y as TopicId } from "./types-index.js";
-import { c as ApiName, h as ResponseOf$1, l as apis, m as RequestOf$1, o as ErrorCode, r as BatchHeader, s as ErrorName, u as Api } from "./types-index3.js";
+import { _ as RequestOf$1, d as ApiName, f as apis, l as ErrorCode, n as TransactionGuard, o as BatchHeader, p as Api, r as TransactionMarker, t as MarkerResult, u as ErrorName, v as ResponseOf$1 } from "./types-index3.js";
 /**
  * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
  * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
@@ -734,41 +734,6 @@ interface StoredGroup {
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>;
 }
 /**
- * The partitions of `__consumer_offsets` that this broker leads: the only thing a coordinator knows of logs and
- * replication. Implemented by the broker on top of its replica manager.
- */
-interface OffsetsLog {
-  /**
-   * Appends one batch with acks=all, synchronously and in call order. Resolves
-   * - `committed` when the high watermark passed it;
-   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code;
-   * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
-   * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
-   */
-  append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array): Promise<AppendOutcome>;
-  /**
-   * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
-   * at the moment.
-   */
-  read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>;
-  /** Returns null if this broker does not lead the partition in that epoch. */
-  bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null;
-}
-type AppendOutcome = {
-  readonly kind: 'committed';
-  readonly baseOffset: Offset;
-} | {
-  readonly kind: 'refused';
-  readonly errorCode: number;
-} | {
-  readonly kind: 'lost';
-};
-interface LogBounds {
-  readonly logStartOffset: Offset;
-  readonly highWatermark: Offset;
-  readonly logEndOffset: Offset;
-}
-/**
  * Requests to a group's coordinator, in the terms of their newest versions. A field that older versions lack has a
  * value here, and behaviour that depends on the version is a named flag.
  */
@@ -877,6 +842,16 @@ interface CommitOffsetsRequest {
     }[];
   }[];
 }
+interface TransactionalCommitRequest extends Omit<CommitOffsetsRequest, 'retentionTimeMs' | 'knowsGroupIdNotFound'> {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** The guard shows that the group's partition is part of the producer's transaction. */
+  readonly guard: TransactionGuard;
+  /** A commit that has to wait is dropped if this connection closes. */
+  readonly requester?: {
+    readonly closed: boolean;
+  };
+}
 interface TopicErrors {
   readonly name: string;
   readonly partitions: readonly {
@@ -953,6 +928,47 @@ interface DeleteOffsetsResponse {
   readonly errorCode: number;
   readonly topics: readonly TopicErrors[];
 }
+/**
+ * The partitions of an internal topic that this broker leads: the only thing a coordinator knows of logs and
+ * replication. Implemented by the broker on top of its replica manager.
+ */
+interface CoordinatorLog {
+  /**
+   * Appends one batch with acks=all, synchronously and in call order. Resolves
+   * - `committed` when the high watermark passed it;
+   * - `refused` when it is certainly not in the log (too few replicas, too large), with Kafka's error code;
+   * - `lost` when leadership went away in between: it may or may not survive, and only the next load will tell.
+   * A batch that is in the log and waits for replicas is neither: the promise waits with it. Never rejects.
+   * A transactional batch comes with the guard of its verification.
+   */
+  append(partition: number, leaderEpoch: LeaderEpoch, batch: Uint8Array, guard?: TransactionGuard): Promise<AppendOutcome>;
+  /**
+   * Returns whole committed batches from `fromOffset` on, at least one if there is one, or null if they cannot be read
+   * at the moment.
+   */
+  read(partition: number, fromOffset: Offset, maxBytes: number): Promise<Uint8Array | null>;
+  /** Returns null if this broker does not lead the partition in that epoch. */
+  bounds(partition: number, leaderEpoch: LeaderEpoch): LogBounds | null;
+}
+/** The log of groups takes part in transactions. */
+interface OffsetsLog extends CoordinatorLog {
+  /** Appends a marker as `append` does a batch, and in one order with those. */
+  appendMarker(partition: number, leaderEpoch: LeaderEpoch, marker: TransactionMarker): Promise<AppendOutcome & Pick<MarkerResult, 'producer'>>;
+}
+type AppendOutcome = {
+  readonly kind: 'committed';
+  readonly baseOffset: Offset;
+} | {
+  readonly kind: 'refused';
+  readonly errorCode: number;
+} | {
+  readonly kind: 'lost';
+};
+interface LogBounds {
+  readonly logStartOffset: Offset;
+  readonly highWatermark: Offset;
+  readonly logEndOffset: Offset;
+}
 interface GroupCoordinatorOptions {
   readonly clock: Clock;
   readonly random: Random;
@@ -975,12 +991,8 @@ declare class GroupCoordinator {
   #private;
   constructor(options: GroupCoordinatorOptions);
   partitionFor(groupId: string): number;
-  /**
-   * This broker leads the partition from now on, and loads its groups. A leader epoch that is not newer than the known
-   * one is ignored.
-   */
+  /** This broker leads the partition from now on, and loads its groups. */
   elected(partition: number, leaderEpoch: LeaderEpoch): void;
-  /** This broker does not lead the partition any more. All waiting requests are answered with NOT_COORDINATOR. */
   resigned(partition: number): void;
   stop(): void;
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse>;
@@ -990,6 +1002,15 @@ declare class GroupCoordinator {
   }>;
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse>;
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse>;
+  /** Returns NONE if a transactional commit can be served here, so that its verification is worth the time. */
+  transactionalCommitError(request: Pick<TransactionalCommitRequest, 'groupId' | 'producerId' | 'producerEpoch'>): number;
+  /** Stores offsets that stay pending until the marker of their transaction comes. */
+  commitTransactionalOffsets(request: TransactionalCommitRequest): Promise<CommitOffsetsResponse>;
+  /**
+   * Ends a transaction in one partition of `__consumer_offsets`. NONE comes only when OffsetFetch shows the outcome
+   * (KAFKA-17507). The codes are those of any partition, so one that still loads says NOT_LEADER_OR_FOLLOWER.
+   */
+  writeMarker(partition: number, marker: TransactionMarker): Promise<MarkerResult>;
   fetchOffsets(request: FetchOffsetsRequest): FetchOffsetsResponse;
   describeGroup(groupId: string): DescribeGroupResponse;
   /** The topics that a group has offsets for, and those that its members subscribe to. */
@@ -1009,6 +1030,162 @@ declare class GroupCoordinator {
     readonly loadingPartitions: number;
     readonly partitions: number;
   };
+}
+/** The broker's configuration for transactions. Each value names its key, with the default. */
+interface TransactionConfig {
+  /** transaction.state.log.num.partitions: the count that the topic was created with, which places every id. */
+  readonly statePartitionCount: () => number;
+  /** The finalized level of the feature `transaction.version` (2). The coordinator's own aborts follow it. */
+  readonly transactionVersion: number;
+  /** test.transaction.first.epoch (0): the epoch of a transactional id that is new. */
+  readonly firstEpoch: number;
+  /** transaction.max.timeout.ms (900000) */
+  readonly maxTimeoutMs: number;
+  /** transaction.abort.timed.out.transaction.cleanup.interval.ms (10000) */
+  readonly timeoutCheckIntervalMs: number;
+  /** transactional.id.expiration.ms (604800000) */
+  readonly idExpirationMs: number;
+  /** transaction.remove.expired.transaction.cleanup.interval.ms (3600000) */
+  readonly expirationCheckIntervalMs: number;
+  /** transaction.state.log.load.buffer.size (5242880): bytes replayed in one go. */
+  readonly loadBufferBytes: number;
+}
+interface ProducerIdentity {
+  readonly producerId: ProducerId;
+  readonly producerEpoch: number;
+}
+interface TransactionPartition {
+  readonly topic: string;
+  readonly partition: number;
+}
+interface TransactionRequest extends ProducerIdentity {
+  readonly transactionalId: string;
+  /** A request whose connection closes while it waits for its turn has no effect: its client has given it up. */
+  readonly connection?: {
+    readonly closed: boolean;
+  };
+}
+/** The identity is the producer's former one (KIP-360), or −1 in both fields. */
+interface InitProducerIdRequest extends TransactionRequest {
+  readonly transactionTimeoutMs: number;
+}
+/** The caller has made sure that the partitions exist. */
+interface AddPartitionsRequest extends TransactionRequest {
+  readonly partitions: readonly TransactionPartition[];
+  /** Nothing is added, and a partition that is not in the ongoing transaction gets TRANSACTION_ABORTABLE. */
+  readonly verifyOnly: boolean;
+  /** This is 2 if the leader of the partitions adds them (KIP-890), and 0 if the client does. */
+  readonly transactionVersion: number;
+  /** A leader names the highest coordinator epoch in the markers that the partitions have of this producer. */
+  readonly seenCoordinatorEpoch?: number;
+}
+/** The error code of each partition, in the order of the request. */
+type AddPartitionsResponse = readonly number[];
+interface EndTransactionRequest extends TransactionRequest {
+  readonly isCommit: boolean;
+  /** This is 2 if the client expects a new identity (EndTxn v5), and 0 if it keeps its own. */
+  readonly transactionVersion: number;
+}
+/** The identity that the producer goes on with, or −1 in both fields with an error. */
+interface IdentityResponse extends ProducerIdentity {
+  readonly errorCode: number;
+}
+interface DescribeTransactionResponse extends ProducerIdentity {
+  readonly errorCode: number;
+  readonly transactionalId: string;
+  readonly transactionState: string;
+  readonly transactionTimeoutMs: number;
+  readonly transactionStartTimeMs: number;
+  /** The partitions of the transaction that do not have its marker yet. */
+  readonly topics: readonly {
+    readonly topic: string;
+    readonly partitions: readonly number[];
+  }[];
+}
+/** A filter that is empty, negative or null lets everything pass. */
+interface ListTransactionsRequest {
+  readonly stateFilters: readonly string[];
+  readonly producerIdFilters: readonly ProducerId[];
+  /** Only transactions that began more than this many milliseconds ago are listed. */
+  readonly durationFilter: number;
+  /** A regular expression in the syntax of RE2, which must match the whole id. */
+  readonly transactionalIdPattern: string | null;
+}
+interface ListedTransaction {
+  readonly transactionalId: string;
+  readonly producerId: ProducerId;
+  readonly transactionState: string;
+}
+interface ListTransactionsResponse {
+  readonly errorCode: number;
+  readonly unknownStateFilters: readonly string[];
+  readonly transactionStates: readonly ListedTransaction[];
+}
+interface TransactionCounts {
+  /** The transactional ids that this broker coordinates, in any state. */
+  readonly ids: number;
+  readonly ongoing: number;
+  /** The transactions that are decided and wait for their markers. */
+  readonly completing: number;
+  /** How long the oldest of them has waited, or 0. */
+  readonly oldestCompletingMs: number;
+}
+interface TransactionCoordinatorOptions {
+  readonly clock: Clock;
+  readonly config: TransactionConfig;
+  /** The partitions of `__transaction_state`. */
+  readonly log: CoordinatorLog;
+  readonly producerIds: ProducerIdSource;
+  readonly markers: MarkerSender;
+  readonly logEvent: LogEvent;
+}
+type NextProducerId = {
+  readonly kind: 'assigned';
+  readonly producerId: ProducerId;
+} | {
+  readonly kind: 'unavailable';
+  readonly errorCode: number;
+};
+/** Hands out producer ids that nobody else in the cluster gets. */
+interface ProducerIdSource {
+  /** Answers within seconds, and never rejects. */
+  next(): Promise<NextProducerId>;
+}
+/** Carries markers to the leaders of partitions. */
+interface MarkerSender {
+  /**
+   * Sends the marker to each partition, however many attempts that takes, and calls `settled` once per partition, with
+   * the object that it was given and never before `send` has returned. The error code of the result is
+   * - NONE if the marker is below the high watermark, or the partition has been deleted;
+   * - INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if the partition has refused the marker.
+   *
+   * Returns a function that ends the attempts and the calls of `settled`.
+   */
+  send(marker: TransactionMarker, partitions: readonly TransactionPartition[], settled: (partition: TransactionPartition, result: MarkerResult) => void): () => void;
+}
+/**
+ * Coordinates all transactional ids whose partition of `__transaction_state` this broker leads: finds the shard, checks
+ * what needs no state, and passes the request on. Every promise resolves; errors are in the responses. The requests of
+ * one id take effect in the order of the calls.
+ */
+declare class TransactionCoordinator {
+  #private;
+  constructor(options: TransactionCoordinatorOptions);
+  partitionFor(transactionalId: string): number;
+  /** The leader epoch becomes the coordinator epoch of the markers. */
+  elected(partition: number, leaderEpoch: LeaderEpoch): void;
+  resigned(partition: number): void;
+  stop(): void;
+  /** Gives the producer a new identity, which fences all earlier ones. An ongoing transaction is aborted first. */
+  initProducerId(request: InitProducerIdRequest): Promise<IdentityResponse>;
+  addPartitions(request: AddPartitionsRequest): Promise<AddPartitionsResponse>;
+  /** Answers when the outcome is committed. The markers follow. */
+  endTransaction(request: EndTransactionRequest): Promise<IdentityResponse>;
+  describe(transactionalId: string): DescribeTransactionResponse;
+  /** Describes the transactions that are ongoing or wait for their markers. */
+  describeOpen(): DescribeTransactionResponse[];
+  list(request: ListTransactionsRequest): Promise<ListTransactionsResponse>;
+  counts(): TransactionCounts;
 }
 /** Sends requests to the active controller, and finds it again after it has moved. */
 interface ControllerChannel {
@@ -1072,6 +1249,42 @@ interface ReplicaFetchResult {
   } | null;
   /** The records are whole batches, as they are on disk. */
   readonly records: Uint8Array;
+}
+/**
+ * The calls between transaction coordinators and the leaders of partitions. Both may be repeated. They reject with a
+ * ClusterError if the link breaks or no answer comes within seconds; the outcome is then unknown.
+ */
+interface TransactionChannel {
+  addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>;
+  writeMarkers(leader: BrokerId, request: WriteMarkersRequest): Promise<WriteMarkersResponse>;
+}
+/** Everything that one broker asks of another. */
+interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel {}
+/** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
+type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>;
+interface AddOrVerifyResponse {
+  /** There is one Kafka error code per partition of the request, in the same order. */
+  readonly errorCodes: readonly number[];
+}
+interface WriteMarkersRequest {
+  readonly brokerId: BrokerId;
+  readonly brokerEpoch: BrokerEpoch;
+  /** The number rises with every call of the sending broker. */
+  readonly sequence: number;
+  readonly writes: readonly MarkerWrite[];
+}
+interface MarkerWrite {
+  /** All attempts of one broker to bring one marker to one partition have the same id. */
+  readonly id: number;
+  readonly topicId: TopicId;
+  readonly partition: number;
+  /** The marker is refused in any other leader epoch, because a later leader may have taken it already. */
+  readonly leaderEpoch: LeaderEpoch;
+  readonly marker: TransactionMarker;
+}
+interface WriteMarkersResponse {
+  /** There is one result per write, in the same order. A marker that is not committed yet has REQUEST_TIMED_OUT. */
+  readonly results: readonly MarkerResult[];
 }
 /**
  * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,
@@ -1294,6 +1507,8 @@ declare class Segment {
   indexes: SegmentIndexes | null;
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null;
+  /** Every transaction that began below this offset has its marker in an earlier segment; null if not known yet. */
+  decidedBelow: Offset | null;
   /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
   isDetached: boolean;
   constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number);
@@ -1462,6 +1677,19 @@ interface ProducerEntry {
   isSilent: boolean;
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[];
+  /** The markers that this replica has appended as a leader. Only guards need them, so no snapshot has them. */
+  markers?: {
+    readonly lastOffset: Offset;
+    /** Offset of the last one below transaction version 2, which may leave the epoch as it is; −1 if there is none. */
+    readonly lastUnfencedOffset: Offset;
+  };
+}
+/** What a leader knows of a batch beyond its bytes. */
+interface AppendTerms {
+  /** The outcome of the verification of a transactional batch. Without one, the caller vouches for the batch. */
+  readonly guard?: TransactionGuard;
+  /** The transaction version of a marker. The default is 0. */
+  readonly markerVersion?: number;
 }
 /** What opening a log after an unclean stop found and did. */
 interface RecoveryReport {
@@ -1544,6 +1772,9 @@ declare class PartitionLog {
   get producerCount(): number;
   /** Returns what the log remembers of each producer, the longest silent one first. */
   producers(): Iterable<Readonly<ProducerEntry>>;
+  producer(producerId: number): Readonly<ProducerEntry> | undefined;
+  /** Returns the producers with an open transaction, the oldest transaction first. */
+  openTransactions(): Iterable<Readonly<ProducerEntry>>;
   /** Whether the log begins inside its oldest segment. Only a checkpoint can then tell where. */
   get startsInsideSegment(): boolean;
   /** Everything below this offset has been compacted. */
@@ -1553,7 +1784,7 @@ declare class PartitionLog {
    * stamped in place and must not change afterwards, because the disk may write them later.
    * @throws ClusterError DISK_FULL or DISK_FAILED. Nothing was appended, and the log takes no more appends.
    */
-  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch): AppendResult$1;
+  appendAsLeader(batch: Uint8Array, leaderEpoch: LeaderEpoch, terms?: AppendTerms): AppendResult$1;
   /**
    * Appends whole batches as the leader has them. A log that was emptied to start inside a batch takes all of that one.
    * @throws ClusterError CORRUPT if a checksum, an offset or an epoch is wrong; nothing was appended
@@ -1588,7 +1819,7 @@ declare class PartitionLog {
   offsetForTimestamp(timestampMs: number): RecordPosition | null;
   maxTimestamp(): RecordPosition | null;
   lastStableOffset(highWatermark: Offset): Offset;
-  /** Returns aborted transactions that overlap [from, to). */
+  /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): {
     producerId: number;
     firstOffset: Offset;
@@ -1884,6 +2115,9 @@ interface HostedPartition {
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
   readonly sizeBytes: number;
+  producer(producerId: number): Readonly<ProducerEntry> | undefined;
+  /** Returns the producers that have a transaction open here, the oldest transaction first. */
+  openTransactions(): Iterable<Readonly<ProducerEntry>>;
 }
 /** The partition's leader as known here. Sent with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH (KIP-951). */
 interface CurrentLeader {
@@ -1894,7 +2128,8 @@ interface CurrentLeader {
 type Acks = 0 | 1 | -1;
 interface AppendRequest {
   readonly acks: Acks;
-  readonly timeoutMs: number;
+  /** With null, the answer waits as long as this broker leads with enough replicas in sync. */
+  readonly timeoutMs: number | null;
   readonly partitions: readonly AppendPartition[];
 }
 interface AppendPartition extends PartitionName {
@@ -1903,6 +2138,18 @@ interface AppendPartition extends PartitionName {
   readonly header: BatchHeader;
   /** Coordinators set this. The append is refused unless this is the current leader epoch. */
   readonly leaderEpoch?: LeaderEpoch;
+  /**
+   * A transactional batch comes with the guard of its verification. If the producer has a transaction of an older epoch
+   * open, the log appends an abort marker for that one before the batch.
+   */
+  readonly guard?: TransactionGuard;
+  /** A batch whose verification has failed is answered with this, and is not appended. */
+  readonly refusal?: {
+    readonly errorCode: number;
+    readonly errorMessage: string;
+  };
+  /** A marker comes with its transaction version. */
+  readonly markerVersion?: number;
 }
 /** There is one result per partition of the request, in the same order. */
 interface AppendResult {
@@ -2081,8 +2328,10 @@ interface BrokerConfig extends BrokerIdentity {
   readonly sessionTimeoutMs: number;
   readonly producerIdExpirationMs: number;
   readonly consumerOffsetsTopic: TopicToCreate;
+  readonly transactionStateTopic: TopicToCreate;
   readonly replication: Omit<ReplicaConfig, 'topic'>;
   readonly groups: Omit<GroupConfig, 'offsetsPartitionCount' | 'topicIdOf'>;
+  readonly transactions: Omit<TransactionConfig, 'statePartitionCount'>;
 }
 /**
  * Creates topics that clients name before they exist (`auto.create.topics.enable`) and the internal ones. A name is asked
@@ -2117,6 +2366,8 @@ interface ConnectionContext {
     readonly name: string;
     readonly version: string;
   };
+  /** This is set while produces of the connection wait for a transaction coordinator: see `throughGate`. */
+  produceGate?: Promise<void> | undefined;
 }
 type Request = RequestOf$1<typeof apis.fetch>;
 type TopicRequest = Request['topics'][number];
@@ -2172,13 +2423,6 @@ declare class ImageWaiters {
   onImage(image: Image): void;
   stop(): void;
 }
-type NextProducerId = {
-  readonly kind: 'assigned';
-  readonly producerId: ProducerId;
-} | {
-  readonly kind: 'unavailable';
-  readonly errorCode: number;
-};
 /**
  * Hands out producer ids from blocks that the controller has committed to this incarnation of the broker (KIP-730). No
  * id is given twice, because no block is. What is left of a block when the broker stops is lost, which does no harm.
@@ -2555,6 +2799,8 @@ declare class Partition implements HostedPartition {
   get mayClaimAll(): boolean;
   /** True if new records may be claimed only after the flusher has seen them written or synced. */
   get claimsLater(): boolean;
+  producer(producerId: number): Readonly<ProducerEntry> | undefined;
+  openTransactions(): Iterable<Readonly<ProducerEntry>>;
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd;
   /** Returns the leader epoch of the record at `offset`, or of the one that will be there, or −1 if it is unknown. */
   leaderEpochAt(offset: Offset): LeaderEpoch;
@@ -2638,6 +2884,8 @@ declare class ConsumerReads {
   constructor(context: ReplicationContext);
   /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]>;
+  /** Answers a fetch at once, even if that blocks on the disk. It is for the test kit, not for requests. */
+  peek(request: FetchRequest): readonly FetchResult[];
   listOffset(request: ListOffsetRequest): ListOffsetResult;
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult;
   producers(topicId: TopicId, number: number): ProducersResult;
@@ -2764,6 +3012,21 @@ declare class Produces {
   /** Appends all batches before it returns, in their order. Only the answer waits, and it never rejects. */
   append(request: AppendRequest): Promise<readonly AppendResult[]>;
 }
+interface AppendedMarker extends MarkerResult {
+  /** The offset is −1 if the marker was refused. With an offset and an error, the marker may still be committed. */
+  readonly offset: Offset;
+}
+/** Appends the markers that end transactions to the logs that this broker leads. */
+declare class Markers {
+  #private;
+  constructor(context: ReplicationContext, produces: Produces);
+  /**
+   * Appends the marker before it returns, and never rejects. The answer comes when the marker is below the high
+   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because the sender could only
+   * append the marker once more. With `leaderEpoch`, a leader in another epoch refuses the marker.
+   */
+  append(topicId: TopicId, partition: number, marker: TransactionMarker, leaderEpoch?: LeaderEpoch): Promise<AppendedMarker>;
+}
 /**
  * Serves the fetches of followers. A fetch does two things. Its offsets acknowledge the records below them, which may
  * raise high watermarks (`#count`). And it asks for the records that follow (`#read`). `FetchSessions` remembers the
@@ -2782,7 +3045,7 @@ interface ReplicaDelta {
 }
 /**
  * The replicas of this broker. The metadata says which ones there are and which broker leads each. This class carries
- * that out, and wires the parts together. Requests go straight to the part that serves them: the four public fields.
+ * that out, and wires the parts together. Requests go straight to the part that serves them: the public fields.
  *
  * The broker leads and follows nothing before the metadata has its present incarnation. A leadership from before a
  * restart belongs to a log that may have been longer, so it must not continue in the same epoch.
@@ -2790,6 +3053,7 @@ interface ReplicaDelta {
 declare class ReplicaManager {
   #private;
   readonly produces: Produces;
+  readonly markers: Markers;
   readonly reads: ConsumerReads;
   readonly replicaFetches: ReplicaFetches;
   readonly recordDeletions: RecordDeletions;
@@ -2809,6 +3073,102 @@ declare class ReplicaManager {
   status(): ReplicationStatus;
   /** Answers everything parked, stops fetching and writes the high watermarks down. The logs stay open. */
   shutdown(): Promise<void>;
+}
+/** What the partitions that this broker leads know of open transactions, whatever their coordinators think. */
+interface OpenTransactions {
+  /** The longest time since an open transaction last wrote to a partition, by the timestamps of its records. */
+  readonly idleMaxMs: number;
+  /** The number of partitions with a transaction that its coordinator should have ended by now. */
+  readonly latePartitions: number;
+}
+interface VerificationOptions {
+  readonly clock: Clock;
+  readonly logEvent: LogEvent;
+  readonly replicas: {
+    partition(topicId: TopicId, partition: number): HostedPartition | undefined;
+  };
+  /** Asks the coordinator, wherever it is. It answers within seconds, and never rejects. */
+  readonly addPartitions: (request: AddOrVerifyRequest) => Promise<AddPartitionsResponse>;
+  /** Returns transaction.partition.verification.enable, which concerns transaction version 1 only. */
+  readonly isEnabled: () => boolean;
+  readonly producerIdExpirationMs: number;
+}
+interface VerificationRequest {
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** This is true for transaction version 2: from Produce v12 and TxnOffsetCommit v5 on. */
+  readonly addsPartitions: boolean;
+  /** The client knows TRANSACTION_ABORTABLE: from Produce v11 and TxnOffsetCommit v4 on. */
+  readonly knowsAbortable: boolean;
+  readonly partitions: readonly PartitionToVerify[];
+}
+interface PartitionToVerify extends PartitionName {
+  /** The header of the producer's batch. Offsets have none, because the group coordinator writes their batch. */
+  readonly header?: BatchHeader;
+}
+/** The codes are those of a refused append. NOT_ENOUGH_REPLICAS stands for every failure that is worth a retry. */
+type Verdict = {
+  readonly kind: 'guarded';
+  readonly guard: TransactionGuard;
+} | {
+  readonly kind: 'refused';
+  readonly errorCode: number;
+  readonly errorMessage: string;
+};
+declare class Verification {
+  #private;
+  constructor(options: VerificationOptions);
+  /**
+   * Returns a verdict for each partition, in their order. The result is a promise only if the coordinator has to be
+   * asked, and that never rejects.
+   */
+  verify(request: VerificationRequest): readonly Verdict[] | Promise<readonly Verdict[]>;
+  /** Produce calls this after its appends. A partition that knows the producer checks the sequences from then on. */
+  onAppended({ producerId, addsPartitions, partitions }: VerificationRequest): void;
+}
+interface TransactionsOptions {
+  readonly nodeId: BrokerId;
+  readonly brokerEpoch: () => BrokerEpoch;
+  readonly clock: Clock;
+  readonly logEvent: LogEvent;
+  readonly config: BrokerConfig;
+  readonly image: () => Image;
+  readonly imageWaiters: ImageWaiters;
+  readonly replicas: ReplicaManager;
+  readonly groups: GroupCoordinator;
+  readonly producerIds: ProducerIdSource;
+  readonly peers: TransactionChannel;
+}
+interface TransactionStatus extends TransactionCounts, OpenTransactions {
+  /** The number of markers that this broker's coordinator still has to deliver. */
+  readonly markersDue: number;
+}
+/**
+ * Ties the transaction coordinator to this broker: its log is `__transaction_state`, and it coordinates what is led
+ * here. Both ends of the calls between coordinators and the leaders of partitions are here too. A call to this broker
+ * itself takes no link.
+ */
+declare class Transactions {
+  #private;
+  readonly coordinator: TransactionCoordinator;
+  readonly verification: Verification;
+  constructor(options: TransactionsOptions);
+  status(): TransactionStatus;
+  /**
+   * Asks the id's coordinator, wherever it is, on behalf of partitions that are led here. Resolves with its error code
+   * for each partition, in their order, or with COORDINATOR_NOT_AVAILABLE if it does not answer. Each request is a call
+   * of its own, because an id may have to wait for its last transaction, and other ids must not wait with it.
+   */
+  addPartitions(request: AddOrVerifyRequest): Promise<readonly number[]>;
+  /** Serves the call of a partition's leader to this broker's coordinator. */
+  addOrVerify(request: AddOrVerifyRequest): Promise<AddOrVerifyResponse>;
+  /** Serves the call of a coordinator to the partitions that are led here. */
+  writeMarkers(request: WriteMarkersRequest): Promise<WriteMarkersResponse>;
+  /** Resolves when the marker is below the high watermark or has failed. */
+  appendMarker({ topicId, partition, leaderEpoch, marker }: Omit<MarkerWrite, 'id'>): Promise<MarkerResult>;
+  onMetadata(image: Image): void;
+  stop(): void;
 }
 /** The handlers of admin requests need these services. Every node has them, with and without the broker role. */
 interface AdminServices {
@@ -2831,6 +3191,8 @@ interface BrokerServices extends AdminServices {
   brokerEpoch(): BrokerEpoch;
   readonly replicas: ReplicaManager;
   readonly groups: GroupCoordinator;
+  readonly transactions: Transactions;
+  readonly verification: Verification;
   readonly consumerSessions: ConsumerSessions;
   readonly topicCreator: TopicAutoCreator;
   readonly producerIds: ProducerIds;
@@ -2896,7 +3258,7 @@ interface BrokerOptions {
   };
   readonly logs: LogDirectory;
   readonly controller: ControllerChannel;
-  readonly peers: ReplicaFetchChannel;
+  readonly peers: BrokerChannel;
   /** This broker does not belong to the cluster: the node must stop. */
   readonly onFatal: (error: ClusterError) => void;
   readonly metrics?: BrokerMetrics;
@@ -2919,6 +3281,7 @@ interface BrokerStatus {
 declare class Broker implements MetadataPublisher {
   #private;
   readonly metrics: BrokerMetrics;
+  readonly transactions: Transactions;
   constructor(options: BrokerOptions);
   get image(): Image;
   get brokerEpoch(): BrokerEpoch;
@@ -3816,7 +4179,7 @@ type BrokerStateName = 'NOT_RUNNING' | 'STARTING' | 'RECOVERY' | 'RUNNING' | 'PE
  *
  *   links ──▶ raft ──committed──▶ loader ──▶ broker ──▶ logs
  *     │        ▲                    └──────▶ controller
- *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch)
+ *     └──▶ rpc ┴── requests ──▶ controller (if active) · broker (replica fetch, transactions)
  */
 declare class ClusterNode {
   #private;
@@ -3937,6 +4300,31 @@ interface Failure {
   cancel(): void;
 }
 type MemberState = 'running' | 'paused' | 'stopped' | 'killed';
+/** A transaction that is not over, as its coordinator knows it, in `explain()`. */
+interface TransactionAccount {
+  readonly transactionalId: string;
+  /** This is `Ongoing`, or `PrepareCommit` or `PrepareAbort` while the markers are written. */
+  readonly state: string;
+  readonly coordinator: NodeId;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** When the transaction began, by the cluster's clock. */
+  readonly startedMs: number;
+  readonly timeoutMs: number;
+  /** The partitions of the transaction that do not have its marker yet. */
+  readonly partitions: readonly {
+    readonly topic: string;
+    readonly partition: number;
+  }[];
+}
+/** A transaction that has records and no marker in a partition, in `explain()`. */
+interface OpenTransactionAccount {
+  /** This is null if no running coordinator knows the transaction: its coordinator is down, or it hangs. */
+  readonly transactionalId: string | null;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly firstOffset: Offset;
+}
 /** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
 interface ClusterAccount {
   readonly clusterId: string;
@@ -3944,6 +4332,8 @@ interface ClusterAccount {
   readonly nodes: readonly NodeAccount[];
   /** These are the partitions as the node with the newest metadata knows them. */
   readonly partitions: readonly PartitionAccount[];
+  /** These transactions have begun and are not over, as the running coordinators know them. */
+  readonly transactions: readonly TransactionAccount[];
   readonly cuts: readonly Cut[];
   /** Requests that `failNext` will still fail. */
   readonly failing: readonly FailingAccount[];
@@ -3971,6 +4361,10 @@ interface PartitionAccount {
   readonly isr: readonly NodeId[];
   /** The leader's high watermark; null while no leader runs. */
   readonly highWatermark: Offset | null;
+  /** Consumers with read_committed get only the records below this offset; null while no leader runs. */
+  readonly lastStableOffset: Offset | null;
+  /** The first of these holds the last stable offset back. */
+  readonly openTransactions: readonly OpenTransactionAccount[];
   /** The log end offset of every replica that runs. */
   readonly logEndOffsets: readonly {
     readonly nodeId: NodeId;
@@ -4031,8 +4425,8 @@ declare class Cluster implements AsyncDisposable {
   stop(nodeId?: NodeId): Promise<void>;
   /**
    * Makes the cluster as new for the next test. It heals links, resumes paused nodes, starts those that are down,
-   * undoes `failNext`, `clock.jump` and changed settings, and removes all topics and groups. If nothing was broken it
-   * takes a few milliseconds.
+   * undoes `failNext`, `clock.jump` and changed settings, aborts open transactions, and removes all topics and groups.
+   * If nothing was broken it takes a few milliseconds.
    */
   reset(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
@@ -4072,8 +4466,8 @@ declare class Cluster implements AsyncDisposable {
   /** Returns the active controller, or null. If several nodes claim the role, the newest epoch wins. */
   controller(): NodeId | null;
   /**
-   * Describes the cluster: which nodes lead, are down, paused or cut off, and which replicas are in sync. The result is
-   * an object for tests, and a text for people.
+   * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, and which
+   * transactions are open. The result is an object for tests, and a text for people.
    */
   explain(): ClusterAccount;
   /** Creates a topic. Resolves when every node that is connected to the controller knows it. */
@@ -4107,4 +4501,4 @@ declare class Cluster implements AsyncDisposable {
   /** Removes a group with its offsets. Its members are removed first. */
   deleteGroup(group: string): Promise<void>;
 }
-export { PeerReceiver as S, PartitionStatus as _, PartitionAccount as a, PeerAddress as b, ConfigValues as c, StartClusterOptions as d, LeaderlessAccount as f, NodeStatus as g, BrokerStateName as h, NodeAccount as i, NewTopicOptions as l, ClusterNode as m, ClusterAccount as n, Failure as o, LeaderlessState as p, FailingAccount as r, FailNextOptions as s, Cluster as t, OneWayCut as u, ClusterNodeOptions as v, PeerLinks as x, NodeConfig as y };
+export { PeerLinks as C, PeerAddress as S, BrokerStateName as _, PartitionAccount as a, ClusterNodeOptions as b, Failure as c, NewTopicOptions as d, OneWayCut as f, ClusterNode as g, LeaderlessState as h, NodeAccount as i, FailNextOptions as l, LeaderlessAccount as m, ClusterAccount as n, OpenTransactionAccount as o, StartClusterOptions as p, FailingAccount as r, TransactionAccount as s, Cluster as t, ConfigValues as u, NodeStatus as v, PeerReceiver as w, NodeConfig as x, PartitionStatus as y };

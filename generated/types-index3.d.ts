@@ -1220,6 +1220,258 @@ declare const apis: {
       }>[], false>;
     }>[], false>;
   }>;
+  readonly addPartitionsToTxn: Api<{
+    readonly transactions: Field<Decoded<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly verifyOnly: Field<boolean, boolean, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly verifyOnly: Field<boolean, boolean, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], true>;
+    readonly v3AndBelowTransactionalId: Field<string, string, true>;
+    readonly v3AndBelowProducerId: Field<number, number, true>;
+    readonly v3AndBelowProducerEpoch: Field<number, number, true>;
+    readonly v3AndBelowTopics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<number[], readonly number[], false>;
+    }>[], true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, true>;
+    readonly resultsByTransaction: Field<Decoded<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly topicResults: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly resultsByPartition: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly resultsByPartition: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly topicResults: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly resultsByPartition: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly resultsByPartition: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly partitionErrorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], true>;
+    readonly resultsByTopicV3AndBelow: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly resultsByPartition: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly partitionErrorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly partitionErrorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly resultsByPartition: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly partitionErrorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly partitionErrorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], true>;
+  }>;
+  readonly addOffsetsToTxn: Api<{
+    readonly transactionalId: Field<string, string, false>;
+    readonly producerId: Field<number, number, false>;
+    readonly producerEpoch: Field<number, number, false>;
+    readonly groupId: Field<string, string, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+  }>;
+  readonly endTxn: Api<{
+    readonly transactionalId: Field<string, string, false>;
+    readonly producerId: Field<number, number, false>;
+    readonly producerEpoch: Field<number, number, false>;
+    readonly committed: Field<boolean, boolean, false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly producerId: Field<number, number, true>;
+    readonly producerEpoch: Field<number, number, true>;
+  }>;
+  readonly writeTxnMarkers: Api<{
+    readonly markers: Field<Decoded<{
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly transactionResult: Field<boolean, boolean, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly coordinatorEpoch: Field<number, number, false>;
+      readonly transactionVersion: Field<number, number, true>;
+    }>[], readonly Encodable<{
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly transactionResult: Field<boolean, boolean, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitionIndexes: Field<number[], readonly number[], false>;
+      }>[], false>;
+      readonly coordinatorEpoch: Field<number, number, false>;
+      readonly transactionVersion: Field<number, number, true>;
+    }>[], false>;
+  }, {
+    readonly markers: Field<Decoded<{
+      readonly producerId: Field<number, number, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly producerId: Field<number, number, false>;
+      readonly topics: Field<Decoded<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], readonly Encodable<{
+        readonly name: Field<string, string, false>;
+        readonly partitions: Field<Decoded<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], readonly Encodable<{
+          readonly partitionIndex: Field<number, number, false>;
+          readonly errorCode: Field<number, number, false>;
+        }>[], false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly txnOffsetCommit: Api<{
+    readonly transactionalId: Field<string, string, false>;
+    readonly groupId: Field<string, string, false>;
+    readonly producerId: Field<number, number, false>;
+    readonly producerEpoch: Field<number, number, false>;
+    readonly generationId: Field<number, number, true>;
+    readonly memberId: Field<string, string, true>;
+    readonly groupInstanceId: Field<string | null, string | null, true>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly committedOffset: Field<number, number, false>;
+        readonly committedLeaderEpoch: Field<number, number, true>;
+        readonly committedMetadata: Field<string | null, string | null, false>;
+      }>[], false>;
+    }>[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly topics: Field<Decoded<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly name: Field<string, string, false>;
+      readonly partitions: Field<Decoded<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], readonly Encodable<{
+        readonly partitionIndex: Field<number, number, false>;
+        readonly errorCode: Field<number, number, false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
   readonly describeAcls: Api<{
     readonly resourceTypeFilter: Field<number, number, false>;
     readonly resourceNameFilter: Field<string | null, string | null, false>;
@@ -2038,6 +2290,61 @@ declare const apis: {
     readonly throttleTimeMs: Field<number, number, false>;
     readonly errorCode: Field<number, number, false>;
     readonly errorMessage: Field<string | null, string | null, false>;
+  }>;
+  readonly describeTransactions: Api<{
+    readonly transactionalIds: Field<string[], readonly string[], false>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly transactionStates: Field<Decoded<{
+      readonly errorCode: Field<number, number, false>;
+      readonly transactionalId: Field<string, string, false>;
+      readonly transactionState: Field<string, string, false>;
+      readonly transactionTimeoutMs: Field<number, number, false>;
+      readonly transactionStartTimeMs: Field<number, number, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly topics: Field<Decoded<{
+        readonly topic: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly topic: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], readonly Encodable<{
+      readonly errorCode: Field<number, number, false>;
+      readonly transactionalId: Field<string, string, false>;
+      readonly transactionState: Field<string, string, false>;
+      readonly transactionTimeoutMs: Field<number, number, false>;
+      readonly transactionStartTimeMs: Field<number, number, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly producerEpoch: Field<number, number, false>;
+      readonly topics: Field<Decoded<{
+        readonly topic: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], readonly Encodable<{
+        readonly topic: Field<string, string, false>;
+        readonly partitions: Field<number[], readonly number[], false>;
+      }>[], false>;
+    }>[], false>;
+  }>;
+  readonly listTransactions: Api<{
+    readonly stateFilters: Field<string[], readonly string[], false>;
+    readonly producerIdFilters: Field<number[], readonly number[], false>;
+    readonly durationFilter: Field<number, number, true>;
+    readonly transactionalIdPattern: Field<string | null, string | null, true>;
+  }, {
+    readonly throttleTimeMs: Field<number, number, false>;
+    readonly errorCode: Field<number, number, false>;
+    readonly unknownStateFilters: Field<string[], readonly string[], false>;
+    readonly transactionStates: Field<Decoded<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly transactionState: Field<string, string, false>;
+    }>[], readonly Encodable<{
+      readonly transactionalId: Field<string, string, false>;
+      readonly producerId: Field<number, number, false>;
+      readonly transactionState: Field<string, string, false>;
+    }>[], false>;
   }>;
   readonly listConfigResources: Api<{
     readonly resourceTypes: Field<number[], readonly number[], true>;
@@ -2896,4 +3203,39 @@ interface DecodedRecord {
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
 }
-export { TimestampType as a, ApiName as c, Decoded as d, Encodable as f, Struct as g, ResponseOf as h, Compression as i, apis as l, RequestOf as m, RecordHeader as n, ErrorCode as o, IncomingResponseOf as p, BatchHeader as r, ErrorName as s, DecodedRecord as t, Api as u };
+/** What a log stores of a marker. */
+interface StoredMarker {
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  /** The leader epoch of the coordinator's partition of `__transaction_state`. */
+  readonly coordinatorEpoch: number;
+  readonly isCommit: boolean;
+}
+/** A marker on its way from the coordinator to a partition. */
+interface TransactionMarker extends StoredMarker {
+  /** From version 2 on, the marker's epoch is higher than that of the transaction that it ends (KIP-1228). */
+  readonly transactionVersion: number;
+}
+/** A partition's answer to a marker. */
+interface MarkerResult {
+  /** The code is NONE only when the marker is below the high watermark. */
+  readonly errorCode: number;
+  /** What the partition has of the producer. It comes with INVALID_PRODUCER_EPOCH and TRANSACTION_COORDINATOR_FENCED. */
+  readonly producer?: {
+    readonly producerEpoch: number;
+    /** The epoch is −1 if the partition has no marker of this producer. */
+    readonly coordinatorEpoch: number;
+    readonly hasOpenTransaction: boolean;
+  };
+}
+/**
+ * Permits one producer to open a transaction in one partition (KIP-890). The guard notes where the log stood when the
+ * coordinator was asked, so that the log can refuse the batch if the transaction's marker has overtaken it.
+ */
+interface TransactionGuard {
+  readonly leaderEpoch: number;
+  readonly logEndOffset: number;
+  /** A producer that the log does not know may not begin above this sequence, or an earlier batch would be lost. */
+  readonly firstSequenceMax: number;
+}
+export { RequestOf as _, RecordHeader as a, TimestampType as c, ApiName as d, apis as f, IncomingResponseOf as g, Encodable as h, DecodedRecord as i, ErrorCode as l, Decoded as m, TransactionGuard as n, BatchHeader as o, Api as p, TransactionMarker as r, Compression as s, MarkerResult as t, ErrorName as u, ResponseOf as v, Struct as y };

@@ -1,5 +1,5 @@
+import { a as RecordHeader, c as TimestampType, f as apis, g as IncomingResponseOf, h as Encodable, i as DecodedRecord, m as Decoded, p as Api, s as Compression, y as Struct } from "./types-index3.js";
 import { t as HostPort } from "./types-index.js";
-import { a as TimestampType, d as Decoded, f as Encodable, g as Struct, i as Compression, l as apis, n as RecordHeader, p as IncomingResponseOf, t as DecodedRecord, u as Api } from "./types-index3.js";
 /** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
 declare const exitCodes: {
   readonly done: 0;
@@ -45,6 +45,8 @@ declare class KafkaConnection {
   /** Returns the highest version that both sides speak; null if there is none. */
   versionOf(definition: Api): number | null;
   request<Q extends Struct, R extends Struct>(definition: Api<Q, R>, body: Encodable<Q>, timeoutMs?: number): Promise<Decoded<R>>;
+  /** Works like `request`, for requests whose later versions mean something else. */
+  requestUpTo<Q extends Struct, R extends Struct>(definition: Api<Q, R>, versionMax: number, body: Encodable<Q>, timeoutMs?: number): Promise<Decoded<R>>;
   requestVersion<Q extends Struct, R extends Struct>(definition: Api<Q, R>, version: number, body: Encodable<Q>, timeoutMs?: number): Promise<Decoded<R>>;
   /**
    * Sends a produce request with acks=0, which has no answer. Resolves when the kernel has taken all bytes. It sends
@@ -101,6 +103,8 @@ declare class ClusterClient {
   metadata(topics: readonly string[] | null, allowAutoTopicCreation?: boolean): Promise<Metadata>;
   topic(name: string, allowAutoTopicCreation?: boolean): Promise<TopicMetadata>;
   coordinator(groupId: string): Promise<KafkaConnection>;
+  /** Returns the id of the broker that coordinates a group or a transactional id. It is meant for use within `retry`. */
+  findCoordinator(kind: 'group' | 'transaction', key: string): Promise<number>;
   /** Tries again while brokers are away and leaders move, until the retry time is over. */
   retry<T>(attempt: () => Promise<T>): Promise<T>;
   close(): Promise<void>;
@@ -127,6 +131,31 @@ declare class RetriableError extends Error {
 declare function withClient<T>(options: {
   readonly bootstrapServer: string;
 } & Pick<ClientOptions, 'retryTimeoutMs' | 'onSilence'>, work: (client: ClusterClient) => Promise<T>): Promise<T>;
+/** Says how a producer compresses its batches, and how long it tries to deliver them. */
+interface DeliveryOptions {
+  readonly compression?: Compression;
+  /** How long a batch is tried until it counts as failed. */
+  readonly deliveryTimeoutMs?: number;
+  /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
+  readonly requestTimeoutMs?: number;
+  /** This is called now and then while a batch has been tried for long. */
+  readonly onDelay?: (delay: Delay) => void;
+}
+/** Says why a batch is not stored yet. */
+interface Delay {
+  readonly partition: number;
+  readonly error: string;
+  readonly leader: number;
+  readonly inSync: readonly number[];
+  readonly replicas: readonly number[];
+}
+/** A record to be produced. Its key decides on the partition, unless `send` is given one. */
+interface OutgoingRecord {
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers?: readonly RecordHeader[];
+  readonly timestampMs?: number;
+}
 /** A partition that a member of a group has, or may have. */
 interface AssignedPartition {
   readonly topic: string;
@@ -172,34 +201,12 @@ declare function murmur2(key: Uint8Array): number;
 /** Returns the partition of a key, as Kafka's own default partitioner has it. */
 declare const partitionForKey: (key: Uint8Array, partitionCount: number) => number;
 /** Says what a producer writes to, and what counts as written. */
-interface ProducerOptions {
+interface ProducerOptions extends DeliveryOptions {
   readonly topic: string;
   readonly acks: -1 | 0 | 1;
-  readonly compression?: Compression;
   /** Target size of a batch; one that is full is sent at once. */
   readonly batchBytes?: number;
-  /** How long a batch is tried until it counts as failed. */
-  readonly deliveryTimeoutMs?: number;
-  /** How long a broker may wait for replicas. If it says nothing for a third longer, the batch is sent again. */
-  readonly requestTimeoutMs?: number;
   readonly onDelivery?: (delivery: Delivery) => void;
-  /** This is called now and then while a batch has been tried for long. */
-  readonly onDelay?: (delay: Delay) => void;
-}
-/** Says why a batch is not stored yet. */
-interface Delay {
-  readonly partition: number;
-  readonly error: string;
-  readonly leader: number;
-  readonly inSync: readonly number[];
-  readonly replicas: readonly number[];
-}
-/** A record to be produced. Its key decides on the partition, unless `send` is given one. */
-interface OutgoingRecord {
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
-  readonly headers?: readonly RecordHeader[];
-  readonly timestampMs?: number;
 }
 /** The outcome of one batch: either it has offsets, or it failed and why. */
 interface Delivery {
@@ -265,4 +272,30 @@ declare class PartitionReader {
   /** Fetches once from every leader. By default it waits half a second at most for data. */
   poll(waitMs?: number): Promise<ConsumedRecord[]>;
 }
-export { outcomeText as A, ClientError as C, Metadata as D, ClusterClient as E, KafkaConnection as F, softwareOf as I, withClient as M, ConnectOptions as N, RetriableError as O, ConnectionError as P, partitionName as S, ClientProblem as T, CommittedOffset as _, byLeader as a, fetchCommitted as b, listOffsets as c, OutgoingRecord as d, Producer as f, AssignedPartition as g, partitionForKey as h, ReaderOptions as i, parseBootstrap as j, TopicMetadata as k, Delay as l, murmur2 as m, PartitionReader as n, earliest as o, ProducerOptions as p, Position as r, latest as s, ConsumedRecord as t, Delivery as u, GroupMember as v, ClientOptions as w, fetchCommittedOffsets as x, commitOffsets as y };
+/** Says under which id a producer writes its transactions, and how long they may take. */
+interface TransactionalOptions extends DeliveryOptions {
+  readonly transactionalId: string;
+  /** The coordinator aborts a transaction that is open for longer; a minute by default. */
+  readonly transactionTimeoutMs?: number;
+  /** With 1 the producer keeps to the protocol before KIP-890, even if the cluster has `transaction.version` 2. */
+  readonly versionMax?: 1 | 2;
+}
+/**
+ * Writes batches in transactions: the first `send` begins one, and `commit` or `abort` ends it. After a failure the
+ * producer commits nothing more. Open another one with the same id then, which aborts what this one has left undecided.
+ */
+declare class TransactionalProducer {
+  #private;
+  /** The version of the transaction protocol in use. */
+  readonly version: 1 | 2;
+  private constructor();
+  /** Fences the former producer of the transactional id, and resolves when its last transaction is over. */
+  static open(client: ClusterClient, options: TransactionalOptions): Promise<TransactionalProducer>;
+  /** Sends the records as one batch, and resolves with the offset of the first. If it fails, `commit` fails as well. */
+  send(topic: string, partition: number, records: readonly OutgoingRecord[]): Promise<number>;
+  /** Waits for all sends, and commits them. If it rejects although no send did, the outcome is unknown. */
+  commit(): Promise<void>;
+  /** Waits for all sends, and aborts them. */
+  abort(): Promise<void>;
+}
+export { Metadata as A, Delay as C, ClientOptions as D, ClientError as E, withClient as F, ConnectOptions as I, ConnectionError as L, TopicMetadata as M, outcomeText as N, ClientProblem as O, parseBootstrap as P, KafkaConnection as R, partitionName as S, OutgoingRecord as T, CommittedOffset as _, Position as a, fetchCommitted as b, earliest as c, Delivery as d, Producer as f, AssignedPartition as g, partitionForKey as h, PartitionReader as i, RetriableError as j, ClusterClient as k, latest as l, murmur2 as m, TransactionalProducer as n, ReaderOptions as o, ProducerOptions as p, ConsumedRecord as r, byLeader as s, TransactionalOptions as t, listOffsets as u, GroupMember as v, DeliveryOptions as w, fetchCommittedOffsets as x, commitOffsets as y, softwareOf as z };

@@ -1,4 +1,4 @@
-import { d as StartClusterOptions } from "./types-index2.js";
+import { p as StartClusterOptions } from "./types-index2.js";
 import { r as TestCluster } from "./types-local-cluster.js";
 /** The function of a test gets these. */
 interface Fixtures {

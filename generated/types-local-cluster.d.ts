@@ -1,4 +1,4 @@
-import { d as StartClusterOptions, l as NewTopicOptions, t as Cluster } from "./types-index2.js";
+import { d as NewTopicOptions, p as StartClusterOptions, t as Cluster } from "./types-index2.js";
 import { Buffer } from "node:buffer";
 import "./types-index4.js";
 import { m as NodeId } from "./types-index.js";
@@ -61,8 +61,8 @@ interface TestCluster extends Shared, AsyncDisposable {
    */
   produce(topic: string, ...records: readonly Seed[]): Promise<StoredRecord[]>;
   /**
-   * Returns all records that a consumer could read now. The order within a partition is that of the log; between
-   * partitions it goes by the timestamps.
+   * Returns all records that a read_committed consumer could read now. The order within a partition is that of the
+   * log; between partitions it goes by the timestamps.
    */
   records<Value = unknown>(topic: string): Promise<StoredRecord<Value>[]>;
   /**

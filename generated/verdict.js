@@ -191,7 +191,7 @@ const placeOf = ({ group, partition }) => `${group} ${partition}`;
 const mayReplace = (other, commit, read) => other.offset === read.offset && other.status !== "failed" && other.generation >= commit.generation && other.invokedAt <= read.endedAt && (other.status !== "acked" || other.endedAt >= commit.invokedAt);
 // packages/chaos/src/history/cycles.ts
 function* readCycles(history) {
-	if (history.transactions.length === 0) {
+	if (history.polls.every(({ transaction }) => transaction === void 0)) {
 		yield* readsOfTheFuture(history);
 		return;
 	}
@@ -699,8 +699,9 @@ function* torn({ finallyRead, deleted, compacted }, sends, isRead) {
 	const seen = [];
 	const missing = [];
 	for (const { partition, values } of sends) {
-		if (!finallyRead.has(partition) || deleted.has(partition) || compacted.has(partition)) continue;
-		for (const value of values) (isRead(value) ? seen : missing).push([partition, value]);
+		const isOwed = finallyRead.has(partition) && !deleted.has(partition) && !compacted.has(partition);
+		for (const value of values) if (isRead(value)) seen.push([partition, value]);
+		else if (isOwed) missing.push([partition, value]);
 	}
 	const [[partition, value] = []] = missing;
 	if (seen.length === 0 || partition === void 0 || value === void 0) return;
@@ -713,6 +714,19 @@ function* torn({ finallyRead, deleted, compacted }, sends, isRead) {
 		offsets: []
 	};
 }
+function* hangingTransactions({ stableEnds }) {
+	for (const { partition, lastStableOffset, highWatermark } of stableEnds) {
+		if (lastStableOffset >= highWatermark) continue;
+		yield {
+			id: "T6",
+			name: "hanging-transaction",
+			what: `the transaction at ${partition}@${lastStableOffset} never ended, and holds readers back from the end at ${highWatermark}`,
+			partition,
+			values: [],
+			offsets: [lastStableOffset]
+		};
+	}
+}
 // packages/chaos/src/history/checks.ts
 function* findAnomalies(history, options, logs = seenLogs(history)) {
 	yield* lostWrites(history, logs, options);
@@ -724,6 +738,7 @@ function* findAnomalies(history, options, logs = seenLogs(history)) {
 	yield* sendsOutOfOrder(history, logs);
 	yield* realtimeInversions(history);
 	yield* brokenTransactions(history);
+	yield* hangingTransactions(history);
 	yield* readCycles(history);
 	yield* endsThatGoBack(history);
 	yield* logStartsThatGoBack(history);
@@ -738,10 +753,14 @@ function evidenceOf(history, anomaly) {
 	const near = new Set();
 	for (const offset of anomaly.offsets) for (let at = offset - neighbours; at <= offset + neighbours; at++) near.add(at);
 	const operations = [];
+	const transactionIds = new Set();
 	for (const send of history.sends) {
 		if (send.partition !== anomaly.partition) continue;
-		if (send.values.some((value) => values.has(value)) || holdsOne(send, anomaly.offsets)) operations.push(sendWords(send));
+		if (!send.values.some((value) => values.has(value)) && !holdsOne(send, anomaly.offsets)) continue;
+		operations.push(sendWords(send));
+		transactionIds.add(send.transaction);
 	}
+	for (const transaction of history.transactions) if (transactionIds.has(transaction.id)) operations.push(transactionWords(transaction));
 	for (const poll of history.polls) {
 		if (poll.partition !== anomaly.partition) continue;
 		const seen = poll.records.filter(({ offset, value }) => near.has(offset) || values.has(value));
@@ -775,6 +794,17 @@ function sendWords(send) {
 		what: `sends ${what} (${acksWords[acks]}): ${outcomes[status]}`
 	};
 }
+const endingWords = {
+	acked: "committed",
+	failed: "aborted",
+	unknown: "no outcome known",
+	open: "never ended"
+};
+const transactionWords = ({ id, process, status, invokedAt, endedAt }) => ({
+	at: status === "open" ? invokedAt : endedAt,
+	process,
+	what: `transaction ${id}: ${endingWords[status]}`
+});
 const pollWords = ({ process, stream, endedAt }, records) => ({
 	at: endedAt,
 	process: stream === process ? process : `${process} (${stream})`,
@@ -805,6 +835,7 @@ var History = class {
 	commits = [];
 	offsetFetches = [];
 	transactions = [];
+	stableEnds = [];
 	faults = [];
 	compacted = new Map();
 	deleted = new Set();
@@ -868,6 +899,13 @@ var HistoryReader = class {
 				break;
 			case "compacted":
 				history.compacted.set(text(line, "partition"), { retentionMs: line["retentionMs"] === void 0 ? 1e400 : time(line, "retentionMs") });
+				break;
+			case "stable-end":
+				history.stableEnds.push({
+					partition: text(line, "partition"),
+					lastStableOffset: whole(line, "lastStableOffset"),
+					highWatermark: whole(line, "highWatermark")
+				});
 				break;
 			case "fault":
 				history.faults.push(faultOf(line));
@@ -1088,8 +1126,9 @@ function worstRealtimeLag(history) {
 		offsets.set(offset, Math.min(offsets.get(offset) ?? 1e400, at));
 	};
 	for (const { partition, records, endedAt } of history.polls) for (const { offset } of records) note(partition, offset, endedAt);
-	for (const { partition, values, baseOffset, status, acks, endedAt } of history.sends) {
+	for (const { partition, values, baseOffset, status, acks, endedAt, transaction } of history.sends) {
 		if (status !== "acked" || acks !== -1 || baseOffset < 0) continue;
+		if (transaction !== void 0) continue;
 		note(partition, baseOffset + values.length - 1, endedAt);
 	}
 	const firstBeyond = new Map();
@@ -1153,6 +1192,7 @@ function judge(history, options) {
 	return {
 		kept: shown.length === 0 && doubts.length === 0,
 		records,
+		transactions: countTransactions(history),
 		compaction: countKeys(history, keyOutcomes(history, logs, options)),
 		lost: losses.reduce((sum, name) => sum + (anomalies[name] ?? 0), 0),
 		duplicated: anomalies.duplicate ?? 0,
@@ -1169,7 +1209,18 @@ function judge(history, options) {
 		evidence: shown.map((anomaly) => evidenceOf(history, anomaly))
 	};
 }
-function countRecords({ sends, polls }) {
+function countTransactions({ transactions }) {
+	const committed = transactions.filter(({ status }) => status === "acked").length;
+	const aborted = transactions.filter(({ status }) => status === "failed").length;
+	return {
+		committed,
+		aborted,
+		unknown: transactions.length - committed - aborted
+	};
+}
+function countRecords(history) {
+	const { sends, polls } = history;
+	const transactions = transactionsById(history);
 	const counts = {
 		acked: 0,
 		failed: 0,
@@ -1177,7 +1228,9 @@ function countRecords({ sends, polls }) {
 		open: 0
 	};
 	let leaderOnly = 0;
-	for (const { status, values, acks } of sends) {
+	for (const send of sends) {
+		const { values, acks } = send;
+		const status = statusIn(transactions, send);
 		counts[status] += values.length;
 		if (status === "acked" && acks === 1) leaderOnly += values.length;
 	}

@@ -4,7 +4,7 @@ import { flag, one } from "./options.js";
 import { tellGone } from "./consumer-source.js";
 import { tellEvent } from "./events.js";
 import { pollPatiently } from "./patience.js";
-import { settingsOf } from "./settings.js";
+import { isReadCommitted, settingsOf } from "./settings.js";
 import { stopSignal } from "./stop-signal.js";
 import { namedTopics } from "./topic-search.js";
 // packages/cli/src/scripts/data/verifiable-consumer.ts
@@ -42,7 +42,7 @@ const verifiableConsumer = {
 		const subscription = new Subscription(client, {
 			findTopics: namedTopics(client, [topic]),
 			groupId,
-			readCommitted: settings.get("isolation.level") === "read_committed",
+			readCommitted: isReadCommitted(settings.get("isolation.level")),
 			startAt: options.one("reset-policy") === "latest" ? -1 : -2,
 			autoCommitMs: options.has("enable-autocommit") ? autoCommitMs : null,
 			tellGone,

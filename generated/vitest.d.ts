@@ -1,4 +1,4 @@
-import { d as StartClusterOptions } from "./types-index2.js";
+import { p as StartClusterOptions } from "./types-index2.js";
 import { TestAPI, expect } from "vitest";
 import { r as Fixtures } from "./types-lending-tests.js";
 import { r as TestCluster } from "./types-local-cluster.js";
