@@ -216,3 +216,13 @@ test('a history in lines may have transactions', () => {
   expect(history.transactions).toMatchObject([{ id: 1, status: 'failed', endedAt: 4 }])
   expect(names(abortedReads, history)).toEqual(['aborted-read'])
 })
+
+test('a last read that has failed and begun again is not counted as stale', () => {
+  const history = story()
+    .send([1], 0)
+    .send([2], 1)
+    .poll('1@0', { process: 'final', stream: 'final#1', invokedAt: 900, endedAt: 901 })
+    .poll('1@0 2@1', { process: 'final', stream: 'final#2', invokedAt: 902, endedAt: 903 })
+  history.finalStreams.set(partition, 'final#2')
+  expect(worstRealtimeLag(history)).toBeNull()
+})

@@ -2,7 +2,7 @@ import type { History } from './history.ts'
 
 /**
  * `worst-realtime-lag`: the longest time for which a record was known to be there and a reader had not been given it
- * yet. The last read of everything from the start does not count: it is behind on purpose.
+ * yet. The last read of everything from the start does not count, nor do its failed attempts: it is behind on purpose.
  */
 export interface Staleness {
   readonly lagMs: number
@@ -36,10 +36,16 @@ export function worstRealtimeLag(history: History): Staleness | null {
   }
   const firstBeyond = new Map<string, (offset: number) => number>()
   for (const [partition, offsets] of known) firstBeyond.set(partition, suffixMinimum(offsets))
+  const finalStreams = new Set(history.finalStreams.values())
+  const finalReaders = new Set(
+    history.polls.filter(({ stream }) => finalStreams.has(stream)).map(({ process }) => process),
+  )
+  const lastSendAt = history.sends.reduce((last, { invokedAt }) => Math.max(last, invokedAt), 0)
   let worst: Staleness | null = null
   for (const { partition, records, invokedAt, process, stream } of history.polls) {
     const last = records.at(-1)
     if (last === undefined || history.finalStreams.get(partition) === stream) continue
+    if (finalReaders.has(process) && invokedAt > lastSendAt) continue
     const lagMs = invokedAt - (firstBeyond.get(partition)?.(last.offset) ?? Infinity)
     if (lagMs > (worst?.lagMs ?? 0)) worst = { lagMs, process, partition }
   }
