@@ -212,7 +212,7 @@ export const transactionMutations = {
       ),
     ],
   },
-  B27: {
+  opensBeforeRecord: {
     row: 'B27',
     rule: 'a partition opens a transaction before the coordinator has stored that (Redpanda)',
     edits: [
