@@ -197,6 +197,9 @@ test('a killed broker has lost nothing as long as its machine runs on', async ()
   bench.kill('process')
   // What was cut off may have been acknowledged.
   expect(previous()).toBe(-1)
+  // The loss still counts if the process that has found it is killed before it is registered.
+  bench.kill('process')
+  expect(previous()).toBe(-1)
 })
 
 test('a failed sync is never tried again: the directory gets no marker of a clean stop', async () => {

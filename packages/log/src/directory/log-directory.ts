@@ -96,6 +96,8 @@ export class LogDirectory {
     for (const name of options.disk.list(options.directory)) directory.#openEntry(name, options)
     if (!directory.wasCleanShutdown && directory.#hasLosses()) {
       directory.#previousBrokerEpoch = noEpoch
+      // The next process finds nothing to cut, and must know of the loss if this one dies before it is registered.
+      directory.distrustPageCache()
     }
     return directory
   }
