@@ -159,13 +159,13 @@ export const transactionMutations = {
     rule: 'a partition forgets the coordinator epoch of a marker, and lets an old coordinator in (KAFKA-9144)',
     edits: [producers('entry.coordinatorEpoch = marker.coordinatorEpoch', '')],
   },
-  clockProlongs: {
+  clockGoesBack: {
     row: 'KAFKA-8803',
-    rule: 'a transaction does not time out while the wall clock is behind its start',
+    rule: 'a transactional id hangs once the wall clock was behind its last record',
     edits: [
       activeId(
-        'Math.max(0, this.#shard.wallMs() - found.startedMs)',
-        'this.#shard.wallMs() - found.startedMs',
+        'const wallMs = this.#shard.wallMs()',
+        'const wallMs = this.#shard.wallMs()\n    if (wallMs < stored?.updatedMs) return void (this.#isWoken = true)',
       ),
     ],
   },
@@ -275,6 +275,16 @@ export const transactionMutations = {
         'partition.highWatermark',
       ),
     ],
+  },
+  timeoutForgotten: {
+    row: null,
+    rule: 'a transaction whose producer has gone is never aborted',
+    edits: [activeId('this.#isTimedOut = true', 'return')],
+  },
+  timeoutNotLoaded: {
+    row: null,
+    rule: 'a coordinator loads an id with another time-out than its record has',
+    edits: [records('timeoutMs: value.transactionTimeoutMs', 'timeoutMs: 60_000')],
   },
   zombieCopies: {
     row: null,
