@@ -144,7 +144,11 @@ export class ReplicatedLogs {
   #truncated(mirror: Mirror, replica: ReplicaView): void {
     const { logEndOffset } = replica
     this.truncations++
-    if (logEndOffset < mirror.highWatermark) {
+    // A replica that lacks committed records may copy a compacted log anew, if it ends inside a transaction.
+    const { log } = mirror
+    const beginsAnew =
+      logEndOffset === replica.logStartOffset && log.isCompacted && log.spans.wasOpenAt(mirror.end)
+    if (logEndOffset < mirror.highWatermark && !beginsAnew) {
       violated(
         'P8',
         `node ${mirror.nodeId} truncates ${mirror.log.name} to ${logEndOffset}, below its high watermark ${mirror.highWatermark}`,

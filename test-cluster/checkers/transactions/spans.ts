@@ -37,6 +37,13 @@ export class Spans {
     return batch.marker === null && this.of(batch)?.end?.marker?.isCommit === true
   }
 
+  /** True if a transaction that has ended since was open in a log that ends at this offset. */
+  wasOpenAt(offset: Offset): boolean {
+    return [...this.#ofBatch].some(
+      ([batch, { end }]) => batch.baseOffset < offset && offset <= (end?.baseOffset ?? -1),
+    )
+  }
+
   /** Returns the first offset from `from` on that belongs to an open transaction, or Infinity. */
   firstOpen(from: Offset): Offset {
     let first = Infinity

@@ -7,6 +7,7 @@ import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
+import { hasGapBeforeMarkers, oldOpenTransactions } from './missed-markers.ts'
 
 /** Runs the partitions that this broker follows. It keeps one fetcher per leader, and applies the answers to the logs. */
 export class FollowerSide {
@@ -143,6 +144,8 @@ export class FollowerSide {
       // Records that begin below the log's end are in the log already: they answer a fetch from an earlier position. An
       // empty log is different, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
+      if (this.#mayMissMarker(partition, follower, records))
+        return this.#beginAnew(partition, action.leaderLogStartOffset)
       log.appendAsFollower(records)
     }
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
@@ -158,6 +161,31 @@ export class FollowerSide {
     if (!partition.claimsLater) return 'again'
     this.#flusher.request(partition)
     return 'flushing'
+  }
+
+  /**
+   * Compaction removes a marker only while all replicas have it, but a replica may lose it afterwards: with its power, or
+   * to an old copy of its disk. Its transaction would stay open there, or end with the producer's next marker. Records
+   * that this leader has sent are safe, because it keeps a marker longer than the records of its transaction.
+   */
+  #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
+    follower.doubtfulBelow ??= log.logEndOffset
+    if (follower.doubtfulBelow === 0) return false
+    const open = oldOpenTransactions(log, follower.doubtfulBelow, this.#context.clock.wallMs())
+    if (open.size > 0) return hasGapBeforeMarkers(records, log.logEndOffset, open)
+    follower.doubtfulBelow = 0
+    return false
+  }
+
+  /** The leader has compacted records that this replica lacks, so the replica is not in sync and may be emptied. */
+  #beginAnew(partition: Partition, leaderLogStartOffset: number): Applied {
+    const { logStartOffset, logEndOffset } = partition
+    this.#log('warn', 'follower copies its log anew', partition, {
+      reason: 'compaction may have removed the marker of a transaction that is open here',
+    })
+    partition.log.truncateFullyAndStartAt(Math.max(logStartOffset, leaderLogStartOffset))
+    this.#afterTruncation(partition, logEndOffset)
+    return 'again'
   }
 
   /** An answer without a divergence shows that the log was the leader's up to there. Within an epoch it stays so. */

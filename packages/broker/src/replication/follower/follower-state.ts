@@ -35,6 +35,8 @@ export class FollowerState {
   readonly leaderEpoch: LeaderEpoch
   /** By this many records the log was behind the leader's high watermark at the last answer. */
   lag = 0
+  /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
+  doubtfulBelow: Offset | null = null
 
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
     this.leader = leader
