@@ -117,3 +117,16 @@ test('a record of an open transaction replaces none, even below a log start that
   bench.log.incrementLogStartOffset(2)
   expect(bench.log.startCompaction(2, startMs)).toBe(null)
 })
+
+test('C1: an empty batch below the start of the log has the leader epoch of the batch that it stands for', () => {
+  const bench = new Bench({ config })
+  put(bench, 'a', 0)
+  bench.log.roll()
+  abort(bench, 1)
+  bench.log.incrementLogStartOffset(1)
+  const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
+  while (pass?.step());
+  expect(headersIn(bench.disk.content(bench.path()))).toMatchObject([
+    { recordCount: 0, partitionLeaderEpoch: 0 },
+  ])
+})

@@ -201,6 +201,7 @@ class Compaction implements CompactionPass {
     const rules = { ...rulesOfPass, openAtStart: openTransactionsAt(segments, cleaned.baseOffset) }
     let nextOffset = cleaned.baseOffset
     let lastTimestampMs = -1
+    let lastEpoch = -1
     let isWhole = false
     const append = (parts: readonly Uint8Array[]): void => {
       for (const part of parts) {
@@ -216,6 +217,7 @@ class Compaction implements CompactionPass {
         const parts: Uint8Array[] = []
         for (const _ of inSteps(segment, (bytes, header) => {
           lastTimestampMs = header.maxTimestampMs
+          lastEpoch = header.partitionLeaderEpoch
           // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
           // producer's later records.
           const endsData = header.isControl && rules.withData.has(header.producerId)
@@ -232,7 +234,9 @@ class Compaction implements CompactionPass {
       }
       if (nextOffset < endOffset) {
         const lastOffset = endOffset - 1
-        append([closingBatch(lastOffset, epochs.epochAt(lastOffset), lastTimestampMs)])
+        // The epochs below the log's start are forgotten, but a power loss may move the start back.
+        const epoch = Math.max(lastEpoch, epochs.epochAt(lastOffset))
+        append([closingBatch(lastOffset, epoch, lastTimestampMs)])
       }
       cleaned.file.syncNow()
       isWhole = true
