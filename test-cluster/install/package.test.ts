@@ -29,7 +29,8 @@ beforeAll(() => {
   const script = join(root, 'scripts/package/main.ts')
   tarball = execFileSync(process.execPath, [script, '--pack'], { encoding: 'utf8' }).trim()
 }, 60_000)
-afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+// A busy disk takes more than a minute to delete the installed files.
+afterAll(() => rmSync(scratch, { recursive: true, force: true }), installMs)
 
 const managers = {
   npm: ['npm', 'install', '--no-audit', '--no-fund', '--save-dev'],
