@@ -58,7 +58,7 @@ export const transactions: Measurement = {
     )
     return {
       figures: figuresOf({ ours: ours.flat(), beside: beside.flat() }),
-      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; Kafka then backs off for 20 ms. The row with a pause leaves that out. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, one beside for ${warmUp.besideSeconds} s.`,
+      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, one beside for ${warmUp.besideSeconds} s.`,
     }
   },
 }
