@@ -5593,6 +5593,7 @@ var FollowerState = class {
 	leader;
 	leaderEpoch;
 	lag = 0;
+	doubtfulBelow = null;
 	constructor(leader, leaderEpoch) {
 		this.leader = leader;
 		this.leaderEpoch = leaderEpoch;
@@ -5637,6 +5638,30 @@ var FollowerState = class {
 		return Math.max(own, Math.min(ofLeader, logEndOffset));
 	}
 };
+// packages/broker/src/replication/follower/missed-markers.ts
+const clockMarginMs = 72e5;
+function oldOpenTransactions(log, copiedFrom, nowWallMs) {
+	const writtenBeforeMs = nowWallMs - log.config.deleteRetentionMs + clockMarginMs;
+	const producerIds = new Set();
+	for (const { producerId, currentTransactionFirstOffset, lastTimestampMs } of log.openTransactions()) if (currentTransactionFirstOffset < copiedFrom && lastTimestampMs < writtenBeforeMs) producerIds.add(producerId);
+	return producerIds;
+}
+function hasGapBeforeMarkers(records, from, producerIds) {
+	const open = new Set(producerIds);
+	let next = from;
+	let hasGap = false;
+	try {
+		forEachBatch(records, ({ baseOffset, lastOffset, recordCount, producerId, isControl }) => {
+			hasGap ||= open.size > 0 && (baseOffset > next || recordCount === 0 && producerId < 0);
+			if (isControl) open.delete(producerId);
+			next = lastOffset + 1;
+		});
+	} catch (error) {
+		if (error instanceof ProtocolError) return false;
+		throw error;
+	}
+	return hasGap;
+}
 // packages/broker/src/replication/follower/follower-side.ts
 var FollowerSide = class {
 	#context;
@@ -5736,6 +5761,7 @@ var FollowerSide = class {
 		const { records } = action;
 		if (records.length > 0) {
 			if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return "again";
+			if (this.#mayMissMarker(partition, follower, records)) return this.#beginAnew(partition, action.leaderLogStartOffset);
 			log.appendAsFollower(records);
 		}
 		this.#raiseHighWatermark(partition, follower, action.highWatermark);
@@ -5750,6 +5776,21 @@ var FollowerSide = class {
 		if (!partition.claimsLater) return "again";
 		this.#flusher.request(partition);
 		return "flushing";
+	}
+	#mayMissMarker({ log }, follower, records) {
+		follower.doubtfulBelow ??= log.logEndOffset;
+		if (follower.doubtfulBelow === 0) return false;
+		const open = oldOpenTransactions(log, follower.doubtfulBelow, this.#context.clock.wallMs());
+		if (open.size > 0) return hasGapBeforeMarkers(records, log.logEndOffset, open);
+		follower.doubtfulBelow = 0;
+		return false;
+	}
+	#beginAnew(partition, leaderLogStartOffset) {
+		const { logStartOffset, logEndOffset } = partition;
+		this.#log("warn", "follower copies its log anew", partition, { reason: "compaction may have removed the marker of a transaction that is open here" });
+		partition.log.truncateFullyAndStartAt(Math.max(logStartOffset, leaderLogStartOffset));
+		this.#afterTruncation(partition, logEndOffset);
+		return "again";
 	}
 	#applyLate(partition, follower, result) {
 		if (result.errorCode !== errorCodes.NONE || result.diverging) return;

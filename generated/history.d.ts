@@ -265,7 +265,7 @@ export declare function faultCosts({ sends, faults }: History): FaultCost[];
 export declare function median(numbers: readonly number[]): number;
 /**
  * `worst-realtime-lag`: the longest time for which a record was known to be there and a reader had not been given it
- * yet. The last read of everything from the start does not count: it is behind on purpose.
+ * yet. The last read of everything from the start does not count, nor do its failed attempts: it is behind on purpose.
  */
 interface Staleness {
   readonly lagMs: number;

@@ -2440,6 +2440,7 @@ var Compaction = class {
 		};
 		let nextOffset = cleaned.baseOffset;
 		let lastTimestampMs = -1;
+		let lastEpoch = -1;
 		let isWhole = false;
 		const append = (parts) => {
 			for (const part of parts) {
@@ -2455,6 +2456,7 @@ var Compaction = class {
 				const parts = [];
 				for (const _ of inSteps(segment, (bytes, header) => {
 					lastTimestampMs = header.maxTimestampMs;
+					lastEpoch = header.partitionLeaderEpoch;
 					const entry = header.isControl && rules.withData.has(header.producerId) ? rules.aborted.of(header) : null;
 					if (entry !== null) appendAborted(aborted, entry);
 					const kept = filterBatch(bytes, header, rules);
@@ -2468,7 +2470,8 @@ var Compaction = class {
 			}
 			if (nextOffset < endOffset) {
 				const lastOffset = endOffset - 1;
-				append([closingBatch(lastOffset, epochs.epochAt(lastOffset), lastTimestampMs)]);
+				const epoch = Math.max(lastEpoch, epochs.epochAt(lastOffset));
+				append([closingBatch(lastOffset, epoch, lastTimestampMs)]);
 			}
 			cleaned.file.syncNow();
 			isWhole = true;
@@ -3941,7 +3944,10 @@ var LogDirectory = class LogDirectory {
 	static open(options) {
 		const directory = new LogDirectory(options);
 		for (const name of options.disk.list(options.directory)) directory.#openEntry(name, options);
-		if (!directory.wasCleanShutdown && directory.#hasLosses()) directory.#previousBrokerEpoch = -1;
+		if (!directory.wasCleanShutdown && directory.#hasLosses()) {
+			directory.#previousBrokerEpoch = -1;
+			directory.distrustPageCache();
+		}
 		return directory;
 	}
 	#hasLosses() {

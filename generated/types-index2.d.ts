@@ -2504,6 +2504,8 @@ declare class FollowerState {
   readonly leaderEpoch: LeaderEpoch;
   /** By this many records the log was behind the leader's high watermark at the last answer. */
   lag: number;
+  /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
+  doubtfulBelow: Offset | null;
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch);
   nextFetch(log: EpochView): FetchPosition;
   decide(asked: FetchPosition, result: ReplicaFetchResult, log: EpochView): FollowerAction;

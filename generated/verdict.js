@@ -1133,10 +1133,14 @@ function worstRealtimeLag(history) {
 	}
 	const firstBeyond = new Map();
 	for (const [partition, offsets] of known) firstBeyond.set(partition, suffixMinimum(offsets));
+	const finalStreams = new Set(history.finalStreams.values());
+	const finalReaders = new Set(history.polls.filter(({ stream }) => finalStreams.has(stream)).map(({ process }) => process));
+	const lastSendAt = history.sends.reduce((last, { invokedAt }) => Math.max(last, invokedAt), 0);
 	let worst = null;
 	for (const { partition, records, invokedAt, process, stream } of history.polls) {
 		const last = records.at(-1);
 		if (last === void 0 || history.finalStreams.get(partition) === stream) continue;
+		if (finalReaders.has(process) && invokedAt > lastSendAt) continue;
 		const lagMs = invokedAt - (firstBeyond.get(partition)?.(last.offset) ?? 1e400);
 		if (lagMs > (worst?.lagMs ?? 0)) worst = {
 			lagMs,
