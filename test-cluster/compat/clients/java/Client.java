@@ -273,6 +273,9 @@ public final class Client {
   private void untilShared(String group, int members) throws Exception {
     until(
         () -> {
+          // From 4.0 on, the admin client fails to describe a group that no member has joined yet.
+          if (admin.listConsumerGroups().valid().get().stream().noneMatch(each -> each.groupId().equals(group)))
+            return "there is no group " + group;
           List<Set<Integer>> assigned =
               admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().stream()
                   .map(
