@@ -22,7 +22,7 @@ export interface ScannableFile {
 export interface ScannedBatch {
   readonly header: BatchHeader
   readonly position: number
-  /** The batch's bytes; loaded only if they were not read anyway. */
+  /** The batch's bytes; loaded only if they were not read anyway. Throws CORRUPT for a damaged marker. */
   bytes(): Uint8Array
 }
 
@@ -75,10 +75,16 @@ export function scanBatches(
     }
     const here = chunk
     const batchPosition = position
-    const bytes = (): Uint8Array =>
-      here.length - at >= sizeBytes
-        ? here.subarray(at, at + sizeBytes)
-        : file.read(batchPosition, sizeBytes)
+    const bytes = (): Uint8Array => {
+      const whole =
+        here.length - at >= sizeBytes
+          ? here.subarray(at, at + sizeBytes)
+          : file.read(batchPosition, sizeBytes)
+      // In a marker, one bit tells an abort from a commit.
+      if (header.isControl && !range.verify && !verifyBatchCrc(whole, 0, sizeBytes))
+        throw corrupt(file.path, 'checksum mismatch', batchPosition)
+      return whole
+    }
     if (!visit({ header, position, bytes })) return { position, problem: null }
     nextOffset = header.lastOffset + 1
     position += sizeBytes

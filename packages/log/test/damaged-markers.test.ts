@@ -1,0 +1,25 @@
+import { BATCH_OVERHEAD, encodeMarkerBatch } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { scanBatches, type ScannedBatch } from '../src/segment/batch-scan.ts'
+
+function problemOf(bytes: Uint8Array, visit: (batch: ScannedBatch) => boolean): string | null {
+  const file = {
+    path: 'log',
+    read: (at: number, length: number) => bytes.subarray(at, at + length),
+  }
+  const range = { from: 0, to: bytes.length, minOffset: 0, verify: false }
+  return scanBatches(file, range, visit).problem
+}
+
+const read = (batch: ScannedBatch): boolean => batch.bytes().length > 0
+
+test('a scan of headers passes a marker with a flipped bit, but does not hand out its bytes', () => {
+  const abort = { producerId: 7, producerEpoch: 0, coordinatorEpoch: 0, isCommit: false }
+  const whole = encodeMarkerBatch(abort, 0)
+  expect(problemOf(whole, read)).toBeNull()
+  for (let at = BATCH_OVERHEAD; at < whole.length; at++) {
+    const damaged = whole.map((byte, place) => (place === at ? byte ^ 1 : byte))
+    expect(problemOf(damaged, () => true)).toBeNull()
+    expect(() => problemOf(damaged, read)).toThrow('checksum mismatch')
+  }
+})
