@@ -53,14 +53,14 @@ function expected(log: Log) {
 function answers({ coordinator }: World) {
   return groupIds.map(groupId => {
     const topics = [{ name: 'orders', partitions }]
-    const [any, stable] = [false, true].map(
+    const [committed, stable] = [false, true].map(
       requireStable =>
         coordinator.fetchOffsets({ groupId, topics, requireStable }).topics[0]?.partitions,
     )
     return {
       exists: coordinator.describeGroup(groupId).errorCode === errorCodes.NONE,
       offsets: partitions.map(at => ({
-        offset: any?.[at]?.offset,
+        offset: committed?.[at]?.offset,
         isUnstable: stable?.[at]?.errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT,
       })),
     }

@@ -8,7 +8,7 @@ import type { Work, WorkOutcome } from './work.ts'
 
 type Transactions = NonNullable<CheckedProduce['transactions']>
 
-/** A load that is ended early takes no longer than this to abort its transaction. The timeout does it otherwise. */
+/** A load that ends early has this long to abort its transaction. After that, the transaction times out. */
 const abortMsMax = 2000
 
 /** One producer that writes to all partitions side by side, and commits whenever a transaction is old enough. */

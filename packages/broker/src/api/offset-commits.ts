@@ -2,11 +2,12 @@
 import type { CommitOffsetsRequest } from '@trimaran/coordinator'
 import type { TopicImage } from '@trimaran/metadata'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import { partitionOf } from '../topics.ts'
 
 type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
 
 const exists = (found: TopicImage | undefined, partition: number): boolean =>
-  found?.partitions[partition] !== undefined
+  partitionOf(found, partition) !== undefined
 
 export const existingOffsets = (
   topic: RequestTopic,

@@ -62,19 +62,18 @@ export function openTransactionsIn(
   { topic, topicId, partition, leader }: PartitionStatus,
   transactions: readonly TransactionAccount[],
 ): OpenTransactionAccount[] {
-  const reads = members.liveNode(leader)?.broker?.replicas.reads
+  const hosted = members.liveNode(leader)?.broker?.replicas.partition(topicId, partition)
   const known = transactions.filter(({ partitions }) =>
     partitions.some(each => each.topic === topic && each.partition === partition),
   )
-  return [...(reads?.producers(topicId, partition).producers ?? [])]
-    .filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0)
-    .map(({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
+  return [...(hosted?.openTransactions() ?? [])].map(
+    ({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
       transactionalId: known.find(each => each.producerId === producerId)?.transactionalId ?? null,
       producerId,
       producerEpoch,
       firstOffset,
-    }))
-    .sort((a, b) => a.firstOffset - b.firstOffset)
+    }),
+  )
 }
 
 /** Fences the producers of all open transactions, and resolves when these are over. */
