@@ -876,7 +876,7 @@ function withoutOffline(answer) {
 	};
 }
 // packages/broker/src/api/offset-commits.ts
-const exists = (found, partition) => found?.partitions[partition] !== void 0;
+const exists = (found, partition) => partitionOf(found, partition) !== void 0;
 const existingOffsets = (topic, found) => ({
 	name: found?.name ?? topic.name,
 	partitions: topic.partitions.filter((partition) => exists(found, partition.partitionIndex)).map((partition) => ({

@@ -1386,7 +1386,8 @@ var Subscription = class {
 		const { positions } = this.#reader;
 		const before = positions.map(({ nextOffset }) => nextOffset);
 		const records = await this.#reader.poll(waitMs);
-		const lasts = new Map(records.map((record) => [nameOf(record), record.offset]));
+		const ends = records.filter(({ topic, partition }, at) => records[at + 1]?.partition !== partition || records[at + 1]?.topic !== topic);
+		const lasts = new Map(ends.map((record) => [nameOf(record), record.offset]));
 		for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
 			if (next === before[at]) continue;
 			const name = partitionName(topic, partition);

@@ -240,14 +240,14 @@ function transactionsOf({ all, image }) {
 	}).sort((a, b) => a.transactionalId < b.transactionalId ? -1 : 1);
 }
 function openTransactionsIn(members, { topic, topicId, partition, leader }, transactions) {
-	const reads = members.liveNode(leader)?.broker?.replicas.reads;
+	const hosted = members.liveNode(leader)?.broker?.replicas.partition(topicId, partition);
 	const known = transactions.filter(({ partitions }) => partitions.some((each) => each.topic === topic && each.partition === partition));
-	return [...reads?.producers(topicId, partition).producers ?? []].filter(({ currentTransactionFirstOffset }) => currentTransactionFirstOffset >= 0).map(({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
+	return [...hosted?.openTransactions() ?? []].map(({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
 		transactionalId: known.find((each) => each.producerId === producerId)?.transactionalId ?? null,
 		producerId,
 		producerEpoch,
 		firstOffset
-	})).sort((a, b) => a.firstOffset - b.firstOffset);
+	}));
 }
 async function endTransactions(members, waits) {
 	if (members.image?.topicsByName.has("__transaction_state") !== true) return;

@@ -1426,7 +1426,11 @@ function scanBatches(file, range, visit) {
 		}
 		const here = chunk;
 		const batchPosition = position;
-		const bytes = () => here.length - at >= sizeBytes ? here.subarray(at, at + sizeBytes) : file.read(batchPosition, sizeBytes);
+		const bytes = () => {
+			const whole = here.length - at >= sizeBytes ? here.subarray(at, at + sizeBytes) : file.read(batchPosition, sizeBytes);
+			if (header.isControl && !range.verify && !verifyBatchCrc(whole, 0, sizeBytes)) throw corrupt(file.path, "checksum mismatch", batchPosition);
+			return whole;
+		};
 		if (!visit({
 			header,
 			position,

@@ -1475,7 +1475,7 @@ declare class LoadedIndexes<Owner extends object> {
 interface ScannedBatch {
   readonly header: BatchHeader;
   readonly position: number;
-  /** The batch's bytes; loaded only if they were not read anyway. */
+  /** The batch's bytes; loaded only if they were not read anyway. Throws CORRUPT for a damaged marker. */
   bytes(): Uint8Array;
 }
 interface ReadLimits {
