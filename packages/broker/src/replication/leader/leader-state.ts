@@ -153,6 +153,12 @@ export class LeaderState {
     return undefined
   }
 
+  /** True if the replica has only committed records below the high watermark: it is eligible, or has fetched here. */
+  trustsLogOf(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
+    if (this.#maximal.has(brokerId) || isInIsrOrElr(this.#image, brokerId)) return true
+    return this.#progressOf(brokerId)?.brokerEpoch === brokerEpoch
+  }
+
   /** Returns the ISR change that was proposed since the last call, if any. At most one is pending at a time. */
   takeProposal(): IsrProposal | null {
     const proposal = this.#proposal

@@ -144,7 +144,23 @@ function findDivergence(
   const diverging = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition)
   if (diverging === 'unknown') return 'outOfRange'
   if (diverging) return diverging
+  if (isUnverifiable(partition, position)) return 'outOfRange'
   return position.fetchOffset > log.logEndOffset ? 'outOfRange' : null
+}
+
+/**
+ * True if the follower's records end just where this log begins, in an epoch that this log has forgotten. Nothing shows
+ * then whether they were ever committed. The follower has to begin anew: if it only deleted them, it would remember
+ * their producers, and a transaction among them would stay open there for ever.
+ */
+function isUnverifiable({ log, leading }: Partition, position: FollowerPosition): boolean {
+  const { fetchOffset, session } = position
+  return (
+    fetchOffset === log.logStartOffset &&
+    position.logStartOffset < fetchOffset &&
+    position.lastFetchedEpoch !== log.leaderEpochAt(fetchOffset) &&
+    leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
+  )
 }
 
 /** `partition` is null if this broker does not host it. */
