@@ -203,7 +203,7 @@ describe('a late disk', () => {
   })
 })
 
-test('no checkpoint reaches the disk before the compaction that it vouches for', async () => {
+describe('checkpoints on a late disk', () => {
   const config = { ...defaultLogConfig, cleanupCompact: true }
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0 }
   const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
@@ -215,23 +215,46 @@ test('no checkpoint reaches the disk before the compaction that it vouches for',
       configFor: () => config,
       logEvent: () => {},
     })
-  for (let seed = 0; seed < 10; seed++) {
-    const { disk, late, answerOne } = slowDisk(seed)
-    const logs = open(late)
-    late.beLate()
-    const log = logs.create({ ...identity, config })
-    for (let count = 0; count < 3; count++) log.appendAsLeader(encodeBatch({ records }), 0)
-    log.roll()
-    const pass = must(log.startCompaction(3, 2), 'there is something to compact')
-    while (pass.step());
-    logs.checkpointRecoveryPoints()
-    while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
-    // Recovery takes a short segment below the checkpoint for a compacted one, and not for one that lost its end.
-    disk.crash('process')
-    const recovered = open(disk).log(identity.topicId, 0)
-    expect(recovered?.logEndOffset).toBe(3)
-    expect(recovered?.sizeBytes).toBe(log.sizeBytes)
-  }
+
+  test('a new log is not on the disk while a checkpoint still tells of the one that had its name', async () => {
+    for (let seed = 0; seed < 10; seed++) {
+      const { disk, late, answerOne } = slowDisk(seed)
+      const logs = open(late)
+      logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
+      logs.checkpointHighWatermarks([{ ...identity, offset: 1 }])
+      late.beLate()
+      // The next checkpoint waits for this work in another directory.
+      late.makeDirectory('logs/b-0')
+      for (let count = 0; count < 20; count++) late.syncDirectory('logs/b-0')
+      logs.delete(identity.topicId, 0)
+      logs.checkpointHighWatermarks([])
+      const log = logs.create({ ...identity, config })
+      log.appendAsLeader(encodeBatch({ records }), 0)
+      while (log.writtenEndOffset === 0) await answerOne()
+      disk.crash('process')
+      expect(open(disk).highWatermark('a', 0)).toBe(0)
+    }
+  })
+
+  test('none reaches the disk before the compaction that it vouches for', async () => {
+    for (let seed = 0; seed < 10; seed++) {
+      const { disk, late, answerOne } = slowDisk(seed)
+      const logs = open(late)
+      late.beLate()
+      const log = logs.create({ ...identity, config })
+      for (let count = 0; count < 3; count++) log.appendAsLeader(encodeBatch({ records }), 0)
+      log.roll()
+      const pass = must(log.startCompaction(3, 2), 'there is something to compact')
+      while (pass.step());
+      logs.checkpointRecoveryPoints()
+      while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
+      // Recovery takes a short segment below the checkpoint for a compacted one, and not for one that lost its end.
+      disk.crash('process')
+      const recovered = open(disk).log(identity.topicId, 0)
+      expect(recovered?.logEndOffset).toBe(3)
+      expect(recovered?.sizeBytes).toBe(log.sizeBytes)
+    }
+  })
 })
 
 test('nothing keeps the unfinished work of a failed disk in memory', async () => {

@@ -17,8 +17,10 @@ class OffsetsFile {
   /** The keys are "topic partition", as in the file. */
   #offsets = new Map<string, Offset>()
   #isDirty = false
-  /** Partitions that are forgotten here, but that the file may still name. */
-  readonly #deletedKeys = new Set<string>()
+  /** Partitions that were forgotten since the last write. */
+  #deletedKeys = new Set<string>()
+  /** The partitions that each write under way removes. The file names them until the disk has done that write. */
+  readonly #deletionsUnderWay = new Set<ReadonlySet<string>>()
 
   constructor(disk: Disk, path: string, logEvent: LogEvent) {
     this.#disk = disk
@@ -59,15 +61,22 @@ class OffsetsFile {
     this.#disk.inOrder?.(this.#path)
     this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()))
     this.#isDirty = false
-    this.#deletedKeys.clear()
+    const keys = this.#deletedKeys
+    if (keys.size === 0) return
+    this.#deletedKeys = new Set()
+    const settled = this.#disk.settled?.(this.#path)
+    if (settled === undefined) return
+    this.#deletionsUnderWay.add(keys)
+    void settled.then(() => this.#deletionsUnderWay.delete(keys))
   }
 
-  /** Removes a partition from the file, durably. Returns whether the file has named it until now. */
+  /** Removes a partition from the file, durably. Returns whether the file on the disk may still name it. */
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
-    const isNamed = this.#deletedKeys.has(keyOf(topicName, partition))
-    if (isNamed) this.write()
-    return isNamed
+    const key = keyOf(topicName, partition)
+    if (!this.#deletedKeys.has(key)) return [...this.#deletionsUnderWay].some(keys => keys.has(key))
+    this.write()
+    return true
   }
 
   *#entries(): Generator<CheckpointEntry> {
@@ -164,7 +173,7 @@ export class DirectoryCheckpoints {
 
   /**
    * Forgets a log before a new one takes its name, which must not seem to begin or end where the old one did after a
-   * crash. Returns whether there was something to forget.
+   * crash. Returns whether the new log has to wait for the disk to write that down.
    */
   forgetDurably(topicName: string, partition: number): boolean {
     const files = [
