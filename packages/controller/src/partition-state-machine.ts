@@ -98,9 +98,11 @@ function best(
 /**
  * Elects when the replicas that had every committed record have all stopped uncleanly (the last known ELR). As soon
  * as all of them are back, the copy with most records leads, even if it is not one of theirs: a replica that was out of
- * sync may have what they have lost. If their copies are empty, every replica must have reported an undamaged copy. If
- * they are empty because a disk is gone (`recovering`) while another replica has records, only an unclean election
- * gives the partition a leader.
+ * sync may have what they have lost. So the election waits for the report of every replica that is up. Beside a damaged
+ * copy, which may have been the longest, it waits for those that are down as well.
+ *
+ * If the copies in doubt are empty, every replica must have reported an undamaged copy. If they are empty because a
+ * disk is gone (`recovering`) while another replica has records, only an unclean election gives the partition a leader.
  */
 function bestInDoubt(
   { replicas, lastKnownElr = [], recovering }: Electable,
@@ -109,8 +111,10 @@ function bestInDoubt(
   const known = (id: BrokerId): Copy | null => (isActive(id) ? copyOf(id) : null)
   const inDoubt = lastKnownElr.map(known)
   if (inDoubt.includes(null)) return null
-  if (inDoubt.some(hasRecords)) return best(replicas, lastKnownElr, known)
   const all = replicas.map(known)
+  const isSomeDamaged = all.some(copy => copy?.isDamaged === true)
+  if (replicas.some(id => known(id) === null && (isSomeDamaged || isActive(id)))) return null
+  if (inDoubt.some(hasRecords)) return best(replicas, lastKnownElr, known)
   const isLost = recovering === true && all.some(hasRecords)
   return isLost || all.some(copy => copy?.isDamaged !== false)
     ? null

@@ -212,7 +212,32 @@ test('a leader that finds its log damaged gives way to a replica with a shorter 
   expect(await cluster.alterIsr('orders', [])).toBe('NONE')
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
   await cluster.report(1, { logEndOffset: 90 })
+  await cluster.report(2, { isDamaged: true })
+  await cluster.start(3)
+  await cluster.report(3, { logEndOffset: 80 })
   expect(cluster.describe('orders')).toBe('1/1')
+})
+
+test('copies in doubt are compared only when every replica that is up has reported', async () => {
+  const cluster = await TestCluster.withOrders([1, 2, 3])
+  cluster.kill(3, 2, 1)
+  for (const brokerId of [3, 1]) await cluster.start(brokerId)
+  await cluster.report(1, { logEndOffset: 18 })
+  expect(cluster.describe('orders')).toBe('-1/1 last 1')
+  await cluster.report(3, { logEndOffset: 21 })
+  expect(cluster.describe('orders')).toBe('3/3 last 1')
+})
+
+test('beside a damaged copy, one in doubt waits for the replicas that are down', async () => {
+  const cluster = await TestCluster.withOrders([1, 2, 3])
+  cluster.kill(3, 2, 1)
+  for (const brokerId of [2, 1]) await cluster.start(brokerId)
+  await cluster.report(2, { logEndOffset: 21, isDamaged: true })
+  await cluster.report(1, { logEndOffset: 18 })
+  expect(cluster.describe('orders')).toBe('-1/1 last 1')
+  await cluster.start(3)
+  await cluster.report(3, { logEndOffset: 21 })
+  expect(cluster.describe('orders')).toBe('3/3 last 1')
 })
 
 const nothing = { latestEpoch: -1, logEndOffset: 0 }
@@ -258,6 +283,7 @@ test('a new disk counts for nothing where others are in doubt', async () => {
   await cluster.start(2, { logDirs: [uuid(77)] })
   expect(cluster.describe('orders')).toBe('-1/1 last 1')
   await cluster.report(1)
+  await cluster.report(2, nothing)
   expect(cluster.describe('orders')).toBe('1/1')
 })
 

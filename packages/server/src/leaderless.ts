@@ -212,7 +212,7 @@ function needsChoice(partition: LeaderlessPartition, inDoubt: readonly BrokerId[
   const empty = isOne && recovering === true ? 'with an empty disk' : 'without them'
   const fate = isEmpty
     ? `came back ${empty}`
-    : `cannot lead: ${isOne ? 'its copy is' : 'their copies are'} empty, damaged or still being examined`
+    : 'cannot lead: a copy is empty, damaged or still being examined'
   const hidden =
     away.length === 0
       ? ''

@@ -142,7 +142,7 @@ const cases: readonly Case[] = [
     lastKnownElr: [1, 2],
     up: [1, 2],
     state: 'needsChoice',
-    why: '. Nodes 1 and 2, which had all of its records, cannot lead: their copies are empty, damaged or still being examined.',
+    why: '. Nodes 1 and 2, which had all of its records, cannot lead: a copy is empty, damaged or still being examined.',
     means: 'the best copy of nodes 1 and 2, and without what is lost',
   },
   {
