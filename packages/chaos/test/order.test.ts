@@ -103,6 +103,8 @@ test('int-nonmonotonic-send and int-send-skip: a batch is stored in its order an
   expect(names(sendsOutOfOrder, split)).toEqual(['int-send-skip'])
   const whole = story().send([1, 2], -1).poll('1@0 2@1')
   expect(names(sendsOutOfOrder, whole)).toEqual([])
+  const twice = story().send([1, 2], 5).poll('2@1')
+  expect(names(sendsOutOfOrder, twice)).toEqual([])
   const unread = story().send([1, 2], -1).poll('1@0')
   expect(names(sendsOutOfOrder, unread)).toEqual([])
 })

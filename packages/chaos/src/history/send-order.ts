@@ -10,7 +10,9 @@ export function* sendsOutOfOrder(history: History, logs = seenLogs(history)): Ge
   const lastByLine = new Map<string, Send>()
   for (const send of history.sends) {
     const { partition, values, process, status, acks, baseOffset, atMostOnce } = send
-    yield* withinBatch(send, value => logs.get(partition)?.offsetOf(value))
+    const log = logs.get(partition)
+    // The offsets of a record that is stored twice may belong to either copy of its batch. duplicate.ts judges it.
+    yield* withinBatch(send, value => (log?.repeated.has(value) ? undefined : log?.offsetOf(value)))
     if (status !== 'acked' || acks !== -1 || baseOffset < 0 || !atMostOnce) continue
     const line = `${process} ${partition}`
     const last = lastByLine.get(line)
