@@ -23,6 +23,7 @@ export interface ReplicaView {
     readonly partitionEpoch: number
     /** The log’s end at the election. */
     readonly epochStartOffset: Offset
+    readonly highWatermark: Offset
     readonly hasEnoughReplicas: boolean
     readonly isrState:
       | { readonly kind: 'committed'; readonly isr: ReadonlySet<BrokerId> }

@@ -1,5 +1,6 @@
 import type { NodeId, Offset, TopicId } from '@trimaran/common'
 import { type BatchHeader, decodeBatch, type DecodedRecord } from '@trimaran/protocol'
+import type { ReplicaView } from './cluster-view.ts'
 import { Compaction, isClosing, keyedRecords, type Remains } from './compaction.ts'
 import type { StoredBatch } from './stored-batch.ts'
 import { readMarker } from './transactions/records.ts'
@@ -209,6 +210,8 @@ export class Mirror {
   start: Offset = -1
   end: Offset = 0
   highWatermark: Offset = 0
+  /** The replica's state as a leader at the last look; null if it did not lead. */
+  leading: ReplicaView['leading'] = null
   /** Up to this offset the log was compared with the committed one. */
   verified: Offset = 0
   /** True if bits of the records have flipped. The log must report this to every reader, or these checkers fail. */

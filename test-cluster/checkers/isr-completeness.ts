@@ -51,14 +51,8 @@ function checkPartition({
       )
     }
     const last = mirror.at(log.end - 1)
-    // Every committed record may have been deleted. A replica that has not heard of it yet may have another record at
-    // this offset.
     const isCompacted = last === undefined && log.mayLack(log.end - 1)
-    if (
-      log.end > Math.max(mirror.start, log.begin) &&
-      last !== log.batches.at(-1) &&
-      !isCompacted
-    ) {
+    if (log.end > mirror.start && last !== log.batches.at(-1) && !isCompacted) {
       violated(
         'P3',
         `node ${id} is in the ${role} of ${log.name} with another record at ${log.end - 1}`,

@@ -76,24 +76,29 @@ export class ReplicatedLogs {
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOf(node, replica)
       if (mirror.incarnation !== incarnation) this.#restarted(mirror, node, replica)
-      const { logEndOffset, logStartOffset, highWatermark } = replica
-      // Records that were committed and deleted within one event have to be committed here first.
-      const isCommittedFirst = logStartOffset > mirror.log.end && highWatermark <= mirror.end
-      if (isCommittedFirst && replica.failure === null) this.#moved(mirror, replica)
-      if (logStartOffset !== mirror.start) this.#begins(mirror, node, replica)
-      const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
-      if (isSame && !mirror.isCleaned) continue
-      if (replica.failure !== null) continue
-      if (logEndOffset < mirror.end) this.#truncated(mirror, replica)
-      if (mirror.isCleaned) {
-        mirror.forget()
-        mirror.end = logStartOffset
-      }
-      if (logEndOffset > mirror.end) this.#grown(mirror, node, replica)
-      if (mirror.before !== null) noteExpired(mirror, mirror.before, node)
-      mirror.before = null
-      if (highWatermark !== mirror.highWatermark) this.#moved(mirror, replica)
+      this.#update(mirror, node, replica)
+      mirror.leading = replica.leading
     }
+  }
+
+  #update(mirror: Mirror, node: NodeView, replica: ReplicaView): void {
+    const { logEndOffset, logStartOffset, highWatermark } = replica
+    // Records that were committed and deleted within one event have to be committed here first.
+    const isCommittedFirst = logStartOffset > mirror.log.end && highWatermark <= mirror.end
+    if (isCommittedFirst && replica.failure === null) this.#moved(mirror, replica)
+    if (logStartOffset !== mirror.start) this.#begins(mirror, node, replica)
+    const isSame = logEndOffset === mirror.end && highWatermark === mirror.highWatermark
+    if (isSame && !mirror.isCleaned) return
+    if (replica.failure !== null) return
+    if (logEndOffset < mirror.end) this.#truncated(mirror, replica)
+    if (mirror.isCleaned) {
+      mirror.forget()
+      mirror.end = logStartOffset
+    }
+    if (logEndOffset > mirror.end) this.#grown(mirror, node, replica)
+    if (mirror.before !== null) noteExpired(mirror, mirror.before, node)
+    mirror.before = null
+    if (highWatermark !== mirror.highWatermark) this.#moved(mirror, replica)
   }
 
   #mirrorOf(node: NodeView, replica: ReplicaView): Mirror {
@@ -211,7 +216,10 @@ export class ReplicatedLogs {
   }
 
   #moved(mirror: Mirror, replica: ReplicaView): void {
-    const { highWatermark, leading } = replica
+    const { highWatermark } = replica
+    // A leader may commit and resign within one event.
+    const leading =
+      mirror.leading?.highWatermark === highWatermark ? mirror.leading : replica.leading
     const { log } = mirror
     if (highWatermark > log.end) {
       if (leading === null) {
@@ -243,9 +251,8 @@ export class ReplicatedLogs {
   }
 
   #compare(mirror: Mirror, from: Offset, to: Offset): void {
-    // The head of the log may be deleted; log-starts.ts checks whether rightly so. As in Kafka, a leader has no records
-    // there that could show a follower where their logs diverge. The follower deletes its own as well.
-    for (let offset = Math.max(from, mirror.start, mirror.log.begin); offset < to;) {
+    // The head of the log may be deleted; log-starts.ts checks whether rightly so.
+    for (let offset = Math.max(from, mirror.start); offset < to;) {
       const batch = mirror.at(offset)
       if (batch === undefined) {
         const missing = mirror.log.batches[mirror.log.indexOf(offset)] as StoredBatch

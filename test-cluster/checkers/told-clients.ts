@@ -111,6 +111,19 @@ export class ToldClients {
     return log === undefined ? null : new Deletion(log, this.#cluster, { offset, to })
   }
 
+  /** True if the node takes itself for a group coordinator, although a successor has committed more. */
+  isDeposedCoordinator(nodeId: NodeId): boolean {
+    const { image, nodes } = this.#cluster()
+    for (const replica of nodes.get(nodeId)?.replicas() ?? []) {
+      const { topicId, topicName, partition, leading, highWatermark } = replica
+      if (topicName !== '__consumer_offsets' || leading === null) continue
+      const leaderEpoch = image.topicsById.get(topicId)?.partitions[partition]?.leaderEpoch ?? -1
+      const end = this.#logs.log(topicId, partition)?.end ?? 0
+      if (leading.leaderEpoch < leaderEpoch && highWatermark < end) return true
+    }
+    return false
+  }
+
   producerId(producerId: number): void {
     if (this.#producerIds.has(producerId))
       violated('I6', `producer id ${producerId} is given twice`)

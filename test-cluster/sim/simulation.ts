@@ -200,6 +200,7 @@ export class Simulation {
         askedToAddVoter: nodeId => this.#oracle.quorum.askedToAdd(nodeId),
         marks: this.#marks,
         isDraining: false,
+        pauseFactor: 1,
         fail: error => this.#fail(error),
       },
       this.#swarm,
@@ -252,7 +253,12 @@ export class Simulation {
         workload: this.#workload,
         replicaCount: 3,
       })
-    this.#runUntil('recovery', recoveryMaxMs, () => picture() === null, picture)
+    const easeAtMs = this.#world.nowMs + recoveryMaxMs / 2
+    const isRecovered = (): boolean => {
+      if (this.#world.nowMs >= easeAtMs) this.#workload.ease()
+      return picture() === null
+    }
+    this.#runUntil('recovery', recoveryMaxMs, isRecovered, picture)
     const endOf = (topicId: string, partition: number): number =>
       this.#oracle.logs.log(topicId, partition)?.end ?? 0
     const stuck = watchReaders(this.#workload, endOf)

@@ -78,6 +78,11 @@ export class Workload {
     return this.#running.size === 0 && this.producers.every(producer => producer.isIdle)
   }
 
+  /** Halves the load. Some seeds write as fast as their small fetches and slow disks can copy, so no replica catches up. */
+  ease(): void {
+    this.#shared.pauseFactor = 2
+  }
+
   /** Nothing new begins; what is under way goes on to its end. */
   drain(): void {
     this.#shared.isDraining = true

@@ -206,6 +206,9 @@ export class GroupMember {
     if (this.#processor !== null) return this.#processor.positions(topic, topicId, partitions)
     if (partitions.length === 0) return []
     const invokedAt = this.#client.nowUs
+    const { oracle, history } = this.#client.shared
+    // As in Kafka, a deposed coordinator tells old offsets until it learns of its successor. G4 does not cover them.
+    const isDeposed = this.#coordinator !== null && oracle.isDeposedCoordinator(this.#coordinator)
     const answer = await this.#ask(apis.offsetFetch, {
       groupId: group,
       topics: [{ name: topic, partitionIndexes: partitions }],
@@ -227,14 +230,15 @@ export class GroupMember {
       for (const committed of all) {
         const { partitionIndex, committedOffset, committedLeaderEpoch } = committed
         if (committed.errorCode !== errorCodes.NONE) return null
-        this.#client.shared.history.offsetFetches.push({
-          process: this.#client.name,
-          group,
-          partition: `${topicId}/${partitionIndex}`,
-          offset: committedOffset,
-          invokedAt,
-          endedAt: this.#client.nowUs,
-        })
+        if (!isDeposed)
+          history.offsetFetches.push({
+            process: this.#client.name,
+            group,
+            partition: `${topicId}/${partitionIndex}`,
+            offset: committedOffset,
+            invokedAt,
+            endedAt: this.#client.nowUs,
+          })
         positions.push({
           topic,
           topicId,

@@ -31,6 +31,8 @@ export interface ClientWorld {
   readonly marks: Marks
   /** True once clients may not begin anything new. */
   isDraining: boolean
+  /** Producers make their pauses this many times as long. */
+  pauseFactor: number
   fail(error: unknown): void
 }
 
@@ -43,6 +45,7 @@ export interface ClientOracle {
     readonly values: readonly number[]
     readonly acks: number
   }): void
+  isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void
   deleting(topicId: string, partition: number, offset: number, to: NodeId): AskedDeletion | null

@@ -90,7 +90,7 @@ export class Producer {
     const { pauseMinMs, pauseMaxMs, topic } = this.#profile
     const { random, shared } = this.#client
     while (!shared.isDraining) {
-      await this.#client.sleep(random.between(pauseMinMs, pauseMaxMs))
+      await this.#client.sleep(random.between(pauseMinMs, pauseMaxMs) * shared.pauseFactor)
       if (shared.isDraining) return
       const known = this.#client.topics.get(topic)
       if (known === undefined || known.partitions.length === 0) {
