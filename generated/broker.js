@@ -6349,6 +6349,10 @@ var LeaderState = class {
 	#progressOf(brokerId) {
 		for (const other of this.#others) if (other.brokerId === brokerId) return other;
 	}
+	trustsLogOf(brokerId, brokerEpoch) {
+		if (this.#maximal.has(brokerId) || isInIsrOrElr(this.#image, brokerId)) return true;
+		return this.#progressOf(brokerId)?.brokerEpoch === brokerEpoch;
+	}
 	takeProposal() {
 		const proposal = this.#proposal;
 		this.#proposal = null;
@@ -6956,7 +6960,12 @@ function findDivergence(partition, position) {
 	const diverging = divergenceOf(position.fetchOffset, position.lastFetchedEpoch, partition);
 	if (diverging === "unknown") return "outOfRange";
 	if (diverging) return diverging;
+	if (isUnverifiable(partition, position)) return "outOfRange";
 	return position.fetchOffset > log.logEndOffset ? "outOfRange" : null;
+}
+function isUnverifiable({ log, leading }, position) {
+	const { fetchOffset, session } = position;
+	return fetchOffset === log.logStartOffset && position.logStartOffset < fetchOffset && position.lastFetchedEpoch !== log.leaderEpochAt(fetchOffset) && leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false;
 }
 function resultOf(position, partition, found) {
 	return {

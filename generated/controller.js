@@ -96,8 +96,10 @@ function bestInDoubt({ replicas, lastKnownElr = [], recovering }, { isActive, co
 	const known = (id) => isActive(id) ? copyOf(id) : null;
 	const inDoubt = lastKnownElr.map(known);
 	if (inDoubt.includes(null)) return null;
-	if (inDoubt.some(hasRecords)) return best(replicas, lastKnownElr, known);
 	const all = replicas.map(known);
+	const isSomeDamaged = all.some((copy) => copy?.isDamaged === true);
+	if (replicas.some((id) => known(id) === null && (isSomeDamaged || isActive(id)))) return null;
+	if (inDoubt.some(hasRecords)) return best(replicas, lastKnownElr, known);
 	return recovering === true && all.some(hasRecords) || all.some((copy) => copy?.isDamaged !== false) ? null : best(replicas, lastKnownElr, known);
 }
 const hasRecords = (copy) => copy !== null && !copy.isDamaged && copy.logEndOffset > 0;

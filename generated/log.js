@@ -3728,6 +3728,7 @@ var OffsetsFile = class {
 	#offsets = new Map();
 	#isDirty = false;
 	#deletedKeys = new Set();
+	#deletionsUnderWay = new Set();
 	constructor(disk, path, logEvent) {
 		this.#disk = disk;
 		this.#path = path;
@@ -3759,13 +3760,20 @@ var OffsetsFile = class {
 		this.#disk.inOrder?.(this.#path);
 		this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()));
 		this.#isDirty = false;
-		this.#deletedKeys.clear();
+		const keys = this.#deletedKeys;
+		if (keys.size === 0) return;
+		this.#deletedKeys = new Set();
+		const settled = this.#disk.settled?.(this.#path);
+		if (settled === void 0) return;
+		this.#deletionsUnderWay.add(keys);
+		settled.then(() => this.#deletionsUnderWay.delete(keys));
 	}
 	deleteDurably(topicName, partition) {
 		this.delete(topicName, partition);
-		const isNamed = this.#deletedKeys.has(keyOf(topicName, partition));
-		if (isNamed) this.write();
-		return isNamed;
+		const key = keyOf(topicName, partition);
+		if (!this.#deletedKeys.has(key)) return [...this.#deletionsUnderWay].some((keys) => keys.has(key));
+		this.write();
+		return true;
 	}
 	*#entries() {
 		for (const [key, offset] of this.#offsets) {

@@ -731,7 +731,7 @@ function needsChoice(partition, inDoubt) {
 		loss: "what only others had"
 	};
 	const isEmpty = inDoubt.every((id) => hasRecords(partition, id) === false);
-	const fate = isEmpty ? `came back ${isOne && recovering === true ? "with an empty disk" : "without them"}` : `cannot lead: ${isOne ? "its copy is" : "their copies are"} empty, damaged or still being examined`;
+	const fate = isEmpty ? `came back ${isOne && recovering === true ? "with an empty disk" : "without them"}` : "cannot lead: a copy is empty, damaged or still being examined";
 	const hidden = away.length === 0 ? "" : ` ${capital(nodes(away))} ${away.length === 1 ? "is" : "are"} down and may have some.`;
 	const isOneMoreUp = replicas.some((id) => up.includes(id) && !inDoubt.includes(id) && hasRecords(partition, id) !== false);
 	const lost = isEmpty || isOneMoreUp ? `what only ${nodes(inDoubt)} had` : "what is lost";

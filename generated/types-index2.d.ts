@@ -2677,6 +2677,8 @@ declare class LeaderState {
   get hasEnoughReplicas(): boolean;
   get isUnderReplicated(): boolean;
   get progress(): readonly Readonly<ReplicaProgress$1>[];
+  /** True if the replica has only committed records below the high watermark: it is eligible, or has fetched here. */
+  trustsLogOf(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean;
   /** Returns the ISR change that was proposed since the last call, if any. At most one is pending at a time. */
   takeProposal(): IsrProposal | null;
   onAppend(logEndOffset: Offset, durable: Offset, nowMs: number): void;

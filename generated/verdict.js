@@ -639,7 +639,8 @@ function* sendsOutOfOrder(history, logs = seenLogs(history)) {
 	const lastByLine = new Map();
 	for (const send of history.sends) {
 		const { partition, values, process, status, acks, baseOffset, atMostOnce } = send;
-		yield* withinBatch(send, (value) => logs.get(partition)?.offsetOf(value));
+		const log = logs.get(partition);
+		yield* withinBatch(send, (value) => log?.repeated.has(value) ? void 0 : log?.offsetOf(value));
 		if (status !== "acked" || acks !== -1 || baseOffset < 0 || !atMostOnce) continue;
 		const line = `${process} ${partition}`;
 		const last = lastByLine.get(line);
