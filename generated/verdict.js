@@ -647,6 +647,7 @@ function* sendsOutOfOrder(history, logs = seenLogs(history)) {
 		lastByLine.set(line, send);
 		if (last === void 0 || last.invokedAt > send.invokedAt) continue;
 		if (last.baseOffset < baseOffset) continue;
+		if (last.endedAt > send.invokedAt && baseOffset < (log?.deletedBelow ?? 0)) continue;
 		yield {
 			id: "P15",
 			name: "nonmonotonic-send",

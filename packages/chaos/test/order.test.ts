@@ -96,6 +96,18 @@ test('nonmonotonic-send: only acknowledged sends of one process to one partition
   expect(names(sendsOutOfOrder, leaders)).toEqual([])
 })
 
+test('nonmonotonic-send: a retry may be stored again behind a later batch that is deleted', () => {
+  const retried = (endedAt: number, logStart: number) => {
+    const told = story().send([1], 9, { endedAt }).send([2], 4)
+    const seen = { process: 'consumer', leaderEpoch: 0, invokedAt: 5, endedAt: 6 }
+    told.logStarts.push({ ...seen, partition: 'orders/0', offset: logStart })
+    return names(sendsOutOfOrder, told)
+  }
+  expect(retried(Infinity, 5)).toEqual([])
+  expect(retried(Infinity, 4)).toEqual(['nonmonotonic-send'])
+  expect(retried(0, 5)).toEqual(['nonmonotonic-send'])
+})
+
 test('int-nonmonotonic-send and int-send-skip: a batch is stored in its order and in one piece', () => {
   const turned = story().send([1, 2], -1).poll('2@0 1@1')
   expect(names(sendsOutOfOrder, turned)).toEqual(['int-nonmonotonic-send'])

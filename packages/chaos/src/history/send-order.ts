@@ -19,6 +19,8 @@ export function* sendsOutOfOrder(history: History, logs = seenLogs(history)): Ge
     lastByLine.set(line, send)
     if (last === undefined || last.invokedAt > send.invokedAt) continue
     if (last.baseOffset < baseOffset) continue
+    // A leader whose log begins behind both batches stores a retry of the first one again: see duplicate.ts.
+    if (last.endedAt > send.invokedAt && baseOffset < (log?.deletedBelow ?? 0)) continue
     yield {
       id: 'P15',
       name: 'nonmonotonic-send',
