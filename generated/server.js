@@ -16,12 +16,12 @@ import { promisify } from "node:util";
 import { createHash, randomBytes, randomUUID } from "node:crypto";
 import { availableParallelism, freemem, hostname, loadavg, release, tmpdir, totalmem, type } from "node:os";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { createServer as createServer$1, isIP } from "node:net";
 import { lookup } from "node:dns/promises";
 import { performance as performance$1 } from "node:perf_hooks";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
 // packages/server/src/ports/disk-errors.ts
 const noRoom$1 = new Set([
 	"ENOSPC",
@@ -1430,6 +1430,63 @@ function controllerListener(given, key) {
 	};
 }
 const controllerNames = (given) => (given.get("controller.listener.names") ?? "CONTROLLER").split(",").map((name) => name.trim().toUpperCase());
+// packages/server/src/heap-memory.ts
+const heapGrowthPercent = 250;
+function letHeapGrow() {
+	setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
+	setFlagsFromString("--semi-space-growth-factor=1");
+	setFlagsFromString("--no-parallel-scavenge");
+	deadBytes = 0;
+}
+const deadBytesMax = 8388608;
+let deadBytes = null;
+function noteDeadBuffers(sizeBytes) {
+	if (deadBytes === null) return;
+	deadBytes += sizeBytes;
+	if (deadBytes < deadBytesMax) return;
+	deadBytes = 0;
+	collector()({ type: "minor" });
+}
+const lookEveryMs$1 = 2e3;
+const lookSpreadMs = 1e3;
+const quietLooksMin = 4;
+const quietShare = .03;
+const grownBytesMin = 6291456;
+const thoroughBytesMax = 33554432;
+const heapBytesMax = 67108864;
+function releaseMemoryWhenQuiet(random) {
+	const periodMs = lookEveryMs$1 + random.between(0, lookSpreadMs);
+	let keptBytes = 0;
+	let quietLooks = 0;
+	let cpu = process.cpuUsage();
+	setInterval(() => {
+		const spent = process.cpuUsage(cpu);
+		cpu = process.cpuUsage();
+		quietLooks = (spent.user + spent.system) / 1e3 <= periodMs * quietShare ? quietLooks + 1 : 0;
+		const heap = getHeapStatistics();
+		keptBytes = Math.min(keptBytes, heap.total_physical_size);
+		if (!(quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)) || heap.used_heap_size > heapBytesMax) return;
+		if (heap.total_physical_size - keptBytes < grownBytesMin) return;
+		collectGarbage(heap.used_heap_size <= thoroughBytesMax ? "last-resort" : "regular").then(() => {
+			keptBytes = getHeapStatistics().total_physical_size;
+		});
+	}, periodMs).unref();
+}
+async function collectGarbage(flavor) {
+	await collector()({
+		type: "major",
+		flavor,
+		execution: "async"
+	});
+}
+let collect = null;
+function collector() {
+	if (collect !== null) return collect;
+	setFlagsFromString("--expose-gc");
+	collect = runInNewContext("gc");
+	setFlagsFromString("--no-expose-gc");
+	return collect;
+}
 // packages/server/src/link-stream.ts
 function joinStreams(outgoing, incoming) {
 	const both = [outgoing, incoming];
@@ -1784,6 +1841,7 @@ function linkStream(call, destroy, tellsWhenSent) {
 		},
 		onMessage(listener) {
 			if (receive === null) call.on("data", (message) => {
+				noteDeadBuffers(message.length);
 				if (!finished) receive?.(passOn(message));
 			});
 			receive = listener;
@@ -6620,7 +6678,7 @@ function attempt(decode) {
 // packages/server/src/disk-space.ts
 const lowBytes = 1024 ** 3;
 const enoughBytes = 2 * lowBytes;
-const lookEveryMs$1 = 3e4;
+const lookEveryMs = 3e4;
 var DiskSpace = class {
 	#options;
 	#size = null;
@@ -6634,7 +6692,7 @@ var DiskSpace = class {
 		gauge("VolumeUsableBytes", "Bytes of the data disk that this node can still use", "usableBytes");
 	}
 	watch() {
-		setInterval(() => void this.look(), lookEveryMs$1).unref();
+		setInterval(() => void this.look(), lookEveryMs).unref();
 		this.look();
 	}
 	async look() {
@@ -7191,48 +7249,6 @@ var FaultSwitches = class {
 	}
 };
 const numberIn = (text) => /^\d{1,5}$/.test(String(text)) ? Number(text) : 0;
-// packages/server/src/heap-memory.ts
-const heapGrowthPercent = 250;
-function letHeapGrow() {
-	setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
-	setFlagsFromString("--semi-space-growth-factor=1");
-	setFlagsFromString("--no-parallel-scavenge");
-}
-const lookEveryMs = 2e3;
-const lookSpreadMs = 1e3;
-const quietLooksMin = 4;
-const quietShare = .03;
-const grownBytesMin = 6291456;
-const thoroughBytesMax = 33554432;
-const heapBytesMax = 67108864;
-function releaseMemoryWhenQuiet(random) {
-	const periodMs = lookEveryMs + random.between(0, lookSpreadMs);
-	let keptBytes = 0;
-	let quietLooks = 0;
-	let cpu = process.cpuUsage();
-	setInterval(() => {
-		const spent = process.cpuUsage(cpu);
-		cpu = process.cpuUsage();
-		quietLooks = (spent.user + spent.system) / 1e3 <= periodMs * quietShare ? quietLooks + 1 : 0;
-		const heap = getHeapStatistics();
-		keptBytes = Math.min(keptBytes, heap.total_physical_size);
-		if (!(quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)) || heap.used_heap_size > heapBytesMax) return;
-		if (heap.total_physical_size - keptBytes < grownBytesMin) return;
-		collectGarbage(heap.used_heap_size <= thoroughBytesMax ? "last-resort" : "regular").then(() => {
-			keptBytes = getHeapStatistics().total_physical_size;
-		});
-	}, periodMs).unref();
-}
-async function collectGarbage(flavor) {
-	setFlagsFromString("--expose-gc");
-	const collect = runInNewContext("gc");
-	setFlagsFromString("--no-expose-gc");
-	await collect({
-		type: "major",
-		flavor,
-		execution: "async"
-	});
-}
 // packages/server/src/http/cluster-series.ts
 const topicFamilies = [{
 	name: "kafka_topic_partitions",
@@ -8090,6 +8106,6 @@ function stopSignal(logger) {
 		process.on("SIGINT", stop);
 	});
 }
-export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, openDiskStorage, openLogger, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
+export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, noteDeadBuffers, openDiskStorage, openLogger, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
 
 //# sourceMappingURL=server.js.map

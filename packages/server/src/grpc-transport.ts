@@ -5,6 +5,7 @@ import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { assert, emptyBytes, giveBack, passOn } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
+import { noteDeadBuffers } from './heap-memory.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
 import { NodePort } from './listener/node-port.ts'
 import { sizeOf } from './rpc/wire.ts'
@@ -260,6 +261,8 @@ function linkStream(
     onMessage(listener) {
       if (receive === null) {
         call.on('data', (message: Buffer) => {
+          // grpc-js has copied the message out of the buffers that HTTP/2 has read.
+          noteDeadBuffers(message.length)
           if (!finished) receive?.(passOn(message))
         })
       }

@@ -15,17 +15,31 @@ const heapGrowthPercent = 250
  * have been added, which at full load is ten times a second: few objects hold many buffers, so the young generation is
  * seldom full.
  *
- * So the heap gets more room, and the young generation stays at the megabyte that it begins with. It is then collected
- * often and cheaply, and dead buffers go with it. One thread collects it, because waking others takes longer than
- * collecting a megabyte. (V8 can count buffers as heap and collect sooner. At full load that takes a tenth more CPU and
- * does not lower the peak of memory.)
+ * So the heap gets more room, the young generation stops growing, and `noteDeadBuffers` collects it by the traffic. One
+ * thread collects it, because waking others takes longer than the collection. (V8 can count buffers as heap and collect
+ * sooner. At full load that takes a tenth more CPU and does not lower the peak of memory.)
  *
- * This takes effect with the next collection. Call it only in a process that is a node and nothing else.
+ * Call it only in a process that is a node and nothing else, and after loading: these flags invalidate the compile cache.
  */
 export function letHeapGrow(): void {
   setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
   setFlagsFromString('--no-parallel-scavenge')
+  deadBytes = 0
+}
+
+/** The young generation is collected after this many bytes, long before V8 would mark the whole heap for them. */
+const deadBytesMax = 8 * 1024 * 1024
+/** This is null in a process that is more than a node, whose collections are left to V8. */
+let deadBytes: number | null = null
+
+/** Counts buffers that a library has dropped, and that only a collection frees. */
+export function noteDeadBuffers(sizeBytes: number): void {
+  if (deadBytes === null) return
+  deadBytes += sizeBytes
+  if (deadBytes < deadBytesMax) return
+  deadBytes = 0
+  collector()({ type: 'minor' })
 }
 
 /**
@@ -83,9 +97,16 @@ export function releaseMemoryWhenQuiet(random: Random): void {
 
 /** Collects all garbage. With `last-resort`, empty pages go back to the system as well. */
 export async function collectGarbage(flavor: 'last-resort' | 'regular'): Promise<void> {
-  // Node has no function for this. With the flag, V8 gives one to contexts that are made from now on.
+  await collector()({ type: 'major', flavor, execution: 'async' })
+}
+
+let collect: NodeJS.GCFunction | null = null
+
+/** Node has no function that collects. With the flag, V8 gives one to contexts that are made from now on. */
+function collector(): NodeJS.GCFunction {
+  if (collect !== null) return collect
   setFlagsFromString('--expose-gc')
-  const collect = runInNewContext('gc') as NodeJS.GCFunction
+  collect = runInNewContext('gc') as NodeJS.GCFunction
   setFlagsFromString('--no-expose-gc')
-  await collect({ type: 'major', flavor, execution: 'async' })
+  return collect
 }

@@ -66,3 +66,36 @@ test('a process that is busy from its start on is not held up by a collection', 
   const { stdout } = await promisify(execFile)(process.execPath, args)
   expect(stdout).toMatch(/^0$/m)
 })
+
+/** Prints how many full collections it has while it receives a gigabyte over a link. */
+const receivingProcess = `
+  import { constants, PerformanceObserver } from 'node:perf_hooks'
+  import { giveBack } from '${import.meta.resolve('@trimaran/common')}'
+  import { GrpcTransport } from '${new URL('../src/grpc-transport.ts', import.meta.url).href}'
+  import { letHeapGrow } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+  const transport = await GrpcTransport.load()
+  const megabyte = Buffer.alloc(1024 * 1024)
+  const accept = link => link.onMessage(() => link.write([megabyte]))
+  const port = await transport.listen({ host: '127.0.0.1', port: 0 }, { accept, logEvent() {} })
+  letHeapGrow()
+  let count = 0
+  new PerformanceObserver(list => {
+    count += list.getEntries().filter(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR).length
+  }).observe({ entryTypes: ['gc'] })
+  const link = transport.dial('127.0.0.1', port)
+  let left = 1024
+  link.onMessage(message => {
+    giveBack(message)
+    if (--left > 0) return link.write([Buffer.of(1)])
+    console.log(String(count))
+    transport.close()
+  })
+  link.write([Buffer.of(1)])
+`
+
+test('replication does not make V8 mark the whole heap', { timeout: 60_000 }, async () => {
+  // Loading a node leaves its young generation this large.
+  const args = ['--min-semi-space-size=8', '--input-type=module', '--eval', receivingProcess]
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(Number.parseInt(stdout)).toBeLessThan(5)
+})
