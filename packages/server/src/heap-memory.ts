@@ -28,6 +28,16 @@ export function letHeapGrow(): void {
   deadBytes = 0
 }
 
+/**
+ * Makes V8 optimize code after a few hundred requests. A request passes through hundreds of small functions and takes
+ * few of the branches in each, so with V8's own thresholds a node runs at half its speed for thousands of requests.
+ * Call it where `letHeapGrow` is called.
+ */
+export function optimizeEarly(): void {
+  setFlagsFromString('--invocation-count-for-maglev=100')
+  setFlagsFromString('--minimum-invocations-after-ic-update=50')
+}
+
 /** The young generation is collected after this many bytes, long before V8 would mark the whole heap for them. */
 const deadBytesMax = 8 * 1024 * 1024
 /** This is null in a process that is more than a node, whose collections are left to V8. */
@@ -53,6 +63,10 @@ const lookSpreadMs = 1_000
  * hold up the next one for 0.1 to 0.3 s.
  */
 const quietLooksMin = 4
+/** A node is warm after this many busy looks: V8 has optimized its data path. Creating topics does not take as long. */
+const busyLooksMin = 5
+/** A warm node waits about five minutes for its collection, because the next load would run at half the speed after it. */
+const quietLooksWhenWarmMin = 120
 /**
  * A node is quiet below this share of a processor. A node with 10,000 idle partitions uses half of it, and one that
  * serves a hundred requests a second uses twice as much.
@@ -69,23 +83,34 @@ const heapBytesMax = 64 * 1024 * 1024
  * Collects the heap of a node that has become quiet. Loading, a thousand new topics or an hour of traffic leave garbage
  * and empty pages behind. V8 keeps them for a heap that is about to grow, which that of an idle node is not. A heap
  * that has not grown since the last collection is left alone.
+ *
+ * Such a collection has a price. No request is under way, so the hidden classes of requests die, and V8 drops all
+ * optimized code that has seen one of them.
  */
 export function releaseMemoryWhenQuiet(random: Random): void {
   const periodMs = lookEveryMs + random.between(0, lookSpreadMs)
   let keptBytes = 0
   let quietLooks = 0
+  let busyLooks = 0
   let cpu = process.cpuUsage()
   const timer = setInterval(() => {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
     const isQuiet = (spent.user + spent.system) / 1_000 <= periodMs * quietShare
     quietLooks = isQuiet ? quietLooks + 1 : 0
+    if (!isQuiet && ++busyLooks === busyLooksMin) letV8Shrink(false)
     const heap = getHeapStatistics()
     // V8 may have given memory back by itself.
     keptBytes = Math.min(keptBytes, heap.total_physical_size)
+    if (busyLooks >= busyLooksMin) {
+      if (quietLooks < quietLooksWhenWarmMin) return
+      busyLooks = 0
+      letV8Shrink(true)
+    }
     // One quiet look is enough for the first collection, which frees what loading has left.
-    const isDue = quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)
-    if (!isDue || heap.used_heap_size > heapBytesMax) return
+    if (quietLooks < (keptBytes === 0 ? 1 : quietLooksMin)) return
+    if (keptBytes === 0) busyLooks = 0
+    if (heap.used_heap_size > heapBytesMax) return
     if (heap.total_physical_size - keptBytes < grownBytesMin) return
     const isThorough = heap.used_heap_size <= thoroughBytesMax
     void collectGarbage(isThorough ? 'last-resort' : 'regular').then(() => {
@@ -93,6 +118,12 @@ export function releaseMemoryWhenQuiet(random: Random): void {
     })
   }, periodMs)
   timer.unref()
+}
+
+/** V8 shrinks an idle heap by itself after eight seconds, at the same price. Only the V8 of Node 24 has this switch. */
+function letV8Shrink(isAllowed: boolean): void {
+  if (!process.versions.node.startsWith('24.')) return
+  setFlagsFromString(`--${isAllowed ? '' : 'no-'}memory-reducer-favors-memory`)
 }
 
 /** Collects all garbage. With `last-resort`, empty pages go back to the system as well. */

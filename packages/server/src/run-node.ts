@@ -234,11 +234,11 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
 }
 
 async function watchMemoryAndDisk(random: Random, disk: DiskSpaceOptions): Promise<void> {
-  const [{ letHeapGrow, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([
-    import('./heap-memory.ts'),
-    import('./disk-space.ts'),
-  ])
+  const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all(
+    [import('./heap-memory.ts'), import('./disk-space.ts')],
+  )
   letHeapGrow()
+  optimizeEarly()
   releaseMemoryWhenQuiet(random)
   new DiskSpace(disk).watch()
 }

@@ -99,3 +99,61 @@ test('replication does not make V8 mark the whole heap', { timeout: 60_000 }, as
   const { stdout } = await promisify(execFile)(process.execPath, args)
   expect(Number.parseInt(stdout)).toBeLessThan(5)
 })
+
+/** Runs a script that may ask V8 about its code, with `memory` for the module under test, and returns what it prints. */
+async function printedBy(script: string): Promise<string> {
+  const prelude = `
+    import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises'
+    import * as memory from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
+    class Request { constructor(size) { this.size = size } }
+    const handle = size => { globalThis.last = new Request(size); globalThis.last = null }
+    const isOptimized = () => %ActiveTierIsMaglev(handle) || %ActiveTierIsTurbofan(handle)
+  `
+  const flags = ['--allow-natives-syntax', '--no-concurrent-recompilation', '--input-type=module']
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    ...flags,
+    '--eval',
+    prelude + script,
+  ])
+  return stdout.trim()
+}
+
+test('a warm node keeps its optimized code through a pause, and not for ever', async () => {
+  // The script counts the looks and tells each what it has cost, so that the speed of the machine does not matter.
+  const printed = await printedBy(`
+    let look, spent
+    globalThis.setInterval = callback => { look = callback; return { unref() {} } }
+    process.cpuUsage = () => ({ user: spent, system: 0 })
+    const looks = async (count, user) => { for (spent = user; count-- > 0; await turn()) look() }
+    const { constants, PerformanceObserver } = await import('node:perf_hooks')
+    const untilV8Collects = () => new Promise(done => {
+      const alive = setTimeout(() => {}, 25_000)
+      new PerformanceObserver(list => {
+        if (list.getEntries().some(({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) done(clearTimeout(alive))
+      }).observe({ entryTypes: ['gc'] })
+    })
+    globalThis.kept = Array.from({ length: 400_000 }, (_, at) => ({ at }))
+    // After a collection that finds the heap grown, V8 plans one of its own for an idle time.
+    await memory.collectGarbage('regular')
+    memory.releaseMemoryWhenQuiet({ between: min => min })
+    for (let at = 0; !isOptimized(); at++) handle(at)
+    await looks(5, 1_000_000)
+    await looks(100, 0)
+    await untilV8Collects()
+    const afterPause = isOptimized()
+    await looks(20, 0)
+    await sleep(500)
+    console.log(String([afterPause, isOptimized()]))
+  `)
+  expect(printed).toBe('true,false')
+}, 30_000)
+
+test('a node optimizes its code after less than half the calls that V8 would wait for', async () => {
+  const count = `
+    let calls = 0
+    for (; !isOptimized(); await turn()) handle(calls++)
+    console.log(String(calls))
+  `
+  const usual = Number(await printedBy(count))
+  expect(Number(await printedBy(`memory.optimizeEarly()\n${count}`))).toBeLessThan(usual / 2)
+}, 30_000)
