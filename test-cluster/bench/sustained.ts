@@ -63,7 +63,7 @@ export const sustained: Measurement = {
     })
     return {
       figures,
-      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, rounded up to 16, 32, 64, 128 ms, … or to the longest since the nodes started.${besideNote(context)}`,
+      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst in the minute that ends with the load.${besideNote(context)}`,
     }
   },
 }
@@ -128,7 +128,6 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
   const pids = pidsOf(await processesAt(addresses))
   const processorTime = (): number => pids?.reduce((sum, pid) => sum + processorMs(pid), 0) ?? 0
   const bothAtOnce = async (): Promise<Omit<Round, 'machinePauseMs'>> => {
-    const delaysBefore = await delaysOf(addresses)
     const beforeMs = processorTime()
     const startMs = performance.now()
     const modest = runProduce({
@@ -139,7 +138,9 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
       lingerMs: 5,
       durationMs: stretchCount * stretchMs,
     })
-    const rates = await load.produce(addresses, topic)
+    const { result: rates, standstillMs } = await withStandstill(addresses, () =>
+      load.produce(addresses, topic),
+    )
     const usedMs = processorTime() - beforeMs
     const elapsedSeconds = (performance.now() - startMs) / 1000
     const { latency } = await modest
@@ -148,7 +149,7 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
       rate,
       lowest: Math.min(...rates) / rate,
       modestP99Ms: latency.p99Ms,
-      standstillMs: longestOf(delaysBefore, await delaysOf(addresses)),
+      standstillMs,
       cpuMsPerMegabyte: pids === null ? null : usedMs / (rate * elapsedSeconds),
     }
   }
@@ -160,44 +161,29 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
   )
 }
 
-/** How late the event loops of the nodes have been since they started. */
-interface Delays {
-  /** The number of delays up to each length in milliseconds. The lengths double. */
-  readonly counts: ReadonlyMap<number, number>
-  readonly maxMs: number
+/** The nodes remember their longest delay for a minute, so a longer load needs readings in between. */
+const readEveryMs = 55_000
+
+async function withStandstill<T>(
+  addresses: readonly Address[],
+  work: () => Promise<T>,
+): Promise<{ readonly result: T; readonly standstillMs: number | null }> {
+  const readings: Promise<number[]>[] = []
+  const read = (): void => void readings.push(...addresses.map(recentDelaysMs))
+  const timer = setInterval(read, readEveryMs)
+  const result = await work().finally(() => clearInterval(timer))
+  read()
+  const delaysMs = (await Promise.all(readings)).flat()
+  return { result, standstillMs: delaysMs.length === 0 ? null : Math.max(...delaysMs) }
 }
 
-/** Resolves with null if the cluster does not tell. */
-async function delaysOf(addresses: readonly Address[]): Promise<Delays | null> {
-  const texts = await Promise.all(
-    addresses.map(({ host, port }) =>
-      fetch(`http://${host}:${port + httpDistance}/metrics`).then(
-        answer => answer.text(),
-        () => '',
-      ),
-    ),
+/** Resolves with one number, or with none if the node does not tell. */
+async function recentDelaysMs({ host, port }: Address): Promise<number[]> {
+  const text = await fetch(`http://${host}:${port + httpDistance}/metrics`).then(
+    answer => answer.text(),
+    () => '',
   )
-  const text = texts.join('')
-  const counts = new Map<number, number>()
-  for (const [, end, count] of text.matchAll(delayBucket)) {
-    const endMs = end === '+Inf' ? Number.POSITIVE_INFINITY : Number(end) * 1000
-    counts.set(endMs, (counts.get(endMs) ?? 0) + Number(count))
-  }
-  const maxima = Array.from(text.matchAll(delayMax), ([, seconds]) => Number(seconds) * 1000)
-  return counts.size === 0 ? null : { counts, maxMs: Math.max(...maxima) }
+  return Array.from(text.matchAll(recentDelay), ([, seconds]) => Number(seconds) * 1000)
 }
 
-const delayBucket = /^nodejs_eventloop_delay_seconds_bucket\{le="([^"]+)"\} (\d+)$/gm
-const delayMax = /^nodejs_eventloop_lag_max_seconds (\S+)$/gm
-
-/** Returns an upper bound of the longest delay between the two readings. The delay is more than half of it. */
-function longestOf(before: Delays | null, after: Delays | null): number | null {
-  if (before === null || after === null) return null
-  const grown = [...after.counts].map(([endMs, count]) => ({
-    endMs,
-    by: count - (before.counts.get(endMs) ?? 0),
-  }))
-  const all = Math.max(...grown.map(({ by }) => by))
-  // Buckets are cumulative: the first that has grown by as many as the last one holds the longest.
-  return Math.min(after.maxMs, ...grown.filter(({ by }) => by === all).map(({ endMs }) => endMs))
-}
+const recentDelay = /^nodejs_eventloop_lag_recent_max_seconds (\S+)$/gm

@@ -12,6 +12,7 @@ import {
 import type { KafkaListener } from './listener/kafka-listener.ts'
 import { openFileLimit } from './ports/open-file-limit.ts'
 import { diskBytes, openFileCount } from './ports/process-files.ts'
+import { RecentMax } from './recent-max.ts'
 
 const microsecondsPerSecond = 1e6
 const msPerSecond = 1000
@@ -33,6 +34,7 @@ const delayBounds = { smallest: 0.001, count: 15 }
 class LoopDelay {
   readonly seconds = new Histogram(delayBounds)
   maxSeconds = 0
+  readonly lastMinute = new RecentMax(60)
   /** The part of the last minute in which the loop waited for events. It is 1 if the loop had nothing to do. */
   idleShare = 1
   #utilization = performance.eventLoopUtilization()
@@ -66,6 +68,7 @@ class LoopDelay {
     this.idleShare += (1 - Math.exp(-elapsedMs / idleWindowMs)) * (1 - busy - this.idleShare)
     this.seconds.record(lateMs / msPerSecond)
     this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond)
+    this.lastMinute.record(lateMs / msPerSecond, nowMs)
     for (const sample of this.#samples) sample()
   }
 }
@@ -168,6 +171,7 @@ export function processMetricsText(): string {
   const { rss, heapUsed, external, arrayBuffers } = process.memoryUsage()
   const { user, system } = process.cpuUsage()
   const p99Seconds = Math.min(loopDelay.seconds.percentile(99), loopDelay.maxSeconds)
+  const recentSeconds = loopDelay.lastMinute.at(performance.now())
   const gauges: readonly (readonly [name: string, value: number, help: string])[] = [
     ['process_resident_memory_bytes', rss, 'Memory of the process'],
     ['nodejs_heap_size_used_bytes', heapUsed, 'JavaScript objects'],
@@ -179,6 +183,7 @@ export function processMetricsText(): string {
     ['process_max_fds', openFileLimit() ?? Number.NaN, 'How many there may be'],
     ['nodejs_eventloop_lag_p99_seconds', p99Seconds, 'At most so late 99 of 100 times'],
     ['nodejs_eventloop_lag_max_seconds', loopDelay.maxSeconds, 'Latest since the node started'],
+    ['nodejs_eventloop_lag_recent_max_seconds', recentSeconds, 'Latest in the last minute'],
   ]
   const lines = gauges
     .filter(([, value]) => Number.isFinite(value))

@@ -155,6 +155,7 @@ test('the delay of the event loop is measured while a node runs, even between sc
   await new Promise(resolve => setTimeout(resolve, 50))
   expect(delayed() - before).toBeGreaterThanOrEqual(1)
   expect(processMetricsText()).toMatch(/lag_max_seconds (?:0\.1[5-9]|0\.[2-9]|[1-9])/)
+  expect(processMetricsText()).toMatch(/lag_recent_max_seconds (?:0\.1[5-9]|0\.[2-9]|[1-9])/)
   unwatch()
 })
 

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest'
+import { RecentMax } from '../src/recent-max.ts'
+
+test('a value counts for the whole window, and then the next largest does', () => {
+  const recent = new RecentMax(60)
+  recent.record(9, 1_900)
+  recent.record(2, 1_950)
+  recent.record(5, 30_000)
+  expect(recent.at(61_900)).toBe(9)
+  expect(recent.at(62_000)).toBe(5)
+  expect(recent.at(91_000)).toBe(0)
+})
