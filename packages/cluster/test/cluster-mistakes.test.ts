@@ -118,7 +118,7 @@ test('a controller answers a program that asks for nonsense, and lives on', asyn
     1_000,
   )
   expect(answer.topics.map(({ errorMessage }) => errorMessage)).toEqual([
-    'Topic name is invalid: undefined is no text',
+    'Topic name is invalid: undefined is not a string',
     'Invalid value 1000 for configuration retention.ms: Expected value to be text',
   ])
   await cluster.createTopic({ name: 'orders' })

@@ -22,7 +22,7 @@ type AlterPartition = ControllerRequests['alterPartition']
 type Item = AlterPartition['request']['partitions'][number]
 type Answer = AlterPartition['response']['partitions'][number]
 
-/** The broker epoch of a member if the leader does not send it, which old leaders do not (KIP-903). */
+/** A leader sends this broker epoch for a member that has not fetched from it. It is then not checked (KIP-903). */
 const unknownEpoch = -1
 
 /**
@@ -106,7 +106,7 @@ function decideItem(
     gaveUp: brokerId,
   }
   const asAsked: PartitionTarget = {
-    // The leader knows best which replicas are alive.
+    // Sessions do not count here: the leader has heard from these replicas, even if a new controller has not.
     ...targetIn(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
@@ -127,10 +127,7 @@ function decideItem(
   return { record, answer }
 }
 
-/**
- * A leader asks for other ISRs, or a replica asks for an ISR without itself. Each partition is decided by itself, and
- * all changes are one entry.
- */
+/** A leader asks for other ISRs, or a replica asks for an ISR without itself. Each partition is decided by itself. */
 export function alterPartition(
   cluster: Cluster,
   request: AlterPartition['request'],

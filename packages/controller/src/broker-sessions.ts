@@ -15,7 +15,7 @@ interface Session {
 
 /**
  * The sessions of brokers, by their heartbeats. They are never in the log: a new controller begins without them and
- * gives every broker a full session. There is one per registered broker, so the image bounds them.
+ * gives every unfenced broker a full session. There is at most one per registered broker, so the image bounds them.
  */
 export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, Session>()

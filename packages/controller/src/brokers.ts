@@ -124,7 +124,7 @@ const change = (
   ...flags,
 })
 
-/** Fences a broker: it leads nothing, leaves every ISR that has another member, and clients do not see it any more. */
+/** Fences a broker: it leads nothing, leaves every ISR that has another living member, and clients do not see it. */
 export function fenceBroker(cluster: Cluster, brokerId: BrokerId): Part {
   const broker = cluster.image.brokers.get(brokerId)
   if (broker === undefined || broker.fenced) return { records: [] }

@@ -51,8 +51,8 @@ export interface Cluster {
 /** The part of a change that one turn of the event loop writes. For most changes that is all of it. */
 export interface Part {
   /**
-   * One entry of the log, all or nothing. Only the changes for a broker that comes or goes may be more than an entry
-   * holds. They are then cut into several entries, in an order that keeps the cluster sound after each of them.
+   * The records of `userOperations` (controller.ts) are one entry of the log, all or nothing. Others are cut into
+   * several entries if they are many, so their order must keep the cluster sound after each record.
    */
   readonly records: readonly MetadataRecord[]
   readonly unfinished?: UnfinishedChange

@@ -28,6 +28,7 @@ import { completed, type ReplicaAssignment } from './replica-assignment.ts'
 
 /** A change of a partition is based on this target. The next leader, ISR and ELR follow from it. */
 export interface PartitionTarget {
+  /** Says whether a broker may lead and stay in the ISR. Most callers pass `isAliveIn`. */
   readonly isActive: (brokerId: BrokerId) => boolean
   readonly minInsyncReplicas: number
   /** A replica that may lack committed records can be elected if no other can. */
@@ -254,8 +255,8 @@ export function targetIn(
 }
 
 /**
- * A broker stops being active: it leads nothing, and leaves every ISR that has another member. This changes at most
- * `max` partitions, and first those that the broker leads, because no client can write to them.
+ * A broker stops being active: it leads nothing, and leaves every ISR that has another living member. This changes at
+ * most `max` partitions, and first those that the broker leads, because no client can write to them.
  */
 export function withoutBroker(
   cluster: Cluster,

@@ -24,6 +24,7 @@ export type Election =
     }
 
 export interface ElectionRules {
+  /** Says whether a broker may lead. */
   readonly isActive: (brokerId: BrokerId) => boolean
   /** Whether a replica that is neither in the ISR nor in the ELR may lead when no other can. */
   readonly unclean: boolean

@@ -37,7 +37,7 @@ function begin(cluster: Cluster, change: VoterChange, waits: boolean): Decision<
   return { records: [], response: success, waitsFor: waits ? begun.endOffset : 0 }
 }
 
-/** A refusal waits for nothing: the reason for it may be that nothing is committed. */
+/** A refusal is answered at once, because the quorum may be unable to commit. */
 const refused = (response: Outcome): Decision<Outcome> => ({ records: [], response, waitsFor: 0 })
 
 const invalid = (message: string): Outcome => failure('INVALID_REQUEST', message)
@@ -68,7 +68,7 @@ function outcomeOf(refusal: VoterRefusal, change: VoterChange): Outcome {
         `Node ${nodeId} is a voter already; to replace its directory, remove it first.`,
       )
     case 'notFound':
-      return failure('VOTER_NOT_FOUND', `No voter is ${key}.`)
+      return failure('VOTER_NOT_FOUND', `The quorum has no voter that is ${key}.`)
     case 'notFetching':
       return retriable(`No replica that fetches the metadata log is ${key}: start it first.`)
     case 'lagging':
@@ -77,7 +77,7 @@ function outcomeOf(refusal: VoterRefusal, change: VoterChange): Outcome {
       return invalid(`Node ${nodeId} is the only voter; a quorum has at least one.`)
     case 'noMajority':
       return retriable(
-        `Without node ${nodeId} too few of the voters would be alive for a majority; remove or restart those that are not first.`,
+        `Without node ${nodeId} too few of the voters would be alive for a majority. First restart or remove the voters that are down.`,
       )
   }
 }

@@ -4,7 +4,7 @@ const lengthMax = 249
 /** Says what is wrong with a topic name, in Kafka's words; null if it is valid. */
 export function topicNameError(name: string): string | null {
   // A program in the same process may call this without type checks.
-  if (typeof name !== 'string') return `Topic name is invalid: ${String(name)} is no text`
+  if (typeof name !== 'string') return `Topic name is invalid: ${String(name)} is not a string`
   if (name === '') return 'Topic name is invalid: the empty string is not allowed'
   if (name === '.' || name === '..') return `Topic name is invalid: '${name}' is not allowed`
   if (name.length > lengthMax) {

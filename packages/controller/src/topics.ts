@@ -240,7 +240,7 @@ function findTopic(
   { name, topicId }: DeleteTopics['request']['topics'][number],
 ): TopicImage | Outcome {
   if ((name === null) === (topicId === null)) {
-    return failure('INVALID_REQUEST', 'A topic is named by its name or by its id.')
+    return failure('INVALID_REQUEST', 'Give either the name or the id of a topic, and not both.')
   }
   if (name !== null) {
     const missing = failure(

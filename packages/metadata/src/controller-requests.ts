@@ -63,7 +63,7 @@ const quorumReplica = {
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 export interface ControllerCall {
-  /** Stands for the call on the wire. `replicaFetch` has number 14 (server/src/rpc/envelope.ts). */
+  /** Stands for the call on the wire. The calls between brokers have 14, 19 and 20 (server/src/rpc/envelope.ts). */
   readonly number: number
   readonly request: Fields
   readonly response: Fields

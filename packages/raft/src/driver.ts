@@ -118,7 +118,7 @@ export class RaftDriver {
     this.#feed({ kind: 'peerReachable', nodeId })
   }
 
-  /** Returns null if this node does not lead, or has not applied everything before its epoch yet. */
+  /** Returns null if this node does not lead, or if no entry of its epoch is committed yet. */
   propose(payloads: readonly Uint8Array[]): Proposal | null {
     if (this.#stopped) return null
     const { epoch, log } = this.#raft.state

@@ -15,6 +15,7 @@ import {
  * An election has two rounds (Raft §5.2, KIP-996). A prospective node first asks for pre-votes, which bind no voter and
  * change no epoch. Only with a majority of those does it become a candidate, begin a new epoch and ask for real votes.
  * Voters that still hear a leader refuse the pre-vote, so a node that was cut off for a while cannot depose that leader.
+ * Only the first successor of a leader that has resigned skips the pre-vote.
  */
 
 type VoteRequest = Extract<Message, { kind: 'voteRequest' }>

@@ -1,4 +1,4 @@
-/** This file has every bound and pace of the quorum that is not configuration. */
+/** This file has the fixed bounds and paces of the quorum. Those that follow from settings are where they are used. */
 
 /** Bounds that a simulation lowers, so that its runs reach them. */
 export const defaultLimits = {
@@ -10,8 +10,8 @@ export const defaultLimits = {
   /** A chunk is half a fetch response, so it never delays a vote on the same link for longer than entries do. */
   snapshotChunkBytesMax: 512 * 1024,
   /**
-   * A leader keeps track of this many replicas, at about 200 bytes each: four times the 1,000 brokers planned for. The
-   * observer that has been silent for the longest time makes room for a new one.
+   * A leader keeps track of this many replicas, at about 200 bytes each, which is less than 1 MB. The observer that has
+   * been silent for the longest time makes room for a new one.
    */
   replicasMax: 4096,
   /**

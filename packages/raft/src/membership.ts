@@ -70,7 +70,7 @@ function objectionToRemoving(
 ): VoterRefusal | null {
   const { voters, lost } = q.voters.currentSet
   const voter = voters.find(each => each.nodeId === nodeId)
-  // A voter whose disk is lost has no directory. Removing it takes away its right to come back.
+  // A voter whose disk is lost is found by its node id alone. Removing it takes away its right to come back.
   if (voter === undefined) return lost.some(each => each.nodeId === nodeId) ? null : 'notFound'
   if (voter.directoryId !== directoryId) return 'notFound'
   const others = voters.filter(each => each !== voter)

@@ -50,7 +50,7 @@ export class Raft {
     this.#q = new Quorum({ ...options, limits })
   }
 
-  /** True if this node takes proposals: it leads, and its listener has been told. */
+  /** True if this node takes proposals: it leads, and an entry of its epoch is committed. */
   get leads(): boolean {
     const { role } = this.#q
     return role.kind === 'leader' && role.announced

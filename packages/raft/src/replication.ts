@@ -131,7 +131,7 @@ export function onLeaderTime(q: Quorum): void {
   if (q.nowMs >= role.checksQuorumAtMs) checkQuorum(q, role)
 }
 
-/** An observer gets committed entries only. That takes half the messages, and an observer never truncates. */
+/** An observer gets committed entries only, so it needs one response per entry instead of two, and never truncates. */
 function visibleEndFor(q: Quorum, nodeId: NodeId, replica: ReplicaProgress | undefined): Offset {
   return q.voters.has(nodeId, replica?.directoryId ?? null) ? q.log.endOffset : q.highWatermark
 }
@@ -156,9 +156,8 @@ function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset):
 }
 
 /**
- * The node may have only the entry with the voters of its own configuration, which can differ from the true first
- * entry. Both entries have epoch 0, so no comparison of epochs tells them apart. Since the node is no voter, it can
- * drop its entry and fetch the true one.
+ * A node that is not a voter may have written entry 0 from its own configuration. That entry has epoch 0 like the true
+ * one, so epochs cannot tell them apart. The leader makes the node drop it and fetch the true one.
  */
 function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
   const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request
@@ -220,7 +219,7 @@ function respond(
   })
 }
 
-/** A BeginQuorumEpoch may be lost, and no other node tells a voter where to fetch (KIP-595). */
+/** A BeginQuorumEpoch may be lost, so the leader repeats it to voters that do not fetch (KIP-595). */
 function remindVoters(q: Quorum, role: Leader): void {
   const silentMs = q.config.fetchTimeoutMs / 2
   role.remindsVotersAtMs = q.nowMs + silentMs

@@ -64,7 +64,7 @@ export interface Leader {
   readonly kind: 'leader'
   readonly epoch: QuorumEpoch
   readonly epochStartOffset: Offset
-  /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
+  /** True once an entry of this epoch is committed and the `leading` notice is queued for the listener. */
   announced: boolean
   /** The progress of the other voters and of the observers. The leader itself is not in this map. */
   readonly replicas: Map<NodeId, ReplicaProgress>

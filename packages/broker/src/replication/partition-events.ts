@@ -48,7 +48,11 @@ export class PartitionEvents {
     for (const [event, topics] of this.#summarized) {
       const count = [...topics.values()].reduce((sum, { length }) => sum + length, 0)
       const partitions = [...topics].map(([topic, numbers]) => `${topic} ${rangesOf(numbers)}`)
-      this.#logEvent('info', 'and others', { event, count, partitions: partitions.join('; ') })
+      this.#logEvent('info', 'more partitions had the same event', {
+        event,
+        count,
+        partitions: partitions.join('; '),
+      })
     }
     this.#summarized.clear()
     this.#loggedCount = 0

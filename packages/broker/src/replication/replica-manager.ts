@@ -56,7 +56,10 @@ export interface ReplicaDelta {
 
 /** At some 20 µs each, a turn of the event loop takes a few milliseconds, however many replicas a delta changes. */
 const replicasPerTurn = 250
-/** The metadata may show the registration before its answer is here. Their epochs are compared again this often. */
+/**
+ * The metadata may show this broker's registration before the controller's answer brings its epoch. The two epochs are
+ * compared again this often.
+ */
 const registrationCheckMs = 20
 
 /**

@@ -71,7 +71,7 @@ test('an event of thousands of partitions is logged singly for the first ones, a
   clock.advance(0)
   expect(lines.slice(partitionEventsPerTurn)).toEqual([
     [
-      'and others',
+      'more partitions had the same event',
       {
         event: 'partition leader',
         count: 5003 - partitionEventsPerTurn,

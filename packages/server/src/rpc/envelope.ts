@@ -94,7 +94,8 @@ interface CallCodecs {
 }
 const callCodecs = new Map<number, CallCodecs>()
 for (const [call, { number, request, response }] of Object.entries(calls)) {
-  assert(!callCodecs.has(number), `${call} has the number of another call`)
+  const other = callCodecs.get(number)?.call
+  assert(other === undefined, `the calls ${other} and ${call} both have number ${number}`)
   callCodecs.set(number, {
     call: call as PeerRequestKind,
     request: codecOf(`${call}.request`, request),

@@ -18,8 +18,8 @@ interface LostReplica extends PartitionName {
 /**
  * Replicas whose log has failed or is damaged although the metadata counts on them. This broker asks the controller for
  * an ISR without itself. That means: another replica is to lead, and this one leaves the ISR and the ELR. It repeats
- * the request with the newest epochs until the metadata has the change. The leader would notice the loss only when a
- * new record is not fetched. There is at most one entry per partition of the broker.
+ * the request with the newest epochs until the metadata has the change. Without the request, the leader would notice
+ * the loss only when this replica fails to fetch a new record. There is at most one entry per partition of the broker.
  */
 export class LostReplicas {
   readonly #context: ReplicationContext

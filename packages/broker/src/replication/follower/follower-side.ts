@@ -164,9 +164,10 @@ export class FollowerSide {
   }
 
   /**
-   * Compaction removes a marker only while all replicas have it, but a replica may lose it afterwards: with its power, or
-   * to an old copy of its disk. Its transaction would stay open there, or end with the producer's next marker. Records
-   * that this leader has sent are safe, because it keeps a marker longer than the records of its transaction.
+   * Compaction removes a marker only while all replicas have it, but a replica may lose it afterwards, in a power cut
+   * or when its disk is restored from a backup. Its transaction would stay open there, or end with the producer's next
+   * marker. Records that this leader has sent are safe, because it keeps a marker longer than the records of its
+   * transaction.
    */
   #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
     follower.doubtfulBelow ??= log.logEndOffset

@@ -28,7 +28,7 @@ export type FollowerAction =
 
 /**
  * The follower of a partition in one leader epoch. It judges the leader's answer by the position that the fetch named.
- * It takes a high watermark only together with records that continue its log, never with a divergence.
+ * It takes a high watermark only from an answer without an error or a divergence.
  */
 export class FollowerState {
   readonly leader: BrokerId

@@ -27,7 +27,10 @@ export function oldOpenTransactions(
   return producerIds
 }
 
-/** True if the records, which continue a log at `from`, lack a batch before each of these producers has its marker. */
+/**
+ * True if offsets are missing between `from` and the marker of one of these producers. Compaction may have removed an
+ * earlier marker there.
+ */
 export function hasGapBeforeMarkers(
   records: Uint8Array,
   from: Offset,

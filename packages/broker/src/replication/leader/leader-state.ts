@@ -153,7 +153,10 @@ export class LeaderState {
     return undefined
   }
 
-  /** True if the replica has only committed records below the high watermark: it is eligible, or has fetched here. */
+  /**
+   * True if the replica's log is known to agree with this one below the high watermark: it is in the ISR or the ELR, or
+   * this incarnation has fetched in this leader epoch.
+   */
   trustsLogOf(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
     if (this.#maximal.has(brokerId) || isInIsrOrElr(this.#image, brokerId)) return true
     return this.#progressOf(brokerId)?.brokerEpoch === brokerEpoch
@@ -289,6 +292,7 @@ export class LeaderState {
         return 'rejected'
       default:
         // This includes stale epochs: newer metadata is on its way, or the controller that answered is an old one.
+        // After NEW_LEADER_ELECTED, which ends a reassignment, that metadata ends this leadership.
         return 'retry'
     }
   }
@@ -392,9 +396,8 @@ export class LeaderState {
   }
 
   /**
-   * True if an earlier attempt without an answer may still be granted, and would do harm. A smaller ISR does none,
-   * because the leader waits for more replicas than that. A larger one does, unless it names an incarnation that is
-   * over.
+   * True if an unanswered attempt to add a replica may still be granted, so that the high watermark must keep waiting
+   * for that replica. A late shrink is harmless, and the controller refuses a replica that has restarted since.
    */
   #mayStillBeGranted(proposal: IsrProposal): boolean {
     const state = this.#state

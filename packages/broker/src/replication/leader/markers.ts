@@ -27,8 +27,8 @@ export class Markers {
 
   /**
    * Appends the marker before it returns, and never rejects. The answer comes when the marker is below the high
-   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because the sender could only
-   * append the marker once more. With `leaderEpoch`, a leader in another epoch refuses the marker.
+   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because a retry would only
+   * append a second marker. With `leaderEpoch`, a leader in another epoch refuses the marker.
    */
   async append(
     topicId: TopicId,

@@ -42,7 +42,7 @@ export class Produces {
     }
     if (!produce.isPending) return Promise.resolve(results)
     this.parkedCount++
-    // The timeout covers replication only: with `timeoutMs` 0 the produce still waits for the leader's own disk.
+    // Only a produce that waits for followers can time out. Any other waits for the disk, whatever `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
       produce.startTimer(this.#context.clock.monotonicMs() + request.timeoutMs)
     }

@@ -7,7 +7,7 @@ const timeoutMs = 5_000
 
 /**
  * Tells the controller which removed topics have no replica on this broker any more. It repeats that until the
- * controller has accepted it: the metadata names a topic again after a restart, but not after a lost request.
+ * controller accepts it, because only a restart would make this broker see the deletion again.
  */
 export class DeletedTopics {
   readonly #context: ReplicationContext

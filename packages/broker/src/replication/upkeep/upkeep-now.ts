@@ -3,7 +3,7 @@ import { forEachBatch } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
-/** How often the high watermark is looked at. When there is news, a follower's fetch takes no longer than this. */
+/** How often `compactNow` looks at the high watermark. */
 const pollMs = 5
 const readBytesMax = 1024 * 1024
 
