@@ -7013,7 +7013,7 @@ var PartitionEvents = class {
 		for (const [event, topics] of this.#summarized) {
 			const count = [...topics.values()].reduce((sum, { length }) => sum + length, 0);
 			const partitions = [...topics].map(([topic, numbers]) => `${topic} ${rangesOf(numbers)}`);
-			this.#logEvent("info", "and others", {
+			this.#logEvent("info", "more partitions had the same event", {
 				event,
 				count,
 				partitions: partitions.join("; ")

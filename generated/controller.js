@@ -825,7 +825,7 @@ function toggleIn(sets, key, value, isMember) {
 // packages/controller/src/topic-names.ts
 const lengthMax = 249;
 function topicNameError(name) {
-	if (typeof name !== "string") return `Topic name is invalid: ${String(name)} is no text`;
+	if (typeof name !== "string") return `Topic name is invalid: ${String(name)} is not a string`;
 	if (name === "") return "Topic name is invalid: the empty string is not allowed";
 	if (name === "." || name === "..") return `Topic name is invalid: '${name}' is not allowed`;
 	if (name.length > lengthMax) return `Topic name is invalid: the length of '${name}' is longer than the max allowed length ${lengthMax}`;
@@ -1368,11 +1368,11 @@ function outcomeOf(refusal, change) {
 		case "notLeading": return retriable("The leader of the quorum has not committed anything in its epoch yet.");
 		case "changePending": return retriable("Another change of the voters is not committed yet.");
 		case "duplicate": return failure("DUPLICATE_VOTER", `Node ${nodeId} is a voter already; to replace its directory, remove it first.`);
-		case "notFound": return failure("VOTER_NOT_FOUND", `No voter is ${key}.`);
+		case "notFound": return failure("VOTER_NOT_FOUND", `The quorum has no voter that is ${key}.`);
 		case "notFetching": return retriable(`No replica that fetches the metadata log is ${key}: start it first.`);
 		case "lagging": return retriable(`The replica ${key} has not caught up with the metadata log yet.`);
 		case "lastVoter": return invalid(`Node ${nodeId} is the only voter; a quorum has at least one.`);
-		case "noMajority": return retriable(`Without node ${nodeId} too few of the voters would be alive for a majority; remove or restart those that are not first.`);
+		case "noMajority": return retriable(`Without node ${nodeId} too few of the voters would be alive for a majority. First restart or remove the voters that are down.`);
 	}
 }
 // packages/controller/src/topic-assignments.ts
@@ -1786,7 +1786,7 @@ function createPartitions(cluster, { topics, validateOnly }) {
 	};
 }
 function findTopic({ image }, { name, topicId }) {
-	if (name === null === (topicId === null)) return failure("INVALID_REQUEST", "A topic is named by its name or by its id.");
+	if (name === null === (topicId === null)) return failure("INVALID_REQUEST", "Give either the name or the id of a topic, and not both.");
 	if (name !== null) {
 		const missing = failure("UNKNOWN_TOPIC_OR_PARTITION", `This server does not host the topic '${name}'.`);
 		return image.topicsByName.get(name) ?? missing;

@@ -1,1 +1,1 @@
-export { collectGarbage, letHeapGrow, noteDeadBuffers, releaseMemoryWhenQuiet } from "./server.js";
+export { collectGarbage, letHeapGrow, noteDeadBuffers, optimizeEarly, releaseMemoryWhenQuiet } from "./server.js";

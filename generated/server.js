@@ -1438,6 +1438,10 @@ function letHeapGrow() {
 	setFlagsFromString("--no-parallel-scavenge");
 	deadBytes = 0;
 }
+function optimizeEarly() {
+	setFlagsFromString("--invocation-count-for-maglev=100");
+	setFlagsFromString("--minimum-invocations-after-ic-update=50");
+}
 const deadBytesMax = 8388608;
 let deadBytes = null;
 function noteDeadBuffers(sizeBytes) {
@@ -1450,6 +1454,8 @@ function noteDeadBuffers(sizeBytes) {
 const lookEveryMs$1 = 2e3;
 const lookSpreadMs = 1e3;
 const quietLooksMin = 4;
+const busyLooksMin = 5;
+const quietLooksWhenWarmMin = 120;
 const quietShare = .03;
 const grownBytesMin = 6291456;
 const thoroughBytesMax = 33554432;
@@ -1458,19 +1464,33 @@ function releaseMemoryWhenQuiet(random) {
 	const periodMs = lookEveryMs$1 + random.between(0, lookSpreadMs);
 	let keptBytes = 0;
 	let quietLooks = 0;
+	let busyLooks = 0;
 	let cpu = process.cpuUsage();
 	setInterval(() => {
 		const spent = process.cpuUsage(cpu);
 		cpu = process.cpuUsage();
-		quietLooks = (spent.user + spent.system) / 1e3 <= periodMs * quietShare ? quietLooks + 1 : 0;
+		const isQuiet = (spent.user + spent.system) / 1e3 <= periodMs * quietShare;
+		quietLooks = isQuiet ? quietLooks + 1 : 0;
+		if (!isQuiet && ++busyLooks === busyLooksMin) letV8Shrink(false);
 		const heap = getHeapStatistics();
 		keptBytes = Math.min(keptBytes, heap.total_physical_size);
-		if (!(quietLooks >= (keptBytes === 0 ? 1 : quietLooksMin)) || heap.used_heap_size > heapBytesMax) return;
+		if (busyLooks >= busyLooksMin) {
+			if (quietLooks < quietLooksWhenWarmMin) return;
+			busyLooks = 0;
+			letV8Shrink(true);
+		}
+		if (quietLooks < (keptBytes === 0 ? 1 : quietLooksMin)) return;
+		if (keptBytes === 0) busyLooks = 0;
+		if (heap.used_heap_size > heapBytesMax) return;
 		if (heap.total_physical_size - keptBytes < grownBytesMin) return;
 		collectGarbage(heap.used_heap_size <= thoroughBytesMax ? "last-resort" : "regular").then(() => {
 			keptBytes = getHeapStatistics().total_physical_size;
 		});
 	}, periodMs).unref();
+}
+function letV8Shrink(isAllowed) {
+	if (!process.versions.node.startsWith("24.")) return;
+	setFlagsFromString(`--${isAllowed ? "" : "no-"}memory-reducer-favors-memory`);
 }
 async function collectGarbage(flavor) {
 	await collector()({
@@ -2123,7 +2143,8 @@ const failureCodec = codecOf("failure", failure);
 const chunkCodec = codecOf("chunk", chunk);
 const callCodecs = new Map();
 for (const [call, { number, request, response }] of Object.entries(calls)) {
-	assert(!callCodecs.has(number), `${call} has the number of another call`);
+	const other = callCodecs.get(number)?.call;
+	assert(other === void 0, `the calls ${other} and ${call} both have number ${number}`);
 	callCodecs.set(number, {
 		call,
 		request: codecOf(`${call}.request`, request),
@@ -3298,6 +3319,31 @@ function openFileCount(directory = "/proc/self/fd") {
 		return null;
 	}
 }
+// packages/server/src/recent-max.ts
+const msPerSecond$2 = 1e3;
+var RecentMax = class {
+	#windowSeconds;
+	#bySecond = new Map();
+	constructor(windowSeconds) {
+		this.#windowSeconds = windowSeconds;
+	}
+	record(value, nowMs) {
+		const second = this.#forgetOld(nowMs);
+		this.#bySecond.set(second, Math.max(value, this.#bySecond.get(second) ?? 0));
+	}
+	at(nowMs) {
+		this.#forgetOld(nowMs);
+		return Math.max(0, ...this.#bySecond.values());
+	}
+	#forgetOld(nowMs) {
+		const present = Math.floor(nowMs / msPerSecond$2);
+		for (const second of this.#bySecond.keys()) {
+			if (second >= present - this.#windowSeconds) break;
+			this.#bySecond.delete(second);
+		}
+		return present;
+	}
+};
 // packages/server/src/metrics.ts
 const microsecondsPerSecond = 1e6;
 const msPerSecond$1 = 1e3;
@@ -3311,6 +3357,7 @@ const delayBounds = {
 var LoopDelay = class {
 	seconds = new Histogram(delayBounds);
 	maxSeconds = 0;
+	lastMinute = new RecentMax(60);
 	idleShare = 1;
 	#utilization = performance$1.eventLoopUtilization();
 	#samples = new Set();
@@ -3340,6 +3387,7 @@ var LoopDelay = class {
 		this.idleShare += (1 - Math.exp(-elapsedMs / idleWindowMs)) * (1 - busy - this.idleShare);
 		this.seconds.record(lateMs / msPerSecond$1);
 		this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond$1);
+		this.lastMinute.record(lateMs / msPerSecond$1, nowMs);
 		for (const sample of this.#samples) sample();
 	}
 };
@@ -3396,6 +3444,7 @@ function processMetricsText() {
 	const { rss, heapUsed, external, arrayBuffers } = process.memoryUsage();
 	const { user, system } = process.cpuUsage();
 	const p99Seconds = Math.min(loopDelay.seconds.percentile(99), loopDelay.maxSeconds);
+	const recentSeconds = loopDelay.lastMinute.at(performance$1.now());
 	const lines = [
 		[
 			"process_resident_memory_bytes",
@@ -3446,6 +3495,11 @@ function processMetricsText() {
 			"nodejs_eventloop_lag_max_seconds",
 			loopDelay.maxSeconds,
 			"Latest since the node started"
+		],
+		[
+			"nodejs_eventloop_lag_recent_max_seconds",
+			recentSeconds,
+			"Latest in the last minute"
 		]
 	].filter(([, value]) => Number.isFinite(value)).map(([name, value, help]) => `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${value}\n`);
 	const cpu = "process_cpu_seconds_total";
@@ -8039,8 +8093,9 @@ async function answerHttp({ httpListener }, options) {
 	});
 }
 async function watchMemoryAndDisk(random, disk) {
-	const [{ letHeapGrow, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([import("./heap-memory.js"), import("./disk-space.js")]);
+	const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([import("./heap-memory.js"), import("./disk-space.js")]);
 	letHeapGrow();
+	optimizeEarly();
 	releaseMemoryWhenQuiet(random);
 	new DiskSpace(disk).watch();
 }
@@ -8106,6 +8161,6 @@ function stopSignal(logger) {
 		process.on("SIGINT", stop);
 	});
 }
-export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, noteDeadBuffers, openDiskStorage, openLogger, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
+export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, noteDeadBuffers, openDiskStorage, openLogger, optimizeEarly, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
 
 //# sourceMappingURL=server.js.map

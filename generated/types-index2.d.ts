@@ -2497,7 +2497,7 @@ type FollowerAction =
 };
 /**
  * The follower of a partition in one leader epoch. It judges the leader's answer by the position that the fetch named.
- * It takes a high watermark only together with records that continue its log, never with a divergence.
+ * It takes a high watermark only from an answer without an error or a divergence.
  */
 declare class FollowerState {
   readonly leader: BrokerId;
@@ -2677,7 +2677,10 @@ declare class LeaderState {
   get hasEnoughReplicas(): boolean;
   get isUnderReplicated(): boolean;
   get progress(): readonly Readonly<ReplicaProgress$1>[];
-  /** True if the replica has only committed records below the high watermark: it is eligible, or has fetched here. */
+  /**
+   * True if the replica's log is known to agree with this one below the high watermark: it is in the ISR or the ELR, or
+   * this incarnation has fetched in this leader epoch.
+   */
   trustsLogOf(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean;
   /** Returns the ISR change that was proposed since the last call, if any. At most one is pending at a time. */
   takeProposal(): IsrProposal | null;
@@ -3026,8 +3029,8 @@ declare class Markers {
   constructor(context: ReplicationContext, produces: Produces);
   /**
    * Appends the marker before it returns, and never rejects. The answer comes when the marker is below the high
-   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because the sender could only
-   * append the marker once more. With `leaderEpoch`, a leader in another epoch refuses the marker.
+   * watermark, the leadership ends, or too few replicas are in sync. There is no timeout, because a retry would only
+   * append a second marker. With `leaderEpoch`, a leader in another epoch refuses the marker.
    */
   append(topicId: TopicId, partition: number, marker: TransactionMarker, leaderEpoch?: LeaderEpoch): Promise<AppendedMarker>;
 }
@@ -3407,7 +3410,7 @@ declare class Controller {
   peerGone(nodeId: NodeId): void;
   peerReachable(nodeId: NodeId): void;
 }
-/** This file has every bound and pace of the quorum that is not configuration. */
+/** This file has the fixed bounds and paces of the quorum. Those that follow from settings are where they are used. */
 /** Bounds that a simulation lowers, so that its runs reach them. */
 declare const defaultLimits: {
   /**
@@ -3418,8 +3421,8 @@ declare const defaultLimits: {
   /** A chunk is half a fetch response, so it never delays a vote on the same link for longer than entries do. */
   snapshotChunkBytesMax: number;
   /**
-   * A leader keeps track of this many replicas, at about 200 bytes each: four times the 1,000 brokers planned for. The
-   * observer that has been silent for the longest time makes room for a new one.
+   * A leader keeps track of this many replicas, at about 200 bytes each, which is less than 1 MB. The observer that has
+   * been silent for the longest time makes room for a new one.
    */
   replicasMax: number;
   /**
@@ -3783,7 +3786,7 @@ interface Leader {
   readonly kind: 'leader';
   readonly epoch: QuorumEpoch;
   readonly epochStartOffset: Offset;
-  /** True once the listener has been told that this node leads: an entry of this epoch is committed and applied. */
+  /** True once an entry of this epoch is committed and the `leading` notice is queued for the listener. */
   announced: boolean;
   /** The progress of the other voters and of the observers. The leader itself is not in this map. */
   readonly replicas: Map<NodeId, ReplicaProgress>;
@@ -3958,7 +3961,7 @@ declare class Raft {
     readonly random: Random;
     readonly limits?: Limits;
   });
-  /** True if this node takes proposals: it leads, and its listener has been told. */
+  /** True if this node takes proposals: it leads, and an entry of its epoch is committed. */
   get leads(): boolean;
   /** Returns why this change of the voters cannot begin now, or null if it can. */
   refusalOf(change: VoterChange, nowMs: number): VoterRefusal | null;
@@ -4022,7 +4025,7 @@ declare class RaftDriver {
   receive(from: NodeId, message: Message): void;
   peerGone(nodeId: NodeId): void;
   peerReachable(nodeId: NodeId): void;
-  /** Returns null if this node does not lead, or has not applied everything before its epoch yet. */
+  /** Returns null if this node does not lead, or if no entry of its epoch is committed yet. */
   propose(payloads: readonly Uint8Array[]): Proposal | null;
   /** Adds or removes one voter. The change is committed like any proposal; after a refusal nothing has changed. */
   changeVoters(change: VoterChange): Proposal | VoterRefusal;
