@@ -250,12 +250,12 @@ const drainTimeoutMs = 12e4;
 const drainAttempts = 3;
 const rereadOffsets = 1e3;
 const logOf = ({ topic, partition }) => `${topic}/${partition}`;
-function note({ file, process, counters }, stream, invokedAt, records) {
+function note({ file, process, counters }, streamOf, invokedAt, records) {
 	const groups = Map.groupBy(records, logOf);
 	for (const [partition, group] of groups) file.poll({
 		process,
 		partition,
-		stream,
+		stream: streamOf(partition),
 		invokedAt,
 		records: group.map((record) => ({
 			offset: record.offset,
@@ -300,7 +300,8 @@ async function follow(options, isStopped) {
 			stream++;
 		}
 		const invokedAt = file.now;
-		note(options, `${process}#${stream}`, invokedAt, await reader.poll());
+		const name = `${process}#${stream}`;
+		note(options, () => name, invokedAt, await reader.poll());
 	} catch (error) {
 		counters.failed(error.message);
 		reader = null;
@@ -349,11 +350,20 @@ async function readOnce(options, held, stream) {
 		if (end !== null && !held.has(logOf(position))) ends.set(position, end);
 	}));
 	const isBehind = (position) => position.nextOffset < (ends.get(position) ?? 0);
-	const reader = new PartitionReader(client, { readCommitted: true });
+	const restarts = new Map();
+	const streamOf = (partition) => restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream;
+	const tell = (position) => void restarts.set(logOf(position), (restarts.get(logOf(position)) ?? 0) + 1);
+	const reader = new PartitionReader(client, {
+		readCommitted: true,
+		whenGone: {
+			to: -2,
+			tell
+		}
+	});
 	reader.assign([...ends.keys()]);
-	while (positions.some(isBehind) && performance.now() < deadlineMs) note(options, stream, file.now, await reader.poll());
+	while (positions.some(isBehind) && performance.now() < deadlineMs) note(options, streamOf, file.now, await reader.poll());
 	const isRead = (position) => ends.has(position) && !isBehind(position);
-	for (const position of positions.filter(isRead)) file.readToEnd(logOf(position), stream);
+	for (const position of positions.filter(isRead)) file.readToEnd(logOf(position), streamOf(logOf(position)));
 	return positions.filter((position) => !isRead(position)).map(({ topic, partition }) => `${topic}-${partition}`);
 }
 // packages/chaos/src/load/transaction-writer.ts
@@ -1121,6 +1131,7 @@ function runShell(text, timeoutMs = commandTimeoutMs) {
 }
 // packages/chaos/src/targets/local-target.ts
 const goneTimeoutMs = 5e3;
+const powerCutTimeoutMs = 6e4;
 const fullTimeoutMs = 2e4;
 const healTimeoutMs = 6e4;
 const healLongestMs = 6e5;
@@ -1166,7 +1177,7 @@ var LocalTarget = class {
 				return this.#mustEnd(node, action, fullTimeoutMs);
 			case "cut-power":
 				await this.#post(node, routes[action]).catch(() => {});
-				return this.#mustEnd(node, action, goneTimeoutMs);
+				return this.#mustEnd(node, action, powerCutTimeoutMs);
 		}
 	}
 	healed() {

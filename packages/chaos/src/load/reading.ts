@@ -24,7 +24,7 @@ export interface ReadingOptions {
 const errorPauseMs = 100
 /** This is enough time to read all records of a load, which are some hundred MB at most. */
 const drainTimeoutMs = 120_000
-/** Retention may delete records just before they are read. The next attempt begins at the new start of each log. */
+/** A last read that fails is begun anew, because the cluster may not have healed yet. */
 const drainAttempts = 3
 /** After an error a consumer goes back by so many offsets. From the start, each error would add all records to the history. */
 const rereadOffsets = 1000
@@ -34,7 +34,7 @@ const logOf = ({ topic, partition }: Pick<Position, 'topic' | 'partition'>): str
 
 function note(
   { file, process, counters }: ReadingOptions,
-  stream: string,
+  streamOf: (partition: string) => string,
   invokedAt: number,
   records: readonly ConsumedRecord[],
 ): void {
@@ -43,7 +43,7 @@ function note(
     file.poll({
       process,
       partition,
-      stream,
+      stream: streamOf(partition),
       invokedAt,
       records: group.map(record => ({ offset: record.offset, value: numberOf(record) })),
     })
@@ -102,7 +102,8 @@ export async function follow(options: ReadingOptions, isStopped: () => boolean):
         stream++
       }
       const invokedAt = file.now
-      note(options, `${process}#${stream}`, invokedAt, await reader.poll())
+      const name = `${process}#${stream}`
+      note(options, () => name, invokedAt, await reader.poll())
     } catch (error) {
       // The consumer goes back, and what it has read before must still be there.
       counters.failed((error as Error).message)
@@ -172,15 +173,24 @@ async function readOnce(
     }),
   )
   const isBehind = (position: Position): boolean => position.nextOffset < (ends.get(position) ?? 0)
-  const reader = new PartitionReader(client, { readCommitted: true })
+  // Retention may overtake the reader. That partition is then read from its new start, as a stream of its own.
+  const restarts = new Map<string, number>()
+  const streamOf = (partition: string): string =>
+    restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream
+  const tell = (position: Position): void =>
+    void restarts.set(logOf(position), (restarts.get(logOf(position)) ?? 0) + 1)
+  const reader = new PartitionReader(client, {
+    readCommitted: true,
+    whenGone: { to: earliest, tell },
+  })
   reader.assign([...ends.keys()])
   while (positions.some(isBehind) && performance.now() < deadlineMs) {
     const invokedAt = file.now
-    note(options, stream, invokedAt, await reader.poll())
+    note(options, streamOf, invokedAt, await reader.poll())
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {
-    file.readToEnd(logOf(position), stream)
+    file.readToEnd(logOf(position), streamOf(logOf(position)))
   }
   return positions
     .filter(position => !isRead(position))

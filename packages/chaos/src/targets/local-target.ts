@@ -13,6 +13,8 @@ import type { Leaders, Target } from './target.ts'
 
 /** A killed process disappears from the process table within moments. */
 const goneTimeoutMs = 5000
+/** A node that loses power first cuts every file that it has not synced, which takes long on a busy disk. */
+const powerCutTimeoutMs = 60_000
 /** A node whose disk is full stops at its next write, and its checkpoints are written every few seconds. */
 const fullTimeoutMs = 20_000
 /** How long healing may make no progress: recovery and the return to the ISR take time on a busy machine. */
@@ -71,7 +73,7 @@ export class LocalTarget implements Target {
       case 'cut-power':
         // The node dies before it has answered.
         await this.#post(node, routes[action]).catch(() => {})
-        return this.#mustEnd(node, action, goneTimeoutMs)
+        return this.#mustEnd(node, action, powerCutTimeoutMs)
     }
   }
 

@@ -1,0 +1,57 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { ClusterClient, Producer } from '@trimaran/client'
+import { startCluster } from '@trimaran/cluster'
+import { apis } from '@trimaran/protocol'
+import { expect, onTestFinished, test } from 'vitest'
+import { HistoryFile } from '../src/history-file.ts'
+import { LoadCounters } from '../src/load/counters.ts'
+import { readAll } from '../src/load/reading.ts'
+import { plainRecord } from '../src/load/records.ts'
+import { onlyTopic } from '../src/load/topics.ts'
+
+interface Line {
+  readonly f: string
+  readonly stream?: string
+  readonly records?: readonly (readonly [offset: number, value: number])[]
+}
+
+test('the last read reaches the end although deletions overtake it again and again', async () => {
+  await using cluster = await startCluster({ nodes: 1 })
+  await cluster.createTopic({ name: 't', partitions: 1 })
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-reading-'))
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers, clientId: 'test' })
+  onTestFinished(async () => {
+    await client.close()
+    rmSync(directory, { recursive: true })
+  })
+  const producer = new Producer(client, { topic: 't', acks: -1, onDelivery: () => {} })
+  await producer.open()
+  for (let number = 0; number < 8; number++) await producer.send(plainRecord(number))
+  await producer.flush()
+  // Each of the first five fetches finds that its record has just been deleted.
+  const connection = await client.broker(1)
+  const request = connection.request.bind(connection)
+  let offset = 0
+  connection.request = async (api, ...rest) => {
+    if (api.key === apis.fetch.key && offset < 5) {
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: ++offset }] }]
+      await request(apis.deleteRecords, { topics, timeoutMs: 5000 })
+    }
+    return request(api, ...rest)
+  }
+  const path = join(directory, 'history.jsonl')
+  const file = new HistoryFile(path)
+  const counters = new LoadCounters(['t/0'])
+  const reading = { client, process: 'final', topics: onlyTopic('t', 1, {}), file, counters }
+
+  expect(await readAll(reading, new Set())).toEqual([])
+
+  file.close()
+  const texts = readFileSync(path, 'utf8').trim().split('\n')
+  const lines = texts.map(text => JSON.parse(text) as Line)
+  const whole = lines.find(({ f }) => f === 'read-to-end')?.stream
+  const read = lines.filter(({ stream }) => stream === whole).flatMap(line => line.records ?? [])
+  expect(read.map(([at]) => at)).toEqual([5, 6, 7])
+})
