@@ -3841,6 +3841,16 @@ var LateFile = class {
 // packages/server/src/late-disk/late-names.ts
 const parentOf = (path) => path.slice(0, Math.max(0, path.lastIndexOf("/")));
 const isBelow = (path, directory) => path.startsWith(`${directory}/`);
+function entriesAt(byFile, path) {
+	const own = byFile.get(path);
+	if (own !== void 0) return [[path, own]];
+	const below = [];
+	const prefix = `${path}/`;
+	byFile.forEach((value, file) => {
+		if (file.startsWith(prefix)) below.push([file, value]);
+	});
+	return below;
+}
 var LateNames = class {
 	#changes = [];
 	made(path) {
@@ -4024,8 +4034,7 @@ var LateDisk = class {
 			this.#known.moved(from, to);
 		}
 		this.#files.delete(to);
-		for (const [path, file] of Array.from(this.#files)) {
-			if (path !== from && !isBelow(path, from)) continue;
+		for (const [path, file] of entriesAt(this.#files, from)) {
 			this.#files.delete(path);
 			file.path = to + path.slice(from.length);
 			this.#files.set(file.path, file);
@@ -6902,10 +6911,11 @@ var UnsyncedWrites = class {
 		});
 	}
 	renamed(from, to, replaces) {
-		const moved = [...this.#files].filter(([path]) => isAt(path, from));
-		for (const [path] of moved) this.#files.delete(path);
-		for (const [path, state] of moved) this.#files.set(to + path.slice(from.length), state);
-		this.#names = this.#names.map((change) => isAt(dirname(change.path), from) ? {
+		for (const [path, state] of entriesAt(this.#files, from)) {
+			this.#files.delete(path);
+			this.#files.set(to + path.slice(from.length), state);
+		}
+		this.#names = this.#names.map((change) => isBelow(change.path, from) ? {
 			...change,
 			path: to + change.path.slice(from.length)
 		} : change);
@@ -6916,8 +6926,8 @@ var UnsyncedWrites = class {
 		});
 	}
 	removed(path) {
-		for (const known of this.#files.keys()) if (isAt(known, path)) this.#files.delete(known);
-		this.#names = this.#names.filter((change) => !isAt(change.path, path));
+		for (const [known] of entriesAt(this.#files, path)) this.#files.delete(known);
+		this.#names = this.#names.filter((change) => change.path !== path && !isBelow(change.path, path));
 	}
 	namesIn(directory) {
 		return new Set(this.#names.filter(({ path }) => dirname(path) === directory));
@@ -6943,7 +6953,6 @@ var UnsyncedWrites = class {
 		};
 	}
 };
-const isAt = (path, directory) => path === directory || path.startsWith(join(directory, "/"));
 function cutFile(path, durableBytes, random) {
 	const sizeBytes = fs.statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 	if (sizeBytes <= durableBytes) return 0;

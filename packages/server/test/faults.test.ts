@@ -8,6 +8,7 @@ import { loadConfig } from '../src/config/server-config.ts'
 import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
 import { FaultyQuorumStore } from '../src/faults/faulty-quorum-store.ts'
 import { FaultSwitches } from '../src/faults/switches.ts'
+import { UnsyncedWrites } from '../src/faults/unsynced-writes.ts'
 import { serveHttp, type HttpServer } from '../src/http/http-server.ts'
 import type { NodeStorage } from '../src/node-host.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
@@ -220,4 +221,14 @@ test('settings for tests are taken together or refused', () => {
   expect(() => loadConfig({ overrides: { 'test.faults': 'yes' } })).toThrow('either true or')
   const bad = { 'test.faults': 'true', 'test.peer.addresses': '2@nowhere' }
   expect(() => loadConfig({ overrides: bad })).toThrow('test.peer.addresses')
+})
+
+test('a rename beside thousands of files does not hold up the node', () => {
+  const unsynced = new UnsyncedWrites()
+  const pathOf = (at: number): string => `/var/lib/trimaran/data/orders-${at % 16}/${at}.log`
+  const states = Array.from({ length: 10_000 }, (_, at) => unsynced.opened(pathOf(at), false, at))
+  const cpu = process.cpuUsage()
+  for (let at = 0; at < 200; at++) unsynced.renamed(pathOf(at), `${pathOf(at)}.deleted`, true)
+  expect(process.cpuUsage(cpu).user / 200, 'µs per rename').toBeLessThan(500)
+  expect(unsynced.opened(`${pathOf(7)}.deleted`, false, 0)).toBe(states[7])
 })

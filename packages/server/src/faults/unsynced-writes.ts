@@ -1,6 +1,7 @@
 import * as fs from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import type { Random } from '@trimaran/common'
+import { entriesAt, isBelow } from '../late-disk/late-names.ts'
 
 /** How much of a file is durable. It stays the same object when the file is renamed. */
 export class FileState {
@@ -74,11 +75,12 @@ export class UnsyncedWrites {
    * A rename over an existing file is not undone: after a power cut either content is valid, but the name must exist.
    */
   renamed(from: string, to: string, replaces: boolean): void {
-    const moved = [...this.#files].filter(([path]) => isAt(path, from))
-    for (const [path] of moved) this.#files.delete(path)
-    for (const [path, state] of moved) this.#files.set(to + path.slice(from.length), state)
+    for (const [path, state] of entriesAt(this.#files, from)) {
+      this.#files.delete(path)
+      this.#files.set(to + path.slice(from.length), state)
+    }
     this.#names = this.#names.map(change =>
-      isAt(dirname(change.path), from)
+      isBelow(change.path, from)
         ? { ...change, path: to + change.path.slice(from.length) }
         : change,
     )
@@ -86,8 +88,8 @@ export class UnsyncedWrites {
   }
 
   removed(path: string): void {
-    for (const known of this.#files.keys()) if (isAt(known, path)) this.#files.delete(known)
-    this.#names = this.#names.filter(change => !isAt(change.path, path))
+    for (const [known] of entriesAt(this.#files, path)) this.#files.delete(known)
+    this.#names = this.#names.filter(change => change.path !== path && !isBelow(change.path, path))
   }
 
   /** Returns a directory's name changes so far. Pass them to `directorySynced` after a sync that begins now. */
@@ -114,9 +116,6 @@ export class UnsyncedWrites {
     return { bytes, files, names: undone.length }
   }
 }
-
-const isAt = (path: string, directory: string): boolean =>
-  path === directory || path.startsWith(join(directory, '/'))
 
 /**
  * Removes all of the unsynced tail in half of the cases. Else it keeps as much as the kernel might have written,

@@ -14,7 +14,7 @@ import { DiskWatch } from './disk-watch.ts'
 import { Lanes } from './lanes.ts'
 import { LateFile, type NextWrite } from './late-file.ts'
 import { KnownNames } from './known-names.ts'
-import { isBelow, LateNames, parentOf } from './late-names.ts'
+import { entriesAt, isBelow, LateNames, parentOf } from './late-names.ts'
 
 /**
  * A disk that never makes the event loop wait. A change is visible to every caller at once, and is made on the disk off
@@ -147,8 +147,7 @@ export class LateDisk implements Disk {
       this.#known.moved(from, to)
     }
     this.#files.delete(to)
-    for (const [path, file] of Array.from(this.#files)) {
-      if (path !== from && !isBelow(path, from)) continue
+    for (const [path, file] of entriesAt(this.#files, from)) {
       this.#files.delete(path)
       file.path = to + path.slice(from.length)
       this.#files.set(file.path, file)

@@ -4,6 +4,21 @@ export const parentOf = (path: string): string => path.slice(0, Math.max(0, path
 export const isBelow = (path: string, directory: string): boolean =>
   path.startsWith(`${directory}/`)
 
+/**
+ * Returns the entry of a file, or those below a directory. Retention and compaction rename thousands of files, so a file
+ * that is known is found without a walk over the others.
+ */
+export function entriesAt<T>(byFile: ReadonlyMap<string, T>, path: string): [string, T][] {
+  const own = byFile.get(path)
+  if (own !== undefined) return [[path, own]]
+  const below: [string, T][] = []
+  const prefix = `${path}/`
+  byFile.forEach((value, file) => {
+    if (file.startsWith(prefix)) below.push([file, value])
+  })
+  return below
+}
+
 /** A null `from` makes a new name with nothing below it. A null `to` removes the name with all below it. */
 interface NameChange {
   readonly from: string | null
