@@ -673,6 +673,8 @@ var Nemesis = class {
 };
 // packages/chaos/src/run.ts
 const calmMs = 1e3;
+const firstAckWaitMaxMs = 1e4;
+const firstAckPollMs = 20;
 const restMsMin = 300;
 const restMsMax = 1500;
 const liveEveryMs = 1e3;
@@ -690,6 +692,7 @@ async function runChaos(options) {
 	const doubts = [];
 	try {
 		load.start();
+		await untilAcknowledged(load, options);
 		doubts.push(...await playRounds(options, nemesis));
 		if (!struck) doubts.push("no node was struck");
 		say(`${clock(file.now)}  everything is read once more`);
@@ -701,6 +704,10 @@ async function runChaos(options) {
 		await load.close();
 	}
 	return doubts;
+}
+async function untilAcknowledged({ counters }, { signal }) {
+	const deadlineMs = performance.now() + firstAckWaitMaxMs;
+	while (counters.acknowledgedCount === 0 && !signal.aborted && performance.now() < deadlineMs) await setTimeout$1(firstAckPollMs);
 }
 async function playRounds({ scenario, seed, durationMs, partitions, signal }, nemesis) {
 	const doubts = [];

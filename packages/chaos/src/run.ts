@@ -22,6 +22,9 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 
 /** For this long the load runs alone, before the first fault and after the last. */
 const calmMs = 1000
+/** The faults begin after this time even if nothing is acknowledged, which the verdict then says. */
+const firstAckWaitMaxMs = 10_000
+const firstAckPollMs = 20
 /** After each round the cluster rests for a random time between these two. */
 const restMsMin = 300
 const restMsMax = 1500
@@ -43,6 +46,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
   const doubts: string[] = []
   try {
     load.start()
+    await untilAcknowledged(load, options)
     doubts.push(...(await playRounds(options, nemesis)))
     if (!struck) doubts.push('no node was struck')
     say(`${clock(file.now)}  everything is read once more`)
@@ -54,6 +58,13 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     await load.close()
   }
   return doubts
+}
+
+/** On a busy machine the producers need seconds to begin, and a fault before that has nothing to lose. */
+async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Promise<void> {
+  const deadlineMs = performance.now() + firstAckWaitMaxMs
+  while (counters.acknowledgedCount === 0 && !signal.aborted && performance.now() < deadlineMs)
+    await sleep(firstAckPollMs)
 }
 
 /** Plays rounds until the time is over, then brings all nodes back. Returns the errors. */
