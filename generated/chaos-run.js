@@ -5,10 +5,10 @@ import { apis } from "./protocol.js";
 import { HistoryFile, clock, readHistory, verdictLines } from "./chaos-report.js";
 import { judge } from "./verdict.js";
 import { setTimeout as setTimeout$1 } from "node:timers/promises";
+import { ProcessCluster, newCluster, postToNode, signal, spawnNode, startNodes, stopNodes, until, untilHealed, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
 import { Prng, errorCodes, shellWord } from "./common.js";
 import { CliError, UsageError, count, exitCodes, parseOverrides } from "./tool.js";
 import { ClusterClient, PartitionReader, Producer, TransactionalProducer, deleteTopics, listOffsets, outcomeText, withClient } from "./client2.js";
-import { ProcessCluster, newCluster, postToNode, signal, spawnNode, startNodes, stopNodes, until, untilHealed, waitUntilGone, waitUntilReady } from "./cluster-processes.js";
 import { faults, isFault, meansOf, remedyOf, routes, scenarios } from "./scenarios.js";
 import { tmpdir } from "node:os";
 import { nodeDirectory, readPid, requireNode, requireState } from "./cluster-state.js";
@@ -674,7 +674,6 @@ var Nemesis = class {
 // packages/chaos/src/run.ts
 const calmMs = 1e3;
 const firstAckWaitMaxMs = 1e4;
-const firstAckPollMs = 20;
 const restMsMin = 300;
 const restMsMax = 1500;
 const liveEveryMs = 1e3;
@@ -706,8 +705,8 @@ async function runChaos(options) {
 	return doubts;
 }
 async function untilAcknowledged({ counters }, { signal }) {
-	const deadlineMs = performance.now() + firstAckWaitMaxMs;
-	while (counters.acknowledgedCount === 0 && !signal.aborted && performance.now() < deadlineMs) await setTimeout$1(firstAckPollMs);
+	const mayBegin = () => counters.acknowledgedCount > 0 || signal.aborted;
+	await until("a record is acknowledged", mayBegin, firstAckWaitMaxMs).catch(() => {});
 }
 async function playRounds({ scenario, seed, durationMs, partitions, signal }, nemesis) {
 	const doubts = [];

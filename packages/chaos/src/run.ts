@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@trimaran/cluster/processes/wait-until'
 import { Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { clock, type HistoryFile } from './history-file.ts'
@@ -24,7 +25,6 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 const calmMs = 1000
 /** The faults begin after this time even if nothing is acknowledged, which the verdict then says. */
 const firstAckWaitMaxMs = 10_000
-const firstAckPollMs = 20
 /** After each round the cluster rests for a random time between these two. */
 const restMsMin = 300
 const restMsMax = 1500
@@ -62,9 +62,8 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
 
 /** On a busy machine the producers need seconds to begin, and a fault before that has nothing to lose. */
 async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Promise<void> {
-  const deadlineMs = performance.now() + firstAckWaitMaxMs
-  while (counters.acknowledgedCount === 0 && !signal.aborted && performance.now() < deadlineMs)
-    await sleep(firstAckPollMs)
+  const mayBegin = (): boolean => counters.acknowledgedCount > 0 || signal.aborted
+  await until('a record is acknowledged', mayBegin, firstAckWaitMaxMs).catch(() => {})
 }
 
 /** Plays rounds until the time is over, then brings all nodes back. Returns the errors. */
