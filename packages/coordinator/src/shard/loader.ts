@@ -60,8 +60,10 @@ export class ShardLoader<Rec> {
         if (end < 0) end = bounds.logEndOffset
         next = Math.max(next, bounds.logStartOffset)
         if (next >= end) return this.#loaded()
+        // The bounds are live, and an empty read says nothing of what is committed while it lasts.
+        const { highWatermark } = bounds
         const batches =
-          next < bounds.highWatermark ? await log.read(partition, next, loadBufferBytes) : null
+          next < highWatermark ? await log.read(partition, next, loadBufferBytes) : null
         if (batches !== null && batches.length > 0) {
           try {
             next = this.#replay(batches, next)
@@ -75,7 +77,7 @@ export class ShardLoader<Rec> {
           continue
         }
         // Compaction has removed the last records of the log.
-        if (batches !== null && bounds.highWatermark >= end) return this.#loaded()
+        if (batches !== null && highWatermark >= end) return this.#loaded()
       }
       await this.#pause(pauseMs)
       pauseMs = Math.min(2 * pauseMs, pauseMsMax)
