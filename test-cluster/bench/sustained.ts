@@ -8,6 +8,7 @@ import { withMachinePause } from './machine-pauses.ts'
 import type { Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning, type RunningTurns } from './running.ts'
+import { withStandstill } from './standstills.ts'
 import { pairOf } from './turns.ts'
 
 /** The speed of a shared machine changes by the minute, so the turns of the clusters are shorter. */
@@ -20,8 +21,6 @@ const settings = {
   'segment.bytes': String(256 * 1024 * 1024),
   'file.delete.delay.ms': '1000',
 }
-/** The distance from a node's port for clients to that for HTTP, as `cluster up` sets it. */
-const httpDistance = 2000
 
 interface Round {
   readonly rate: number
@@ -63,7 +62,7 @@ export const sustained: Measurement = {
     })
     return {
       figures,
-      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst in the minute that ends with the load.${besideNote(context)}`,
+      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst during the load; it is rounded up to a power of two if a longer one came just before.${besideNote(context)}`,
     }
   },
 }
@@ -160,30 +159,3 @@ async function measureRound(addresses: readonly Address[], load: Load, at: numbe
     settings,
   )
 }
-
-/** The nodes remember their longest delay for a minute, so a longer load needs readings in between. */
-const readEveryMs = 55_000
-
-async function withStandstill<T>(
-  addresses: readonly Address[],
-  work: () => Promise<T>,
-): Promise<{ readonly result: T; readonly standstillMs: number | null }> {
-  const readings: Promise<number[]>[] = []
-  const read = (): void => void readings.push(...addresses.map(recentDelaysMs))
-  const timer = setInterval(read, readEveryMs)
-  const result = await work().finally(() => clearInterval(timer))
-  read()
-  const delaysMs = (await Promise.all(readings)).flat()
-  return { result, standstillMs: delaysMs.length === 0 ? null : Math.max(...delaysMs) }
-}
-
-/** Resolves with one number, or with none if the node does not tell. */
-async function recentDelaysMs({ host, port }: Address): Promise<number[]> {
-  const text = await fetch(`http://${host}:${port + httpDistance}/metrics`).then(
-    answer => answer.text(),
-    () => '',
-  )
-  return Array.from(text.matchAll(recentDelay), ([, seconds]) => Number(seconds) * 1000)
-}
-
-const recentDelay = /^nodejs_eventloop_lag_recent_max_seconds (\S+)$/gm
