@@ -1,8 +1,8 @@
 import { AssertionError, ByPartition, ClusterError, EndOfTurn, Histogram, MetricsRegistry, OffsetWaiters, Slots, Timer, TimerQueue, WeakPairs, assert, backoffMs, bean, braced, countBounds, emptyBytes, errorCodes, errorInfo, giveBack, labelText, must, partitionKey, pause, pushHead, quantiles, randomUuid, shortTimeBounds, sizeBounds, timeBounds, valueOf, zeroUuid } from "./common.js";
-import { ProtocolError, Reader, apis, batchBaseOffset, batchSizeBytes, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeMarkerBatch, encodeResponse, forEachBatch, isTransactionalBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
+import { ProtocolError, Reader, apis, batchBaseOffset, codecsOf, decodeBatch, decodeRequestHeader, encodeBatch, encodeMarkerBatch, encodeResponse, forEachBatch, readBatchHeader, validateProduceBatch } from "./protocol.js";
 import { Settings, brokerConfigDef, brokerConfigLayers, configKey, configSources, deltaBetween, describeBrokerConfigs, describeTopicConfigs, effectiveTopicConfig, emptyImage, isBrokerActive, rackAwareSelector, topicConfigs } from "./metadata.js";
 import { GroupCoordinator, TransactionCoordinator, coordinatorError, describeTransactionError, identityError, listTransactionsError } from "./coordinator.js";
-import { findDuplicate } from "./log.js";
+import { batchesWithin, endOfEmptied, findDuplicate, nothingFetched } from "./log.js";
 // packages/broker/src/connection.ts
 var CloseConnection = class extends Error {
 	name = "CloseConnection";
@@ -655,14 +655,20 @@ const listOffsets = handler({
 		min: 1,
 		max: 11
 	},
-	handle: (request, context) => {
+	handle: async (request, context) => {
 		const duplicates = duplicatesOf(request.topics.flatMap(({ name, partitions }) => partitions.map((p) => `${name}-${p.partitionIndex}`)));
+		const topics = [];
+		for (const { name, partitions } of request.topics) {
+			const answers = [];
+			for (const partition of partitions) answers.push(duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$12(partition.partitionIndex, errorCodes.INVALID_REQUEST) : await lookUp(name, partition, request, context));
+			topics.push({
+				name,
+				partitions: answers
+			});
+		}
 		return {
 			throttleTimeMs: 0,
-			topics: request.topics.map(({ name, partitions }) => ({
-				name,
-				partitions: partitions.map((partition) => duplicates.has(`${name}-${partition.partitionIndex}`) ? failed$12(partition.partitionIndex, errorCodes.INVALID_REQUEST) : lookUp(name, partition, request, context))
-			}))
+			topics
 		};
 	},
 	errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name, partitions }) => ({
@@ -670,11 +676,11 @@ const listOffsets = handler({
 		partitions: partitions.map(({ partitionIndex }) => failed$12(partitionIndex, errorCode))
 	})) })
 });
-function lookUp(topicName, { partitionIndex, timestamp, currentLeaderEpoch }, request, context) {
+async function lookUp(topicName, { partitionIndex, timestamp, currentLeaderEpoch }, request, context) {
 	const topic = context.image().topicsByName.get(topicName);
 	if (topic === void 0 || partitionOf(topic, partitionIndex) === void 0) return failed$12(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION);
 	if (timestamp < 0 && context.header.apiVersion < (sinceVersion.get(timestamp) ?? Number.POSITIVE_INFINITY)) return failed$12(partitionIndex, errorCodes.UNSUPPORTED_VERSION);
-	const found = context.replicas.reads.listOffset({
+	const found = await context.replicas.reads.listOffsetLater({
 		topicId: topic.id,
 		partition: partitionIndex,
 		timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
@@ -4629,6 +4635,128 @@ function leaderEpochError(partition, currentLeaderEpoch) {
 function readErrorCode(error) {
 	return error.code === "CORRUPT" ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR;
 }
+// packages/broker/src/replication/consumer/fetch-purgatory.ts
+var FetchPurgatory = class {
+	#clock;
+	#timers;
+	#attempt;
+	#parked = new Set();
+	#woken = new Set();
+	#endOfTurn;
+	constructor(clock, timers, attempt) {
+		this.#clock = clock;
+		this.#timers = timers;
+		this.#attempt = attempt;
+		this.#endOfTurn = new EndOfTurn(clock, () => this.#tryWoken());
+	}
+	get size() {
+		return this.#parked.size;
+	}
+	park(asked, triesNow) {
+		const { request, requester, parkedAt } = asked;
+		return new Promise((answer) => {
+			const fetch = {
+				request,
+				requester,
+				parkedAt,
+				answer,
+				timer: null,
+				unsubscribe: () => {},
+				isDue: request.maxWaitMs <= 0,
+				reading: "no"
+			};
+			this.#parked.add(fetch);
+			for (const waiters of parkedAt) waiters.addFetch(fetch);
+			const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs;
+			fetch.timer = this.#timers.at(deadlineMs, () => this.#end(fetch));
+			fetch.unsubscribe = requester.onClose(() => this.#end(fetch));
+			if (triesNow) this.#try(fetch);
+		});
+	}
+	wake(partition) {
+		const fetches = partition.waiters?.fetches;
+		if (!fetches) return;
+		for (const fetch of fetches) this.#woken.add(fetch);
+		this.#endOfTurn.request();
+	}
+	stop() {
+		this.#endOfTurn.stop();
+		for (const fetch of this.#parked) this.#end(fetch);
+	}
+	#tryWoken() {
+		const woken = [...this.#woken];
+		this.#woken.clear();
+		for (const fetch of woken) this.#try(fetch);
+	}
+	#end(fetch) {
+		fetch.isDue = true;
+		this.#try(fetch);
+	}
+	#try(fetch) {
+		if (!this.#parked.has(fetch)) return;
+		if (fetch.reading !== "no") {
+			fetch.reading = "woken";
+			return;
+		}
+		const attempted = this.#attempt(fetch, () => fetch.isDue);
+		if (attempted instanceof Promise) {
+			fetch.reading = "yes";
+			attempted.then((results) => this.#afterReading(fetch, results));
+		} else if (attempted) this.#finish(fetch, attempted);
+	}
+	#afterReading(fetch, results) {
+		const wasWoken = fetch.reading === "woken";
+		fetch.reading = "no";
+		if (results) this.#finish(fetch, results);
+		else if (wasWoken) this.#try(fetch);
+	}
+	#finish(fetch, results) {
+		this.#parked.delete(fetch);
+		this.#woken.delete(fetch);
+		for (const waiters of fetch.parkedAt) waiters.removeFetch(fetch);
+		if (fetch.timer) this.#timers.cancel(fetch.timer);
+		fetch.unsubscribe();
+		fetch.answer(results);
+	}
+};
+// packages/broker/src/replication/file-fetch.ts
+var FileFetch = class {
+	loaded;
+	#log;
+	#version;
+	#limits;
+	#outcome = null;
+	constructor(log, offset, limits) {
+		this.#log = log;
+		this.#version = log.version;
+		this.#limits = limits;
+		this.loaded = log.fetchLater(offset, limits).then((fetched) => {
+			this.#outcome = fetched;
+		}, (error) => {
+			if (!(error instanceof ClusterError)) throw error;
+			this.#outcome = error;
+		});
+	}
+	get isLoaded() {
+		return this.#outcome !== null;
+	}
+	get sizeBytes() {
+		const outcome = this.#outcome;
+		return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length;
+	}
+	isOf(log) {
+		return log === this.#log && log.version === this.#version;
+	}
+	take(room) {
+		const outcome = this.#outcome;
+		if (outcome instanceof ClusterError) throw outcome;
+		const records = outcome === null ? emptyBytes : batchesWithin(outcome.records, room);
+		return outcome === null || records.length === 0 ? nothingFetched(this.#limits) : {
+			...outcome,
+			records
+		};
+	}
+};
 // packages/broker/src/replication/consumer/cold-pace.ts
 const busyBytesPerMs = 4e3;
 const coldBytesPerMs = 64e3;
@@ -4665,69 +4793,68 @@ var ColdPace = class {
 		this.#sampledBytes = bytes;
 	}
 };
-// packages/broker/src/replication/consumer/fetch-purgatory.ts
-var FetchPurgatory = class {
-	#clock;
-	#timers;
-	#attempt;
-	#parked = new Set();
-	#woken = new Set();
-	#endOfTurn;
-	constructor(clock, timers, attempt) {
-		this.#clock = clock;
-		this.#timers = timers;
-		this.#attempt = attempt;
-		this.#endOfTurn = new EndOfTurn(clock, () => this.#tryWoken());
+// packages/broker/src/replication/consumer/file-fetches.ts
+const coldFetchesMax = 2;
+var FileFetches = class {
+	#inFiles;
+	#coldSlots = new Slots(coldFetchesMax);
+	#coldPace;
+	constructor(context, inFiles) {
+		const { clock, timers, metrics } = context;
+		this.#inFiles = inFiles;
+		this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum);
 	}
-	get size() {
-		return this.#parked.size;
-	}
-	park(request, parkedAt, requester) {
-		return new Promise((answer) => {
-			const fetch = {
-				request,
-				parkedAt,
-				answer,
-				timer: null,
-				unsubscribe: () => {}
-			};
-			this.#parked.add(fetch);
-			for (const waiters of parkedAt) waiters.addFetch(fetch);
-			const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs;
-			fetch.timer = this.#timers.at(deadlineMs, () => this.#end(fetch));
-			fetch.unsubscribe = requester.onClose(() => this.#end(fetch));
+	load(request, requester, answer) {
+		let coldBytes = 0;
+		for (const { part, log } of this.#inFiles(request)) if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1);
+		if (coldBytes === 0) return this.#load(request, requester, answer);
+		return this.#coldSlots.run(async () => {
+			await this.#coldPace.turn(Math.min(coldBytes, request.maxBytes));
+			return this.#load(request, requester, answer);
 		});
 	}
-	wake(partition) {
-		const fetches = partition.waiters?.fetches;
-		if (!fetches) return;
-		for (const fetch of fetches) this.#woken.add(fetch);
-		this.#endOfTurn.request();
-	}
-	stop() {
-		this.#endOfTurn.stop();
-		for (const fetch of this.#parked) this.#end(fetch);
-	}
-	#tryWoken() {
-		const woken = [...this.#woken];
-		this.#woken.clear();
-		for (const fetch of woken) {
-			const results = this.#attempt(fetch.request, false);
-			if (results) this.#finish(fetch, results);
+	async #load(request, requester, answer) {
+		const loaded = new Map();
+		while (!requester.closed) {
+			const parts = this.#inFiles(request);
+			const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log));
+			if (parts.some(({ part, log }) => {
+				const fetch = loaded.get(part);
+				return fetch !== void 0 && fetch.isOf(log) && fetch.sizeBytes > 0;
+			}) || lacking.length === 0) break;
+			await loadParts(lacking, {
+				request,
+				requester
+			}, loaded);
 		}
-	}
-	#end(fetch) {
-		if (this.#parked.has(fetch)) this.#finish(fetch, this.#attempt(fetch.request, true) ?? []);
-	}
-	#finish(fetch, results) {
-		this.#parked.delete(fetch);
-		this.#woken.delete(fetch);
-		for (const waiters of fetch.parkedAt) waiters.removeFetch(fetch);
-		if (fetch.timer) this.#timers.cancel(fetch.timer);
-		fetch.unsubscribe();
-		fetch.answer(results);
+		return answer(loaded);
 	}
 };
+async function loadParts(waiting, { request, requester }, loaded) {
+	let sizeBytes = 0;
+	while (waiting.length > 0 && !requester.closed && (sizeBytes === 0 || sizeBytes < request.maxBytes)) {
+		const roomBytes = request.maxBytes - sizeBytes;
+		const minOneBatch = sizeBytes === 0;
+		const fetches = waiting.splice(0, minOneBatch ? 1 : countWithin(waiting, roomBytes)).map(({ part, log, endOffset }) => {
+			const limits = {
+				maxBytes: Math.max(0, Math.min(part.maxBytes, roomBytes)),
+				endOffset,
+				minOneBatch,
+				reader: request.isolation
+			};
+			const fetch = new FileFetch(log, part.fetchOffset, limits);
+			loaded.set(part, fetch);
+			return fetch;
+		});
+		await Promise.all(fetches.map((fetch) => fetch.loaded));
+		for (const fetch of fetches) sizeBytes += fetch.sizeBytes;
+	}
+}
+function countWithin(parts, roomBytes) {
+	let leftBytes = roomBytes;
+	const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0);
+	return count < 0 ? parts.length : Math.max(count, 1);
+}
 // packages/broker/src/replication/types.ts
 const listOffsetTimestamps = {
 	latest: -1,
@@ -4746,7 +4873,11 @@ const listOffsetError = (errorCode) => ({
 	errorCode,
 	...noOffset$1
 });
-function listOffset(partition, request) {
+function wantedTimestamp({ timestamp }) {
+	if (timestamp === listOffsetTimestamps.maxTimestamp) return "largest";
+	return timestamp < 0 ? null : timestamp;
+}
+function listOffset(partition, request, search) {
 	const { log, leading } = partition;
 	if (!leading) return listOffsetError(errorCodes.NOT_LEADER_OR_FOLLOWER);
 	const end = request.isolation === "readCommitted" ? partition.lastStableOffset : partition.highWatermark;
@@ -4763,74 +4894,99 @@ function listOffset(partition, request) {
 		case listOffsetTimestamps.earliestLocal: return at(log.logStartOffset, partition.leaderEpochAt(log.logStartOffset));
 		case listOffsetTimestamps.latestTiered: return at(-1, -1);
 		default: {
-			if (request.timestamp < 0 && request.timestamp !== listOffsetTimestamps.maxTimestamp) return listOffsetError(errorCodes.UNSUPPORTED_VERSION);
-			const found = request.timestamp === listOffsetTimestamps.maxTimestamp ? log.maxTimestamp() : log.offsetForTimestamp(request.timestamp);
+			const wanted = wantedTimestamp(request);
+			if (wanted === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION);
+			const found = search(wanted);
 			if (found && found.offset < end) return at(found.offset, found.leaderEpoch, found.timestampMs);
 			return isEndKnown ? at(-1, -1) : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE);
 		}
 	}
 }
 // packages/broker/src/replication/consumer/consumer-reads.ts
-const coldFetchesMax = 2;
+const nothingLoaded = new Map();
 var ConsumerReads = class {
 	#context;
 	purgatory;
-	#coldSlots = new Slots(coldFetchesMax);
-	#coldPace;
+	#files;
 	constructor(context) {
 		this.#context = context;
-		const { clock, timers, metrics } = context;
-		this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum);
-		this.purgatory = new FetchPurgatory(context.clock, context.timers, (request, force) => this.#attempt(request, force));
+		this.#files = new FileFetches(context, (request) => this.#inFiles(request));
+		this.purgatory = new FetchPurgatory(context.clock, context.timers, ({ request, requester }, isDue) => this.#inFiles(request).length === 0 ? this.#attempt({
+			request,
+			files: nothingLoaded
+		}, isDue()) : this.#files.load(request, requester, (files) => this.#attempt({
+			request,
+			files
+		}, isDue())));
 	}
 	fetch(request, requester) {
-		const cold = this.#coldReads(request);
-		if (cold.length === 0) return this.#fetchNow(request, requester);
-		return this.#coldSlots.run(async () => {
-			await this.#coldPace.turn(cold.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
-			for (const { load } of cold) if (!requester.closed) await load().catch(() => null);
-			const answer = this.#fetchNow(request, requester);
-			for (const { release } of cold) release();
-			return { answer };
-		}).then(({ answer }) => answer);
-	}
-	#coldReads(request) {
-		const cold = [];
-		let room = request.maxBytes;
-		for (const part of request.partitions) {
-			if (room <= 0) break;
-			const { partition } = this.#find(part);
-			const maxBytes = Math.min(part.maxBytes, room);
-			const read = partition?.log.coldRead(part.fetchOffset, maxBytes) ?? null;
-			if (read === null) continue;
-			cold.push(read);
-			room -= maxBytes;
+		const needsFiles = this.#inFiles(request).length > 0;
+		if (!needsFiles || requester.closed) {
+			const isDue = request.maxWaitMs <= 0 || requester.closed;
+			const results = this.#attempt({
+				request,
+				files: nothingLoaded
+			}, isDue);
+			if (results) return Promise.resolve(results);
 		}
-		return cold;
-	}
-	#fetchNow(request, requester) {
-		const force = request.maxWaitMs <= 0 || requester.closed;
-		const results = this.#attempt(request, force);
-		if (results) return Promise.resolve(results);
 		const parkedAt = [];
 		for (const { topicId, partition } of request.partitions) {
 			const hosted = this.#context.table.get(topicId, partition);
 			if (hosted) parkedAt.push(hosted.ensureWaiters());
 		}
-		return this.purgatory.park(request, parkedAt, requester);
+		return this.purgatory.park({
+			request,
+			requester,
+			parkedAt
+		}, needsFiles);
+	}
+	#inFiles(request) {
+		const inFiles = [];
+		for (const part of request.partitions) {
+			const { partition } = this.#find(part);
+			if (!partition || !mayServe(partition, request)) continue;
+			const { log } = partition;
+			const { fetchOffset } = part;
+			const endOffset = visibleEnd(partition, request);
+			if (fetchOffset < log.logStartOffset || fetchOffset >= endOffset) continue;
+			if (!log.isInMemory(fetchOffset, request.isolation)) inFiles.push({
+				part,
+				log,
+				endOffset
+			});
+		}
+		return inFiles;
 	}
 	peek(request) {
-		return this.#attempt(request, true) ?? [];
+		return this.#attempt({
+			request,
+			files: "wait"
+		}, true) ?? [];
 	}
 	listOffset(request) {
 		const { partition, errorCode } = this.#find(request);
 		if (!partition) return listOffsetError(errorCode);
+		const { log } = partition;
 		try {
-			return listOffset(partition, request);
+			return listOffset(partition, request, (wanted) => wanted === "largest" ? log.maxTimestamp() : log.offsetForTimestamp(wanted));
 		} catch (error) {
 			if (!(error instanceof ClusterError)) throw error;
 			return listOffsetError(readErrorCode(error));
 		}
+	}
+	async listOffsetLater(request) {
+		const wanted = wantedTimestamp(request);
+		const { partition } = this.#find(request);
+		const leading = partition?.leading;
+		if (wanted === null || !partition || !leading) return this.listOffset(request);
+		try {
+			const found = await partition.log.offsetForTimestampLater(wanted);
+			if (partition.leading === leading) return listOffset(partition, request, () => found);
+		} catch (error) {
+			if (!(error instanceof ClusterError)) throw error;
+			if (partition.leading === leading) return listOffsetError(readErrorCode(error));
+		}
+		return this.listOffsetLater(request);
 	}
 	offsetForLeaderEpoch(request) {
 		const { partition, errorCode } = this.#find(request);
@@ -4871,14 +5027,15 @@ var ConsumerReads = class {
 		if (!leading) return [];
 		return leading.progress.filter(({ brokerId }) => leading.isrState.isr.has(brokerId)).filter((each) => each.logStartOffset <= offset && offset <= each.logEndOffset).toSorted((a, b) => b.logEndOffset - a.logEndOffset).map(({ brokerId }) => brokerId);
 	}
-	#attempt(request, force) {
+	#attempt(attempt, isDue) {
+		const { request } = attempt;
 		const results = [];
 		let sizeBytes = 0;
 		let newsBytes = 0;
-		let isUrgent = force;
+		let isUrgent = isDue;
 		for (const part of request.partitions) {
 			const room = request.maxBytes - sizeBytes;
-			const result = this.#read(part, request, room, sizeBytes === 0);
+			const result = this.#read(part, attempt, room, sizeBytes === 0);
 			results.push(result);
 			sizeBytes += result.records.length;
 			if (endOfEmptied(result.records) === null) newsBytes += result.records.length;
@@ -4887,10 +5044,10 @@ var ConsumerReads = class {
 		if (isUrgent || newsBytes >= request.minBytes || request.partitions.length === 0) return results;
 		return null;
 	}
-	#read(part, request, room, isFirst) {
+	#read(part, { request, files }, room, isFirst) {
 		const { partition, errorCode } = this.#find(part);
 		if (!partition) return this.#failed(part, errorCode);
-		if (!partition.leading && !(partition.following && request.allowFollower)) return this.#failed(part, errorCodes.NOT_LEADER_OR_FOLLOWER);
+		if (!mayServe(partition, request)) return this.#failed(part, errorCodes.NOT_LEADER_OR_FOLLOWER);
 		const { log } = partition;
 		const { fetchOffset } = part;
 		if (fetchOffset < log.logStartOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
@@ -4902,19 +5059,18 @@ var ConsumerReads = class {
 			diverging
 		};
 		if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
-		const isCommitted = request.isolation === "readCommitted";
-		const endOffset = isCommitted ? partition.lastStableOffset : partition.highWatermark;
+		const limits = {
+			maxBytes: Math.max(Math.min(part.maxBytes, room), 0),
+			endOffset: visibleEnd(partition, request),
+			minOneBatch: isFirst,
+			reader: request.isolation
+		};
 		try {
-			const maxBytes = Math.min(part.maxBytes, room);
-			const records = fetchOffset < endOffset && (isFirst || maxBytes > 0) ? withoutWaste(readPastEmptied(log, fetchOffset, {
-				maxBytes: Math.max(maxBytes, 0),
-				endOffset,
-				minOneBatch: isFirst
-			})) : emptyBytes;
+			const { records, abortedTransactions } = fetchFrom(log, part, limits, files);
 			return {
 				...resultOf$1(partition),
-				abortedTransactions: isCommitted ? abortedIn(records, log, fetchOffset) : null,
-				records
+				abortedTransactions,
+				records: withoutWaste(records)
 			};
 		} catch (error) {
 			if (!(error instanceof ClusterError)) throw error;
@@ -4960,30 +5116,15 @@ var ConsumerReads = class {
 		} : result;
 	}
 };
-function abortedIn(batches, log, fetchOffset) {
-	let lastAt = -1;
-	for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) if (isTransactionalBatch(batches, at)) lastAt = at;
-	if (lastAt < 0) return [];
-	return log.abortedTransactions(fetchOffset, batchBaseOffset(batches, lastAt) + 1);
-}
-function endOfEmptied(batches) {
-	let endOffset = null;
-	for (let at = 0; at < batches.length;) {
-		const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, at);
-		if (recordCount > 0) return null;
-		endOffset = lastOffset + 1;
-		at += sizeBytes;
-	}
-	return endOffset;
-}
-function readPastEmptied(log, offset, limits) {
-	let records = log.read(offset, limits);
-	for (let next = endOfEmptied(records); next !== null && next < limits.endOffset; next = endOfEmptied(records)) {
-		const more = log.read(next, limits);
-		if (more.length === 0) break;
-		records = more;
-	}
-	return records;
+const mayServe = ({ leading, following }, { allowFollower }) => leading !== null || following !== null && allowFollower;
+const visibleEnd = (partition, { isolation }) => isolation === "readCommitted" ? partition.lastStableOffset : partition.highWatermark;
+function fetchFrom(log, part, limits, files) {
+	const { fetchOffset } = part;
+	const hasRoom = limits.minOneBatch || limits.maxBytes > 0;
+	if (fetchOffset >= limits.endOffset || !hasRoom) return nothingFetched(limits);
+	if (files === "wait" || log.isInMemory(fetchOffset, limits.reader)) return log.fetch(fetchOffset, limits);
+	const loaded = files.get(part);
+	return loaded?.isOf(log) === true ? loaded.take(limits) : nothingFetched(limits);
 }
 const noOffset = -1;
 const wasteFactorMax = 4;
@@ -5594,6 +5735,7 @@ var FollowerState = class {
 	leaderEpoch;
 	lag = 0;
 	doubtfulBelow = null;
+	truncationFailure = null;
 	constructor(leader, leaderEpoch) {
 		this.leader = leader;
 		this.leaderEpoch = leaderEpoch;
@@ -5740,6 +5882,7 @@ var FollowerSide = class {
 			case "discard": return "again";
 			case "error": return "backOff";
 			case "truncate": {
+				if (!this.#isReadyToTruncate(partition, follower, action.toOffset)) return "idle";
 				this.#logIfCommitted(partition, action.toOffset);
 				const endBefore = partition.logEndOffset;
 				partition.log.truncateTo(action.toOffset);
@@ -5755,6 +5898,18 @@ var FollowerSide = class {
 			}
 			case "append": return this.#append(partition, follower, action);
 		}
+	}
+	#isReadyToTruncate(partition, follower, toOffset) {
+		const failure = follower.truncationFailure;
+		follower.truncationFailure = null;
+		if (failure !== null) throw failure;
+		const reading = partition.log.prepareTruncation(toOffset);
+		if (reading === null) return true;
+		reading.catch((error) => {
+			if (!(error instanceof ClusterError)) throw error;
+			follower.truncationFailure = error;
+		}).then(() => this.renew(partition));
+		return false;
 	}
 	#append(partition, follower, action) {
 		const { log } = partition;
@@ -5899,7 +6054,7 @@ var FollowerPosition = class {
 	isAnswered = false;
 	isQueued = false;
 	isCounted = false;
-	cold = null;
+	fromFile = null;
 	constructor(session, named, topicId) {
 		this.session = session;
 		this.topicId = topicId;
@@ -5913,9 +6068,9 @@ var FollowerPosition = class {
 	}
 	update(named) {
 		if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1;
+		if (named.fetchOffset !== this.fetchOffset) this.dropFromFile();
 		this.currentLeaderEpoch = named.currentLeaderEpoch;
 		this.partitionEpoch = named.partitionEpoch;
-		if (named.fetchOffset !== this.fetchOffset) this.releaseCold();
 		this.fetchOffset = named.fetchOffset;
 		this.lastFetchedEpoch = named.lastFetchedEpoch;
 		this.logStartOffset = named.logStartOffset;
@@ -5923,13 +6078,15 @@ var FollowerPosition = class {
 		this.isAnswered = false;
 		this.isCounted = false;
 	}
-	releaseCold() {
-		this.cold?.read.release();
-		this.cold = null;
+	dropFromFile() {
+		if (this.fromFile === null) return;
+		this.fromFile = null;
+		this.session.readingFiles.delete(this);
 	}
 	markSent(result) {
 		const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging;
 		this.sentHighWatermark = continuesLog ? result.highWatermark : -1;
+		this.dropFromFile();
 		this.sentLogStartOffset = result.logStartOffset;
 		this.isAnswered = result.records.length > 0 || !continuesLog;
 	}
@@ -6004,7 +6161,7 @@ var FetchSessions = class {
 	}
 	onUnhosted(partition) {
 		const positions = partition.takePositions();
-		for (const position of positions) position.releaseCold();
+		for (const position of positions) position.dropFromFile();
 		this.wake(positions);
 		for (const position of positions) this.#attach(position);
 	}
@@ -6033,6 +6190,7 @@ var FetchSessions = class {
 			positions: new Set(),
 			queue: [],
 			awaitingMetadata: new Set(),
+			readingFiles: new Set(),
 			parked: null
 		};
 		this.#sessions.set(request.replicaId, session);
@@ -6052,7 +6210,7 @@ var FetchSessions = class {
 		else this.#unhosted.set(key, new Set([position]));
 	}
 	#detach(position) {
-		position.releaseCold();
+		position.dropFromFile();
 		const hosted = this.#context.table.get(position.topicId, position.partition);
 		if (hosted) return hosted.removePosition(position);
 		const key = partitionKey(position.topicId, position.partition);
@@ -6853,6 +7011,7 @@ function refused(errorCode, currentLeader) {
 }
 const isAcknowledged = (result) => result.errorCode === errorCodes.NONE;
 // packages/broker/src/replication/leader/replica-fetch.ts
+const readingFilesMax = 8;
 var ReplicaFetches = class {
 	#context;
 	#leaderSide;
@@ -6911,40 +7070,42 @@ var ReplicaFetches = class {
 		const { log } = partition;
 		let records = emptyBytes;
 		if (position.fetchOffset < log.logEndOffset) {
-			if (!this.#ensureLoaded(log, position)) return "nothingNew";
-			const maxBytes = Math.min(position.maxBytes, room.maxBytes);
+			const fromFile = log.isInMemory(position.fetchOffset, "replica") ? null : this.#fromFile(log, position);
+			if (typeof fromFile === "string") return fromFile;
+			const limits = {
+				maxBytes: Math.min(position.maxBytes, room.maxBytes),
+				endOffset: log.logEndOffset,
+				minOneBatch: room.minOneBatch
+			};
 			try {
-				records = log.read(position.fetchOffset, {
-					maxBytes,
-					endOffset: log.logEndOffset,
-					minOneBatch: room.minOneBatch
-				});
+				records = fromFile?.take(limits).records ?? log.read(position.fetchOffset, limits);
 			} catch (error) {
 				if (!(error instanceof ClusterError)) throw error;
 				return resultOf(position, partition, { errorCode: readErrorCode(error) });
-			} finally {
-				position.releaseCold();
 			}
+			if (fromFile?.sizeBytes === 0) position.dropFromFile();
 			if (records.length === 0) return "noRoom";
 		}
 		return records.length > 0 || position.sentHighWatermark !== partition.highWatermark || position.sentLogStartOffset !== log.logStartOffset ? resultOf(position, partition, { records }) : "nothingNew";
 	}
-	#ensureLoaded(log, position) {
-		if (position.cold !== null) return position.cold.isLoaded;
-		const read = log.coldRead(position.fetchOffset, position.maxBytes);
-		if (read === null) return true;
-		const cold = {
-			read,
-			isLoaded: false
-		};
-		position.cold = cold;
-		const onLoaded = () => {
-			cold.isLoaded = true;
-			if (position.cold === cold) this.#sessions.wake([position]);
-			else read.release();
-		};
-		read.load().then(onLoaded, onLoaded);
-		return false;
+	#fromFile(log, position) {
+		const { fromFile: known, session } = position;
+		if (known !== null && !known.isLoaded) return "nothingNew";
+		if (known !== null && known.isOf(log)) return known;
+		position.dropFromFile();
+		if (session.readingFiles.size >= readingFilesMax) return "noRoom";
+		const fromFile = new FileFetch(log, position.fetchOffset, {
+			maxBytes: Math.min(position.maxBytes, answerBytesMax),
+			endOffset: log.logEndOffset,
+			minOneBatch: true,
+			reader: "replica"
+		});
+		position.fromFile = fromFile;
+		session.readingFiles.add(position);
+		fromFile.loaded.then(() => {
+			if (position.fromFile === fromFile) this.#sessions.wake([position]);
+		});
+		return "nothingNew";
 	}
 };
 function errorOf(partition, position) {
@@ -7332,35 +7493,50 @@ var Cleaner = class {
 			const partition = partitions[at];
 			const pass = this.#guarded(partition, () => this.#begin(partition));
 			if (pass === null) continue;
+			if (pass instanceof Promise) {
+				this.#guardedLater(partition, () => pass.then(() => at)).then((next) => this.#after(0, () => this.#clean(partitions, next ?? at + 1)));
+				return;
+			}
 			this.#after(0, () => this.#step(pass, partition, () => this.#clean(partitions, at + 1)));
 			return;
 		}
 		this.start();
 	}
 	#begin(partition) {
-		const { clock } = this.#context;
+		const nowWallMs = this.#context.clock.wallMs();
+		const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs);
+		if (reading !== null) return reading;
 		const { isr, replicas } = partition.image;
 		const areAllInSync = isr.length === replicas.length;
-		return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync);
+		return partition.log.startCompaction(partition.highWatermark, nowWallMs, areAllInSync);
 	}
 	#step(pass, partition, next) {
-		const goOn = this.#guarded(partition, () => pass.step()) ?? false ? () => this.#step(pass, partition, next) : next;
-		pass.written().then(() => this.#after(0, goOn));
+		this.#guardedLater(partition, () => pass.stepLater()).then((hasMore) => this.#after(0, hasMore === true ? () => this.#step(pass, partition, next) : next));
 	}
 	#guarded(partition, work) {
-		if (partition.failure) return null;
 		try {
-			return work();
+			return partition.failure ? null : work();
 		} catch (error) {
-			if (!(error instanceof ClusterError)) throw error;
-			if (error.code !== "CORRUPT") this.#context.takeOffline(partition, error);
-			else this.#context.logEvent("error", "damaged log is not compacted", {
-				topic: partition.topicName,
-				partition: partition.partition,
-				err: error
-			});
-			return null;
+			return this.#failed(partition, error);
 		}
+	}
+	async #guardedLater(partition, work) {
+		try {
+			return partition.failure ? null : await work();
+		} catch (error) {
+			return this.#failed(partition, error);
+		}
+	}
+	#failed(partition, error) {
+		if (!(error instanceof ClusterError)) throw error;
+		if (this.#isStopped) return null;
+		if (error.code !== "CORRUPT") this.#context.takeOffline(partition, error);
+		else this.#context.logEvent("error", "damaged log is not compacted", {
+			topic: partition.topicName,
+			partition: partition.partition,
+			err: error
+		});
+		return null;
 	}
 	#after(delayMs, run) {
 		if (this.#isStopped) return;
@@ -7424,10 +7600,12 @@ var Housekeeping = class {
 		}
 	}
 	#retain(partition) {
-		if (!partition.log.isOnDisk) return;
+		if (!partition.log.isOnDisk) return void 0;
 		const { context, leaderSide } = this.#options;
 		const nowWallMs = context.clock.wallMs();
 		partition.log.rollIfDue(nowWallMs);
+		const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs);
+		if (reading !== null) return reading;
 		const { lastStableOffset } = partition;
 		const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs);
 		if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition);
@@ -7441,19 +7619,29 @@ var Housekeeping = class {
 		const partitions = [...among];
 		const runFrom = (from) => {
 			if (this.#isStopped) return;
-			for (const partition of partitions.slice(from, from + logsPerTurn)) {
-				if (partition.failure) continue;
+			const next = Math.min(from + logsPerTurn, partitions.length);
+			for (let at = from; at < next; at++) {
+				const partition = partitions[at];
+				if (partition.failure || partition.log.isClosed) continue;
 				try {
-					job(partition);
+					const reading = job(partition);
+					if (reading === void 0) continue;
+					reading.then(() => runFrom(at), (error) => {
+						this.#failed(partition, error);
+						runFrom(at + 1);
+					});
+					return;
 				} catch (error) {
-					if (!(error instanceof ClusterError)) throw error;
-					this.#options.context.takeOffline(partition, error);
+					this.#failed(partition, error);
 				}
 			}
-			const next = from + logsPerTurn;
 			if (next < partitions.length) this.#after(0, () => runFrom(next));
 		};
 		runFrom(0);
+	}
+	#failed(partition, error) {
+		if (!(error instanceof ClusterError)) throw error;
+		if (!this.#isStopped) this.#options.context.takeOffline(partition, error);
 	}
 	#every(intervalMs, job) {
 		this.#after(intervalMs, () => {
@@ -7482,6 +7670,7 @@ async function compactNow(context, partition, upTo) {
 	log.roll();
 	while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs);
 	while (log.firstDirtyOffset < endOffset && !log.isClosed) {
+		await log.prepareCompaction(partition.highWatermark, clock.wallMs());
 		const config = {
 			...log.config,
 			minCleanableDirtyRatio: 0,
@@ -7491,26 +7680,28 @@ async function compactNow(context, partition, upTo) {
 		const areAllInSync = isr.length === replicas.length;
 		const pass = log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync, config);
 		if (pass === null) return;
-		while (pass.step()) await pause(clock, 0);
+		while (await pass.stepLater()) await pause(clock, 0);
 	}
 }
-function expiredBelow({ log, highWatermark }, nowWallMs) {
+async function expiredBelow({ log, highWatermark }, nowWallMs) {
 	const { retentionMs, retentionBytes, cleanupDelete } = log.config;
 	let offset = log.logStartOffset;
 	if (!cleanupDelete) return offset;
 	if (retentionMs >= 0) {
-		const kept = log.offsetForTimestamp(nowWallMs - retentionMs)?.offset ?? highWatermark;
+		const kept = (await log.offsetForTimestampLater(nowWallMs - retentionMs))?.offset ?? highWatermark;
 		offset = Math.min(highWatermark, Math.max(offset, kept));
 	}
 	if (retentionBytes < 0) return offset;
 	const batches = [];
 	for (let at = offset; at < highWatermark;) {
-		const bytes = log.read(at, {
+		const { records } = await log.fetchLater(at, {
+			reader: "replica",
 			maxBytes: readBytesMax,
 			endOffset: highWatermark,
 			minOneBatch: true
 		});
-		forEachBatch(bytes, (header) => {
+		if (records.length === 0) return offset;
+		forEachBatch(records, (header) => {
 			batches.push({
 				endOffset: header.lastOffset + 1,
 				sizeBytes: header.sizeBytes
@@ -7813,9 +8004,9 @@ var ReplicaManager = class {
 	retain() {
 		if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain();
 	}
-	expire(topicId, number, timeoutMs) {
+	async expire(topicId, number, timeoutMs) {
 		const partition = this.#table.get(topicId, number);
-		const offset = partition ? expiredBelow(partition, this.#context.clock.wallMs()) : 0;
+		const offset = partition ? await expiredBelow(partition, this.#context.clock.wallMs()) : 0;
 		return this.recordDeletions.delete({
 			topicId,
 			partition: number,

@@ -202,7 +202,8 @@ var ShardLoader = class {
 				if (end < 0) end = bounds.logEndOffset;
 				next = Math.max(next, bounds.logStartOffset);
 				if (next >= end) return this.#loaded();
-				const batches = next < bounds.highWatermark ? await log.read(partition, next, loadBufferBytes) : null;
+				const { highWatermark } = bounds;
+				const batches = next < highWatermark ? await log.read(partition, next, loadBufferBytes) : null;
 				if (batches !== null && batches.length > 0) {
 					try {
 						next = this.#replay(batches, next);
@@ -218,7 +219,7 @@ var ShardLoader = class {
 					await this.#pause(0);
 					continue;
 				}
-				if (batches !== null && bounds.highWatermark >= end) return this.#loaded();
+				if (batches !== null && highWatermark >= end) return this.#loaded();
 			}
 			await this.#pause(pauseMs);
 			pauseMs = Math.min(2 * pauseMs, pauseMsMax);

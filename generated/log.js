@@ -1,5 +1,5 @@
 import { ByPartition, ClusterError, Slots, assert, emptyBytes, errorCodes, lend, letGo, must, partitionKey, passOn, share } from "./common.js";
-import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, decodeMarkerBatch, encodeBatch, encodeMarkerBatch, int16At, int32At, int64At, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
+import { DECOMPRESSED_BYTES_MAX, ProtocolError, batchBaseOffset, batchSizeBytes, crc32c, decodeBatch, decodeMarkerBatch, encodeBatch, encodeMarkerBatch, int16At, int32At, int64At, isTransactionalBatch, readBatchHeader, setInt16, setInt32, setInt64, stampAppendTime, stampBatch, uint32At, verifyBatchCrc } from "./protocol.js";
 // packages/log/src/directory/checkpoints.ts
 const decoder = new TextDecoder("utf-8", { fatal: false });
 const encoder = new TextEncoder();
@@ -672,6 +672,325 @@ function abortedCountBelow(index, offset) {
 function truncateAborted(index, endOffset) {
 	index.truncateTo(abortedCountBelow(index, endOffset));
 }
+// packages/log/src/segment/pending-files.ts
+const turnMs = 5;
+const waitingBytesMax = 16777216;
+var PendingFiles = class {
+	#clock;
+	#perTurn;
+	#waiting = new Set();
+	#waitingBytes = 0;
+	#left;
+	#spentMs = 0;
+	#cancel = null;
+	constructor(clock, perTurn) {
+		this.#clock = clock;
+		this.#perTurn = perTurn;
+		this.#left = perTurn;
+	}
+	mustWait(sizeBytes) {
+		return (this.#waiting.size > 0 || this.#isTurnUsedUp) && this.#waitingBytes + sizeBytes <= waitingBytesMax;
+	}
+	get #isTurnUsedUp() {
+		return this.#left === 0 || this.#spentMs >= turnMs;
+	}
+	enqueue(file, sizeBytes) {
+		this.#waiting.add(file);
+		this.#waitingBytes += sizeBytes;
+		this.#arm();
+	}
+	forget(file, sizeBytes) {
+		if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes;
+	}
+	runNow(create) {
+		this.#arm();
+		this.#left = Math.max(0, this.#left - 1);
+		const startedMs = this.#clock.monotonicMs();
+		try {
+			create();
+		} finally {
+			this.#spentMs += this.#clock.monotonicMs() - startedMs;
+		}
+	}
+	stop() {
+		this.#cancel?.();
+		this.#cancel = null;
+	}
+	#arm() {
+		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn());
+	}
+	#turn() {
+		this.#cancel = null;
+		this.#left = this.#perTurn;
+		this.#spentMs = 0;
+		for (const file of this.#waiting) {
+			if (this.#isTurnUsedUp) break;
+			try {
+				file.create();
+			} catch (error) {
+				if (!(error instanceof ClusterError)) throw error;
+			}
+		}
+	}
+};
+var PendingFile = class {
+	#creation;
+	#write;
+	#parts = [];
+	#sizeBytes = 0;
+	#written = null;
+	constructor(creation, write) {
+		this.#creation = creation;
+		this.#write = write;
+	}
+	get written() {
+		return this.#written?.promise ?? null;
+	}
+	hold(parts, sizeBytes) {
+		const { queue } = this.#creation;
+		if (!queue.mustWait(sizeBytes)) return false;
+		if (this.#written === null) {
+			this.#written = Promise.withResolvers();
+			this.#written.promise.catch(() => void 0);
+		}
+		for (const part of parts) this.#parts.push(new Uint8Array(part));
+		this.#sizeBytes += sizeBytes;
+		queue.enqueue(this, sizeBytes);
+		return true;
+	}
+	create() {
+		const { queue } = this.#creation;
+		queue.runNow(() => {
+			queue.forget(this, this.#sizeBytes);
+			try {
+				const written = this.#write(this.#creation.open(), this.#parts);
+				this.#written?.resolve(written ?? void 0);
+			} catch (error) {
+				const failure = this.#creation.fail(error);
+				this.#written?.reject(failure);
+				throw failure;
+			}
+		});
+	}
+	cancel() {
+		this.#creation.queue.forget(this, this.#sizeBytes);
+		this.#written?.resolve();
+	}
+};
+// packages/log/src/segment/file-pool.ts
+var FilePool = class {
+	#disk;
+	#openCountMax;
+	#open = new Map();
+	#newest = null;
+	constructor(disk, openCountMax) {
+		assert(openCountMax >= 1, "a file pool holds at least one open file");
+		this.#disk = disk;
+		this.#openCountMax = openCountMax;
+	}
+	handle(file) {
+		let handle = this.#open.get(file);
+		if (handle !== void 0) {
+			if (this.#newest !== file) {
+				this.#open.delete(file);
+				this.#open.set(file, handle);
+				this.#newest = file;
+			}
+			return handle;
+		}
+		handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes });
+		this.adopt(file, handle);
+		return handle;
+	}
+	adopt(file, handle) {
+		this.#open.set(file, handle);
+		this.#newest = file;
+		if (this.#open.size > this.#openCountMax) this.#closeOldest();
+	}
+	close(file) {
+		const handle = this.#open.get(file);
+		if (handle === void 0) return;
+		this.#open.delete(file);
+		if (this.#newest === file) this.#newest = null;
+		handle.close();
+	}
+	#closeOldest() {
+		for (const [file, handle] of this.#open) {
+			if (file.callsUnderWay > 0 || file === this.#newest) continue;
+			this.#open.delete(file);
+			handle.close();
+			return;
+		}
+	}
+};
+var PooledFile = class PooledFile {
+	#pool;
+	#pending = null;
+	#written = null;
+	path;
+	#sizeBytes;
+	#isClosed = false;
+	callsUnderWay = 0;
+	constructor(pool, path, sizeBytes) {
+		this.#pool = pool;
+		this.path = path;
+		this.#sizeBytes = sizeBytes;
+	}
+	static openExisting(pool, disk, path) {
+		const handle = disk.open(path);
+		const file = new PooledFile(pool, path, handle.sizeBytes);
+		handle.close();
+		return file;
+	}
+	static create(pool, disk, path) {
+		const file = new PooledFile(pool, path, 0);
+		pool.adopt(file, openCutTo(disk, path, 0));
+		return file;
+	}
+	static pending(pool, path, creation) {
+		const file = new PooledFile(pool, path, 0);
+		file.#pending = new PendingFile(creation, (handle, parts) => {
+			pool.adopt(file, handle);
+			if (parts.length > 0) handle.append(parts);
+			file.#pending = null;
+			file.#written = handle.written ?? null;
+			return file.#written;
+		});
+		return file;
+	}
+	get unwritten() {
+		return this.#pending?.written ?? this.#written;
+	}
+	ensureCreated() {
+		this.#pending?.create();
+	}
+	get isPending() {
+		return this.#pending !== null;
+	}
+	get #handle() {
+		this.ensureCreated();
+		return this.#pool.handle(this);
+	}
+	get sizeBytes() {
+		return this.#sizeBytes;
+	}
+	append(parts, sizeBytes) {
+		if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
+			const handle = this.#handle;
+			handle.append(parts);
+			this.#written = handle.written ?? null;
+		}
+		this.#sizeBytes += sizeBytes;
+	}
+	read(position, lengthBytes) {
+		return this.#handle.read(position, lengthBytes);
+	}
+	readLater(position, lengthBytes) {
+		return this.#underWay((handle) => handle.readLater(position, lengthBytes));
+	}
+	truncate(sizeBytes) {
+		const handle = this.#handle;
+		handle.truncate(sizeBytes);
+		handle.syncNow();
+		this.#sizeBytes = sizeBytes;
+	}
+	sync() {
+		return this.#underWay((handle) => handle.sync());
+	}
+	async #underWay(call) {
+		const handle = this.#handle;
+		this.callsUnderWay++;
+		try {
+			return await call(handle);
+		} finally {
+			this.callsUnderWay--;
+			if (this.callsUnderWay === 0 && this.#isClosed) this.#pool.close(this);
+		}
+	}
+	syncNow() {
+		this.#handle.syncNow();
+	}
+	close() {
+		this.#pending?.cancel();
+		this.#isClosed = true;
+		if (this.callsUnderWay === 0) this.#pool.close(this);
+	}
+	rest() {
+		if (this.callsUnderWay === 0) this.#pool.close(this);
+	}
+	get isClosed() {
+		return this.#isClosed;
+	}
+};
+function openCutTo(disk, path, sizeBytes) {
+	const needsCut = sizeBytes > 0 || disk.exists(path);
+	const file = disk.open(path, { create: true });
+	try {
+		if (needsCut) file.truncate(sizeBytes);
+		return file;
+	} catch (error) {
+		file.close();
+		throw error;
+	}
+}
+// packages/log/src/segment/reading.ts
+function* fromDisk(read) {
+	return yield read;
+}
+function readBytes(file, position, lengthBytes) {
+	return fromDisk({
+		file,
+		now: () => file.read(position, lengthBytes),
+		later: () => file.readLater(position, lengthBytes)
+	});
+}
+function* readWholeFile(disk, path) {
+	if (!disk.exists(path)) return null;
+	return yield* fromDisk({
+		now: () => disk.readFile(path),
+		later: async () => await disk.readFileLater?.(path) ?? disk.readFile(path)
+	});
+}
+function outcomeNow(read) {
+	try {
+		return { value: read.now() };
+	} catch (error) {
+		return { error };
+	}
+}
+async function outcomeLater(read) {
+	try {
+		return { value: await read.later() };
+	} catch (error) {
+		return { error };
+	}
+}
+function resume(work, outcome) {
+	return "error" in outcome ? work.throw(outcome.error) : work.next(outcome.value);
+}
+function readNow(work) {
+	let next = work.next();
+	while (next.done !== true) next = resume(work, outcomeNow(next.value));
+	return next.value;
+}
+function readLater(begin, version) {
+	const work = begin();
+	const first = work.next();
+	if (first.done === true) return first.value;
+	const begunIn = version();
+	const goOn = async () => {
+		let next = first;
+		while (next.done !== true) {
+			const read = next.value;
+			const isOutdated = () => version() !== begunIn || read.file?.isClosed === true;
+			const outcome = isOutdated() ? null : await outcomeLater(read);
+			if (outcome === null || isOutdated()) return readLater(begin, version);
+			next = resume(work, outcome);
+		}
+		return next.value;
+	};
+	return goOn();
+}
 // packages/log/src/producers/producer-snapshot.ts
 const snapshotVersion = 1;
 const entriesAt = 6;
@@ -838,29 +1157,38 @@ function readSummary(bytes, at) {
 function pathOf(directory, offset) {
 	return segmentFilePath(directory, offset, "snapshot");
 }
-function readSnapshot(disk, directory, offset) {
-	const path = pathOf(directory, offset);
-	return disk.exists(path) ? decodeProducerSnapshot(disk.readFile(path)) : null;
+function* readSnapshot(disk, directory, offset) {
+	const bytes = yield* readWholeFile(disk, pathOf(directory, offset));
+	return bytes && decodeProducerSnapshot(bytes);
+}
+function* keptOfSnapshot(disk, directory, offset) {
+	const snapshot = yield* readSnapshot(disk, directory, offset);
+	if (snapshot === null) return null;
+	const states = new ProducerStates();
+	states.restore(snapshot.entries, snapshot.undetermined, offset);
+	return {
+		directory,
+		offset,
+		states,
+		epochsCrc: snapshot.epochsCrc
+	};
 }
 function writeSnapshot(disk, target, states, vouched) {
-	const file = disk.open(pathOf(target.directory, target.offset), { create: true });
+	const file = openCutTo(disk, pathOf(target.directory, target.offset), 0);
 	try {
-		if (file.sizeBytes > 0) file.truncate(0);
 		file.append([encodeProducerSnapshot(states, vouched)]);
 	} finally {
 		file.close();
 	}
 }
-function disclaimSegment(disk, directory, offset) {
-	const kept = readSnapshot(disk, directory, offset);
-	if (kept === null) return;
-	const states = new ProducerStates();
-	states.restore(kept.entries, kept.undetermined, offset);
-	const bytes = encodeProducerSnapshot(states, {
+function disclaimSegment(disk, kept) {
+	const path = pathOf(kept.directory, kept.offset);
+	if (!disk.exists(path)) return;
+	const bytes = encodeProducerSnapshot(kept.states, {
 		summary: null,
 		epochsCrc: kept.epochsCrc
 	});
-	disk.writeFileAtomic(pathOf(directory, offset), bytes);
+	disk.writeFileAtomic(path, bytes);
 }
 function snapshotOffsets(disk, directory) {
 	const offsets = [];
@@ -891,14 +1219,14 @@ function applyScanned(states, batch, indexes) {
 	const marker = batch.header.isControl ? decodeMarkerBatch(batch.bytes()) : null;
 	applyBatch(states, batch.header, marker, indexes);
 }
-function replayProducers(disk, directory, segments, endOffset) {
+function* replayProducers(disk, directory, segments, endOffset) {
 	const states = new ProducerStates();
 	const logFrom = Math.min(segments[0]?.baseOffset ?? endOffset, endOffset);
 	let from = logFrom;
 	for (const offset of snapshotOffsets(disk, directory)) {
 		if (offset > endOffset) continue;
 		if (offset < logFrom) break;
-		const snapshot = readSnapshot(disk, directory, offset);
+		const snapshot = yield* readSnapshot(disk, directory, offset);
 		if (snapshot === null) continue;
 		states.restore(snapshot.entries, snapshot.undetermined, offset);
 		from = offset;
@@ -908,7 +1236,7 @@ function replayProducers(disk, directory, segments, endOffset) {
 	const first = segments.findLastIndex((segment) => segment.baseOffset <= from);
 	for (const segment of segments.slice(first)) {
 		if (segment.baseOffset >= endOffset) break;
-		segment.scan({ from: 0 }, (batch) => {
+		yield* segment.scan({ from: 0 }, (batch) => {
 			if (batch.header.baseOffset >= endOffset) return false;
 			if (batch.header.lastOffset >= from) applyScanned(states, batch, null);
 			return true;
@@ -916,283 +1244,6 @@ function replayProducers(disk, directory, segments, endOffset) {
 	}
 	return states;
 }
-// packages/log/src/segment/pending-files.ts
-const turnMs = 5;
-const waitingBytesMax = 16777216;
-var PendingFiles = class {
-	#clock;
-	#perTurn;
-	#waiting = new Set();
-	#waitingBytes = 0;
-	#left;
-	#spentMs = 0;
-	#cancel = null;
-	constructor(clock, perTurn) {
-		this.#clock = clock;
-		this.#perTurn = perTurn;
-		this.#left = perTurn;
-	}
-	mustWait(sizeBytes) {
-		return (this.#waiting.size > 0 || this.#isTurnUsedUp) && this.#waitingBytes + sizeBytes <= waitingBytesMax;
-	}
-	get #isTurnUsedUp() {
-		return this.#left === 0 || this.#spentMs >= turnMs;
-	}
-	enqueue(file, sizeBytes) {
-		this.#waiting.add(file);
-		this.#waitingBytes += sizeBytes;
-		this.#arm();
-	}
-	forget(file, sizeBytes) {
-		if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes;
-	}
-	runNow(create) {
-		this.#arm();
-		this.#left = Math.max(0, this.#left - 1);
-		const startedMs = this.#clock.monotonicMs();
-		try {
-			create();
-		} finally {
-			this.#spentMs += this.#clock.monotonicMs() - startedMs;
-		}
-	}
-	stop() {
-		this.#cancel?.();
-		this.#cancel = null;
-	}
-	#arm() {
-		this.#cancel ??= this.#clock.wakeAt(this.#clock.monotonicMs(), () => this.#turn());
-	}
-	#turn() {
-		this.#cancel = null;
-		this.#left = this.#perTurn;
-		this.#spentMs = 0;
-		for (const file of this.#waiting) {
-			if (this.#isTurnUsedUp) break;
-			try {
-				file.create();
-			} catch (error) {
-				if (!(error instanceof ClusterError)) throw error;
-			}
-		}
-	}
-};
-var PendingFile = class {
-	#creation;
-	#write;
-	#parts = [];
-	#sizeBytes = 0;
-	#written = null;
-	constructor(creation, write) {
-		this.#creation = creation;
-		this.#write = write;
-	}
-	get written() {
-		return this.#written?.promise ?? null;
-	}
-	hold(parts, sizeBytes) {
-		const { queue } = this.#creation;
-		if (!queue.mustWait(sizeBytes)) return false;
-		if (this.#written === null) {
-			this.#written = Promise.withResolvers();
-			this.#written.promise.catch(() => void 0);
-		}
-		for (const part of parts) this.#parts.push(new Uint8Array(part));
-		this.#sizeBytes += sizeBytes;
-		queue.enqueue(this, sizeBytes);
-		return true;
-	}
-	create() {
-		const { queue } = this.#creation;
-		queue.runNow(() => {
-			queue.forget(this, this.#sizeBytes);
-			try {
-				const written = this.#write(this.#creation.open(), this.#parts);
-				this.#written?.resolve(written ?? void 0);
-			} catch (error) {
-				const failure = this.#creation.fail(error);
-				this.#written?.reject(failure);
-				throw failure;
-			}
-		});
-	}
-	cancel() {
-		this.#creation.queue.forget(this, this.#sizeBytes);
-		this.#written?.resolve();
-	}
-};
-// packages/log/src/segment/file-pool.ts
-var FilePool = class {
-	#disk;
-	#openCountMax;
-	#open = new Map();
-	#newest = null;
-	constructor(disk, openCountMax) {
-		assert(openCountMax >= 1, "a file pool holds at least one open file");
-		this.#disk = disk;
-		this.#openCountMax = openCountMax;
-	}
-	handle(file) {
-		let handle = this.#open.get(file);
-		if (handle !== void 0) {
-			if (this.#newest !== file) {
-				this.#open.delete(file);
-				this.#open.set(file, handle);
-				this.#newest = file;
-			}
-			return handle;
-		}
-		handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes });
-		this.adopt(file, handle);
-		return handle;
-	}
-	adopt(file, handle) {
-		this.#open.set(file, handle);
-		this.#newest = file;
-		if (this.#open.size > this.#openCountMax) this.#closeOldest();
-	}
-	close(file) {
-		const handle = this.#open.get(file);
-		if (handle === void 0) return;
-		this.#open.delete(file);
-		if (this.#newest === file) this.#newest = null;
-		handle.close();
-	}
-	#closeOldest() {
-		for (const [file, handle] of this.#open) {
-			if (file.callsUnderWay > 0 || file === this.#newest) continue;
-			this.#open.delete(file);
-			handle.close();
-			return;
-		}
-	}
-};
-const nothingLoaded = [];
-var PooledFile = class PooledFile {
-	#pool;
-	#pending = null;
-	#written = null;
-	path;
-	#sizeBytes;
-	#closeWhenIdle = false;
-	callsUnderWay = 0;
-	#cuts = 0;
-	#loaded = nothingLoaded;
-	constructor(pool, path, sizeBytes) {
-		this.#pool = pool;
-		this.path = path;
-		this.#sizeBytes = sizeBytes;
-	}
-	static openExisting(pool, disk, path) {
-		const handle = disk.open(path);
-		const file = new PooledFile(pool, path, handle.sizeBytes);
-		handle.close();
-		return file;
-	}
-	static create(pool, disk, path) {
-		const handle = disk.open(path, { create: true });
-		if (handle.sizeBytes > 0) handle.truncate(0);
-		const file = new PooledFile(pool, path, 0);
-		pool.adopt(file, handle);
-		return file;
-	}
-	static pending(pool, path, creation) {
-		const file = new PooledFile(pool, path, 0);
-		file.#pending = new PendingFile(creation, (handle, parts) => {
-			pool.adopt(file, handle);
-			if (parts.length > 0) handle.append(parts);
-			file.#pending = null;
-			file.#written = handle.written ?? null;
-			return file.#written;
-		});
-		return file;
-	}
-	get unwritten() {
-		return this.#pending?.written ?? this.#written;
-	}
-	ensureCreated() {
-		this.#pending?.create();
-	}
-	get isPending() {
-		return this.#pending !== null;
-	}
-	get #handle() {
-		this.ensureCreated();
-		return this.#pool.handle(this);
-	}
-	get sizeBytes() {
-		return this.#sizeBytes;
-	}
-	append(parts, sizeBytes) {
-		if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
-			const handle = this.#handle;
-			handle.append(parts);
-			this.#written = handle.written ?? null;
-		}
-		this.#sizeBytes += sizeBytes;
-	}
-	read(position, lengthBytes) {
-		const end = position + lengthBytes;
-		let best = null;
-		for (const loaded of this.#loaded) if (loaded.position <= position && loaded.position + loaded.bytes.length >= end && (best === null || loaded.bytes.length < best.bytes.length)) best = loaded;
-		if (best === null) return this.#handle.read(position, lengthBytes);
-		this.#unload(best);
-		return best.bytes.subarray(position - best.position, end - best.position);
-	}
-	coldRead(position, lengthBytes) {
-		let loaded = null;
-		let isReleased = false;
-		return {
-			sizeBytes: lengthBytes,
-			load: async () => {
-				const cuts = this.#cuts;
-				const bytes = await this.#underWay((handle) => handle.readLater(position, lengthBytes));
-				if (this.#cuts !== cuts || isReleased) return;
-				loaded = {
-					position,
-					bytes
-				};
-				this.#loaded = [...this.#loaded, loaded];
-			},
-			release: () => {
-				isReleased = true;
-				if (loaded !== null) this.#unload(loaded);
-			}
-		};
-	}
-	#unload(loaded) {
-		this.#loaded = this.#loaded.filter((other) => other !== loaded);
-	}
-	truncate(sizeBytes) {
-		const handle = this.#handle;
-		handle.truncate(sizeBytes);
-		handle.syncNow();
-		this.#sizeBytes = sizeBytes;
-		this.#cuts++;
-		this.#loaded = nothingLoaded;
-	}
-	sync() {
-		return this.#underWay((handle) => handle.sync());
-	}
-	async #underWay(call) {
-		const handle = this.#handle;
-		this.callsUnderWay++;
-		try {
-			return await call(handle);
-		} finally {
-			this.callsUnderWay--;
-			if (this.callsUnderWay === 0 && this.#closeWhenIdle) this.#pool.close(this);
-		}
-	}
-	syncNow() {
-		this.#handle.syncNow();
-	}
-	close() {
-		this.#pending?.cancel();
-		if (this.callsUnderWay > 0) this.#closeWhenIdle = true;
-		else this.#pool.close(this);
-	}
-};
 // packages/log/src/segment/index-entries.ts
 const firstCapacity = 8;
 var IndexEntries = class IndexEntries {
@@ -1270,10 +1321,9 @@ var IndexEntries = class IndexEntries {
 			this.#fileHoldsMore = false;
 			return;
 		}
-		const file = disk.open(this.path, { create: true });
+		const keptBytes = this.#writtenCount * this.entryBytes;
+		const file = openCutTo(disk, this.path, keptBytes);
 		try {
-			const keptBytes = this.#writtenCount * this.entryBytes;
-			if (file.sizeBytes !== keptBytes) file.truncate(keptBytes);
 			if (this.#count > this.#writtenCount) file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)]);
 		} finally {
 			file.close();
@@ -1312,9 +1362,9 @@ function appendTimeEntry(index, timestampMs, relativeOffset) {
 	setInt64(index.bytes, at, timestampMs);
 	setInt32(index.bytes, at + 8, relativeOffset);
 }
-function truncateTimeIndex(index, relativeOffset) {
+function timeEntriesBelow(index, relativeOffset) {
 	const { bytes } = index;
-	index.truncateTo(index.countWhile((at) => int32At(bytes, at + 8) < relativeOffset));
+	return index.countWhile((at) => int32At(bytes, at + 8) < relativeOffset);
 }
 // packages/log/src/segment/segment-indexes.ts
 function emptyIndexes(directory, baseOffset) {
@@ -1325,15 +1375,15 @@ function emptyIndexes(directory, baseOffset) {
 		aborted: empty("txnindex", 34)
 	};
 }
-function loadIndexes(disk, directory, summary) {
-	const load = (kind, entryBytes, crc) => {
+function* loadIndexes(disk, directory, summary) {
+	function* load(kind, entryBytes, crc) {
 		const path = segmentFilePath(directory, summary.baseOffset, kind);
-		const bytes = disk.exists(path) ? disk.readFile(path) : new Uint8Array(0);
+		const bytes = (yield* readWholeFile(disk, path)) ?? new Uint8Array(0);
 		return crc32c(bytes, 0, bytes.length) === crc ? IndexEntries.fromFile(path, entryBytes, bytes) : null;
-	};
-	const offsets = load("index", 8, summary.offsetsCrc);
-	const times = load("timeindex", 12, summary.timesCrc);
-	const aborted = load("txnindex", 34, summary.abortedCrc);
+	}
+	const offsets = yield* load("index", 8, summary.offsetsCrc);
+	const times = yield* load("timeindex", 12, summary.timesCrc);
+	const aborted = yield* load("txnindex", 34, summary.abortedCrc);
 	if (offsets === null || times === null || aborted === null) return null;
 	return {
 		offsets,
@@ -1384,52 +1434,51 @@ var LoadedIndexes = class {
 	}
 };
 // packages/log/src/segment/batch-scan.ts
-const headerChunkBytes = 8192;
+const firstChunkBytes = 8192;
 const wholeChunkBytes = 1048576;
-function scanBatches(file, range, visit) {
+const skippedBytesMin = 131072;
+function* scanBatches(file, range, visit) {
 	let position = range.from;
 	let nextOffset = range.minOffset;
 	let chunk = emptyBytes;
 	let chunkStart = position;
-	const load = (lengthBytes) => {
+	let chunkBytes = range.verify ? wholeChunkBytes : firstChunkBytes;
+	function* load(leastBytes) {
+		const lengthBytes = Math.min(Math.max(leastBytes, chunkBytes), range.to - position);
+		chunk = yield* readBytes(file, position, lengthBytes);
 		chunkStart = position;
-		chunk = file.read(position, Math.min(lengthBytes, range.to - position));
-	};
+		chunkBytes = Math.min(chunkBytes * 4, wholeChunkBytes);
+	}
 	while (position < range.to) {
 		if (range.to - position < 61) return {
 			position,
 			problem: "half a batch header"
 		};
-		let at = position - chunkStart;
-		if (chunk.length - at < 61) {
-			load(range.verify ? wholeChunkBytes : headerChunkBytes);
-			at = 0;
-		}
-		const header = plausibleHeader(chunk, at, {
+		if (chunkStart + chunk.length - position < 61) yield* load(61);
+		const expected = {
 			nextOffset,
 			roomBytes: range.to - position
-		});
+		};
+		const header = plausibleHeader(chunk, position - chunkStart, expected);
 		if (typeof header === "string") return {
 			position,
 			problem: header
 		};
 		const { sizeBytes } = header;
-		if (range.verify) {
-			if (chunk.length - at < sizeBytes) {
-				load(Math.max(sizeBytes, wholeChunkBytes));
-				at = 0;
-			}
-			if (!verifyBatchCrc(chunk, at, sizeBytes)) return {
-				position,
-				problem: "checksum mismatch"
-			};
-		}
+		const isWanted = range.verify || header.isControl || range.wantsBytes?.(header) === true;
+		if (isWanted && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes);
+		if (!isWanted && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes;
 		const here = chunk;
+		const at = position - chunkStart;
+		if (range.verify && !verifyBatchCrc(here, at, sizeBytes)) return {
+			position,
+			problem: "checksum mismatch"
+		};
 		const batchPosition = position;
 		const bytes = () => {
-			const whole = here.length - at >= sizeBytes ? here.subarray(at, at + sizeBytes) : file.read(batchPosition, sizeBytes);
-			if (header.isControl && !range.verify && !verifyBatchCrc(whole, 0, sizeBytes)) throw corrupt(file.path, "checksum mismatch", batchPosition);
-			return whole;
+			assert(isWanted, "a scan says which batches it looks into");
+			if (header.isControl && !range.verify && !verifyBatchCrc(here, at, sizeBytes)) throw corrupt(file.path, "checksum mismatch", batchPosition);
+			return here.subarray(at, at + sizeBytes);
 		};
 		if (!visit({
 			header,
@@ -1500,6 +1549,7 @@ var Segment = class {
 	wasThere;
 	writtenAtWallMs = null;
 	indexes = null;
+	loading = null;
 	summary = null;
 	decidedBelow = null;
 	isDetached = false;
@@ -1522,21 +1572,24 @@ var Segment = class {
 	get isEmpty() {
 		return this.file.sizeBytes === 0;
 	}
+	*readFirstTimestampMs() {
+		if (this.#firstTimestampMs !== null || this.isEmpty) return this.#firstTimestampMs;
+		let firstMs = -1;
+		const range = {
+			from: 0,
+			to: this.sizeBytes,
+			minOffset: this.baseOffset,
+			verify: false
+		};
+		yield* scanBatches(this.file, range, (batch) => {
+			firstMs = batch.header.maxTimestampMs;
+			return false;
+		});
+		this.#firstTimestampMs = firstMs;
+		return firstMs;
+	}
 	firstTimestampMs() {
-		if (this.#firstTimestampMs === null && !this.isEmpty) {
-			this.#firstTimestampMs = -1;
-			const range = {
-				from: 0,
-				to: this.sizeBytes,
-				minOffset: this.baseOffset,
-				verify: false
-			};
-			scanBatches(this.file, range, (batch) => {
-				this.#firstTimestampMs = batch.header.maxTimestampMs;
-				return false;
-			});
-		}
-		return this.#firstTimestampMs;
+		return this.#firstTimestampMs ?? readNow(this.readFirstTimestampMs());
 	}
 	isFullFor(lastOffset, sizeBytes, limits) {
 		if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true;
@@ -1548,7 +1601,7 @@ var Segment = class {
 	note(header, indexIntervalBytes) {
 		const { offsets } = this.#owner.indexesOf(this);
 		if (this.#notedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs;
-		this.#noteMaxTimestamp(header);
+		noteMaxTimestamp(this, header);
 		if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
 			appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#notedBytes);
 			this.noteTime();
@@ -1557,11 +1610,6 @@ var Segment = class {
 		this.summary = null;
 		this.#notedBytes += header.sizeBytes;
 		this.#bytesSinceIndexEntry += header.sizeBytes;
-	}
-	#noteMaxTimestamp({ maxTimestampMs, lastOffset, recordCount }) {
-		if (recordCount === 0 || maxTimestampMs <= this.maxTimestampMs) return;
-		this.maxTimestampMs = maxTimestampMs;
-		this.offsetOfMaxTimestamp = lastOffset;
 	}
 	noteTime() {
 		const { times } = this.indexes ?? this.#owner.indexesOf(this);
@@ -1586,48 +1634,58 @@ var Segment = class {
 		this.maxTimestampMs = summary.maxTimestampMs;
 		this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp;
 	}
+	adoptNotes(scanned) {
+		this.forgetNotes();
+		this.summary = null;
+		this.indexes = scanned.indexes;
+		this.#notedBytes = scanned.#notedBytes;
+		this.#bytesSinceIndexEntry = scanned.#bytesSinceIndexEntry;
+		this.#firstTimestampMs = scanned.#firstTimestampMs;
+		this.maxTimestampMs = scanned.maxTimestampMs;
+		this.offsetOfMaxTimestamp = scanned.offsetOfMaxTimestamp;
+	}
 	get bytesSinceIndexEntry() {
 		return this.#bytesSinceIndexEntry;
 	}
 	unload() {
-		if (this.indexes === null || this.isDetached) return;
+		if (this.indexes === null) return;
 		if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this);
 		this.indexes = null;
 	}
-	read(offset, limits) {
-		const range = this.firstRange(offset, limits.maxBytes);
+	*read(offset, limits) {
+		const range = yield* this.#firstRange(offset, limits.maxBytes);
 		const sizeBytes = this.sizeBytes;
 		let { start } = range;
 		if (start >= sizeBytes) return null;
-		let chunk = this.file.read(start, range.lengthBytes);
+		let chunk = yield* readBytes(this.file, start, range.lengthBytes);
 		let at = 0;
 		let skippedAt = -1;
 		for (;;) {
 			if (start + at >= sizeBytes) {
-				if (skippedAt >= 0) this.#verifyAt(skippedAt);
+				if (skippedAt >= 0) yield* this.#verifyAt(skippedAt);
 				return null;
 			}
 			if (chunk.length - at < 61) {
 				start += at;
 				at = 0;
-				chunk = this.file.read(start, Math.min(Math.max(limits.maxBytes, headerSlackBytes), sizeBytes - start));
+				chunk = yield* readBytes(this.file, start, Math.min(Math.max(limits.maxBytes, headerSlackBytes), sizeBytes - start));
 			}
 			this.#check(chunk, at, start);
 			if (lastOffsetAt(chunk, at) >= offset) break;
 			skippedAt = start + at;
 			at += batchSizeBytes(chunk, at);
 		}
-		if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) this.#verifyAt(skippedAt);
-		return this.#take(chunk, {
+		if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) yield* this.#verifyAt(skippedAt);
+		return yield* this.#take(chunk, {
 			at,
 			start
 		}, limits);
 	}
-	firstRange(offset, maxBytes) {
+	*#firstRange(offset, maxBytes) {
 		let start = this.#hintFor(offset);
 		let slackBytes = 0;
 		if (start < 0) {
-			start = floorPosition(this.#owner.indexesOf(this).offsets, this.baseOffset, offset);
+			start = floorPosition((yield* this.#owner.readIndexes(this)).offsets, this.baseOffset, offset);
 			slackBytes = headerSlackBytes;
 		}
 		return {
@@ -1635,17 +1693,22 @@ var Segment = class {
 			lengthBytes: Math.min(maxBytes + slackBytes, this.sizeBytes - start)
 		};
 	}
-	#take(chunk, where, limits) {
+	roughPositionOf(offset) {
+		const hinted = this.#hintFor(offset);
+		if (hinted >= 0) return hinted;
+		return this.indexes === null ? 0 : floorPosition(this.indexes.offsets, this.baseOffset, offset);
+	}
+	*#take(chunk, where, limits) {
 		const { at, start } = where;
 		if (lastOffsetAt(chunk, at) >= limits.endOffset) {
-			this.#verifyAt(start + at);
+			yield* this.#verifyAt(start + at);
 			return emptyBytes;
 		}
 		const firstBytes = batchSizeBytes(chunk, at);
 		if (firstBytes > limits.maxBytes || firstBytes > chunk.length - at) {
 			if (firstBytes > limits.maxBytes && !limits.minOneBatch) return emptyBytes;
 			if (firstBytes > this.sizeBytes - start - at) throw corrupt(this.file.path, "half a batch", start + at);
-			const batch = this.file.read(start + at, firstBytes);
+			const batch = yield* readBytes(this.file, start + at, firstBytes);
 			this.#verify(batch, 0, start + at);
 			this.#hint(lastOffsetAt(batch, 0) + 1, start + at + firstBytes);
 			return batch;
@@ -1670,12 +1733,12 @@ var Segment = class {
 		if (verifyBatchCrc(chunk, at, batchSizeBytes(chunk, at))) return;
 		throw corrupt(this.file.path, "checksum mismatch", position);
 	}
-	#verifyAt(position) {
-		const header = this.file.read(position, 61);
+	*#verifyAt(position) {
+		const header = yield* readBytes(this.file, position, 61);
 		this.#check(header, 0, position);
 		const batchBytes = batchSizeBytes(header, 0);
 		if (batchBytes > this.sizeBytes - position) throw corrupt(this.file.path, "half a batch", position);
-		this.#verify(this.file.read(position, batchBytes), 0, position);
+		this.#verify(yield* readBytes(this.file, position, batchBytes), 0, position);
 	}
 	#check(chunk, at, start) {
 		if (chunk.length - at < 61 || chunk[at + 16] !== 2 || batchSizeBytes(chunk, at) < 61 || batchBaseOffset(chunk, at) < this.baseOffset) throw corrupt(this.file.path, "no record batch", start + at);
@@ -1690,76 +1753,88 @@ var Segment = class {
 			position
 		}, ...this.#hints.slice(0, 3)];
 	}
-	positionOf(offset) {
-		const from = floorPosition(this.#owner.indexesOf(this).offsets, this.baseOffset, offset);
-		return this.scan({ from }, (batch) => batch.header.lastOffset < offset);
+	*positionOf(offset) {
+		const { offsets } = yield* this.#owner.readIndexes(this);
+		const from = floorPosition(offsets, this.baseOffset, offset);
+		return yield* this.scan({ from }, (batch) => batch.header.lastOffset < offset);
 	}
-	firstBatchAtOrAfter(timestampMs) {
-		const { times } = this.#owner.indexesOf(this);
+	*positionBefore(timestampMs) {
+		const { offsets, times } = yield* this.#owner.readIndexes(this);
 		const older = lastOffsetOlderThan(times, this.baseOffset, timestampMs);
-		let found = null;
-		this.scan({ from: older < this.baseOffset ? 0 : this.positionOf(older) }, (batch) => {
-			if (batch.header.maxTimestampMs < timestampMs) return true;
-			found = batch;
-			return false;
-		});
-		return found;
+		return older < this.baseOffset ? 0 : floorPosition(offsets, this.baseOffset, older);
 	}
-	headerAt(position) {
+	*headerAt(position) {
 		let header = null;
-		this.scan({ from: position }, (batch) => {
+		yield* this.scan({ from: position }, (batch) => {
 			header = batch.header;
 			return false;
 		});
 		return header;
 	}
-	scan(range, visit) {
-		const result = scanBatches(this.file, {
-			from: range.from,
+	*scan(range, visit) {
+		const whole = {
+			...range,
 			to: this.sizeBytes,
 			minOffset: this.baseOffset,
 			verify: false
-		}, visit);
+		};
+		const result = yield* scanBatches(this.file, whole, visit);
 		if (result.problem !== null) throw corrupt(this.file.path, result.problem, result.position);
 		return result.position;
 	}
-	truncateTo(position) {
-		const indexes = this.#owner.indexesOf(this);
+	*planCut(position) {
+		const indexes = yield* this.#owner.readIndexes(this);
 		let endOffset = this.baseOffset;
-		const from = floorBefore(indexes, position);
-		this.scan({ from }, (batch) => {
+		yield* this.scan({ from: floorBefore(indexes, position) }, (batch) => {
 			if (batch.position >= position) return false;
 			endOffset = batch.header.lastOffset + 1;
 			return true;
 		});
-		this.file.truncate(position);
-		this.summary = null;
-		truncateOffsetIndex(indexes.offsets, position);
-		truncateTimeIndex(indexes.times, endOffset - this.baseOffset);
-		truncateAborted(indexes.aborted, endOffset);
-		this.#notedBytes = position;
-		this.#bytesSinceIndexEntry = position - from;
-		this.#hints = noHints;
-		this.#restoreMaxTimestamp(indexes);
-		if (position === 0) this.#firstTimestampMs = null;
-	}
-	#restoreMaxTimestamp(indexes) {
-		this.maxTimestampMs = -1;
-		this.offsetOfMaxTimestamp = -1;
+		const largest = {
+			maxTimestampMs: -1,
+			offsetOfMaxTimestamp: -1
+		};
 		let from = 0;
 		const { times } = indexes;
-		if (times.count > 0) {
-			const at = (times.count - 1) * 12;
-			this.maxTimestampMs = int64At(times.bytes, at);
-			this.offsetOfMaxTimestamp = this.baseOffset + int32At(times.bytes, at + 8);
-			from = this.positionOf(this.offsetOfMaxTimestamp);
+		const count = timeEntriesBelow(times, endOffset - this.baseOffset);
+		if (count > 0) {
+			const at = (count - 1) * 12;
+			largest.maxTimestampMs = int64At(times.bytes, at);
+			largest.offsetOfMaxTimestamp = this.baseOffset + int32At(times.bytes, at + 8);
+			from = yield* this.positionOf(largest.offsetOfMaxTimestamp);
 		}
-		this.scan({ from }, ({ header }) => {
-			this.#noteMaxTimestamp(header);
+		yield* this.scan({ from }, (batch) => {
+			if (batch.position >= position) return false;
+			noteMaxTimestamp(largest, batch.header);
 			return true;
 		});
+		yield* this.readFirstTimestampMs();
+		return {
+			position,
+			endOffset,
+			...largest
+		};
+	}
+	cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }) {
+		const indexes = this.#owner.indexesOf(this);
+		this.file.truncate(position);
+		this.summary = null;
+		this.#bytesSinceIndexEntry = position - floorBefore(indexes, position);
+		truncateOffsetIndex(indexes.offsets, position);
+		indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset));
+		truncateAborted(indexes.aborted, endOffset);
+		this.#notedBytes = position;
+		this.#hints = noHints;
+		this.maxTimestampMs = maxTimestampMs;
+		this.offsetOfMaxTimestamp = offsetOfMaxTimestamp;
+		if (position === 0) this.#firstTimestampMs = null;
 	}
 };
+function noteMaxTimestamp(largest, { maxTimestampMs, lastOffset, recordCount }) {
+	if (recordCount === 0 || maxTimestampMs <= largest.maxTimestampMs) return;
+	largest.maxTimestampMs = maxTimestampMs;
+	largest.offsetOfMaxTimestamp = lastOffset;
+}
 function lastOffsetAt(bytes, at) {
 	return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt);
 }
@@ -1777,10 +1852,24 @@ var Segments = class {
 	#list = [];
 	#isOnDisk = true;
 	#damageReportedMs = -1e400;
+	#version = 0;
 	constructor(context, log) {
 		this.context = context;
 		this.directory = context.directoryOf(log);
 		this.log = log;
+	}
+	get version() {
+		return this.#version;
+	}
+	readLater(begin) {
+		let isFirst = true;
+		const beginIfOpen = () => {
+			if (!isFirst && this.context.failed !== null) throw this.context.failed;
+			isFirst = false;
+			if (this.log.isClosed) throw new ClusterError("STOPPING", `${this.directory} is closed`);
+			return begin();
+		};
+		return readLater(beginIfOpen, () => this.#version);
 	}
 	get isOnDisk() {
 		return this.#isOnDisk;
@@ -1810,8 +1899,11 @@ var Segments = class {
 		const { files, disk } = this.context;
 		this.#ensureDirectory();
 		const path = this.#pathOf(baseOffset);
+		const sealed = this.#list.at(-1);
 		const segment = this.#push(baseOffset, PooledFile.create(files, disk, path));
 		segment.indexes = emptyIndexes(this.directory, baseOffset);
+		this.context.activeIndexes.forget(this);
+		if (sealed?.indexes) this.#used(sealed, sealed.indexes);
 		return segment;
 	}
 	createPending() {
@@ -1856,69 +1948,111 @@ var Segments = class {
 	at(number) {
 		return must(this.#list[number], `a log has segment ${number}`);
 	}
+	*from(offset) {
+		let segment = this.#list[Math.max(0, this.floor(offset))];
+		for (; segment !== void 0; segment = this.#after(segment)) yield segment;
+	}
+	#after(segment) {
+		return this.#list[this.floor(segment.baseOffset) + 1];
+	}
 	endOffset(number, logEndOffset) {
 		return this.#list[number + 1]?.baseOffset ?? logEndOffset;
 	}
 	producersAt(offset) {
-		return replayProducers(this.context.disk, this.directory, this.#list, offset);
+		return replayProducers(this.context.disk, this.directory, this.#list.slice(), offset);
 	}
 	indexesOf(segment) {
-		const indexes = segment.indexes ?? this.#load(segment);
-		this.context.indexes.used(segment, indexBytes(indexes));
+		if (segment.indexes === null) return readNow(this.readIndexes(segment));
+		return this.#used(segment, segment.indexes);
+	}
+	*readIndexes(segment) {
+		if (segment.indexes === null && segment.file.isPending) this.reset(segment);
+		while (segment.indexes === null) yield* fromDisk({
+			file: segment.file,
+			now: () => readNow(this.#load(segment)),
+			later: () => segment.loading ??= this.#loadLater(segment).finally(() => {
+				segment.loading = null;
+			})
+		});
+		return this.#used(segment, segment.indexes);
+	}
+	#used(segment, indexes) {
+		if (segment.isDetached) return indexes;
+		if (segment === this.#list.at(-1)) this.context.activeIndexes.used(this, indexBytes(indexes));
+		else this.context.indexes.used(segment, indexBytes(indexes));
 		return indexes;
 	}
-	#load(segment) {
-		if (segment.file.isPending) return this.reset(segment);
-		const summary = this.#summaryOf(segment);
-		if (summary !== null && summary.sizeBytes === segment.sizeBytes) {
-			const loaded = loadIndexes(this.context.disk, this.directory, summary);
-			if (loaded !== null) {
-				segment.indexes = loaded;
-				segment.restoreNotes(summary);
-				return loaded;
-			}
-		}
-		return this.#rebuild(segment);
-	}
-	#summaryOf(segment) {
-		if (segment.summary !== null) return segment.summary;
-		const next = this.#list[this.#list.indexOf(segment) + 1];
-		if (next === void 0) return null;
-		const summary = readSnapshot(this.context.disk, this.directory, next.baseOffset)?.summary ?? null;
-		if (summary !== null && summary.baseOffset !== segment.baseOffset) throw new ClusterError("CORRUPT", `${this.directory}: the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`);
-		return summary;
-	}
-	#rebuild(segment) {
-		const states = this.producersAt(segment.baseOffset);
-		const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes;
-		const indexes = this.reset(segment);
-		segment.scan({ from: 0 }, (batch) => {
-			segment.note(batch.header, intervalBytes);
-			applyScanned(states, batch, indexes);
-			return true;
+	async #loadLater(segment) {
+		const load = () => this.#load(segment);
+		await this.readLater(function* () {
+			if (!segment.file.isClosed) yield* load();
 		});
-		if (segment !== this.active) this.#rewriteSummary(segment, states);
+	}
+	*#load(segment) {
+		const wasClosed = segment.file.isClosed;
+		const isNeeded = () => segment.indexes === null && segment.file.isClosed === wasClosed;
+		const summary = yield* this.#summaryOf(segment);
+		const loaded = summary !== null && summary.sizeBytes === segment.sizeBytes ? yield* loadIndexes(this.context.disk, this.directory, summary) : null;
+		if (!isNeeded()) return;
+		if (summary !== null && loaded !== null) {
+			segment.restoreNotes(summary);
+			segment.indexes = this.#used(segment, loaded);
+			return;
+		}
+		const { scanned, states } = yield* this.#scanAnew(segment);
+		const next = this.#after(segment);
+		const kept = next && (yield* this.keptAt(next.baseOffset, states));
+		if (!isNeeded()) return;
+		segment.adoptNotes(scanned);
+		const indexes = this.indexesOf(segment);
+		if (kept) this.#vouchFor(segment, kept);
 		this.context.logEvent("info", "segment indexes rebuilt", {
 			path: segment.file.path,
 			offsetEntries: indexes.offsets.count,
 			timeEntries: indexes.times.count
 		});
-		return indexes;
 	}
-	#rewriteSummary(segment, statesAtEnd) {
-		const { disk } = this.context;
-		const offset = this.endOffset(this.#list.indexOf(segment), 0);
-		const kept = readSnapshot(disk, this.directory, offset);
-		const states = kept === null ? statesAtEnd ?? this.producersAt(offset) : new ProducerStates();
-		if (kept !== null) states.restore(kept.entries, kept.undetermined, offset);
+	*#summaryOf(segment) {
+		if (segment.summary !== null) return segment.summary;
+		const next = this.#after(segment);
+		if (next === void 0) return null;
+		const summary = (yield* readSnapshot(this.context.disk, this.directory, next.baseOffset))?.summary ?? null;
+		if (summary !== null && summary.baseOffset !== segment.baseOffset && !segment.file.isClosed) throw new ClusterError("CORRUPT", `${this.directory}: the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`);
+		return summary;
+	}
+	*#scanAnew(segment) {
+		const states = yield* this.producersAt(segment.baseOffset);
+		const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes;
+		const scanned = new Segment(segment.baseOffset, segment.file, this, segment.openedAtWallMs);
+		scanned.isDetached = true;
+		const indexes = this.reset(scanned);
+		yield* segment.scan({ from: 0 }, (batch) => {
+			scanned.note(batch.header, intervalBytes);
+			applyScanned(states, batch, indexes);
+			return true;
+		});
+		return {
+			scanned,
+			states
+		};
+	}
+	*keptAt(offset, states) {
+		const { directory } = this;
+		const kept = yield* keptOfSnapshot(this.context.disk, directory, offset);
+		if (kept !== null) return kept;
+		return {
+			directory,
+			offset,
+			states: states ?? (yield* this.producersAt(offset)),
+			epochsCrc: null
+		};
+	}
+	#vouchFor(segment, kept) {
 		const vouched = {
 			summary: this.settle(segment),
-			epochsCrc: kept?.epochsCrc ?? null
+			epochsCrc: kept.epochsCrc
 		};
-		writeSnapshot(disk, {
-			directory: this.directory,
-			offset
-		}, states, vouched);
+		writeSnapshot(this.context.disk, kept, kept.states, vouched);
 	}
 	reset(segment) {
 		segment.forgetNotes();
@@ -1926,32 +2060,39 @@ var Segments = class {
 		segment.indexes = emptyIndexes(this.directory, segment.baseOffset);
 		return segment.indexes;
 	}
-	largestTimestampMs(segment) {
-		this.#knowNotes(segment);
+	*largestTimestampMs(segment) {
+		yield* this.#knowNotes(segment);
 		return segment.maxTimestampMs;
 	}
-	decidedBelow(segment) {
-		segment.decidedBelow ??= readSnapshot(this.context.disk, this.directory, segment.baseOffset)?.entries.reduce((lowest, { currentTransactionFirstOffset: first }) => first < 0 ? lowest : Math.min(lowest, first), segment.baseOffset) ?? 0;
+	*decidedBelow(segment) {
+		segment.decidedBelow ??= (yield* readSnapshot(this.context.disk, this.directory, segment.baseOffset))?.entries.reduce((lowest, { currentTransactionFirstOffset: first }) => first < 0 ? lowest : Math.min(lowest, first), segment.baseOffset) ?? 0;
 		return segment.decidedBelow;
 	}
-	mayHaveAborted(segment) {
-		this.#knowNotes(segment);
+	*mayHaveAborted(segment) {
+		yield* this.#knowNotes(segment);
 		if (segment.indexes !== null) return segment.indexes.aborted.count > 0;
 		const path = segmentFilePath(this.directory, segment.baseOffset, "txnindex");
 		return segment.summary?.abortedCrc !== 0 || this.context.disk.exists(path);
 	}
-	writtenAtMs(segment) {
-		segment.writtenAtWallMs ??= this.context.disk.modifiedAtMs?.(segment.file.path) ?? segment.openedAtWallMs;
+	*writtenAtMs(segment) {
+		const { disk } = this.context;
+		const { file } = segment;
+		if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs;
+		const now = () => disk.modifiedAtMs?.(file.path) ?? null;
+		const later = async () => disk.modifiedAtMsLater ? disk.modifiedAtMsLater(file.path) : now();
+		const modifiedAtMs = yield* fromDisk({
+			file,
+			now,
+			later
+		});
+		segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs;
 		return segment.writtenAtWallMs;
 	}
-	#knowNotes(segment) {
+	*#knowNotes(segment) {
 		if (segment.notesKnown) return;
-		const summary = this.#summaryOf(segment);
-		if (summary === null || summary.sizeBytes !== segment.sizeBytes) {
-			this.indexesOf(segment);
-			return;
-		}
-		segment.restoreNotes(summary);
+		const summary = yield* this.#summaryOf(segment);
+		if (summary === null || summary.sizeBytes !== segment.sizeBytes) yield* this.readIndexes(segment);
+		else if (!segment.notesKnown) segment.restoreNotes(summary);
 	}
 	settle(segment) {
 		const known = segment.summary;
@@ -1974,27 +2115,29 @@ var Segments = class {
 		segment.summary = summary;
 		return summary;
 	}
-	detached(sources) {
+	*detached(sources) {
+		let writtenAtWallMs = -1e400;
+		for (const source of sources) writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source));
 		const { files, disk, clock } = this.context;
 		const { baseOffset, decidedBelow } = must(sources[0], "a group has a segment");
 		const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`;
 		const segment = new Segment(baseOffset, PooledFile.create(files, disk, path), this, clock.wallMs());
-		segment.writtenAtWallMs = Math.max(...sources.map((source) => this.writtenAtMs(source)));
+		segment.writtenAtWallMs = writtenAtWallMs;
 		segment.isDetached = true;
 		segment.decidedBelow = decidedBelow;
 		segment.indexes = emptyIndexes(this.directory, baseOffset);
 		return segment;
 	}
 	discard(segment) {
-		const { disk, indexes } = this.context;
-		indexes.forget(segment);
+		const { disk } = this.context;
 		segment.file.close();
 		if (disk.exists(segment.file.path)) disk.removeFile(segment.file.path);
 	}
-	replace(sources, cleaned, delayMs) {
+	replace(sources, cleaned, atEnd) {
 		const { disk } = this.context;
+		this.#version++;
 		const number = this.#list.indexOf(must(sources[0], "a group has a segment"));
-		disclaimSegment(disk, this.directory, this.endOffset(number + sources.length - 1, 0));
+		disclaimSegment(disk, atEnd);
 		const path = this.#pathOf(cleaned.baseOffset);
 		disk.rename(cleaned.file.path, `${path}${swapSuffix}`);
 		disk.syncDirectory(this.directory);
@@ -2005,8 +2148,9 @@ var Segments = class {
 		disk.syncDirectory(this.directory);
 		this.#list.splice(number, sources.length, cleaned);
 		cleaned.isDetached = false;
-		this.#rewriteSummary(cleaned, null);
-		this.context.removeLater(paths, delayMs);
+		this.indexesOf(cleaned);
+		this.#vouchFor(cleaned, atEnd);
+		this.context.removeLater(paths, this.log.config.fileDeleteDelayMs);
 	}
 	removeOldest(count, delayMs) {
 		assert(count < this.#list.length, "the active segment is never removed");
@@ -2019,7 +2163,9 @@ var Segments = class {
 	}
 	removeFrom(number, delayMs) {
 		const paths = [];
+		this.#version++;
 		while (this.#list.length > number) this.#retire(this.#list.pop(), paths);
+		if (number > 0) this.context.indexes.forget(this.active);
 		this.context.removeLater(paths, delayMs);
 		if (paths.length > 0) this.context.disk.syncDirectory(this.directory);
 	}
@@ -2038,10 +2184,10 @@ var Segments = class {
 		}
 		segment.file.close();
 	}
-	read(offset, limits) {
+	*read(offset, limits) {
 		try {
-			for (let number = Math.max(0, this.floor(offset)); number < this.#list.length; number++) {
-				const bytes = this.at(number).read(offset, limits);
+			for (const segment of this.from(offset)) {
+				const bytes = yield* segment.read(offset, limits);
 				if (bytes !== null) return bytes;
 			}
 			return emptyBytes;
@@ -2050,17 +2196,12 @@ var Segments = class {
 			throw error;
 		}
 	}
-	coldRead(offset, maxBytes) {
-		const number = this.floor(offset);
-		if (number < 0) return null;
-		const segment = this.at(number);
+	isCold(offset) {
+		const number = Math.max(0, this.floor(offset));
 		const { warmBytes } = this.context;
-		let behindBytes = 0;
-		for (let at = this.#list.length - 1; at > number && behindBytes < warmBytes; at--) behindBytes += this.at(at).sizeBytes;
-		if (behindBytes < warmBytes && behindBytes + segment.sizeBytes < warmBytes) return null;
-		const { start, lengthBytes } = segment.firstRange(offset, maxBytes);
-		if (behindBytes + segment.sizeBytes - start < warmBytes || lengthBytes <= 0) return null;
-		return segment.file.coldRead(start, lengthBytes);
+		let behindBytes = -this.at(number).roughPositionOf(offset);
+		for (let at = number; at < this.#list.length && behindBytes < warmBytes; at++) behindBytes += this.at(at).sizeBytes;
+		return behindBytes >= warmBytes;
 	}
 	#reportDamage(err) {
 		this.context.events.damaged(this.log, err);
@@ -2074,6 +2215,8 @@ var Segments = class {
 		});
 	}
 	close() {
+		this.#version++;
+		this.context.activeIndexes.forget(this);
 		for (const segment of this.#list) {
 			this.context.indexes.forget(segment);
 			segment.file.close();
@@ -2167,7 +2310,9 @@ function logStateOf(content, durability) {
 		written: new WrittenEnd(logEndOffset),
 		tail: null,
 		sizeBytes: segments.sizeBytes,
-		compactionPass: 0
+		compactionPass: 0,
+		compactionSteps: null,
+		nextCut: null
 	};
 }
 function guarded(state, work) {
@@ -2177,6 +2322,17 @@ function guarded(state, work) {
 		if (error instanceof ClusterError && error.code !== "CORRUPT") throw state.context.fail(error, state.segments.directory);
 		throw error;
 	}
+}
+function prepare(state, begin) {
+	if (state.log.isClosed || state.context.failed !== null) return null;
+	const result = guarded(state, () => state.segments.readLater(begin));
+	if (!(result instanceof Promise)) return null;
+	return result.then(() => void 0, (error) => {
+		if (state.log.isClosed) return;
+		guarded(state, () => {
+			throw error;
+		});
+	});
 }
 // packages/log/src/segment/stored-records.ts
 function storedRecords(batch, maxDecompressedBytes = DECOMPRESSED_BYTES_MAX) {
@@ -2259,7 +2415,7 @@ function filterBatch(bytes, header, rules) {
 }
 function filterMarker(bytes, header, rules) {
 	if (header.producerId < 0) return bytes;
-	const isOpenInSnapshot = rules.openAtStart().delete(header.producerId);
+	const isOpenInSnapshot = rules.openAtStart.delete(header.producerId);
 	if (rules.withData.delete(header.producerId)) return bytes;
 	if (!header.hasDeleteHorizon) return rewritten(header, recordsOf$1(bytes), rules.nowWallMs + rules.deleteRetentionMs);
 	return !isPast(header, rules) || isOpenInSnapshot || isLastOfProducer(header, rules) ? bytes : endOfEpoch(header, rules);
@@ -2306,7 +2462,14 @@ function rewritten(header, records, horizonMs) {
 }
 // packages/log/src/compaction/compaction.ts
 const stepBytesMax = 1048576;
-function planCompaction(state, limits) {
+function compactionLimits({ producers }, highWatermark, terms) {
+	const firstUnstable = producers.firstUnstableOffset(highWatermark);
+	return {
+		...terms,
+		stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark)
+	};
+}
+function* planCompaction(state, limits) {
 	const { segments } = state;
 	const { config } = limits;
 	let count = 0;
@@ -2318,25 +2481,28 @@ function planCompaction(state, limits) {
 		const segment = segments.at(count);
 		const end = segments.endOffset(count, 1e400);
 		if (end > limits.stableOffset) break;
-		if (isTooYoung(segments, segment, limits)) break;
+		if (yield* isTooYoung(segments, segment, limits)) break;
 		if (end <= dirtyFrom) cleanBytes += segment.sizeBytes;
 		else {
 			dirtyBytes += segment.sizeBytes;
-			isOverdue ||= isTooOld$1(segment, limits);
+			isOverdue ||= yield* isTooOld$1(segment, limits);
 		}
 		count++;
 	}
 	if (dirtyBytes === 0) return null;
 	if (!(dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)) && !isOverdue) return null;
-	return new Compaction(state, limits, count, dirtyFrom);
+	return {
+		count,
+		dirtyFrom
+	};
 }
-function isTooYoung(segments, segment, { config, nowWallMs }) {
+function* isTooYoung(segments, segment, { config, nowWallMs }) {
 	if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false;
-	return segments.largestTimestampMs(segment) > nowWallMs - config.minCompactionLagMs;
+	return (yield* segments.largestTimestampMs(segment)) > nowWallMs - config.minCompactionLagMs;
 }
-function isTooOld$1(segment, { config, nowWallMs }) {
+function* isTooOld$1(segment, { config, nowWallMs }) {
 	if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false;
-	const firstMs = segment.firstTimestampMs();
+	const firstMs = yield* segment.readFirstTimestampMs();
 	return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs;
 }
 var Compaction = class {
@@ -2345,23 +2511,33 @@ var Compaction = class {
 	#number;
 	#steps;
 	#removedMarkerCount = 0;
-	constructor(state, limits, count, dirtyFrom) {
+	constructor(state, limits, { count, dirtyFrom }) {
 		this.#state = state;
 		this.#limits = limits;
 		this.#number = ++state.compactionPass;
+		guarded(state, () => state.compactionSteps?.return());
 		this.#steps = this.#run(count, dirtyFrom, state.sizeBytes);
+		state.compactionSteps = this.#steps;
 	}
 	step() {
+		let next = this.#goOn({ value: void 0 });
+		while (typeof next !== "boolean") next = this.#goOn(outcomeNow(next));
+		return next;
+	}
+	async stepLater() {
+		const { context, segments } = this.#state;
+		let next = this.#goOn({ value: void 0 });
+		while (typeof next !== "boolean") next = this.#goOn(await outcomeLater(next));
+		await context.disk.settled?.(segments.directory);
+		return next;
+	}
+	#goOn(outcome) {
 		const { compactionPass, log, context } = this.#state;
 		const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null;
 		return guarded(this.#state, () => {
-			if (isCurrent) return this.#steps.next().done !== true;
-			this.#steps.return();
-			return false;
+			const next = isCurrent ? resume(this.#steps, outcome) : this.#steps.return();
+			return next.done === true ? false : next.value ?? true;
 		});
-	}
-	async written() {
-		await this.#state.context.disk.settled?.(this.#state.segments.directory);
 	}
 	*#run(count, dirtyFrom, bytesBefore) {
 		const state = this.#state;
@@ -2370,7 +2546,7 @@ var Compaction = class {
 		const sources = segments.all.slice(0, count);
 		const aborted = new AbortedData();
 		for (const segment of segments.all.slice()) {
-			const index = segments.indexesOf(segment).aborted;
+			const index = (yield* segments.readIndexes(segment)).aborted;
 			for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at));
 			yield;
 		}
@@ -2397,7 +2573,9 @@ var Compaction = class {
 		});
 		for (const group of groups) {
 			copied += group.length;
-			this.#replace(group, yield* this.#copy(group, ends[copied - 1], rules));
+			const endOffset = ends[copied - 1];
+			const atEnd = yield* segments.keptAt(endOffset);
+			this.#replace(group, yield* this.#copy(group, endOffset, rules), atEnd);
 			yield;
 		}
 		state.firstDirtyOffset = ends[noted - 1];
@@ -2408,12 +2586,12 @@ var Compaction = class {
 			removedMarkerCount: this.#removedMarkerCount
 		});
 	}
-	#replace(sources, cleaned) {
+	#replace(sources, cleaned, atEnd) {
 		const state = this.#state;
 		const { segments } = state;
 		const last = segments.all.indexOf(sources.at(-1));
 		if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) for (const source of sources) source.file.syncNow();
-		segments.replace(sources, cleaned, state.log.config.fileDeleteDelayMs);
+		segments.replace(sources, cleaned, atEnd);
 		state.tail?.clear();
 		state.sizeBytes = segments.sizeBytes;
 		state.context.logEvent("trace", "segment compacted", {
@@ -2427,24 +2605,31 @@ var Compaction = class {
 		for (const [number, segment] of sources.entries()) {
 			if (segments.endOffset(number, 1e400) <= dirtyFrom) continue;
 			if (number > 0 && into.newest.isFull) return number;
-			yield* inSteps(segment, (bytes, header) => {
-				if (header.isControl || into.aborted.has(header)) return;
-				for (const record of recordsOf$1(bytes)) if (record.key !== null) into.newest.set(record.key, record.offset);
-			});
+			for (let position = 0; position < segment.sizeBytes; yield) {
+				const step = yield* readStep(segment, position);
+				for (const { bytes, header } of step.batches) {
+					if (header.isControl || into.aborted.has(header)) continue;
+					for (const record of recordsOf$1(bytes)) if (record.key !== null) into.newest.set(record.key, record.offset);
+				}
+				position = step.endPosition;
+			}
 		}
 		return sources.length;
 	}
 	*#copy(group, endOffset, rulesOfPass) {
 		const { segments, epochs } = this.#state;
 		const { config } = this.#limits;
-		const cleaned = segments.detached(group);
+		const cleaned = yield* segments.detached(group);
 		const rules = {
 			...rulesOfPass,
-			openAtStart: openTransactionsAt(segments, cleaned.baseOffset)
+			openAtStart: new Set()
 		};
+		let knowsOpen = false;
 		let nextOffset = cleaned.baseOffset;
-		let lastTimestampMs = -1;
-		let lastEpoch = -1;
+		let last = {
+			maxTimestampMs: -1,
+			partitionLeaderEpoch: -1
+		};
 		let isWhole = false;
 		const append = (parts) => {
 			for (const part of parts) {
@@ -2456,26 +2641,21 @@ var Compaction = class {
 		};
 		try {
 			const { aborted } = segments.indexesOf(cleaned);
-			for (const segment of group) {
-				const parts = [];
-				for (const _ of inSteps(segment, (bytes, header) => {
-					lastTimestampMs = header.maxTimestampMs;
-					lastEpoch = header.partitionLeaderEpoch;
-					const entry = header.isControl && rules.withData.has(header.producerId) ? rules.aborted.of(header) : null;
-					if (entry !== null) appendAborted(aborted, entry);
-					const kept = filterBatch(bytes, header, rules);
-					if (kept !== null) parts.push(kept);
-					else if (header.isControl) this.#removedMarkerCount++;
-				})) {
-					append(parts);
-					parts.length = 0;
-					yield;
+			for (const segment of group) for (let position = 0; position < segment.sizeBytes; yield) {
+				const step = yield* readStep(segment, position);
+				if (!knowsOpen && step.batches.some(({ header }) => header.isControl)) {
+					const atStart = yield* segments.producersAt(cleaned.baseOffset);
+					for (const { producerId } of atStart.openTransactions()) rules.openAtStart.add(producerId);
+					knowsOpen = true;
 				}
+				append(this.#filter(step.batches, rules, aborted));
+				last = step.batches.at(-1)?.header ?? last;
+				position = step.endPosition;
 			}
 			if (nextOffset < endOffset) {
 				const lastOffset = endOffset - 1;
-				const epoch = Math.max(lastEpoch, epochs.epochAt(lastOffset));
-				append([closingBatch(lastOffset, epoch, lastTimestampMs)]);
+				const epoch = Math.max(last.partitionLeaderEpoch, epochs.epochAt(lastOffset));
+				append([closingBatch(lastOffset, epoch, last.maxTimestampMs)]);
 			}
 			cleaned.file.syncNow();
 			isWhole = true;
@@ -2484,29 +2664,43 @@ var Compaction = class {
 		}
 		return cleaned;
 	}
+	#filter(batches, rules, aborted) {
+		const parts = [];
+		for (const { bytes, header } of batches) {
+			const entry = header.isControl && rules.withData.has(header.producerId) ? rules.aborted.of(header) : null;
+			if (entry !== null) appendAborted(aborted, entry);
+			const kept = filterBatch(bytes, header, rules);
+			if (kept !== null) parts.push(kept);
+			else if (header.isControl) this.#removedMarkerCount++;
+		}
+		return parts;
+	}
 };
-function openTransactionsAt(segments, offset) {
-	let open;
-	return () => open ??= new Set(Array.from(segments.producersAt(offset).openTransactions(), (entry) => entry.producerId));
-}
 function sizeOf(parts) {
 	let sizeBytes = 0;
 	for (const part of parts) sizeBytes += part.length;
 	return sizeBytes;
 }
-function* inSteps(segment, visit) {
-	let position = 0;
-	while (position < segment.sizeBytes) {
-		const stepEnd = position + stepBytesMax;
-		position = segment.scan({ from: position }, (batch) => {
-			if (batch.position >= stepEnd) return false;
-			const bytes = batch.bytes();
-			if (!verifyBatchCrc(bytes, 0, bytes.length)) throw corrupt(segment.file.path, "checksum mismatch", batch.position);
-			visit(bytes, batch.header);
-			return true;
+function* readStep(segment, position) {
+	const batches = [];
+	let endPosition = position;
+	yield* segment.scan({
+		from: position,
+		wantsBytes: () => true
+	}, (batch) => {
+		const bytes = batch.bytes();
+		if (!verifyBatchCrc(bytes, 0, bytes.length)) throw corrupt(segment.file.path, "checksum mismatch", batch.position);
+		batches.push({
+			header: batch.header,
+			bytes
 		});
-		yield;
-	}
+		endPosition += bytes.length;
+		return endPosition - position < stepBytesMax;
+	});
+	return {
+		batches,
+		endPosition
+	};
 }
 function groupsOf(sources, limits) {
 	const groups = [];
@@ -2522,6 +2716,88 @@ function groupsOf(sources, limits) {
 		sizeBytes += segment.sizeBytes;
 	}
 	return groups;
+}
+// packages/log/src/segment/aborted-lookup.ts
+function* abortedBetween(segments, from, to) {
+	return (yield* inMarkerOrder(segments, from, to)).map(({ producerId, firstOffset }) => ({
+		producerId,
+		firstOffset
+	})).sort((a, b) => a.firstOffset - b.firstOffset);
+}
+function* inMarkerOrder(segments, from, to) {
+	const found = [];
+	for (const segment of segments.from(from)) {
+		if (segment.baseOffset >= to && (yield* segments.decidedBelow(segment)) >= to) break;
+		if (!(yield* segments.mayHaveAborted(segment))) continue;
+		const { aborted } = yield* segments.readIndexes(segment);
+		for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
+			const entry = abortedAt(aborted, at);
+			if (entry.firstOffset < to) found.push(entry);
+			if (entry.lastStableOffset >= to) return found;
+		}
+	}
+	return found;
+}
+// packages/log/src/fetching.ts
+const nothingFetched = ({ reader }) => ({
+	records: emptyBytes,
+	abortedTransactions: reader === "readCommitted" ? [] : null
+});
+function isInMemory(state, offset, reader) {
+	if (state.tail?.reaches(offset) !== true) return false;
+	const { segments } = state;
+	if (reader !== "readCommitted") return true;
+	for (let number = segments.floor(offset); number < segments.all.length - 1; number++) if (segments.at(number).indexes === null) return false;
+	return true;
+}
+function* readFetch(state, offset, limits) {
+	const { segments } = state;
+	let records = state.tail?.read(offset, limits) ?? (yield* segments.read(offset, limits));
+	if (limits.reader === "replica") return {
+		records,
+		abortedTransactions: null
+	};
+	let next = endOfEmptied(records);
+	for (; next !== null && next < limits.endOffset; next = endOfEmptied(records)) {
+		const more = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits));
+		if (more.length === 0) break;
+		records = more;
+	}
+	if (limits.reader === "readUncommitted") return {
+		records,
+		abortedTransactions: null
+	};
+	const last = lastTransactionalOffset(records);
+	const abortedTransactions = last < 0 ? [] : yield* abortedBetween(segments, offset, last + 1);
+	return {
+		records,
+		abortedTransactions
+	};
+}
+function lastTransactionalOffset(batches) {
+	let lastAt = -1;
+	for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) if (isTransactionalBatch(batches, at)) lastAt = at;
+	return lastAt < 0 ? -1 : batchBaseOffset(batches, lastAt);
+}
+function endOfEmptied(batches) {
+	let endOffset = null;
+	for (let at = 0; at < batches.length;) {
+		const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, at);
+		if (recordCount > 0) return null;
+		endOffset = lastOffset + 1;
+		at += sizeBytes;
+	}
+	return endOffset;
+}
+function batchesWithin(batches, { maxBytes, minOneBatch }) {
+	if (batches.length <= maxBytes) return batches;
+	let end = 0;
+	while (end < batches.length) {
+		const next = end + batchSizeBytes(batches, end);
+		if (next > maxBytes && !(minOneBatch && end === 0)) break;
+		end = next;
+	}
+	return end === 0 ? emptyBytes : batches.subarray(0, end);
 }
 // packages/log/src/follower-batches.ts
 function readFollowerBatches(records, expected) {
@@ -2582,7 +2858,7 @@ function loadEpochs(segments, range) {
 	const epochs = new LeaderEpochs(starts, false);
 	if (isCutOff(epochs, segments, range.logStartOffset)) return rebuildEpochs(segments, range.from);
 	if (range.vouchedAt !== null) {
-		if (readSnapshot(disk, segments.directory, range.vouchedAt)?.epochsCrc === crc32c(bytes)) return epochs;
+		if (readNow(readSnapshot(disk, segments.directory, range.vouchedAt))?.epochsCrc === crc32c(bytes)) return epochs;
 	}
 	return agreeWithBatches(epochs, segments, range.from) ? epochs : rebuildEpochs(segments, range.from);
 }
@@ -2605,7 +2881,7 @@ function agreeWithBatches(epochs, segments, from) {
 	}
 	for (const segment of segments.all.slice(0, from)) {
 		if (head !== void 0 && segment.baseOffset < head.startOffset) continue;
-		const first = segment.headerAt(0);
+		const first = readNow(segment.headerAt(0));
 		if (first === null || first.partitionLeaderEpoch === -1) continue;
 		if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false;
 	}
@@ -2615,25 +2891,34 @@ function headerAt(segments, offset) {
 	const number = segments.floor(offset);
 	if (number < 0) return null;
 	const segment = segments.at(number);
-	return segment.headerAt(segment.positionOf(offset));
+	return readNow(segment.headerAt(readNow(segment.positionOf(offset))));
 }
 function rebuildEpochs(segments, count) {
 	const epochs = new LeaderEpochs([], true);
 	let nextOffset = null;
 	for (let number = 0; number < count; number++) {
 		const next = segments.all[number + 1];
-		const endEpoch = next === void 0 ? null : next.headerAt(0)?.partitionLeaderEpoch;
-		segments.at(number).scan({ from: 0 }, ({ header }) => {
+		const endEpoch = next === void 0 ? null : readNow(next.headerAt(0))?.partitionLeaderEpoch;
+		readNow(segments.at(number).scan({ from: 0 }, ({ header }) => {
 			if (header.partitionLeaderEpoch > epochs.latestEpoch) epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset);
 			nextOffset = header.lastOffset + 1;
 			return header.partitionLeaderEpoch !== endEpoch;
-		});
+		}));
 	}
 	return epochs;
 }
 // packages/log/src/recovery/recovery.ts
 function openLogState(context, log, checkpoints) {
 	const segments = new Segments(context, log);
+	try {
+		return stateOf(segments, checkpoints);
+	} catch (error) {
+		segments.close();
+		throw error;
+	}
+}
+function stateOf(segments, checkpoints) {
+	const { context, log } = segments;
 	const options = {
 		...checkpoints,
 		context,
@@ -2650,12 +2935,13 @@ function openLogState(context, log, checkpoints) {
 		segments.create(logStartOffset);
 		logEndOffset = logStartOffset;
 		epochs.clear();
-		producers = segments.producersAt(logEndOffset);
+		producers = readNow(segments.producersAt(logEndOffset));
 	}
 	epochs.truncateFromEnd(logEndOffset);
 	epochs.truncateFromStart(logStartOffset);
 	removeSnapshots(options.context.disk, options.directory, (offset) => offset > logEndOffset);
 	producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs);
+	prepareForAppends(segments);
 	const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset);
 	return logStateOf({
 		segments,
@@ -2669,6 +2955,17 @@ function openLogState(context, log, checkpoints) {
 		recoveryPoint: Math.min(options.recoveryPoint, logEndOffset),
 		isNew: !options.isClean
 	});
+}
+function prepareForAppends(segments) {
+	const { active } = segments;
+	active.firstTimestampMs();
+	try {
+		if (active.isEmpty) segments.reset(active);
+		else segments.indexesOf(active);
+	} catch (error) {
+		if (!(error instanceof ClusterError) || error.code !== "CORRUPT") throw error;
+	}
+	active.file.rest();
 }
 function adoptFiles(segments, options) {
 	const { disk } = options.context;
@@ -2696,7 +2993,7 @@ function completeSwap(disk, directory, name) {
 	if (base === void 0) return;
 	const file = disk.open(`${directory}/${name}`);
 	let nextOffset = base;
-	scanBatches(file, {
+	readNow(scanBatches(file, {
 		from: 0,
 		to: file.sizeBytes,
 		minOffset: base,
@@ -2704,7 +3001,7 @@ function completeSwap(disk, directory, name) {
 	}, ({ header }) => {
 		nextOffset = header.lastOffset + 1;
 		return true;
-	});
+	}));
 	file.close();
 	for (const other of disk.list(directory)) {
 		const parsed = parseSegmentFileName(other);
@@ -2718,13 +3015,15 @@ function completeSwap(disk, directory, name) {
 		const parsed = parseSegmentFileName(other);
 		return parsed?.kind === "log" && parsed.baseOffset > base ? [parsed.baseOffset] : [];
 	});
-	if (following.length > 0) disclaimSegment(disk, directory, Math.min(...following));
+	if (following.length === 0) return;
+	const kept = readNow(keptOfSnapshot(disk, directory, Math.min(...following)));
+	if (kept !== null) disclaimSegment(disk, kept);
 }
 function restoreActive(segments, logEndOffset) {
 	const { active } = segments;
 	if (active.isEmpty) return active.baseOffset === logEndOffset;
 	const { disk } = segments.context;
-	const summary = readSnapshot(disk, segments.directory, logEndOffset)?.summary ?? null;
+	const summary = readNow(readSnapshot(disk, segments.directory, logEndOffset))?.summary ?? null;
 	if (summary === null || summary.baseOffset !== active.baseOffset) return false;
 	if (summary.sizeBytes !== active.sizeBytes) return false;
 	active.restoreNotes(summary);
@@ -2736,7 +3035,7 @@ function restoreRest(segments, options) {
 	const logStartOffset = startOf(segments, options);
 	return {
 		logEndOffset,
-		producers: segments.producersAt(logEndOffset),
+		producers: readNow(segments.producersAt(logEndOffset)),
 		epochs: loadEpochs(segments, {
 			from: segments.all.length,
 			vouchedAt: logEndOffset,
@@ -2754,7 +3053,7 @@ function recoverTail(segments, options) {
 		logStartOffset: startOf(segments, options)
 	});
 	epochs.truncateFromEnd(start.baseOffset);
-	const producers = segments.producersAt(start.baseOffset);
+	const producers = readNow(segments.producersAt(start.baseOffset));
 	let nextOffset = start.baseOffset;
 	let scannedBytes = 0;
 	let damage = null;
@@ -2813,7 +3112,7 @@ function orderProblem(segments, number, nextOffset, options) {
 }
 function isShortenedByCompaction(segment, endOffset, { context, directory, firstDirtyOffset }) {
 	if (endOffset <= firstDirtyOffset) return true;
-	const snapshot = readSnapshot(context.disk, directory, endOffset);
+	const snapshot = readNow(readSnapshot(context.disk, directory, endOffset));
 	if (snapshot === null) return false;
 	const { summary } = snapshot;
 	if (summary === null) return true;
@@ -2830,7 +3129,7 @@ function recoverSegment(segments, segment, into) {
 		minOffset: segment.baseOffset,
 		verify: true
 	};
-	const scan = scanBatches(segment.file, range, (batch) => {
+	const scan = readNow(scanBatches(segment.file, range, (batch) => {
 		const { header } = batch;
 		const epoch = header.partitionLeaderEpoch;
 		if (epoch >= 0 && epoch < epochs.latestEpoch) {
@@ -2842,7 +3141,7 @@ function recoverSegment(segments, segment, into) {
 		applyScanned(producers, batch, indexes);
 		nextOffset = header.lastOffset + 1;
 		return true;
-	});
+	}));
 	const problem = wentBack ? "leader epoch went back" : scan.problem;
 	return {
 		position: scan.position,
@@ -2869,7 +3168,7 @@ function cutDamage(segments, damage, options) {
 	return cutBytes;
 }
 // packages/log/src/retention.ts
-function removableCount(state, highWatermark, nowWallMs) {
+function* removableCount(state, highWatermark, nowWallMs) {
 	const { segments } = state;
 	const { config } = state.log;
 	let excessBytes = config.cleanupDelete && config.retentionBytes >= 0 ? segments.sizeBytes - config.retentionBytes : 0;
@@ -2880,17 +3179,17 @@ function removableCount(state, highWatermark, nowWallMs) {
 		if (endOffset > highWatermark) break;
 		const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes;
 		const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active;
-		if (!isExcess && !isBelowStart && !isExpired(segments, segment, nowWallMs)) break;
+		if (!isExcess && !isBelowStart && !(yield* isExpired(segments, segment, nowWallMs))) break;
 		excessBytes -= segment.sizeBytes;
 		count++;
 	}
 	return count;
 }
-function isExpired(segments, segment, nowWallMs) {
+function* isExpired(segments, segment, nowWallMs) {
 	const { config } = segments.log;
 	if (!config.cleanupDelete || config.retentionMs < 0) return false;
-	const largestMs = segments.largestTimestampMs(segment);
-	return nowWallMs - (largestMs >= 0 ? largestMs : segments.writtenAtMs(segment)) > config.retentionMs;
+	const largestMs = yield* segments.largestTimestampMs(segment);
+	return nowWallMs - (largestMs >= 0 ? largestMs : yield* segments.writtenAtMs(segment)) > config.retentionMs;
 }
 // packages/log/src/rolling.ts
 function needsRoll(segment, config, incoming) {
@@ -2918,62 +3217,44 @@ function jitterMs(segment, config) {
 	for (const character of segment.file.path) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 16777619);
 	return (hash >>> 0) % rangeMs;
 }
-// packages/log/src/segment/aborted-lookup.ts
-function abortedBetween(segments, from, to) {
-	return inMarkerOrder(segments, from, to).map(({ producerId, firstOffset }) => ({
-		producerId,
-		firstOffset
-	})).sort((a, b) => a.firstOffset - b.firstOffset);
-}
-function inMarkerOrder(segments, from, to) {
-	const found = [];
-	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segment.baseOffset >= to && segments.decidedBelow(segment) >= to) break;
-		if (!segments.mayHaveAborted(segment)) continue;
-		const { aborted } = segments.indexesOf(segment);
-		for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
-			const entry = abortedAt(aborted, at);
-			if (entry.firstOffset < to) found.push(entry);
-			if (entry.lastStableOffset >= to) return found;
-		}
-	}
-	return found;
-}
 // packages/log/src/segment/lookups.ts
-function findTimestamp(segments, wanted) {
-	let number = Math.max(0, segments.floor(wanted.from));
-	for (; number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segment.isEmpty || segments.largestTimestampMs(segment) < wanted.timestampMs) continue;
-		const first = segment.firstBatchAtOrAfter(wanted.timestampMs);
-		if (first === null) continue;
+function* findTimestamp(segments, wanted) {
+	const wantsBytes = (header) => header.maxTimestampMs >= wanted.timestampMs && header.lastOffset >= wanted.from;
+	for (const segment of segments.from(wanted.from)) {
+		if (segment.isEmpty || (yield* segments.largestTimestampMs(segment)) < wanted.timestampMs) continue;
+		const from = yield* segment.positionBefore(wanted.timestampMs);
 		let found = null;
-		segment.scan({ from: first.position }, (batch) => {
-			if (batch.header.maxTimestampMs >= wanted.timestampMs && batch.header.lastOffset >= wanted.from) found = recordIn(batch, wanted);
+		yield* segment.scan({
+			from,
+			wantsBytes
+		}, (batch) => {
+			if (wantsBytes(batch.header)) found = recordIn(batch, wanted);
 			return found === null;
 		});
 		if (found !== null) return found;
 	}
 	return null;
 }
-function findMaxTimestamp(segments, from) {
+function* findMaxTimestamp(segments, from) {
 	let largestMs = -1;
-	for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-		const segment = segments.at(number);
-		if (segments.largestTimestampMs(segment) <= largestMs) continue;
-		largestMs = Math.max(largestMs, largestTimestampFrom(segment, from));
+	for (const segment of segments.from(from)) {
+		if ((yield* segments.largestTimestampMs(segment)) <= largestMs) continue;
+		largestMs = Math.max(largestMs, yield* largestTimestampFrom(segment, from));
 	}
-	return largestMs < 0 ? null : findTimestamp(segments, {
+	return largestMs < 0 ? null : yield* findTimestamp(segments, {
 		timestampMs: largestMs,
 		from
 	});
 }
-function largestTimestampFrom(segment, from) {
-	const header = segment.headerAt(segment.positionOf(segment.offsetOfMaxTimestamp));
+function* largestTimestampFrom(segment, from) {
+	const header = yield* segment.headerAt(yield* segment.positionOf(segment.offsetOfMaxTimestamp));
 	let largestMs = header !== null && header.baseOffset >= from && header.recordCount > 0 ? header.maxTimestampMs : -1;
 	if (largestMs >= 0) return largestMs;
-	segment.scan({ from: segment.positionOf(from) }, (batch) => {
+	const wantsBytes = ({ baseOffset }) => baseOffset < from;
+	yield* segment.scan({
+		from: yield* segment.positionOf(from),
+		wantsBytes
+	}, (batch) => {
 		largestMs = Math.max(largestMs, largestTimestampIn(batch, from));
 		return true;
 	});
@@ -3076,14 +3357,15 @@ var TailCache = class {
 			return this.#budget.changed(this);
 		});
 	}
+	reaches(offset) {
+		const first = this.#batches[this.#first];
+		if (first === void 0) return false;
+		if (offset < first.baseOffset) this.#widen(first, offset);
+		return offset >= first.baseOffset;
+	}
 	read(offset, limits) {
+		if (!this.reaches(offset)) return null;
 		const batches = this.#batches;
-		const first = batches[this.#first];
-		if (first === void 0) return null;
-		if (offset < first.baseOffset) {
-			this.#widen(first, offset);
-			return null;
-		}
 		let low = this.#first;
 		let high = batches.length - 1;
 		while (low < high) {
@@ -3203,17 +3485,50 @@ var TailBudget = class {
 	}
 };
 // packages/log/src/truncation.ts
+function* planCut(state, offset) {
+	const { segments, logEndOffset } = state;
+	const { version } = segments;
+	const segment = segments.at(segments.floor(offset));
+	const position = yield* segment.positionOf(offset);
+	const endOffset = Math.min(offset, (yield* segment.headerAt(position))?.baseOffset ?? offset);
+	const ofSegment = yield* segment.planCut(position);
+	const producers = state.producers.changedAt <= endOffset ? null : yield* segments.producersAt(endOffset);
+	yield* segments.readIndexes(segment);
+	return {
+		offset,
+		version,
+		logEndOffset,
+		endOffset,
+		segment,
+		ofSegment,
+		producers
+	};
+}
+function preparedCut({ nextCut: cut, segments, logEndOffset }, offset) {
+	if (cut === null || cut instanceof Promise || cut.offset !== offset) return null;
+	return cut.version === segments.version && cut.logEndOffset === logEndOffset && cut.segment.indexes !== null ? cut : null;
+}
+function prepareCut(state, offset) {
+	if (state.nextCut instanceof Promise) return state.nextCut;
+	if (preparedCut(state, offset) !== null) return null;
+	let cut = null;
+	const done = prepare(state, function* () {
+		cut = offset >= state.logStartOffset && offset < state.logEndOffset ? yield* planCut(state, offset) : null;
+	})?.finally(() => {
+		state.nextCut = cut;
+	});
+	state.nextCut = done ?? cut;
+	return done ?? null;
+}
 function cutAt(state, offset) {
 	const { segments } = state;
-	const number = segments.floor(offset);
-	const segment = segments.at(number);
-	const position = segment.positionOf(offset);
-	const endOffset = Math.min(offset, segment.headerAt(position)?.baseOffset ?? offset);
-	if (endOffset < state.logStartOffset) return startOver(state, state.logStartOffset);
-	segments.indexesOf(segment);
-	segments.removeFrom(number + 1, state.log.config.fileDeleteDelayMs);
-	segment.truncateTo(position);
-	cutCaches(state, endOffset);
+	const cut = preparedCut(state, offset) ?? readNow(planCut(state, offset));
+	if (state.nextCut === cut) state.nextCut = null;
+	if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset);
+	segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs);
+	cut.segment.cut(cut.ofSegment);
+	state.producers = cut.producers ?? state.producers;
+	cutCaches(state, cut.endOffset);
 }
 function startOver(state, offset) {
 	const { context, segments } = state;
@@ -3235,7 +3550,6 @@ function startOver(state, offset) {
 }
 function cutCaches(state, endOffset) {
 	const { context, segments } = state;
-	const isUntouched = state.producers.changedAt <= endOffset;
 	state.logEndOffset = endOffset;
 	state.sizeBytes = segments.sizeBytes;
 	state.flusher.cutTo(endOffset);
@@ -3245,7 +3559,6 @@ function cutCaches(state, endOffset) {
 	state.epochs.truncateFromEnd(endOffset);
 	state.tail?.clear();
 	removeSnapshots(context.disk, segments.directory, (offset) => offset > endOffset);
-	if (!isUntouched) state.producers = segments.producersAt(endOffset);
 	state.flusher.writeEpochs();
 	context.events.recoveryPointFell(state.log);
 	context.disk.inOrder?.(segments.directory);
@@ -3467,11 +3780,31 @@ var PartitionLog = class {
 		const state = this.#state;
 		assert(offset >= state.logStartOffset && offset <= state.logEndOffset, "read within the log");
 		if (offset >= limits.endOffset || offset === state.logEndOffset || state.segments === null) return emptyBytes;
-		return state.tail?.read(offset, limits) ?? state.segments.read(offset, limits);
+		return state.tail?.read(offset, limits) ?? readNow(state.segments.read(offset, limits));
 	}
-	coldRead(offset, maxBytes) {
-		if (this.#isClosed || offset < this.logStartOffset || offset >= this.logEndOffset) return null;
-		return this.#state.segments?.coldRead(offset, maxBytes) ?? null;
+	fetch(offset, limits) {
+		const state = this.#state;
+		if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset)) return nothingFetched(limits);
+		assert(offset >= state.logStartOffset, "read within the log");
+		return readNow(readFetch(state, offset, limits));
+	}
+	async fetchLater(offset, limits) {
+		const state = this.#state;
+		if (state.segments === null) return nothingFetched(limits);
+		const { version } = this;
+		return state.segments.readLater(function* () {
+			return offset >= state.logStartOffset && state.segments.version === version ? yield* readFetch(state, offset, limits) : nothingFetched(limits);
+		});
+	}
+	get version() {
+		return this.#state.segments?.version ?? 0;
+	}
+	isInMemory(offset, reader) {
+		const state = this.#state;
+		return state.segments === null || offset >= state.logEndOffset || isInMemory(state, offset, reader);
+	}
+	isCold(offset) {
+		return this.#state.segments?.isCold(offset) ?? false;
 	}
 	endOffsetForEpoch(epoch) {
 		return this.#state.epochs.endOffset(epoch, this.logEndOffset);
@@ -3489,20 +3822,31 @@ var PartitionLog = class {
 		const state = this.#writable();
 		guarded(state, () => cutAt(state, offset));
 	}
+	prepareTruncation(offset) {
+		const state = this.#state;
+		return state.segments === null ? null : prepareCut(state, offset);
+	}
 	truncateFullyAndStartAt(offset) {
 		const state = this.#writable();
 		guarded(state, () => startOver(state, offset));
 	}
 	offsetForTimestamp(timestampMs) {
-		const { segments } = this.#state;
-		return segments && findTimestamp(segments, {
-			timestampMs,
-			from: this.logStartOffset
-		});
+		return readNow(this.#find(timestampMs));
 	}
 	maxTimestamp() {
-		const { segments } = this.#state;
-		return segments && findMaxTimestamp(segments, this.logStartOffset);
+		return readNow(this.#find("largest"));
+	}
+	async offsetForTimestampLater(timestampMs) {
+		return this.#state.segments?.readLater(() => this.#find(timestampMs)) ?? null;
+	}
+	*#find(timestampMs) {
+		const { segments, logStartOffset: from } = this.#state;
+		if (segments === null) return null;
+		if (timestampMs === "largest") return yield* findMaxTimestamp(segments, from);
+		return yield* findTimestamp(segments, {
+			timestampMs,
+			from
+		});
 	}
 	lastStableOffset(highWatermark) {
 		const firstUnstable = this.#state.producers.firstUnstableOffset(highWatermark);
@@ -3511,7 +3855,7 @@ var PartitionLog = class {
 	}
 	abortedTransactions(from, to) {
 		const { segments } = this.#state;
-		return segments === null ? [] : abortedBetween(segments, from, to);
+		return segments === null ? [] : readNow(abortedBetween(segments, from, to));
 	}
 	incrementLogStartOffset(to) {
 		const state = this.#state;
@@ -3534,7 +3878,7 @@ var PartitionLog = class {
 		state.producers.expire(nowWallMs, this.config.producerIdExpirationMs);
 		if (this.#context.failed !== null) return 0;
 		return guarded(state, () => {
-			const count = removableCount(state, highWatermark, nowWallMs);
+			const count = readNow(removableCount(state, highWatermark, nowWallMs));
 			if (count === 0) return 0;
 			if (count === state.segments.all.length) this.roll();
 			state.compactionPass++;
@@ -3544,17 +3888,32 @@ var PartitionLog = class {
 			return count;
 		});
 	}
+	prepareRetention(highWatermark, nowWallMs) {
+		const state = this.#state;
+		if (state.segments === null) return null;
+		return prepare(state, () => removableCount(state, highWatermark, nowWallMs));
+	}
+	prepareCompaction(highWatermark, nowWallMs) {
+		const state = this.#state;
+		if (state.segments === null || !this.config.cleanupCompact) return null;
+		const terms = {
+			config: this.config,
+			nowWallMs,
+			deletionsMayGo: true
+		};
+		return prepare(state, () => planCompaction(state, compactionLimits(state, highWatermark, terms)));
+	}
 	startCompaction(highWatermark, nowWallMs, deletionsMayGo = true, config = this.config) {
 		const state = this.#state;
 		if (state.segments === null) return null;
 		if (!config.cleanupCompact || this.#context.failed !== null) return null;
-		const firstUnstable = state.producers.firstUnstableOffset(highWatermark);
-		return planCompaction(state, {
+		const limits = compactionLimits(state, highWatermark, {
 			config,
-			stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark),
 			nowWallMs,
 			deletionsMayGo
 		});
+		const plan = readNow(planCompaction(state, limits));
+		return plan && new Compaction(state, limits, plan);
 	}
 	rollIfDue(nowWallMs) {
 		const { segments } = this.#state;
@@ -3636,7 +3995,8 @@ var LogContext = class {
 	files;
 	pendingFiles;
 	tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(delayMs, work));
-	indexes = new LoadedIndexes(indexBytesMax, (segment) => this.#unload(segment));
+	indexes;
+	activeIndexes;
 	nameSyncs = new Slots(nameSyncsAtOnce);
 	namesOfLogs = new SharedSync(() => this.disk.syncDirectoryLater(this.#directory));
 	#directory;
@@ -3649,6 +4009,9 @@ var LogContext = class {
 		this.logEvent = options.logEvent;
 		this.events = events;
 		this.warmBytes = options.warmBytes ?? warmBytes;
+		const bytesMax = options.indexBytesMax ?? indexBytesMax;
+		this.indexes = new LoadedIndexes(bytesMax, (segment) => this.#unload(segment));
+		this.activeIndexes = new LoadedIndexes(bytesMax, (segments) => this.later(0, () => this.#roll(segments)));
 		this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax);
 		this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? 16);
 		this.#directory = options.directory;
@@ -3675,6 +4038,13 @@ var LogContext = class {
 			segment.unload();
 		} catch (error) {
 			this.fail(error, segment.file.path);
+		}
+	}
+	#roll({ log, directory }) {
+		try {
+			if (!log.isClosed && this.#failed === null) log.roll();
+		} catch (error) {
+			this.fail(error, directory);
 		}
 	}
 	removeLater(paths, delayMs) {
@@ -4197,6 +4567,6 @@ function isFile(disk, path) {
 		throw error;
 	}
 }
-export { LogDirectory, decodeProducerSnapshot, findDuplicate, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter };
+export { LogDirectory, batchesWithin, decodeProducerSnapshot, endOfEmptied, findDuplicate, nothingFetched, parseEpochs, parseOffsets, parsePartitionDirectoryName, parsePartitionMetadata, plausibleHeader, positionOfBatchAfter };
 
 //# sourceMappingURL=log.js.map

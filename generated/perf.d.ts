@@ -1,4 +1,4 @@
-import { s as Compression } from "./types-index3.js";
+import { c as Compression } from "./types-index3.js";
 /** A histogram as threads send it to each other. */
 interface HistogramData {
   readonly buckets: Float64Array;

@@ -183,6 +183,10 @@ var NodeDisk = class {
 		const full = this.#resolve(path);
 		return attempt$1("look at", full, () => fs.statSync(full)).mtimeMs;
 	}
+	async modifiedAtMsLater(path) {
+		const full = this.#resolve(path);
+		return (await attemptLater("look at", full, () => fs.promises.stat(full))).mtimeMs;
+	}
 	#resolve(path) {
 		return isAbsolute(path) ? path : join(this.#root, path);
 	}
@@ -3556,6 +3560,11 @@ var GuardedDisk = class {
 	readFile(path) {
 		return this.#live.readFile(path);
 	}
+	async readFileLater(path) {
+		const bytes = await this.#live.readFileLater?.(path) ?? this.#live.readFile(path);
+		this.#check();
+		return bytes;
+	}
 	writeFileAtomic(path, content) {
 		this.#write(() => this.#disk.writeFileAtomic(path, content));
 	}
@@ -3584,6 +3593,10 @@ var GuardedDisk = class {
 	}
 	modifiedAtMs(path) {
 		return this.#live.modifiedAtMs?.(path) ?? null;
+	}
+	async modifiedAtMsLater(path) {
+		const disk = this.#live;
+		return disk.modifiedAtMsLater ? disk.modifiedAtMsLater(path) : this.modifiedAtMs(path);
 	}
 	get #live() {
 		this.#check();
@@ -4078,6 +4091,25 @@ var LateDisk = class {
 		}
 		return this.read(file, 0, file.sizeBytes);
 	}
+	async readFileLater(path) {
+		if (!this.exists(path)) throw missing$1("read", path);
+		return this.#look("read", path, async () => {
+			const file = await this.#disk.openLater(path);
+			try {
+				return await file.readLater(0, file.sizeBytes);
+			} finally {
+				file.close();
+			}
+		});
+	}
+	modifiedAtMsLater(path) {
+		return this.#look("look at", path, async () => await this.#disk.modifiedAtMsLater?.(path) ?? null);
+	}
+	#look(doing, path, look) {
+		return new Promise((resolve, reject) => {
+			this.#lanes.run([this.#laneOf(path)], () => this.#timed(doing, path, () => look().then(resolve, reject)));
+		});
+	}
 	writeFileAtomic(path, content) {
 		if (!this.#isLate) this.#disk.writeFileAtomic(path, content);
 		this.#known.made(path);
@@ -4158,7 +4190,8 @@ var LateDisk = class {
 		const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd);
 		file.useCount++;
 		try {
-			const landed = await (await this.#real(file, this.#names.placesOf(file.path)[0])).readLater(position, landedEnd - position);
+			const { path } = file;
+			const landed = await (file.real ?? await this.#look("open", path, () => this.#real(file, path))).readLater(position, landedEnd - position);
 			return late === null ? landed : joined(landed, late);
 		} finally {
 			this.release(file);
@@ -5190,7 +5223,7 @@ var ClusterNode = class {
 		});
 	}
 	#openLogs(own, metrics) {
-		const { config, warmLogBytes, openFileCountMax, birthsPerTurn } = this.#options;
+		const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = this.#options;
 		const { log } = topicReplicaConfig(emptyImage, own, config.nodeId, "");
 		return LogDirectory.open({
 			disk: this.#disk,
@@ -5200,6 +5233,7 @@ var ClusterNode = class {
 			configFor: () => log,
 			flushed: (elapsedMs) => metrics.flushTime.record(elapsedMs),
 			...warmLogBytes !== void 0 && { warmBytes: warmLogBytes },
+			...indexBytesMax !== void 0 && { indexBytesMax },
 			...birthsPerTurn !== void 0 && { newLogsPerTurn: birthsPerTurn },
 			...openFileCountMax !== void 0 && { openFileCountMax }
 		});
@@ -7131,6 +7165,9 @@ var FaultyDisk = class {
 	}
 	modifiedAtMs(path) {
 		return this.#disk.modifiedAtMs?.(path) ?? null;
+	}
+	async modifiedAtMsLater(path) {
+		return await this.#disk.modifiedAtMsLater?.(path) ?? null;
 	}
 	#full(path) {
 		return isAbsolute(path) ? join(path) : join(this.#root, path);

@@ -16,10 +16,9 @@ interface Random {
   bytes(count: number): Uint8Array;
 }
 /**
- * Files, synchronous on purpose: a write into the page cache costs a tenth of a hop to the thread pool, and nothing can
- * interleave. Calls that wait for the device (`readLater`, `sync`, `syncDirectoryLater`, `removeDirectory`) are
- * asynchronous. Paths use `/`; relative ones are under the disk's root. Failures are ClusterError DISK_FULL or
- * DISK_FAILED.
+ * Files. Changes are synchronous, so that nothing can interleave; a node that serves has a disk that shows them at once
+ * and makes them off the event loop. It reads only with the calls that end in `Later`. Paths use `/`; relative ones are
+ * under the disk's root. Failures are ClusterError DISK_FULL or DISK_FAILED.
  */
 interface Disk {
   open(path: string, options?: OpenOptions): DiskFile;
@@ -32,6 +31,8 @@ interface Disk {
   removeFile(path: string): void;
   removeDirectory(directory: string): Promise<void>;
   readFile(path: string): Uint8Array;
+  /** Reads the file as it is at the call, off the event loop. Absent if `readFile` never waits. */
+  readFileLater?(path: string): Promise<Uint8Array>;
   /**
    * Writes the file as a whole or not at all. It is durable when this returns: temporary file, fsync, rename, fsync of
    * the directory.
@@ -48,6 +49,7 @@ interface Disk {
   pageCacheId?(path: string): string | null;
   /** When the file was last written to, by the wall clock. Null or absent if it cannot be told. */
   modifiedAtMs?(path: string): number | null;
+  modifiedAtMsLater?(path: string): Promise<number | null>;
   /** How large the volume of this disk is, and how full. Null or absent if it cannot be told. */
   volume?(): Promise<VolumeSize | null>;
   /**
@@ -83,7 +85,7 @@ interface DiskFile {
   readonly written?: Promise<void> | null;
   /** Returns up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
   read(position: number, lengthBytes: number): Uint8Array;
-  /** Works like `read`, off the event loop, for bytes that may be on the device alone. */
+  /** Works like `read`, off the event loop. */
   readLater(position: number, lengthBytes: number): Promise<Uint8Array>;
   truncate(sizeBytes: number): void;
   /** Everything appended before the call is durable when it resolves. */

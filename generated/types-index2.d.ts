@@ -1,5 +1,5 @@
 import { C as DiskFile, D as VolumeSize, E as Random, S as Disk, T as LogLevel, _ as ProducerId, a as Timer, b as Uuid, d as BrokerEpoch, f as BrokerId, g as PartitionEpoch, h as Offset, i as VoterRefusal, l as ClusterError, m as NodeId, n as Voter, o as TimerQueue, p as LeaderEpoch, r as VoterChange, s as Slots, t as HostPort, v as QuorumEpoch, w as LogEvent, x as Clock, y as TopicId } from "./types-index.js";
-import { _ as RequestOf$1, d as ApiName, f as apis, l as ErrorCode, n as TransactionGuard, o as BatchHeader, p as Api, r as TransactionMarker, t as MarkerResult, u as ErrorName, v as ResponseOf$1 } from "./types-index3.js";
+import { d as ErrorName, f as ApiName, i as TransactionMarker, m as Api, n as StoredMarker, p as apis, r as TransactionGuard, s as BatchHeader, t as MarkerResult, u as ErrorCode, v as RequestOf$1, y as ResponseOf$1 } from "./types-index3.js";
 /**
  * The language in which messages between nodes are written down: tables of fields, as in protobuf. A number stands for
  * its field on the wire, so it keeps its meaning for ever, and a new field takes a new number. TypeScript infers the
@@ -1379,12 +1379,6 @@ declare class FilePool {
   adopt(file: PooledFile, handle: DiskFile): void;
   close(file: PooledFile): void;
 }
-/** `load` reads the bytes off the event loop, so that the next `read` need not wait. `release` frees them. */
-interface ColdRead {
-  readonly sizeBytes: number;
-  readonly load: () => Promise<void>;
-  readonly release: () => void;
-}
 /** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
 declare class PooledFile {
   #private;
@@ -1404,13 +1398,15 @@ declare class PooledFile {
   get sizeBytes(): number;
   append(parts: readonly Uint8Array[], sizeBytes: number): void;
   read(position: number, lengthBytes: number): Uint8Array;
-  /** A read whose bytes are loaded before, so that it need not wait for the device. Each reader has its own. */
-  coldRead(position: number, lengthBytes: number): ColdRead;
+  readLater(position: number, lengthBytes: number): Promise<Uint8Array>;
   /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
   truncate(sizeBytes: number): void;
   sync(): Promise<void>;
   syncNow(): void;
   close(): void;
+  /** Gives the descriptor back. The next use opens the file again. */
+  rest(): void;
+  get isClosed(): boolean;
 }
 /**
  * Fixed-size entries of an index, in memory in their disk format; appended to their file when the segment is sealed,
@@ -1441,6 +1437,20 @@ declare class IndexEntries {
   /** Brings the file up to date, without a sync. */
   write(disk: Disk): void;
 }
+/** One call that may wait for the device, in both of its forms. */
+interface DiskRead<T = unknown> {
+  /** If this file is closed before the result is used, its segment has left the log and the work is outdated. */
+  readonly file?: {
+    readonly isClosed?: boolean;
+  };
+  now(): T;
+  later(): Promise<T>;
+}
+/**
+ * Work that reads files. It yields each read instead of making it, so that it is written once and runs in two ways: with
+ * `readNow` while a node starts and in tools, and with `readLater` while it serves. Other work may run at each `yield*`.
+ */
+type Reading<T> = Generator<DiskRead, T, unknown>;
 interface SegmentIndexes {
   readonly offsets: IndexEntries;
   readonly times: IndexEntries;
@@ -1462,10 +1472,7 @@ interface SegmentSummary {
   readonly timesCrc: number;
   readonly abortedCrc: number;
 }
-/**
- * The loaded indexes of one data directory. When they take too much, the least recently used ones are unloaded, which
- * writes what their files do not hold yet.
- */
+/** Indexes in memory, within a budget. When they take too much, the least recently used ones have to go. */
 declare class LoadedIndexes<Owner extends object> {
   #private;
   constructor(bytesMax: number, unload: (owner: Owner) => void);
@@ -1475,7 +1482,7 @@ declare class LoadedIndexes<Owner extends object> {
 interface ScannedBatch {
   readonly header: BatchHeader;
   readonly position: number;
-  /** The batch's bytes; loaded only if they were not read anyway. Throws CORRUPT for a damaged marker. */
+  /** The batch's bytes, if it is a marker or the scan asked for them. Throws CORRUPT for a damaged marker. */
   bytes(): Uint8Array;
 }
 interface ReadLimits {
@@ -1487,8 +1494,17 @@ interface ReadLimits {
 }
 /** The log's list of segments, which knows how to load, rebuild and write indexes. */
 interface SegmentOwner {
+  /** This waits for the disk unless the indexes are in memory, as those of an active segment are. */
   indexesOf(segment: Segment): SegmentIndexes;
+  readIndexes(segment: Segment): Reading<SegmentIndexes>;
   settle(segment: Segment): SegmentSummary;
+}
+/** What a segment is like after a cut at `position`. */
+interface SegmentCut {
+  readonly position: number;
+  readonly endOffset: Offset;
+  readonly maxTimestampMs: number;
+  readonly offsetOfMaxTimestamp: Offset;
 }
 /** One `.log` file. Invariant: its batches are whole, and their offsets ascend from `baseOffset` on. */
 declare class Segment {
@@ -1505,11 +1521,13 @@ declare class Segment {
   writtenAtWallMs: number | null;
   /** This is null while the indexes are not in memory. */
   indexes: SegmentIndexes | null;
+  /** Readers that need the indexes while they are being loaded wait for the same load. */
+  loading: Promise<void> | null;
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null;
   /** Every transaction that began below this offset has its marker in an earlier segment; null if not known yet. */
   decidedBelow: Offset | null;
-  /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
+  /** The segment is not in the log yet: compaction writes it, or a scan fills its indexes. They stay in memory. */
   isDetached: boolean;
   constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number);
   get sizeBytes(): number;
@@ -1517,6 +1535,8 @@ declare class Segment {
   get notesKnown(): boolean;
   get isEmpty(): boolean;
   /** Returns −1 if the first batch has no timestamp or is damaged, because damage there must not stop appends. */
+  readFirstTimestampMs(): Reading<number | null>;
+  /** An active segment knows it without a read. */
   firstTimestampMs(): number | null;
   /** Returns whether the file, its relative offsets or one of its indexes has no room for a batch. */
   isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean;
@@ -1528,136 +1548,32 @@ declare class Segment {
   forgetNotes(): void;
   /** Takes over what a verified summary says, so that the segment need not be scanned. */
   restoreNotes(summary: SegmentSummary): void;
+  /** Takes over the indexes and notes that a scan of the same file has put into `scanned`. */
+  adoptNotes(scanned: Segment): void;
   get bytesSinceIndexEntry(): number;
   unload(): void;
   /**
    * Returns whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch;
    * null if no batch of this segment reaches `offset`.
    */
-  read(offset: Offset, limits: ReadLimits): Uint8Array | null;
-  /** Returns the bytes that a read at `offset` reads first. They nearly always suffice. */
-  firstRange(offset: Offset, maxBytes: number): {
-    readonly start: number;
-    readonly lengthBytes: number;
-  };
+  read(offset: Offset, limits: ReadLimits): Reading<Uint8Array | null>;
+  /** Returns about where `offset` lies, as far as memory tells; otherwise the segment's start. */
+  roughPositionOf(offset: Offset): number;
   /** Returns the position of the first batch that reaches `offset`; the file's end if there is none. */
-  positionOf(offset: Offset): number;
-  /** Returns the first batch whose largest timestamp is at or after `timestampMs`. */
-  firstBatchAtOrAfter(timestampMs: number): ScannedBatch | null;
+  positionOf(offset: Offset): Reading<number>;
+  /** Returns a position before which every batch is older than `timestampMs`. */
+  positionBefore(timestampMs: number): Reading<number>;
   /** Returns the header of the batch at `position`; null at the file's end. */
-  headerAt(position: number): BatchHeader | null;
+  headerAt(position: number): Reading<BatchHeader | null>;
   /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
   scan(range: {
     readonly from: number;
-  }, visit: (batch: ScannedBatch) => boolean): number;
-  /** Cuts the segment at a batch boundary: first the file, durably, then the indexes. */
-  truncateTo(position: number): void;
-}
-/**
- * Group commit: one sync at a time. Requests during a sync share the next one, since the one under way may have begun
- * before their data was written.
- */
-declare class SharedSync {
-  #private;
-  constructor(sync: () => Promise<void>);
-  request(): Promise<void>;
-}
-/**
- * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
- * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
- * whole requests, are given back at once.
- *
- * Invariant: contiguous, and the last one ends at the log's end.
- */
-declare class TailCache {
-  #private;
-  constructor(budget: TailBudget);
-  /** Bytes of the blocks, unused room included. */
-  get sizeBytes(): number;
-  append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void;
-  /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
-  read(offset: Offset, limits: ReadLimits): Uint8Array | null;
-  clear(): void;
-}
-/** Bounds the tails of all logs of a directory together. The one that has been idle longest is cleared first. */
-declare class TailBudget {
-  #private;
-  readonly later: (delayMs: number, work: () => void) => void;
-  constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void);
-  grew(tail: TailCache): void;
-  /** The tail holds less. It keeps its place in the order of use. */
-  changed(tail: TailCache): void;
-  cleared(tail: TailCache): void;
-}
-interface LogDirectoryOptions {
-  readonly disk: Disk;
-  readonly directory: string;
-  readonly clock: Clock;
-  readonly logEvent: LogEvent;
-  readonly configFor: (topicName: string) => LogConfig;
-  readonly openFileCountMax?: number;
-  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
-  readonly newLogsPerTurn?: number;
-  /** See LogContext. A simulation sets it low in order to meet cold reads. */
-  readonly warmBytes?: number;
-  /** Receives the duration of each fsync of a segment. */
-  readonly flushed?: (elapsedMs: number) => void;
-}
-interface LogIdentity {
-  readonly topicId: TopicId;
-  readonly topicName: string;
-  readonly partition: number;
-}
-interface NewLog extends LogIdentity {
-  readonly config: LogConfig;
-}
-/** What the parts of a log see of their PartitionLog. The values change, so the parts keep no copies. */
-interface LogOwner extends NewLog {
-  readonly isClosed: boolean;
-  readonly recoveryPoint: Offset;
-  readonly firstDirtyOffset: Offset;
-}
-interface DirectoryEvents {
-  /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
-  directoryNeeded(path: string, log: LogIdentity): void;
-  damaged(log: LogIdentity, error: ClusterError): void;
-  /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
-  recoveryPointFell(log: LogOwner): void;
-  /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
-  startMoved(): void;
-  flushed(elapsedMs: number): void;
-}
-/** What all logs of one data directory share: its ports, its budgets and its health. */
-declare class LogContext {
-  #private;
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly logEvent: LogEvent;
-  readonly events: DirectoryEvents;
-  /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
-  readonly warmBytes: number;
-  readonly files: FilePool;
-  readonly pendingFiles: PendingFiles;
-  readonly tails: TailBudget;
-  readonly indexes: LoadedIndexes<Segment>;
-  /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
-  readonly nameSyncs: Slots;
-  /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
-  readonly namesOfLogs: SharedSync;
-  constructor(options: LogDirectoryOptions, events: DirectoryEvents);
-  directoryOf({ topicName, partition }: LogIdentity): string;
-  /** The first failed write or fsync sets this. No log of the directory takes an append after that. */
-  get failed(): ClusterError | null;
-  /** After a failed write nothing is known about what the disk holds, so the first failure is kept for good. */
-  fail(error: unknown, path: string): ClusterError;
-  /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
-  removeLater(paths: readonly string[], delayMs: number): void;
-  /** Calls `work` after the delay, unless `stop` is called before. */
-  later(delayMs: number, work: () => void): void;
-  /** What cannot be removed now is removed at the next start. */
-  removeDirectory(path: string): void;
-  /** Cancels everything that waits. Renamed files are found and removed at the next start. */
-  stop(): void;
+    readonly wantsBytes?: (header: BatchHeader) => boolean;
+  }, visit: (batch: ScannedBatch) => boolean): Reading<number>;
+  /** Reads what `cut` must know of the batches before `position`, which is a batch boundary. */
+  planCut(position: number): Reading<SegmentCut>;
+  /** Cuts first the file, durably, then the indexes. */
+  cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentCut): void;
 }
 interface ProducedBatch {
   readonly lastSequence: number;
@@ -1691,6 +1607,248 @@ interface AppendTerms {
   /** The transaction version of a marker. The default is 0. */
   readonly markerVersion?: number;
 }
+interface OffsetSpan {
+  readonly firstOffset: Offset;
+  /** Offset of the marker. */
+  readonly lastOffset: Offset;
+}
+/** A transaction whose marker is in the log, but perhaps not yet replicated. */
+interface DecidedTransaction extends OffsetSpan {
+  readonly producerId: ProducerId;
+  readonly committed: boolean;
+}
+type ProducerVerdict = {
+  readonly kind: 'next';
+} | {
+  readonly kind: 'duplicate';
+  readonly batch: ProducedBatch;
+} | {
+  readonly kind: 'rejected';
+  readonly errorCode: ErrorCode;
+  readonly errorMessage: string;
+  /** The phrase for the debug log, if the rejection is a rare one. */
+  readonly event?: string;
+};
+/**
+ * What a partition remembers of its producers: the last five batches of each, and where open transactions begin. It is
+ * a fold over the batches of the log; nothing here decides what is in the log except through `check`.
+ */
+declare class ProducerStates {
+  #private;
+  get count(): number;
+  get changedAt(): Offset;
+  get(producerId: ProducerId): ProducerEntry | undefined;
+  entries(): Iterable<ProducerEntry>;
+  /** Returns the producers with an open transaction, the oldest transaction first. */
+  openTransactions(): Iterable<ProducerEntry>;
+  get undetermined(): readonly OffsetSpan[];
+  /**
+   * Checks a batch before the leader writes it, and changes nothing. The order of the checks matters: a fenced producer
+   * can recover from INVALID_PRODUCER_EPOCH, but not from INVALID_TXN_STATE (KAFKA-19690).
+   */
+  check(header: BatchHeader, marker: StoredMarker | null, leaderEpoch: LeaderEpoch, terms?: AppendTerms): ProducerVerdict;
+  /** Notes a marker that the leader has just appended and applied, for the guards that are under way. */
+  noteMarker({ producerId, lastOffset }: BatchHeader, transactionVersion: number): void;
+  /** Takes in a batch of the log, after its write or in a replay. Returns the transaction that a marker ended. */
+  apply(header: BatchHeader, marker: StoredMarker | null): DecidedTransaction | null;
+  /**
+   * Returns the first offset of a transaction that is open, or whose marker is not below the high watermark; null if
+   * there is none. Until its marker is replicated, a transaction may still be truncated and decided otherwise.
+   */
+  firstUnstableOffset(highWatermark: Offset): Offset | null;
+  firstOpenOffset(): Offset | null;
+  /**
+   * Forgets producers whose last record is older than `expirationMs`, but none with an open transaction, and none that
+   * has appended since the last look: its records may carry timestamps of years ago, and its last batch may be sent
+   * again. It looks only every few minutes, which leaves the time for that.
+   */
+  expire(nowWallMs: number, expirationMs: number): number;
+  /** Puts back what a snapshot as of `offset` holds, into an empty state. */
+  restore(entries: readonly ProducerEntry[], undetermined: readonly OffsetSpan[], offset: Offset): void;
+}
+/** What stays of the snapshot at `offset` when it comes to vouch for another segment. */
+interface KeptSnapshot {
+  readonly directory: string;
+  readonly offset: Offset;
+  readonly states: ProducerStates;
+  readonly epochsCrc: number | null;
+}
+/** The segments of one log, oldest first. Invariant: never empty once opened; the last one is the active one. */
+declare class Segments implements SegmentOwner {
+  #private;
+  readonly directory: string;
+  readonly context: LogContext;
+  readonly log: LogOwner;
+  constructor(context: LogContext, log: LogOwner);
+  /** This number grows whenever bytes at offsets that stay in the log change: by a cut, by compaction, by closing. */
+  get version(): number;
+  /** See `readLater` in reading.ts. @throws ClusterError STOPPING once the log is closed */
+  readLater<T>(begin: () => Reading<T>): T | Promise<T>;
+  get isOnDisk(): boolean;
+  get unwritten(): Promise<void> | null;
+  get all(): readonly Segment[];
+  get first(): Segment;
+  get active(): Segment;
+  get sizeBytes(): number;
+  adopt(baseOffset: Offset): Segment;
+  create(baseOffset: Offset): Segment;
+  /** Adds the first segment of a new log. Its directory and file are made when it is used. */
+  createPending(): void;
+  /** Returns the number of the segment that holds `offset`, if any does; −1 below the first. */
+  floor(offset: Offset): number;
+  at(number: number): Segment;
+  /** Lists the segments from the one that holds `offset` on. Retention may remove some while the caller reads. */
+  from(offset: Offset): Generator<Segment>;
+  /** Returns where the next segment begins; for the active one, the log's end. */
+  endOffset(number: number, logEndOffset: Offset): Offset;
+  producersAt(offset: Offset): Reading<ProducerStates>;
+  indexesOf(segment: Segment): SegmentIndexes;
+  readIndexes(segment: Segment): Reading<SegmentIndexes>;
+  /** Reads the snapshot at the end of a sealed segment. Without a good one, `states` or the batches tell its producers. */
+  keptAt(offset: Offset, states?: ProducerStates): Reading<KeptSnapshot>;
+  reset(segment: Segment): SegmentIndexes;
+  /** Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
+  largestTimestampMs(segment: Segment): Reading<number>;
+  /** See `Segment.decidedBelow`. The snapshot that tells it is the one that the segment before is loaded by. */
+  decidedBelow(segment: Segment): Reading<Offset>;
+  /** Returns false if the segment has no aborted transaction. Its indexes are loaded only if no summary is at hand. */
+  mayHaveAborted(segment: Segment): Reading<boolean>;
+  /** The age of a segment whose records have no timestamp counts from here. */
+  writtenAtMs(segment: Segment): Reading<number>;
+  /** Brings the index files up to date and returns the summary that they match. */
+  settle(segment: Segment): SegmentSummary;
+  /** Creates the segment that compaction makes of neighbours, beside the first. It counts as old as the youngest. */
+  detached(sources: readonly Segment[]): Reading<Segment>;
+  discard(segment: Segment): void;
+  /**
+   * Puts a compacted segment in the place of its sources, which are durable. A crash before the name `.swap` is durable
+   * leaves the sources; after a later one, `completeSwap` finishes the replacement. The snapshot at the end must stop
+   * vouching for the last source first. The one at the start stays, because it vouches for the segment before.
+   */
+  replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void;
+  /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
+  removeOldest(count: number, delayMs: number): void;
+  /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Durable when it returns. */
+  removeFrom(number: number, delayMs: number): void;
+  /** See PartitionLog.read. Damage is reported here, because the reader gets no more than an error code. */
+  read(offset: Offset, limits: ReadLimits): Reading<Uint8Array>;
+  /** Returns true if more than `warmBytes` of the log follow `offset`. */
+  isCold(offset: Offset): boolean;
+  close(): void;
+}
+/**
+ * Group commit: one sync at a time. Requests during a sync share the next one, since the one under way may have begun
+ * before their data was written.
+ */
+declare class SharedSync {
+  #private;
+  constructor(sync: () => Promise<void>);
+  request(): Promise<void>;
+}
+/**
+ * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
+ * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
+ * whole requests, are given back at once.
+ *
+ * Invariant: contiguous, and the last one ends at the log's end.
+ */
+declare class TailCache {
+  #private;
+  constructor(budget: TailBudget);
+  /** Bytes of the blocks, unused room included. */
+  get sizeBytes(): number;
+  append(baseOffset: Offset, endOffset: Offset, bytes: Uint8Array): void;
+  /** Returns true if the tail holds `offset`. A tail that just misses it keeps more from now on. */
+  reaches(offset: Offset): boolean;
+  /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
+  read(offset: Offset, limits: ReadLimits): Uint8Array | null;
+  clear(): void;
+}
+/** Bounds the tails of all logs of a directory together. The one that has been idle longest is cleared first. */
+declare class TailBudget {
+  #private;
+  readonly later: (delayMs: number, work: () => void) => void;
+  constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void);
+  grew(tail: TailCache): void;
+  /** The tail holds less. It keeps its place in the order of use. */
+  changed(tail: TailCache): void;
+  cleared(tail: TailCache): void;
+}
+interface LogDirectoryOptions {
+  readonly disk: Disk;
+  readonly directory: string;
+  readonly clock: Clock;
+  readonly logEvent: LogEvent;
+  readonly configFor: (topicName: string) => LogConfig;
+  readonly openFileCountMax?: number;
+  /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
+  readonly newLogsPerTurn?: number;
+  /** See LogContext. A simulation sets these low in order to meet cold reads and unloaded indexes. */
+  readonly warmBytes?: number;
+  readonly indexBytesMax?: number;
+  /** Receives the duration of each fsync of a segment. */
+  readonly flushed?: (elapsedMs: number) => void;
+}
+interface LogIdentity {
+  readonly topicId: TopicId;
+  readonly topicName: string;
+  readonly partition: number;
+}
+interface NewLog extends LogIdentity {
+  readonly config: LogConfig;
+}
+/** What the parts of a log see of their PartitionLog. The values change, so the parts keep no copies. */
+interface LogOwner extends NewLog {
+  readonly isClosed: boolean;
+  readonly recoveryPoint: Offset;
+  readonly firstDirtyOffset: Offset;
+  roll(): void;
+}
+interface DirectoryEvents {
+  /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
+  directoryNeeded(path: string, log: LogIdentity): void;
+  damaged(log: LogIdentity, error: ClusterError): void;
+  /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
+  recoveryPointFell(log: LogOwner): void;
+  /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
+  startMoved(): void;
+  flushed(elapsedMs: number): void;
+}
+/** What all logs of one data directory share: its ports, its budgets and its health. */
+declare class LogContext {
+  #private;
+  readonly disk: Disk;
+  readonly clock: Clock;
+  readonly logEvent: LogEvent;
+  readonly events: DirectoryEvents;
+  /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
+  readonly warmBytes: number;
+  readonly files: FilePool;
+  readonly pendingFiles: PendingFiles;
+  readonly tails: TailBudget;
+  /** The indexes of sealed segments. Unloading one writes what its files do not hold yet. */
+  readonly indexes: LoadedIndexes<Segment>;
+  /** An append cannot wait for the indexes of the active segment, so a log that has to give them up is rolled. */
+  readonly activeIndexes: LoadedIndexes<Segments>;
+  /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
+  readonly nameSyncs: Slots;
+  /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
+  readonly namesOfLogs: SharedSync;
+  constructor(options: LogDirectoryOptions, events: DirectoryEvents);
+  directoryOf({ topicName, partition }: LogIdentity): string;
+  /** The first failed write or fsync sets this. No log of the directory takes an append after that. */
+  get failed(): ClusterError | null;
+  /** After a failed write nothing is known about what the disk holds, so the first failure is kept for good. */
+  fail(error: unknown, path: string): ClusterError;
+  /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
+  removeLater(paths: readonly string[], delayMs: number): void;
+  /** Calls `work` after the delay, unless `stop` is called before. */
+  later(delayMs: number, work: () => void): void;
+  /** What cannot be removed now is removed at the next start. */
+  removeDirectory(path: string): void;
+  /** Cancels everything that waits. Renamed files are found and removed at the next start. */
+  stop(): void;
+}
 /** What opening a log after an unclean stop found and did. */
 interface RecoveryReport {
   readonly scannedBytes: number;
@@ -1705,8 +1863,21 @@ interface RecoveryReport {
 interface CompactionPass {
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean;
-  /** Resolves when the disk has done what the steps so far have asked of it. */
-  written(): Promise<void>;
+  /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
+  stepLater(): Promise<boolean>;
+}
+interface FetchLimits extends ReadLimits {
+  /** A replica gets every batch. A consumer is spared emptied ones, and may need the aborted transactions. */
+  readonly reader: 'replica' | 'readUncommitted' | 'readCommitted';
+}
+interface Fetched {
+  /** Whole batches. They may be a view: do not change them. */
+  readonly records: Uint8Array;
+  /** What a reader of committed records must know about these batches; null for other readers. */
+  readonly abortedTransactions: {
+    producerId: ProducerId;
+    firstOffset: Offset;
+  }[] | null;
 }
 /** What the checkpoints of the data directory say about one log. An offset that they lack is 0. */
 interface LogCheckpoints {
@@ -1734,10 +1905,11 @@ type AppendResult$1 = {
   readonly errorMessage: string;
 };
 /**
- * One replica of a partition: an append-only sequence of batches in segments. Synchronous, with a single owner; only
- * `flush` waits for the device. It knows neither which replica leads nor how far replication is.
- *
- * A broker has one for every replica, idle or not, so this object has few fields. The data is in log-state.ts.
+ * One replica of a partition: an append-only sequence of batches in segments, with a single owner. It knows neither
+ * which replica leads nor how far replication is. Every change is synchronous. A node that serves must not wait for the
+ * disk, so it reads with the methods that end in `Later`, and calls `prepare…` before a change that has to read. The
+ * other readers are for tools and tests. A broker has one for every replica, idle or not, so this object has few
+ * fields. The data is in log-state.ts.
  */
 declare class PartitionLog {
   #private;
@@ -1800,8 +1972,15 @@ declare class PartitionLog {
    * @throws ClusterError CORRUPT if the bytes at `offset` are not what was stored, DISK_FAILED
    */
   read(offset: Offset, limits: ReadLimits): Uint8Array;
-  /** Prepares a read of bytes that may have left the page cache. Returns null if they are taken to be in memory. */
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null;
+  /** Works like `read`, for a fetch. It waits for the disk unless `isInMemory` says otherwise. */
+  fetch(offset: Offset, limits: FetchLimits): Fetched;
+  /** Works like `fetch`. The result holds only while `version` is the same as before the call. */
+  fetchLater(offset: Offset, limits: FetchLimits): Promise<Fetched>;
+  /** This number grows with every truncation, and whenever compaction replaces a segment. */
+  get version(): number;
+  isInMemory(offset: Offset, reader: FetchLimits['reader']): boolean;
+  /** Returns true if `offset` is so far from the end that it has probably left the page cache. */
+  isCold(offset: Offset): boolean;
   /** Returns the largest known epoch up to `epoch`, and where it ends. LeaderEpochs has the edge cases. */
   endOffsetForEpoch(epoch: LeaderEpoch): {
     epoch: LeaderEpoch;
@@ -1813,11 +1992,14 @@ declare class PartitionLog {
    * epochs that the logs diverge there.
    */
   truncateTo(offset: Offset): void;
+  /** Reads what `truncateTo` needs. Returns null if that can be called now; otherwise ask again after the promise. */
+  prepareTruncation(offset: Offset): Promise<void> | null;
   /** Drops everything, because the leader's log begins after this one ends. */
   truncateFullyAndStartAt(offset: Offset): void;
   /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */
   offsetForTimestamp(timestampMs: number): RecordPosition | null;
   maxTimestamp(): RecordPosition | null;
+  offsetForTimestampLater(timestampMs: number | 'largest'): Promise<RecordPosition | null>;
   lastStableOffset(highWatermark: Offset): Offset;
   /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): {
@@ -1831,6 +2013,10 @@ declare class PartitionLog {
    * expired active segment is rolled first. Also forgets expired producers. Returns the number of segments removed.
    */
   enforceRetention(highWatermark: Offset, nowWallMs: number): number;
+  /** Works like `prepareTruncation`, for `enforceRetention`. */
+  prepareRetention(highWatermark: Offset, nowWallMs: number): Promise<void> | null;
+  /** Works like `prepareTruncation`, for `startCompaction`. */
+  prepareCompaction(highWatermark: Offset, nowWallMs: number): Promise<void> | null;
   /**
    * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Returns
    * null if the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and
@@ -2506,11 +2692,26 @@ declare class FollowerState {
   lag: number;
   /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
   doubtfulBelow: Offset | null;
+  /** Why the reads before a truncation have failed. It is handled with the next answer. */
+  truncationFailure: Error | null;
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch);
   nextFetch(log: EpochView): FetchPosition;
   decide(asked: FetchPosition, result: ReplicaFetchResult, log: EpochView): FollowerAction;
   /** A follower's high watermark is the leader's, limited by its own log end. It falls only with a truncation. */
   highWatermark(own: Offset, ofLeader: Offset, logEndOffset: Offset): Offset;
+}
+/** Records that the tail of a log does not have, read off the event loop for one answer. */
+declare class FileFetch {
+  #private;
+  /** Resolves when `take` can be called. It never rejects. */
+  readonly loaded: Promise<void>;
+  constructor(log: PartitionLog, offset: number, limits: FetchLimits);
+  get isLoaded(): boolean;
+  get sizeBytes(): number;
+  /** Returns false if the log was cut, compacted or replaced since the read began. */
+  isOf(log: PartitionLog): boolean;
+  /** Returns the batches that fit into the answer. @throws ClusterError as the read did */
+  take(room: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched;
 }
 /** A leader keeps one session for each broker that fetches from it. */
 interface FetchSession {
@@ -2524,6 +2725,8 @@ interface FetchSession {
   queue: FollowerPosition[];
   /** Positions whose follower has newer metadata. They are read again with new metadata, or at the deadline. */
   readonly awaitingMetadata: Set<FollowerPosition>;
+  /** The positions whose `fromFile` is set. */
+  readonly readingFiles: Set<FollowerPosition>;
   parked: ParkedReplicaFetch | null;
 }
 interface ParkedReplicaFetch {
@@ -2543,7 +2746,7 @@ interface Room {
 }
 /**
  * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer.
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many files are being read.
  */
 type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom';
 type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer;
@@ -2566,15 +2769,12 @@ declare class FollowerPosition {
   isQueued: boolean;
   /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
   isCounted: boolean;
-  /** Set if the records at the fetch offset may have left the page cache: they are being loaded, or wait to be read. */
-  cold: {
-    readonly read: ColdRead;
-    isLoaded: boolean;
-  } | null;
+  /** Set if the records at the fetch offset are not in memory: they are being read, or wait for an answer. */
+  fromFile: FileFetch | null;
   constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId);
   /** The follower has named this partition in a later fetch. */
   update(named: ReplicaFetchPartition): void;
-  releaseCold(): void;
+  dropFromFile(): void;
   markSent(result: ReplicaFetchResult): void;
 }
 /**
@@ -2718,11 +2918,16 @@ interface ProducePart {
 }
 interface ParkedFetch$1 {
   readonly request: FetchRequest;
+  readonly requester: Requester;
   /** The waiters of each partition that the request names. */
   readonly parkedAt: readonly PartitionWaiters[];
   readonly answer: (results: readonly FetchResult[]) => void;
   timer: Timer | null;
   unsubscribe: () => void;
+  /** The fetch is answered with whatever there is. */
+  isDue: boolean;
+  /** Whether files are being read for it, and whether there was a reason meanwhile to try again. */
+  reading: 'no' | 'yes' | 'woken';
 }
 /** A DeleteRecords that waits until no live replica begins below its offset. */
 interface ParkedDeletion {
@@ -2869,17 +3074,22 @@ interface ReplicationContext {
   /** Stops serving a partition whose log has failed. The other partitions go on. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void;
 }
-/** Returns null if there is not enough yet. With `force` it returns whatever there is. */
-type AttemptFetch = (request: FetchRequest, force: boolean) => readonly FetchResult[] | null;
+type Attempted = readonly FetchResult[] | null;
 /**
- * Consumers' fetches that found too little and are parked. A change of a partition wakes those that are parked on it.
+ * Gives null if there is not enough yet, unless `isDue` says that the fetch cannot wait any longer. It returns a promise
+ * if files have to be read.
+ */
+type AttemptFetch = (fetch: ParkedFetch$1, isDue: () => boolean) => Attempted | Promise<Attempted>;
+/**
+ * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that are parked on it.
  * They are tried again once, at the end of the turn, so that one answer has everything that the turn brought.
  */
 declare class FetchPurgatory {
   #private;
   constructor(clock: Clock, timers: TimerQueue, attempt: AttemptFetch);
   get size(): number;
-  park(request: FetchRequest, parkedAt: readonly PartitionWaiters[], requester: Requester): Promise<readonly FetchResult[]>;
+  /** With `triesNow` the first attempt is made here, where no change of a partition can be missed during its reads. */
+  park(asked: Pick<ParkedFetch$1, 'request' | 'requester' | 'parkedAt'>, triesNow: boolean): Promise<readonly FetchResult[]>;
   wake(partition: Partition): void;
   /** Answers every parked fetch with the records that are there. */
   stop(): void;
@@ -2891,9 +3101,11 @@ declare class ConsumerReads {
   constructor(context: ReplicationContext);
   /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]>;
-  /** Answers a fetch at once, even if that blocks on the disk. It is for the test kit, not for requests. */
+  /** Answers a fetch at once, even if that waits for the disk. It is for the test kit, not for requests. */
   peek(request: FetchRequest): readonly FetchResult[];
+  /** A lookup by time waits for the disk here, so requests take `listOffsetLater`. */
   listOffset(request: ListOffsetRequest): ListOffsetResult;
+  listOffsetLater(request: ListOffsetRequest): Promise<ListOffsetResult>;
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult;
   producers(topicId: TopicId, number: number): ProducersResult;
   /** Lists the in-sync followers from which a consumer can read on at `offset`, the furthest first. */
@@ -4109,6 +4321,8 @@ interface ClusterNodeOptions {
   readonly replicasPerTurn?: number;
   /** This is passed to the log directory as `warmBytes` of LogDirectoryOptions. */
   readonly warmLogBytes?: number;
+  /** This is passed to the log directory too. */
+  readonly indexBytesMax?: number;
   readonly birthsPerTurn?: number;
   /** Segment files that may be open at a time. */
   readonly openFileCountMax?: number;

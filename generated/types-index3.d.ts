@@ -3238,4 +3238,4 @@ interface TransactionGuard {
   /** A producer that the log does not know may not begin above this sequence, or an earlier batch would be lost. */
   readonly firstSequenceMax: number;
 }
-export { RequestOf as _, RecordHeader as a, TimestampType as c, ApiName as d, apis as f, IncomingResponseOf as g, Encodable as h, DecodedRecord as i, ErrorCode as l, Decoded as m, TransactionGuard as n, BatchHeader as o, Api as p, TransactionMarker as r, Compression as s, MarkerResult as t, ErrorName as u, ResponseOf as v, Struct as y };
+export { IncomingResponseOf as _, DecodedRecord as a, Struct as b, Compression as c, ErrorName as d, ApiName as f, Encodable as g, Decoded as h, TransactionMarker as i, TimestampType as l, Api as m, StoredMarker as n, RecordHeader as o, apis as p, TransactionGuard as r, BatchHeader as s, MarkerResult as t, ErrorCode as u, RequestOf as v, ResponseOf as y };

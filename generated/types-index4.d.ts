@@ -1,4 +1,4 @@
-import { a as RecordHeader, c as TimestampType, f as apis, g as IncomingResponseOf, h as Encodable, i as DecodedRecord, m as Decoded, p as Api, s as Compression, y as Struct } from "./types-index3.js";
+import { _ as IncomingResponseOf, a as DecodedRecord, b as Struct, c as Compression, g as Encodable, h as Decoded, l as TimestampType, m as Api, o as RecordHeader, p as apis } from "./types-index3.js";
 import { t as HostPort } from "./types-index.js";
 /** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
 declare const exitCodes: {

@@ -138,6 +138,7 @@ export class SimNode {
         replicasPerTurn: 2,
         birthsPerTurn: 1,
         warmLogBytes: 2048,
+        indexBytesMax: 1024,
         durable: this.disks.quorum.durable.load(),
         store: this.disks.store(this.#world, this.owner),
         links: new SimLinks(this.#network, this.host),

@@ -427,9 +427,11 @@ export class Simulation {
 
   /** Runs the checkers, for which all disks work: they must see what is stored, even if a disk fails for its node. */
   #look(nodeId: NodeId): void {
+    const disk = this.#nodes[nodeId - 1]?.disks.logs
     this.#isLooking = true
     try {
-      this.#oracle.afterEvent(nodeId)
+      // Checkers read the logs of the node at once, which the node itself must not.
+      disk?.offLoop(() => this.#oracle.afterEvent(nodeId))
     } finally {
       this.#isLooking = false
     }

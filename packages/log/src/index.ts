@@ -7,6 +7,12 @@ export type { AppendResult, PartitionLog } from './partition-log.ts'
 export { findDuplicate, type ProducerEntry } from './producers/producer-state.ts'
 export { decodeProducerSnapshot, type ProducerSnapshot } from './producers/producer-snapshot.ts'
 export type { RecoveryReport } from './log-state.ts'
-export type { ColdRead } from './segment/file-pool.ts'
+export {
+  batchesWithin,
+  endOfEmptied,
+  type Fetched,
+  type FetchLimits,
+  nothingFetched,
+} from './fetching.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'

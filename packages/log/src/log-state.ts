@@ -3,8 +3,10 @@ import type { LogContext, LogOwner } from './directory/context.ts'
 import { type Durability, Flusher } from './flusher.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import { ProducerStates } from './producers/producer-state.ts'
+import type { Reading } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
+import type { Cut } from './truncation.ts'
 import { WrittenEnd } from './written-end.ts'
 
 /** What opening a log after an unclean stop found and did. */
@@ -44,6 +46,10 @@ export interface LogState extends LogContent {
   sizeBytes: number
   /** Number of the latest compaction pass. Truncation and retention increase it too, which ends a pass under way. */
   compactionPass: number
+  /** The steps of that pass. The next pass ends them first, because both would write files of the same names. */
+  compactionSteps: Generator<unknown, void> | null
+  /** A truncation whose reads are under way, or are done. */
+  nextCut: Promise<void> | Cut | null
 }
 
 /**
@@ -90,6 +96,8 @@ export function logStateOf(content: LogContent, durability: Durability): LogStat
     tail: null,
     sizeBytes: segments.sizeBytes,
     compactionPass: 0,
+    compactionSteps: null,
+    nextCut: null,
   }
 }
 
@@ -103,4 +111,23 @@ export function guarded<T>(state: LogState, work: () => T): T {
     }
     throw error
   }
+}
+
+/**
+ * Does work off the event loop for the sake of what it leaves in memory, so that it can be done again without a read.
+ * Returns null if it needs none now. The promise rejects as `guarded` throws, unless the log was closed meanwhile.
+ */
+export function prepare(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
+  if (state.log.isClosed || state.context.failed !== null) return null
+  const result = guarded(state, () => state.segments.readLater(begin))
+  if (!(result instanceof Promise)) return null
+  return result.then(
+    () => undefined,
+    (error: unknown) => {
+      if (state.log.isClosed) return
+      guarded(state, () => {
+        throw error
+      })
+    },
+  )
 }

@@ -11,12 +11,31 @@ import {
   stampBatch,
   type StoredMarker,
 } from '@trimaran/protocol'
-import { type CompactionPass, planCompaction } from './compaction/compaction.ts'
+import {
+  Compaction,
+  compactionLimits,
+  type CompactionPass,
+  planCompaction,
+} from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
 import { formatEpochs } from './directory/checkpoints.ts'
 import type { LogContext, NewLog } from './directory/context.ts'
+import {
+  type Fetched,
+  type FetchLimits,
+  isInMemory,
+  nothingFetched,
+  readFetch,
+} from './fetching.ts'
 import { type FollowerBatch, readFollowerBatches, runsOf } from './follower-batches.ts'
-import { guarded, type LogState, newLogState, noFiles, type RecoveryReport } from './log-state.ts'
+import {
+  guarded,
+  type LogState,
+  newLogState,
+  noFiles,
+  prepare,
+  type RecoveryReport,
+} from './log-state.ts'
 import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
@@ -24,11 +43,11 @@ import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
 import { removableCount } from './retention.ts'
 import { isRollDue, needsRoll } from './rolling.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
-import type { ColdRead } from './segment/file-pool.ts'
 import { findMaxTimestamp, findTimestamp, type RecordPosition } from './segment/lookups.ts'
+import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import { TailCache } from './tail-cache.ts'
-import { cutAt, startOver } from './truncation.ts'
+import { cutAt, prepareCut, startOver } from './truncation.ts'
 
 export type AppendResult =
   | {
@@ -46,10 +65,11 @@ interface MarkedBatch {
 }
 
 /**
- * One replica of a partition: an append-only sequence of batches in segments. Synchronous, with a single owner; only
- * `flush` waits for the device. It knows neither which replica leads nor how far replication is.
- *
- * A broker has one for every replica, idle or not, so this object has few fields. The data is in log-state.ts.
+ * One replica of a partition: an append-only sequence of batches in segments, with a single owner. It knows neither
+ * which replica leads nor how far replication is. Every change is synchronous. A node that serves must not wait for the
+ * disk, so it reads with the methods that end in `Later`, and calls `prepare…` before a change that has to read. The
+ * other readers are for tools and tests. A broker has one for every replica, idle or not, so this object has few
+ * fields. The data is in log-state.ts.
  */
 export class PartitionLog {
   readonly topicId: TopicId
@@ -324,13 +344,44 @@ export class PartitionLog {
     assert(offset >= state.logStartOffset && offset <= state.logEndOffset, 'read within the log')
     const isAtEnd = offset >= limits.endOffset || offset === state.logEndOffset
     if (isAtEnd || state.segments === null) return emptyBytes
-    return state.tail?.read(offset, limits) ?? state.segments.read(offset, limits)
+    return state.tail?.read(offset, limits) ?? readNow(state.segments.read(offset, limits))
   }
 
-  /** Prepares a read of bytes that may have left the page cache. Returns null if they are taken to be in memory. */
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null {
-    if (this.#isClosed || offset < this.logStartOffset || offset >= this.logEndOffset) return null
-    return this.#state.segments?.coldRead(offset, maxBytes) ?? null
+  /** Works like `read`, for a fetch. It waits for the disk unless `isInMemory` says otherwise. */
+  fetch(offset: Offset, limits: FetchLimits): Fetched {
+    const state = this.#state
+    if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset))
+      return nothingFetched(limits)
+    assert(offset >= state.logStartOffset, 'read within the log')
+    return readNow(readFetch(state, offset, limits))
+  }
+
+  /** Works like `fetch`. The result holds only while `version` is the same as before the call. */
+  async fetchLater(offset: Offset, limits: FetchLimits): Promise<Fetched> {
+    const state = this.#state
+    if (state.segments === null) return nothingFetched(limits)
+    const { version } = this
+    return state.segments.readLater(function* () {
+      const isThere = offset >= state.logStartOffset && state.segments.version === version
+      return isThere ? yield* readFetch(state, offset, limits) : nothingFetched(limits)
+    })
+  }
+
+  /** This number grows with every truncation, and whenever compaction replaces a segment. */
+  get version(): number {
+    return this.#state.segments?.version ?? 0
+  }
+
+  isInMemory(offset: Offset, reader: FetchLimits['reader']): boolean {
+    const state = this.#state
+    return (
+      state.segments === null || offset >= state.logEndOffset || isInMemory(state, offset, reader)
+    )
+  }
+
+  /** Returns true if `offset` is so far from the end that it has probably left the page cache. */
+  isCold(offset: Offset): boolean {
+    return this.#state.segments?.isCold(offset) ?? false
   }
 
   /** Returns the largest known epoch up to `epoch`, and where it ends. LeaderEpochs has the edge cases. */
@@ -358,6 +409,12 @@ export class PartitionLog {
     guarded(state, () => cutAt(state, offset))
   }
 
+  /** Reads what `truncateTo` needs. Returns null if that can be called now; otherwise ask again after the promise. */
+  prepareTruncation(offset: Offset): Promise<void> | null {
+    const state = this.#state
+    return state.segments === null ? null : prepareCut(state, offset)
+  }
+
   /** Drops everything, because the leader's log begins after this one ends. */
   truncateFullyAndStartAt(offset: Offset): void {
     const state = this.#writable()
@@ -366,13 +423,22 @@ export class PartitionLog {
 
   /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */
   offsetForTimestamp(timestampMs: number): RecordPosition | null {
-    const { segments } = this.#state
-    return segments && findTimestamp(segments, { timestampMs, from: this.logStartOffset })
+    return readNow(this.#find(timestampMs))
   }
 
   maxTimestamp(): RecordPosition | null {
-    const { segments } = this.#state
-    return segments && findMaxTimestamp(segments, this.logStartOffset)
+    return readNow(this.#find('largest'))
+  }
+
+  async offsetForTimestampLater(timestampMs: number | 'largest'): Promise<RecordPosition | null> {
+    return this.#state.segments?.readLater(() => this.#find(timestampMs)) ?? null
+  }
+
+  *#find(timestampMs: number | 'largest'): Reading<RecordPosition | null> {
+    const { segments, logStartOffset: from } = this.#state
+    if (segments === null) return null
+    if (timestampMs === 'largest') return yield* findMaxTimestamp(segments, from)
+    return yield* findTimestamp(segments, { timestampMs, from })
   }
 
   lastStableOffset(highWatermark: Offset): Offset {
@@ -384,7 +450,7 @@ export class PartitionLog {
   /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
     const { segments } = this.#state
-    return segments === null ? [] : abortedBetween(segments, from, to)
+    return segments === null ? [] : readNow(abortedBetween(segments, from, to))
   }
 
   /** Follows DeleteRecords or the leader's log start. The caller keeps `to` at or below the high watermark. */
@@ -411,7 +477,7 @@ export class PartitionLog {
     state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
     if (this.#context.failed !== null) return 0
     return guarded(state, () => {
-      const count = removableCount(state, highWatermark, nowWallMs)
+      const count = readNow(removableCount(state, highWatermark, nowWallMs))
       if (count === 0) return 0
       if (count === state.segments.all.length) this.roll()
       state.compactionPass++
@@ -420,6 +486,23 @@ export class PartitionLog {
       this.incrementLogStartOffset(Math.max(state.logStartOffset, state.segments.first.baseOffset))
       return count
     })
+  }
+
+  /** Works like `prepareTruncation`, for `enforceRetention`. */
+  prepareRetention(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
+    const state = this.#state
+    if (state.segments === null) return null
+    return prepare(state, () => removableCount(state, highWatermark, nowWallMs))
+  }
+
+  /** Works like `prepareTruncation`, for `startCompaction`. */
+  prepareCompaction(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
+    const state = this.#state
+    if (state.segments === null || !this.config.cleanupCompact) return null
+    const terms = { config: this.config, nowWallMs, deletionsMayGo: true }
+    return prepare(state, () =>
+      planCompaction(state, compactionLimits(state, highWatermark, terms)),
+    )
   }
 
   /**
@@ -437,10 +520,9 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
-    // An open transaction counts below the log's start too, because a power loss may move the start back.
-    const firstUnstable = state.producers.firstUnstableOffset(highWatermark)
-    const stableOffset = Math.min(highWatermark, firstUnstable ?? highWatermark)
-    return planCompaction(state, { config, stableOffset, nowWallMs, deletionsMayGo })
+    const limits = compactionLimits(state, highWatermark, { config, nowWallMs, deletionsMayGo })
+    const plan = readNow(planCompaction(state, limits))
+    return plan && new Compaction(state, limits, plan)
   }
 
   rollIfDue(nowWallMs: number): void {

@@ -1,5 +1,6 @@
 import type { Offset } from '@trimaran/common'
 import type { LogState } from './log-state.ts'
+import type { Reading } from './segment/reading.ts'
 import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 
@@ -7,7 +8,11 @@ import type { Segments } from './segment/segments.ts'
  * Returns how many of the oldest segments may be removed, for their age, the log's size or the log's start. None of
  * them reaches past the high watermark. If it is all of them, the active one is to be rolled first.
  */
-export function removableCount(state: LogState, highWatermark: Offset, nowWallMs: number): number {
+export function* removableCount(
+  state: LogState,
+  highWatermark: Offset,
+  nowWallMs: number,
+): Reading<number> {
   const { segments } = state
   const { config } = state.log
   let excessBytes =
@@ -21,17 +26,17 @@ export function removableCount(state: LogState, highWatermark: Offset, nowWallMs
     if (endOffset > highWatermark) break
     const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes
     const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active
-    if (!isExcess && !isBelowStart && !isExpired(segments, segment, nowWallMs)) break
+    if (!isExcess && !isBelowStart && !(yield* isExpired(segments, segment, nowWallMs))) break
     excessBytes -= segment.sizeBytes
     count++
   }
   return count
 }
 
-function isExpired(segments: Segments, segment: Segment, nowWallMs: number): boolean {
+function* isExpired(segments: Segments, segment: Segment, nowWallMs: number): Reading<boolean> {
   const { config } = segments.log
   if (!config.cleanupDelete || config.retentionMs < 0) return false
-  const largestMs = segments.largestTimestampMs(segment)
-  const sinceMs = largestMs >= 0 ? largestMs : segments.writtenAtMs(segment)
+  const largestMs = yield* segments.largestTimestampMs(segment)
+  const sinceMs = largestMs >= 0 ? largestMs : yield* segments.writtenAtMs(segment)
   return nowWallMs - sinceMs > config.retentionMs
 }

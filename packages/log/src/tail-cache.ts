@@ -105,15 +105,18 @@ export class TailCache {
     })
   }
 
+  /** Returns true if the tail holds `offset`. A tail that just misses it keeps more from now on. */
+  reaches(offset: Offset): boolean {
+    const first = this.#batches[this.#first]
+    if (first === undefined) return false
+    if (offset < first.baseOffset) this.#widen(first, offset)
+    return offset >= first.baseOffset
+  }
+
   /** Returns null if the tail does not reach back to `offset`. The result is a view unless it spans blocks. */
   read(offset: Offset, limits: ReadLimits): Uint8Array | null {
+    if (!this.reaches(offset)) return null
     const batches = this.#batches
-    const first = batches[this.#first]
-    if (first === undefined) return null
-    if (offset < first.baseOffset) {
-      this.#widen(first, offset)
-      return null
-    }
     let low = this.#first
     let high = batches.length - 1
     while (low < high) {

@@ -1,21 +1,74 @@
 import type { Offset } from '@trimaran/common'
-import type { LogState } from './log-state.ts'
+import { type LogState, prepare } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots } from './producers/snapshots.ts'
+import { type Reading, readNow } from './segment/reading.ts'
+import type { Segment, SegmentCut } from './segment/segment.ts'
+
+/** Everything that a truncation has to read. It holds as long as the log stays as it is. */
+export interface Cut {
+  readonly offset: Offset
+  readonly version: number
+  readonly logEndOffset: Offset
+  /** Where the log ends afterwards. */
+  readonly endOffset: Offset
+  readonly segment: Segment
+  readonly ofSegment: SegmentCut
+  /** The producers at `endOffset`; null if the batches that go have not changed them. */
+  readonly producers: ProducerStates | null
+}
+
+/** Prepares to drop the batches that reach `offset`, which lies within the log. It changes nothing. */
+function* planCut(state: LogState, offset: Offset): Reading<Cut> {
+  const { segments, logEndOffset } = state
+  const { version } = segments
+  const segment = segments.at(segments.floor(offset))
+  const position = yield* segment.positionOf(offset)
+  const endOffset = Math.min(offset, (yield* segment.headerAt(position))?.baseOffset ?? offset)
+  const ofSegment = yield* segment.planCut(position)
+  const isUntouched = state.producers.changedAt <= endOffset
+  const producers = isUntouched ? null : yield* segments.producersAt(endOffset)
+  // The snapshot that vouches for the indexes goes with the next segment, so they must be in memory before.
+  yield* segments.readIndexes(segment)
+  return { offset, version, logEndOffset, endOffset, segment, ofSegment, producers }
+}
+
+/** Returns the cut that was prepared, if it is the one at `offset` and the log has not changed since. */
+function preparedCut(
+  { nextCut: cut, segments, logEndOffset }: LogState,
+  offset: Offset,
+): Cut | null {
+  if (cut === null || cut instanceof Promise || cut.offset !== offset) return null
+  const isSameLog = cut.version === segments.version && cut.logEndOffset === logEndOffset
+  return isSameLog && cut.segment.indexes !== null ? cut : null
+}
+
+/** See PartitionLog.prepareTruncation. */
+export function prepareCut(state: LogState, offset: Offset): Promise<void> | null {
+  if (state.nextCut instanceof Promise) return state.nextCut
+  if (preparedCut(state, offset) !== null) return null
+  let cut: Cut | null = null
+  const reading = prepare(state, function* () {
+    const isWithin = offset >= state.logStartOffset && offset < state.logEndOffset
+    cut = isWithin ? yield* planCut(state, offset) : null
+  })
+  const done = reading?.finally(() => {
+    state.nextCut = cut
+  })
+  state.nextCut = done ?? cut
+  return done ?? null
+}
 
 /** Drops the batches that reach `offset`, which lies within the log. */
 export function cutAt(state: LogState, offset: Offset): void {
   const { segments } = state
-  const number = segments.floor(offset)
-  const segment = segments.at(number)
-  const position = segment.positionOf(offset)
-  const endOffset = Math.min(offset, segment.headerAt(position)?.baseOffset ?? offset)
-  if (endOffset < state.logStartOffset) return startOver(state, state.logStartOffset)
-  // The indexes are loaded first, because the snapshot that vouches for them goes with the next segment.
-  segments.indexesOf(segment)
-  segments.removeFrom(number + 1, state.log.config.fileDeleteDelayMs)
-  segment.truncateTo(position)
-  cutCaches(state, endOffset)
+  const cut = preparedCut(state, offset) ?? readNow(planCut(state, offset))
+  if (state.nextCut === cut) state.nextCut = null
+  if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset)
+  segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs)
+  cut.segment.cut(cut.ofSegment)
+  state.producers = cut.producers ?? state.producers
+  cutCaches(state, cut.endOffset)
 }
 
 /** Drops all batches. The log then begins and ends at `offset`. */
@@ -38,7 +91,6 @@ export function startOver(state: LogState, offset: Offset): void {
 /** Corrects everything that was derived from the batches that are gone. */
 function cutCaches(state: LogState, endOffset: Offset): void {
   const { context, segments } = state
-  const isUntouched = state.producers.changedAt <= endOffset
   state.logEndOffset = endOffset
   state.sizeBytes = segments.sizeBytes
   state.flusher.cutTo(endOffset)
@@ -49,7 +101,6 @@ function cutCaches(state: LogState, endOffset: Offset): void {
   state.tail?.clear()
   // The removal is durable, or a power loss could bring back a snapshot of the history that was cut off.
   removeSnapshots(context.disk, segments.directory, offset => offset > endOffset)
-  if (!isUntouched) state.producers = segments.producersAt(endOffset)
   // Recovery trusts the file of epochs and the checkpoints, so both are corrected before the next append.
   state.flusher.writeEpochs()
   context.events.recoveryPointFell(state.log)

@@ -245,7 +245,7 @@ test('a log without a record answers as one that is ready for records and has no
     ends: epochs.map(epoch => log.endOffsetForEpoch(epoch)),
     epochAt: log.leaderEpochAt(0),
     read: log.read(0, { maxBytes: 100, endOffset: 0, minOneBatch: true }),
-    coldRead: log.coldRead(0, 100),
+    isInMemory: log.isInMemory(0, 'readCommitted'),
     times: [log.offsetForTimestamp(0), log.maxTimestamp()],
     stable: log.lastStableOffset(0),
     aborted: log.abortedTransactions(0, 10),

@@ -1,100 +1,230 @@
-import { must, type Offset } from '@trimaran/common'
+import { must, Prng } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
-import { readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { batch, Bench } from './support.ts'
+import { batchesWithin, type FetchLimits, type PartitionLog } from '../src/index.ts'
+import { SimDisk } from '../src/testing/index.ts'
+import { batch, Bench, errorWith, headersIn, marker, topicId, topicName } from './support.ts'
 
-const limits = { maxBytes: 10_000, endOffset: Infinity, minOneBatch: true }
+const limits: FetchLimits = {
+  maxBytes: 10_000,
+  endOffset: Infinity,
+  minOneBatch: true,
+  reader: 'replica',
+}
+const firstMs = 1_700_000_000_000
 
-/** A log in segments of four batches, with nothing in memory. Its last eight batches count as warm. */
-async function filled(batches = 100): Promise<Bench> {
-  const bench = new Bench({ config: { segmentBytes: 500 }, warmBytes: 1000 })
-  bench.appendMany(batches, { valueBytes: 50 })
-  await bench.restart()
-  return bench
+/** Notes the reads that would have kept the event loop waiting. */
+class WatchedDisk extends SimDisk {
+  waits: string[] = []
+
+  override open(...args: Parameters<SimDisk['open']>): ReturnType<SimDisk['open']> {
+    const file = super.open(...args)
+    const read = file.read.bind(file)
+    file.read = (position, lengthBytes) => {
+      this.waits.push(file.path)
+      return read(position, lengthBytes)
+    }
+    return file
+  }
+
+  override readFile(path: string): Uint8Array {
+    this.waits.push(path)
+    return super.readFile(path)
+  }
+
+  async readFileLater(path: string): Promise<Uint8Array> {
+    return this.content(path)
+  }
 }
 
-const firstOffset = (bytes: Uint8Array): Offset => readBatchHeader(bytes, 0).baseOffset
-
-test('loaded bytes are read without the disk until they are released', async () => {
-  const bench = await filled()
-  bench.log.read(0, limits)
-  const cold = must(bench.log.coldRead(0, limits.maxBytes), 'the start of the log is cold')
-  await cold.load()
-  const reads = bench.count('read')
-  const bytes = bench.log.read(0, limits)
-  expect(firstOffset(bytes)).toBe(0)
-  expect(bytes.length).toBeGreaterThan(400)
-  expect(reads()).toBe(0)
-  cold.release()
-  expect(bench.log.read(0, limits)).toEqual(bytes)
-  expect(reads()).toBe(1)
-})
-
-test('each reader of a segment keeps its own loaded bytes', async () => {
-  const bench = await filled()
-  const cold = [0, 2, 0].map(offset => must(bench.log.coldRead(offset, 200), `${offset} is cold`))
-  for (const { load } of cold) await load()
-  must(cold[2], 'a third reader').release()
-  const reads = bench.count('read')
-  expect(firstOffset(bench.log.read(0, { ...limits, maxBytes: 200 }))).toBe(0)
-  expect(firstOffset(bench.log.read(2, { ...limits, maxBytes: 200 }))).toBe(2)
-  expect(reads()).toBe(0)
-})
-
-test('bytes that are released during their load are not kept', async () => {
-  const bench = await filled()
-  const cold = must(bench.log.coldRead(0, limits.maxBytes), 'the start of the log is cold')
-  const loading = cold.load()
-  cold.release()
-  await loading
-  const reads = bench.count('read')
-  bench.log.read(0, limits)
-  expect(reads()).toBe(1)
-})
-
-test('a reader that goes on where it stopped finds each piece loaded', async () => {
-  const bench = await filled()
-  let offset = 0
-  for (;;) {
-    const cold = bench.log.coldRead(offset, 700)
-    if (cold === null) break
-    await cold.load()
-    const reads = bench.count('read')
-    const bytes = bench.log.read(offset, { ...limits, maxBytes: 700 })
-    expect(reads()).toBe(0)
-    expect(firstOffset(bytes)).toBe(offset)
-    cold.release()
-    const sizeBytes = readBatchHeader(bytes, 0).sizeBytes
-    offset += bytes.length / sizeBytes
+/** A log of one producer in segments of four batches, opened anew, so that only its active segment is known. */
+async function filled(options: ConstructorParameters<typeof Bench>[0] = {}) {
+  const disk = new WatchedDisk({ random: new Prng(1) })
+  const bench = new Bench({ ...options, config: { segmentBytes: 500, ...options.config }, disk })
+  for (let at = 0; at < 50; at++) {
+    const producer = { producerId: 1, producerEpoch: 0, baseSequence: at }
+    bench.append({ valueBytes: 50, timestampMs: firstMs + at, ...producer })
   }
-  expect(offset).toBeGreaterThan(85)
-  expect(offset).toBeLessThan(100)
+  await bench.restart()
+  disk.waits = []
+  return { bench, disk, log: bench.log }
+}
+
+const offsetsOf = (bytes: Uint8Array): number[] => headersIn(bytes).map(each => each.baseOffset)
+
+async function prepared(prepare: () => Promise<void> | null): Promise<void> {
+  for (let reading = prepare(); reading !== null; reading = prepare()) await reading
+}
+
+test('the first fetch from an old segment loads its indexes and its records off the loop', async () => {
+  const { log, disk } = await filled()
+  expect(log.isInMemory(5, 'replica')).toBe(false)
+  expect(offsetsOf((await log.fetchLater(5, limits)).records)).toEqual([5, 6, 7])
+  expect(disk.waits).toEqual([])
 })
 
-test('the end of the log, deleted offsets and future offsets need no loading', async () => {
-  const bench = await filled()
-  expect(bench.log.coldRead(95, 10_000)).toBe(null)
-  expect(bench.log.coldRead(100, 10_000)).toBe(null)
-  expect(bench.log.coldRead(101, 10_000)).toBe(null)
-  expect((await filled(5)).log.coldRead(0, 10_000)).toBe(null)
-  bench.log.incrementLogStartOffset(50)
-  expect(bench.log.coldRead(49, 10_000)).toBe(null)
-  expect(bench.log.coldRead(50, 10_000)).not.toBe(null)
+test('a lost index is rebuilt off the loop, once for all who wait for it', async () => {
+  const { bench, log, disk } = await filled()
+  disk.removeFile(bench.path(4, 'timeindex'))
+  disk.removeFile(bench.path(8, 'snapshot'))
+  const fetched = await Promise.all([5, 6, 7].map(offset => log.fetchLater(offset, limits)))
+  expect(fetched.map(({ records }) => offsetsOf(records))).toEqual([[5, 6, 7], [6, 7], [7]])
+  expect(bench.events.filter(({ phrase }) => phrase === 'segment indexes rebuilt')).toHaveLength(1)
+  expect(disk.waits).toEqual([])
 })
 
-test('bytes that were cut off while they were loaded are never read', async () => {
-  const bench = new Bench({ warmBytes: 0 })
-  bench.appendMany(20, { value: 'old' })
-  const cold = must(bench.log.coldRead(10, limits.maxBytes), 'everything is cold')
-  const loading = cold.load()
-  bench.log.truncateTo(10)
-  // What a follower appends is not kept in memory, so it is read from the file.
-  for (let baseOffset = 10; baseOffset < 20; baseOffset++)
-    bench.log.appendAsFollower(batch({ value: 'new', baseOffset, leaderEpoch: 1 }))
-  await loading
+test('lookups by time read off the loop', async () => {
+  const { log, disk } = await filled()
+  expect(await log.offsetForTimestampLater(firstMs + 22)).toMatchObject({ offset: 22 })
+  expect(await log.offsetForTimestampLater('largest')).toMatchObject({ offset: 49 })
+  expect(disk.waits).toEqual([])
+})
+
+test('aborted transactions are looked up off the loop, with the records that they belong to', async () => {
+  const { bench, disk } = await filled()
+  bench.append({ producerId: 2, producerEpoch: 0, baseSequence: 0, isTransactional: true })
+  bench.appendMany(10, { valueBytes: 50 })
+  bench.appendBytes(marker({ producerId: 2, committed: false }), 0)
+  bench.log.roll()
+  await bench.restart()
+  disk.waits = []
+  const fetched = await bench.log.fetchLater(50, { ...limits, reader: 'readCommitted' })
+  expect(fetched.abortedTransactions).toEqual([{ producerId: 2, firstOffset: 50 }])
+  expect(disk.waits).toEqual([])
+})
+
+test('an append after a clean start reads nothing', async () => {
+  const { bench, disk } = await filled()
+  bench.appendMany(10, { valueBytes: 50 })
+  bench.log.rollIfDue(firstMs)
+  expect(disk.waits).toEqual([])
+})
+
+test('a prepared truncation reads nothing, and neither does the append after it', async () => {
+  const { bench, log, disk } = await filled()
+  await prepared(() => log.prepareTruncation(22))
+  expect(log.logEndOffset).toBe(50)
+  log.truncateTo(22)
+  expect(log.producer(1)?.batches.at(-1)?.lastSequence).toBe(21)
+  expect(bench.append({ producerId: 1, producerEpoch: 0, baseSequence: 22 })).toBe(22)
+  expect(disk.waits).toEqual([])
+})
+
+test('a truncation that was prepared before an append is prepared anew', async () => {
+  const { bench, log } = await filled()
+  bench.append()
+  await prepared(() => log.prepareTruncation(50))
+  bench.append({ producerId: 1, producerEpoch: 0, baseSequence: 50 })
+  expect(log.prepareTruncation(50)).not.toBe(null)
+  await prepared(() => log.prepareTruncation(50))
+  log.truncateTo(50)
+  expect(log.producer(1)?.batches.at(-1)?.lastSequence).toBe(49)
+})
+
+test('prepared retention reads nothing', async () => {
+  const { log, disk } = await filled({ config: { retentionMs: 100 } })
+  await prepared(() => log.prepareRetention(50, firstMs + 120))
+  expect(log.enforceRetention(50, firstMs + 120)).toBe(5)
+  expect(disk.waits).toEqual([])
+})
+
+test('compaction is planned and done off the loop', async () => {
+  const config = { cleanupCompact: true, minCompactionLagMs: 10, maxCompactionLagMs: 1000 }
+  const { log, disk } = await filled({ config })
+  await prepared(() => log.prepareCompaction(50, firstMs + 5000))
+  const pass = must(log.startCompaction(50, firstMs + 5000), 'the whole log is dirty')
+  while (await pass.stepLater());
+  expect(log.firstDirtyOffset).toBe(48)
+  expect(disk.waits).toEqual([])
+})
+
+test('a pass that is overtaken during a read does not remove the file of the next one', async () => {
+  const { bench, log, disk } = await filled({ config: { cleanupCompact: true } })
+  const isCopying = (): boolean => disk.exists(`${bench.path()}.cleaned`)
+  const first = must(log.startCompaction(50, firstMs), 'the whole log is dirty')
+  while (!isCopying()) first.step()
+  const second = must(log.startCompaction(50, firstMs), 'it still is')
+  expect(isCopying()).toBe(false)
+  while (!isCopying()) second.step()
+  expect(await first.stepLater()).toBe(false)
+  while (await second.stepLater());
+  expect(log.firstDirtyOffset).toBe(48)
+})
+
+test.each<[string, (log: PartitionLog) => void]>([
+  ['cut', log => log.truncateTo(5)],
+  ['emptied', log => log.truncateFullyAndStartAt(5)],
+  ['shortened by retention', log => void log.enforceRetention(50, 3e12)],
+])('a fetch gives nothing if the log is %s during its read', async (_, change) => {
+  const { log } = await filled()
+  log.read(5, limits)
+  const fetching = log.fetchLater(5, limits)
+  change(log)
+  if (log.logEndOffset === 5) log.appendAsFollower(batch({ baseOffset: 5, leaderEpoch: 1 }))
+  expect((await fetching).records).toHaveLength(0)
+})
+
+test('a lookup by time begins anew if retention takes the segment that it reads', async () => {
+  const { log } = await filled({ config: { retentionMs: 100 } })
+  const looking = log.offsetForTimestampLater(firstMs)
+  log.enforceRetention(50, firstMs + 120)
+  expect(await looking).toMatchObject({ offset: 20 })
+})
+
+test('a read of a log that is closed meanwhile ends with an error', async () => {
+  const { log } = await filled()
+  const fetching = log.fetchLater(5, limits)
+  log.abandon()
+  await expect(fetching).rejects.toEqual(errorWith('STOPPING'))
+})
+
+test('a log whose active indexes exceed the budget is rolled, so that no append has to load them', async () => {
+  const { bench, log, disk } = await filled({
+    indexBytesMax: 100,
+    config: { indexIntervalBytes: 1 },
+  })
+  const other = bench.directory.create({ topicId, topicName, partition: 1, config: bench.config })
+  const segmentCount = log.segmentCount
+  for (let count = 0; count < 3; count++) other.appendAsLeader(batch(), 0)
+  bench.clock.advance(0)
   await settled()
-  const bytes = bench.log.read(10, limits)
-  expect(Buffer.from(bytes).includes('old')).toBe(false)
-  expect(Buffer.from(bytes).includes('new')).toBe(true)
+  expect(log.segmentCount).toBe(segmentCount + 1)
+  bench.append()
+  expect(disk.waits).toEqual([])
+})
+
+test('a log that cannot be opened leaves no index that is written later', async () => {
+  const { bench, disk } = await filled({ indexBytesMax: 1000, config: { indexIntervalBytes: 1 } })
+  bench.appendMany(10, { valueBytes: 50 })
+  bench.checkpointHighWatermark(60)
+  const damaged = disk.content(bench.path(56)).map((byte, at) => (at === 100 ? byte ^ 1 : byte))
+  disk.writeFileAtomic(bench.path(56), damaged)
+  bench.kill('process')
+  expect(bench.directory.log(topicId, 0)).toBeUndefined()
+  const written: string[] = []
+  disk.fault = (operation, path) => {
+    if (operation === 'open' && path.startsWith(`${bench.logDirectory}/`)) written.push(path)
+    return null
+  }
+  const other = bench.directory.create({ topicId, topicName, partition: 1, config: bench.config })
+  for (let count = 0; count < 100; count++) other.appendAsLeader(batch({ valueBytes: 50 }), 0)
+  expect(written).toEqual([])
+})
+
+test('only offsets far from the end count as cold', async () => {
+  const { log } = await filled({ warmBytes: 1000 })
+  expect([0, 38, 45, 49].map(offset => log.isCold(offset))).toEqual([true, true, false, false])
+})
+
+test('batches that were read for more room are cut to whole ones', async () => {
+  const { log } = await filled()
+  const { records } = await log.fetchLater(4, limits)
+  const within = (maxBytes: number, minOneBatch = false): number[] =>
+    offsetsOf(batchesWithin(records, { maxBytes, minOneBatch }))
+  expect([within(1000), within(300), within(10), within(10, true)]).toEqual([
+    [4, 5, 6, 7],
+    [4, 5],
+    [],
+    [4],
+  ])
 })

@@ -67,6 +67,7 @@ interface BenchOptions {
   seed?: number
   disk?: SimDisk
   warmBytes?: number
+  indexBytesMax?: number
 }
 
 /** A data directory with one log, whose process can be stopped, killed and started again. */
@@ -77,10 +78,12 @@ export class Bench {
   readonly flushesMs: number[] = []
   config: LogConfig
   readonly warmBytes: number | undefined
+  readonly indexBytesMax: number | undefined
   directory!: LogDirectory
 
   constructor(options: BenchOptions = {}) {
     this.warmBytes = options.warmBytes
+    this.indexBytesMax = options.indexBytesMax
     this.disk = options.disk ?? new SimDisk({ random: new Prng(options.seed ?? 1) })
     this.config = { ...defaultLogConfig, ...options.config }
     this.open()
@@ -94,6 +97,7 @@ export class Bench {
       clock: this.clock,
       configFor: () => this.config,
       ...(this.warmBytes !== undefined && { warmBytes: this.warmBytes }),
+      ...(this.indexBytesMax !== undefined && { indexBytesMax: this.indexBytesMax }),
       flushed: elapsedMs => this.flushesMs.push(elapsedMs),
       logEvent: (level, phrase, fields) => this.events.push({ level, phrase, fields }),
     })

@@ -303,7 +303,7 @@ export class ClusterNode {
   }
 
   #openLogs(own: BrokerConfig, metrics: BrokerMetrics): LogDirectory {
-    const { config, warmLogBytes, openFileCountMax, birthsPerTurn } = this.#options
+    const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = this.#options
     // The configurations of topics come with the metadata. Until then every log has the broker's own values.
     const { log } = topicReplicaConfig(emptyImage, own, config.nodeId, '')
     return LogDirectory.open({
@@ -314,6 +314,7 @@ export class ClusterNode {
       configFor: () => log,
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
+      ...(indexBytesMax !== undefined && { indexBytesMax }),
       ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
       ...(openFileCountMax !== undefined && { openFileCountMax }),
     })

@@ -105,20 +105,27 @@ describe('a late disk', () => {
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
       late.beLate()
       const open = new Map<string, DiskFile[]>()
+      const reads: Promise<void>[] = []
       for (let steps = 0; steps < 120; steps++) {
-        step(random, disks, open)
+        disk.offLoop(() => step(random, disks, open))
         for (const [one, two] of open.values()) {
           const from = random.between(0, two?.sizeBytes ?? 0)
-          expect(one?.read(from, 7)).toEqual(two?.read(from, 7))
+          expect(disk.offLoop(() => one?.read(from, 7))).toEqual(two?.read(from, 7))
         }
-        expect(contentOf(late)).toEqual(contentOf(plain))
+        const content = contentOf(plain)
+        expect(disk.offLoop(() => contentOf(late))).toEqual(content)
+        for (const [path, text] of steps % 10 === 0 ? Object.entries(content) : []) {
+          const read = late.readFileLater(path)
+          reads.push(read.then(bytes => expect(Buffer.from(bytes).toString()).toBe(text)))
+        }
         if (random.between(0, 1) === 0) await answerOne()
       }
       let isSettled = false
       void late.settled().then(() => (isSettled = true))
       while (!isSettled) await answerOne()
+      await Promise.all(reads)
       expect(failures).toEqual([])
-      expect(contentOf(disk)).toEqual(contentOf(plain))
+      expect(disk.offLoop(() => contentOf(disk))).toEqual(contentOf(plain))
     },
   )
 
@@ -131,14 +138,16 @@ describe('a late disk', () => {
       const seen = new Map(directories.map(directory => [directory, new Set<string>()]))
       const look = (of: Disk, directory: string): string =>
         JSON.stringify(
-          Object.entries(contentOf(of)).filter(([path]) => path.startsWith(`${directory}/`)),
+          Object.entries(disk.offLoop(() => contentOf(of))).filter(([path]) =>
+            path.startsWith(`${directory}/`),
+          ),
         )
       const note = (): void => {
         for (const directory of directories) seen.get(directory)?.add(look(late, directory))
       }
       for (let steps = 0; steps < 60; steps++) {
         note()
-        step(random, [late], open, note)
+        disk.offLoop(() => step(random, [late], open, note))
         if (random.between(0, 1) === 0) await answerOne()
       }
       note()

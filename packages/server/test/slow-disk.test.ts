@@ -1,6 +1,5 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LaterDisk } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -18,7 +17,9 @@ const directory = scratchDirectory()
 
 const random = systemRandom()
 const delayMs = 500
-/** Delays the result of every asynchronous call. */
+const lagMsMax = 20
+
+/** Delays every call: an asynchronous one by its result, and any other by stopping the thread. */
 function slowed<T extends object>(target: T, isSlow: () => boolean): T {
   return new Proxy(target, {
     get(_, name) {
@@ -30,7 +31,12 @@ function slowed<T extends object>(target: T, isSlow: () => boolean): T {
             ? slowed(result, isSlow)
             : result
         const answer: unknown = value.apply(target, args)
-        if (!(answer instanceof Promise)) return wrap(answer)
+        if (!(answer instanceof Promise)) {
+          // A file is closed in the background.
+          if (isSlow() && name !== 'close')
+            Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
+          return wrap(answer)
+        }
         return answer.then(async result => {
           if (isSlow()) await sleep(delayMs)
           return wrap(result)
@@ -40,14 +46,11 @@ function slowed<T extends object>(target: T, isSlow: () => boolean): T {
   })
 }
 
-/** These calls read files that were written a moment ago, so the page cache answers them. */
-const allowed: ReadonlySet<string> = new Set(['readSync'])
-
 /** Notes the calls of node:fs that block the event loop for as long as the device takes, whichever code makes them. */
 function noteBlockingCalls(): { readonly calls: string[]; readonly end: () => void } {
   const calls: string[] = []
   const real = { ...fs }
-  const names = Object.keys(fs).filter(name => name.endsWith('Sync') && !allowed.has(name))
+  const names = Object.keys(fs).filter(name => name.endsWith('Sync'))
   for (const name of names) {
     const call = Reflect.get(real, name) as (...args: unknown[]) => unknown
     Reflect.set(fs, name, (...args: unknown[]) => {
@@ -61,6 +64,55 @@ function noteBlockingCalls(): { readonly calls: string[]; readonly end: () => vo
     syncBuiltinESMExports()
   }
   return { calls, end }
+}
+
+/** Returns how long this thread has waited for a processor that other programs had; 0 where the system does not tell. */
+const queuedMs = (() => {
+  const path = '/proc/thread-self/schedstat'
+  const { existsSync, openSync, readSync } = fs
+  if (!existsSync(path)) return () => 0
+  const file = openSync(path, 'r')
+  const text = Buffer.alloc(100)
+  return () =>
+    Number(text.toString('latin1', 0, readSync(file, text, 0, 100, 0)).split(' ')[1]) / 1e6
+})()
+
+/** Returns the longest time between two turns of the loop during the work. Tests that run beside it do not count. */
+async function longestLagMs(work: () => Promise<void>): Promise<number> {
+  const ownMs = (): number => performance.now() - queuedMs()
+  let lastMs = ownMs()
+  let longestMs = 0
+  const timer = setInterval(() => {
+    const nowMs = ownMs()
+    longestMs = Math.max(longestMs, nowMs - lastMs)
+    lastMs = nowMs
+  }, 1)
+  await work().finally(() => clearInterval(timer))
+  return longestMs
+}
+
+/** Creates a topic, fills several segments, reads and searches old ones, and deletes the topic. */
+async function useTopic(client: KafkaClient, name: string): Promise<void> {
+  await client.request(apis.createTopics, 5, {
+    topics: [{ name, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] }],
+    timeoutMs: 10_000,
+    validateOnly: false,
+  })
+  const answers = []
+  for (let at = 0; at < 36; at++) {
+    answers.push(client.produce(name, at % 3, 'x'.repeat(200_000)))
+    await sleep(5)
+  }
+  for (const { errorCode } of await Promise.all(answers)) expect(errorCode).toBe(errorCodes.NONE)
+  // The second segment is the oldest that retention leaves, and the log's tail does not reach its start.
+  expect((await client.consume(name, 0, 5)).values).toHaveLength(5)
+  const { topics } = await client.request(apis.listOffsets, 7, {
+    replicaId: -1,
+    isolationLevel: 0,
+    topics: [{ name, partitions: [{ partitionIndex: 1, currentLeaderEpoch: -1, timestamp: 1 }] }],
+  })
+  expect([0, 5]).toContain(topics[0]?.partitions[0]?.offset)
+  await client.request(apis.deleteTopics, 5, { topicNames: [name], timeoutMs: 10_000 })
 }
 
 test('a disk that takes half a second for everything never keeps the event loop waiting', async () => {
@@ -105,34 +157,19 @@ test('a disk that takes half a second for everything never keeps the event loop 
   await node.whenImage(({ brokers }) => brokers.get(1)?.fenced === false)
   await node.diskSettled()
   const client = new KafkaClient(host.boundPorts.clients[0] ?? 0)
-  const lag = monitorEventLoopDelay({ resolution: 10 })
-  lag.enable()
+  // The first use compiles the code.
+  await useTopic(client, 'warm')
   isSlow = true
   const blocking = noteBlockingCalls()
-  const text = 'x'.repeat(200_000)
-  let written = 0
-  for (const topic of ['first', 'second']) {
-    await client.request(apis.createTopics, 5, {
-      topics: [
-        { name: topic, numPartitions: 3, replicationFactor: 1, assignments: [], configs: [] },
-      ],
-      timeoutMs: 10_000,
-      validateOnly: false,
-    })
-    const answers = await Promise.all(
-      Array.from({ length: 36 }, (_, at) => client.produce(topic, at % 3, text)),
-    )
-    written += answers.filter(({ errorCode }) => errorCode === errorCodes.NONE).length
-    expect((await client.consume(topic, 0, 10)).values).toHaveLength(2)
-    await client.request(apis.deleteTopics, 5, { topicNames: [topic], timeoutMs: 10_000 })
-  }
+  // A wait for the disk comes in every round. A pause of the machine, or a collection of the heap, does not.
+  const lagsMs: number[] = []
+  do lagsMs.push(await longestLagMs(() => useTopic(client, `round-${lagsMs.length}`)))
+  while (Math.min(...lagsMs) >= lagMsMax && lagsMs.length < 5)
   isSlow = false
-  lag.disable()
   blocking.end()
   client.close()
   await host.shutdown()
   expect(failures).toEqual([])
-  expect(written).toBe(72)
   expect(blocking.calls).toEqual([])
-  expect(lag.max / 1e6, 'ms').toBeLessThan(delayMs / 2)
-}, 60_000)
+  expect(Math.min(...lagsMs), 'ms').toBeLessThan(lagMsMax)
+}, 180_000)

@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, mayReadOnLoop, type Mutation } from './mutation.ts'
 
 const log = at('log/src/partition-log.ts')
 const truncation = at('log/src/truncation.ts')
@@ -60,12 +60,7 @@ export const logMutations = {
   B37: {
     row: 'B37',
     rule: 'producers’ state stays as it was when their batches are truncated (KAFKA-6003)',
-    edits: [
-      truncation(
-        'if (!isUntouched) state.producers = segments.producersAt(endOffset)',
-        'void isUntouched',
-      ),
-    ],
+    edits: [truncation('state.producers = cut.producers ?? state.producers', '')],
   },
   B61: {
     row: 'B61',
@@ -121,6 +116,7 @@ export const logMutations = {
         'return null',
       ),
       directory("if (this.#disk.exists(path)) this.#retire(path, log, 'stray')", ''),
+      mayReadOnLoop,
     ],
   },
   retainsUncommitted: {

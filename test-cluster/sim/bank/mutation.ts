@@ -41,3 +41,6 @@ export function checkFits({ edits }: Mutation): void {
     sources.set(file, mutated(source, edit))
   }
 }
+
+/** A mutation needs this edit if it reads on the event loop by the way, which is not the bug that has to be noticed. */
+export const mayReadOnLoop = at('log/src/testing/sim-disk.ts')("  'open',\n  'read',\n", '')

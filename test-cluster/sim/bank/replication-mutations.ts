@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, mayReadOnLoop, type Mutation } from './mutation.ts'
 
 const epochEnds = at('broker/src/replication/epoch-ends.ts')
 const follower = at('broker/src/replication/follower/follower-state.ts')
@@ -28,6 +28,7 @@ export const replicationMutations = {
         `if (partition.logEndOffset > partition.highWatermark) partition.log.truncateTo(partition.highWatermark)
         partition.following = follower`,
       ),
+      mayReadOnLoop,
     ],
   },
   B04: {
@@ -151,8 +152,8 @@ export const replicationMutations = {
     rule: 'consumers read to the end of the log (KAFKA-9196)',
     edits: [
       reads(
-        'isCommitted ? partition.lastStableOffset : partition.highWatermark\n    try',
-        'isCommitted ? partition.lastStableOffset : partition.logEndOffset\n    try',
+        'partition.lastStableOffset : partition.highWatermark',
+        'partition.lastStableOffset : partition.logEndOffset',
       ),
     ],
   },

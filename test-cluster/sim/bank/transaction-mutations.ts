@@ -271,7 +271,7 @@ export const transactionMutations = {
     rule: 'read_committed is served up to the high watermark, so aborted records are read',
     edits: [
       reads(
-        'isCommitted ? partition.lastStableOffset : partition.highWatermark',
+        "isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark",
         'partition.highWatermark',
       ),
     ],

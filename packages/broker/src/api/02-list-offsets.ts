@@ -35,20 +35,25 @@ const latestTiered = -5
 export const listOffsets = handler({
   api: apis.listOffsets,
   versions: { min: 1, max: 11 },
-  handle: (request, context) => {
+  handle: async (request, context) => {
     const duplicates = duplicatesOf(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),
       ),
     )
-    const topics = request.topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(partition =>
-        duplicates.has(`${name}-${partition.partitionIndex}`)
-          ? failed(partition.partitionIndex, errorCodes.INVALID_REQUEST)
-          : lookUp(name, partition, request, context),
-      ),
-    }))
+    const topics = []
+    // One lookup by time follows the other, so that a request for many partitions reads one file at a time.
+    for (const { name, partitions } of request.topics) {
+      const answers: PartitionAnswer[] = []
+      for (const partition of partitions) {
+        answers.push(
+          duplicates.has(`${name}-${partition.partitionIndex}`)
+            ? failed(partition.partitionIndex, errorCodes.INVALID_REQUEST)
+            : await lookUp(name, partition, request, context),
+        )
+      }
+      topics.push({ name, partitions: answers })
+    }
     return { throttleTimeMs: 0, topics }
   },
   errorResponse: ({ topics }, errorCode) => ({
@@ -59,12 +64,12 @@ export const listOffsets = handler({
   }),
 })
 
-function lookUp(
+async function lookUp(
   topicName: string,
   { partitionIndex, timestamp, currentLeaderEpoch }: PartitionRequest,
   request: Request,
   context: HandlerContext,
-): PartitionAnswer {
+): Promise<PartitionAnswer> {
   const topic = context.image().topicsByName.get(topicName)
   if (topic === undefined || partitionOf(topic, partitionIndex) === undefined) {
     return failed(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
@@ -75,7 +80,7 @@ function lookUp(
   ) {
     return failed(partitionIndex, errorCodes.UNSUPPORTED_VERSION)
   }
-  const found = context.replicas.reads.listOffset({
+  const found = await context.replicas.reads.listOffsetLater({
     topicId: topic.id,
     partition: partitionIndex,
     timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,

@@ -1,6 +1,6 @@
 import { type Offset, OffsetWaiters, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { DeleteRecordsResult, FetchRequest, FetchResult } from './types.ts'
+import type { DeleteRecordsResult, FetchRequest, FetchResult, Requester } from './types.ts'
 
 /** One partition of a parked produce, with its index in the request. */
 export interface ProducePart {
@@ -10,11 +10,16 @@ export interface ProducePart {
 
 export interface ParkedFetch {
   readonly request: FetchRequest
+  readonly requester: Requester
   /** The waiters of each partition that the request names. */
   readonly parkedAt: readonly PartitionWaiters[]
   readonly answer: (results: readonly FetchResult[]) => void
   timer: Timer | null
   unsubscribe: () => void
+  /** The fetch is answered with whatever there is. */
+  isDue: boolean
+  /** Whether files are being read for it, and whether there was a reason meanwhile to try again. */
+  reading: 'no' | 'yes' | 'woken'
 }
 
 /** A DeleteRecords that waits until no live replica begins below its offset. */

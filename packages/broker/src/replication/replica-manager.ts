@@ -398,9 +398,9 @@ export class ReplicaManager {
   }
 
   /** Applies retention to single records instead of whole segments. The leader deletes them on all replicas. */
-  expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
+  async expire(topicId: TopicId, number: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     const partition = this.#table.get(topicId, number)
-    const offset = partition ? expiredBelow(partition, this.#context.clock.wallMs()) : 0
+    const offset = partition ? await expiredBelow(partition, this.#context.clock.wallMs()) : 0
     return this.recordDeletions.delete({ topicId, partition: number, offset, timeoutMs })
   }
 

@@ -9,10 +9,17 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
   let stepCount = 0
   let endWrite = (): void => {}
   const pass = {
-    step: () => ++stepCount % 2 === 1,
-    written: () => new Promise<void>(resolve => (endWrite = resolve)),
+    stepLater: () => {
+      const hasMore = ++stepCount % 2 === 1
+      return new Promise<boolean>(resolve => (endWrite = () => resolve(hasMore)))
+    },
   }
-  const table = [{ image: { isr: [1], replicas: [1] }, log: { startCompaction: () => pass } }]
+  const table = [
+    {
+      image: { isr: [1], replicas: [1] },
+      log: { prepareCompaction: () => null, startCompaction: () => pass },
+    },
+  ]
   const context = { clock, timers: new TimerQueue(clock), table, config: { cleanerBackoffMs: 10 } }
   new Cleaner(context as unknown as ReplicationContext).start()
   for (const expected of [1, 2, 3]) {

@@ -1,5 +1,4 @@
-import { ClusterError, must } from '@trimaran/common'
-import type { PartitionLog } from '@trimaran/log'
+import { must } from '@trimaran/common'
 import { errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { highWatermarkLingerMs } from '../../src/replication/leader/fetch-sessions.ts'
@@ -171,82 +170,3 @@ test('a leader whose log was emptied before its election knows where earlier epo
     diverging: { epoch: 0, endOffset: 1 },
   })
 })
-
-/** Makes reads below an offset wait for `load`, as if the records had left the page cache. */
-function makeCold(log: PartitionLog, below: number, load: () => Promise<void>) {
-  const cold = { releases: 0 }
-  const release = () => void cold.releases++
-  log.coldRead = offset => (offset < below ? { sizeBytes: 1, load, release } : null)
-  return cold
-}
-
-test('reads from far behind are loaded first, two fetches at a time, while others are answered', async () => {
-  const cluster = await startedCluster()
-  for (let count = 0; count < 10; count++) void cluster.append(1)
-  await cluster.clock.run(10)
-  const loads: (() => void)[] = []
-  const cold = makeCold(cluster.log(1), 5, () => new Promise(resolve => loads.push(resolve)))
-  const behind = [0, 1, 2].map(offset => watch(cluster.read(1, offset)))
-  const atEnd = watch(cluster.read(1, 7))
-  await cluster.clock.run(0)
-  expect(readBatchHeader(atEnd.value!.records, 0).baseOffset).toBe(7)
-  expect(behind.map(({ value }) => value)).toEqual([undefined, undefined, undefined])
-  expect(loads).toHaveLength(2)
-  loads[0]?.()
-  await cluster.clock.run(0)
-  expect(readBatchHeader(behind[0]!.value!.records, 0).baseOffset).toBe(0)
-  expect(loads).toHaveLength(3)
-  loads[1]?.()
-  loads[2]?.()
-  await cluster.clock.run(0)
-  expect(behind.every(({ value }) => value?.errorCode === errorCodes.NONE)).toBe(true)
-  expect(cold.releases).toBe(3)
-})
-
-test('old records that could not be loaded in advance are read all the same', async () => {
-  const cluster = await clusterWithRecord()
-  makeCold(cluster.log(1), 5, () => Promise.reject(new ClusterError('DISK_FAILED', 'for once')))
-  const read = watch(cluster.read(1, 0))
-  await cluster.clock.run(0)
-  expect(read.value).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 1 })
-})
-
-test('for a follower from far behind records are loaded first, and it gets others meanwhile', async () => {
-  const cluster = await startedCluster()
-  const loads: (() => void)[] = []
-  const cold = makeCold(cluster.log(1), 1, () => new Promise(resolve => loads.push(resolve)))
-  void cluster.append(1)
-  await cluster.clock.run(600)
-  expect(loads).toHaveLength(2)
-  expect(cluster.replica(2)?.logEndOffset).toBe(0)
-  const answered = cluster.fetches.filter(({ response }) => response !== null)
-  expect(answered.length, 'the fetch of each follower has ended at its deadline').toBe(2)
-  for (const load of loads) load()
-  await cluster.clock.run(10)
-  expect(cold.releases).toBe(2)
-  for (const nodeId of [2, 3]) expect(cluster.replica(nodeId)?.logEndOffset).toBe(1)
-})
-
-test.each(['leaves the cluster', 'follows the partition no more'])(
-  'records that were loaded for a follower are given back when it %s',
-  async what => {
-    const cluster = await startedCluster()
-    const cold = makeCold(cluster.log(1), 1, () => new Promise(() => {}))
-    void cluster.append(1)
-    await cluster.clock.run(600)
-    expect(cold.releases).toBe(0)
-    const { brokerEpoch } = cluster.node(3)
-    if (what === 'leaves the cluster')
-      cluster.commit({ kind: 'unregisterBroker', brokerId: 3, brokerEpoch })
-    else
-      cluster.commit({
-        kind: 'partitionChange',
-        topicId,
-        partition: 0,
-        replicas: [1, 2],
-        isr: [1, 2],
-      })
-    await cluster.clock.run(600)
-    expect(cold.releases).toBe(1)
-  },
-)

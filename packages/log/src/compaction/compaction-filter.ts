@@ -88,8 +88,8 @@ export interface FilterRules {
 
 /** The rules for the batches that go into one compacted segment. */
 export interface SegmentRules extends FilterRules {
-  /** Returns the producers with a transaction that was open at the segment's start, and whose marker is still to come. */
-  readonly openAtStart: () => Set<ProducerId>
+  /** The producers with a transaction that was open at the segment's start, and whose marker is still to come. */
+  readonly openAtStart: Set<ProducerId>
 }
 
 /** Returns whether readers have had the time to see the tombstones or the marker in the batch. */
@@ -129,7 +129,7 @@ function filterMarker(
 ): Uint8Array | null {
   if (header.producerId < 0) return bytes
   // A replay from the snapshot at the segment's start would leave this transaction open for ever without its marker.
-  const isOpenInSnapshot = rules.openAtStart().delete(header.producerId)
+  const isOpenInSnapshot = rules.openAtStart.delete(header.producerId)
   if (rules.withData.delete(header.producerId)) return bytes
   if (!header.hasDeleteHorizon) {
     return rewritten(header, recordsOf(bytes), rules.nowWallMs + rules.deleteRetentionMs)

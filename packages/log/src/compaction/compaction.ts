@@ -2,7 +2,17 @@ import type { Offset, ProducerId } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { guarded, type LogState } from '../log-state.ts'
+import type { KeptSnapshot } from '../producers/snapshots.ts'
 import { corrupt } from '../segment/batch-scan.ts'
+import type { IndexEntries } from '../segment/index-entries.ts'
+import {
+  type DiskRead,
+  type Outcome,
+  outcomeLater,
+  outcomeNow,
+  type Reading,
+  resume,
+} from '../segment/reading.ts'
 import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import { abortedAt, appendAborted } from '../segment/transaction-index.ts'
@@ -13,6 +23,7 @@ import {
   type FilterRules,
   NewestByKey,
   recordsOf,
+  type SegmentRules,
 } from './compaction-filter.ts'
 
 /** Log bytes that one step reads. At some 100 MB/s of decoding it holds the event loop for ten milliseconds. */
@@ -21,9 +32,12 @@ const stepBytesMax = 1024 * 1024
 export interface CompactionPass {
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean
-  /** Resolves when the disk has done what the steps so far have asked of it. */
-  written(): Promise<void>
+  /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
+  stepLater(): Promise<boolean>
 }
+
+/** Work that yields its reads, and nothing at the end of each step. */
+type Steps<T> = Generator<DiskRead | undefined, T, unknown>
 
 interface CompactionLimits {
   readonly config: LogConfig
@@ -34,8 +48,27 @@ interface CompactionLimits {
   readonly deletionsMayGo: boolean
 }
 
+export function compactionLimits(
+  { producers }: LogState,
+  highWatermark: Offset,
+  terms: Omit<CompactionLimits, 'stableOffset'>,
+): CompactionLimits {
+  // An open transaction counts below the log's start too, because a power loss may move the start back.
+  const firstUnstable = producers.firstUnstableOffset(highWatermark)
+  return { ...terms, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
+}
+
+/** The first `count` segments are compacted. Those below `dirtyFrom` have been compacted before. */
+interface CompactionPlan {
+  readonly count: number
+  readonly dirtyFrom: Offset
+}
+
 /** Plans a pass over the sealed segments that may be compacted. Returns null if it would gain too little. */
-export function planCompaction(state: LogState, limits: CompactionLimits): CompactionPass | null {
+export function* planCompaction(
+  state: LogState,
+  limits: CompactionLimits,
+): Reading<CompactionPlan | null> {
   const { segments } = state
   const { config } = limits
   let count = 0
@@ -47,32 +80,32 @@ export function planCompaction(state: LogState, limits: CompactionLimits): Compa
     const segment = segments.at(count)
     const end = segments.endOffset(count, Infinity)
     if (end > limits.stableOffset) break
-    if (isTooYoung(segments, segment, limits)) break
+    if (yield* isTooYoung(segments, segment, limits)) break
     if (end <= dirtyFrom) cleanBytes += segment.sizeBytes
     else {
       dirtyBytes += segment.sizeBytes
-      isOverdue ||= isTooOld(segment, limits)
+      isOverdue ||= yield* isTooOld(segment, limits)
     }
     count++
   }
   if (dirtyBytes === 0) return null
   const isWorthIt = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
   if (!isWorthIt && !isOverdue) return null
-  return new Compaction(state, limits, count, dirtyFrom)
+  return { count, dirtyFrom }
 }
 
-function isTooYoung(
+function* isTooYoung(
   segments: Segments,
   segment: Segment,
   { config, nowWallMs }: CompactionLimits,
-): boolean {
+): Reading<boolean> {
   if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false
-  return segments.largestTimestampMs(segment) > nowWallMs - config.minCompactionLagMs
+  return (yield* segments.largestTimestampMs(segment)) > nowWallMs - config.minCompactionLagMs
 }
 
-function isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): boolean {
+function* isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): Reading<boolean> {
   if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false
-  const firstMs = segment.firstTimestampMs()
+  const firstMs = yield* segment.readFirstTimestampMs()
   return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs
 }
 
@@ -80,43 +113,56 @@ function isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): bo
  * One pass over a log. It notes the newest offset of each key in the dirty part, then copies the segments without
  * superseded records, in groups that make one segment each. Offsets stay. Short steps keep the event loop free.
  */
-class Compaction implements CompactionPass {
+export class Compaction implements CompactionPass {
   readonly #state: LogState
   readonly #limits: CompactionLimits
   readonly #number: number
-  readonly #steps: Generator<void, void>
+  readonly #steps: Steps<void>
   #removedMarkerCount = 0
 
-  constructor(state: LogState, limits: CompactionLimits, count: number, dirtyFrom: Offset) {
+  constructor(state: LogState, limits: CompactionLimits, { count, dirtyFrom }: CompactionPlan) {
     this.#state = state
     this.#limits = limits
     this.#number = ++state.compactionPass
+    guarded(state, () => state.compactionSteps?.return())
     this.#steps = this.#run(count, dirtyFrom, state.sizeBytes)
+    state.compactionSteps = this.#steps
   }
 
   step(): boolean {
+    let next = this.#goOn({ value: undefined })
+    while (typeof next !== 'boolean') next = this.#goOn(outcomeNow(next))
+    return next
+  }
+
+  async stepLater(): Promise<boolean> {
+    const { context, segments } = this.#state
+    let next = this.#goOn({ value: undefined })
+    while (typeof next !== 'boolean') next = this.#goOn(await outcomeLater(next))
+    // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
+    await context.disk.settled?.(segments.directory)
+    return next
+  }
+
+  /** Returns the next read, or at the end of a step whether there is more to do. */
+  #goOn(outcome: Outcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
     // If the log was cut or shortened since the pass began, what the pass has read may be gone.
     const isCurrent = compactionPass === this.#number && !log.isClosed && context.failed === null
     return guarded(this.#state, () => {
-      if (isCurrent) return this.#steps.next().done !== true
-      this.#steps.return()
-      return false
+      const next = isCurrent ? resume(this.#steps, outcome) : this.#steps.return()
+      return next.done === true ? false : (next.value ?? true)
     })
   }
 
-  async written(): Promise<void> {
-    await this.#state.context.disk.settled?.(this.#state.segments.directory)
-  }
-
-  *#run(count: number, dirtyFrom: Offset, bytesBefore: number): Generator<void, void> {
+  *#run(count: number, dirtyFrom: Offset, bytesBefore: number): Steps<void> {
     const state = this.#state
     const { segments, producers, epochs } = state
     const { config, nowWallMs, deletionsMayGo } = this.#limits
     const sources = segments.all.slice(0, count)
     const aborted = new AbortedData()
     for (const segment of segments.all.slice()) {
-      const index = segments.indexesOf(segment).aborted
+      const index = (yield* segments.readIndexes(segment)).aborted
       for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at))
       yield
     }
@@ -137,7 +183,9 @@ class Compaction implements CompactionPass {
     const groups = groupsOf(sources.slice(0, noted), { ends, segmentBytes: config.segmentBytes })
     for (const group of groups) {
       copied += group.length
-      this.#replace(group, yield* this.#copy(group, ends[copied - 1] as Offset, rules))
+      const endOffset = ends[copied - 1] as Offset
+      const atEnd = yield* segments.keptAt(endOffset)
+      this.#replace(group, yield* this.#copy(group, endOffset, rules), atEnd)
       yield
     }
     state.firstDirtyOffset = ends[noted - 1] as Offset
@@ -150,7 +198,7 @@ class Compaction implements CompactionPass {
   }
 
   /** Puts a segment that is ready and durable in the place of its sources. */
-  #replace(sources: readonly Segment[], cleaned: Segment): void {
+  #replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
     const state = this.#state
     const { segments } = state
     // During the replacement no snapshot vouches for the sources: one that lost its end in a power loss would pass for
@@ -159,7 +207,7 @@ class Compaction implements CompactionPass {
     if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
       for (const source of sources) source.file.syncNow()
     }
-    segments.replace(sources, cleaned, state.log.config.fileDeleteDelayMs)
+    segments.replace(sources, cleaned, atEnd)
     state.tail?.clear()
     state.sizeBytes = segments.sizeBytes
     state.context.logEvent('trace', 'segment compacted', {
@@ -174,34 +222,34 @@ class Compaction implements CompactionPass {
     sources: readonly Segment[],
     dirtyFrom: Offset,
     into: { readonly newest: NewestByKey; readonly aborted: AbortedData },
-  ): Generator<void, number> {
+  ): Steps<number> {
     const { segments } = this.#state
     for (const [number, segment] of sources.entries()) {
       if (segments.endOffset(number, Infinity) <= dirtyFrom) continue
       if (number > 0 && into.newest.isFull) return number
-      yield* inSteps(segment, (bytes, header) => {
-        if (header.isControl || into.aborted.has(header)) return
-        for (const record of recordsOf(bytes)) {
-          if (record.key !== null) into.newest.set(record.key, record.offset)
+      for (let position = 0; position < segment.sizeBytes; yield) {
+        const step = yield* readStep(segment, position)
+        for (const { bytes, header } of step.batches) {
+          if (header.isControl || into.aborted.has(header)) continue
+          for (const record of recordsOf(bytes)) {
+            if (record.key !== null) into.newest.set(record.key, record.offset)
+          }
         }
-      })
+        position = step.endPosition
+      }
     }
     return sources.length
   }
 
   /** Copies a group of segments into one, with its indexes. `endOffset` is where the next segment begins. */
-  *#copy(
-    group: readonly Segment[],
-    endOffset: Offset,
-    rulesOfPass: FilterRules,
-  ): Generator<void, Segment> {
+  *#copy(group: readonly Segment[], endOffset: Offset, rulesOfPass: FilterRules): Steps<Segment> {
     const { segments, epochs } = this.#state
     const { config } = this.#limits
-    const cleaned = segments.detached(group)
-    const rules = { ...rulesOfPass, openAtStart: openTransactionsAt(segments, cleaned.baseOffset) }
+    const cleaned = yield* segments.detached(group)
+    const rules = { ...rulesOfPass, openAtStart: new Set<ProducerId>() }
+    let knowsOpen = false
     let nextOffset = cleaned.baseOffset
-    let lastTimestampMs = -1
-    let lastEpoch = -1
+    let last = { maxTimestampMs: -1, partitionLeaderEpoch: -1 }
     let isWhole = false
     const append = (parts: readonly Uint8Array[]): void => {
       for (const part of parts) {
@@ -214,29 +262,25 @@ class Compaction implements CompactionPass {
     try {
       const { aborted } = segments.indexesOf(cleaned)
       for (const segment of group) {
-        const parts: Uint8Array[] = []
-        for (const _ of inSteps(segment, (bytes, header) => {
-          lastTimestampMs = header.maxTimestampMs
-          lastEpoch = header.partitionLeaderEpoch
-          // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
-          // producer's later records.
-          const endsData = header.isControl && rules.withData.has(header.producerId)
-          const entry = endsData ? rules.aborted.of(header) : null
-          if (entry !== null) appendAborted(aborted, entry)
-          const kept = filterBatch(bytes, header, rules)
-          if (kept !== null) parts.push(kept)
-          else if (header.isControl) this.#removedMarkerCount++
-        })) {
-          append(parts)
-          parts.length = 0
-          yield
+        for (let position = 0; position < segment.sizeBytes; yield) {
+          const step = yield* readStep(segment, position)
+          // The snapshot is read when the first marker needs it, so never in a log without transactions.
+          if (!knowsOpen && step.batches.some(({ header }) => header.isControl)) {
+            const atStart = yield* segments.producersAt(cleaned.baseOffset)
+            for (const { producerId } of atStart.openTransactions())
+              rules.openAtStart.add(producerId)
+            knowsOpen = true
+          }
+          append(this.#filter(step.batches, rules, aborted))
+          last = step.batches.at(-1)?.header ?? last
+          position = step.endPosition
         }
       }
       if (nextOffset < endOffset) {
         const lastOffset = endOffset - 1
         // The epochs below the log's start are forgotten, but a power loss may move the start back.
-        const epoch = Math.max(lastEpoch, epochs.epochAt(lastOffset))
-        append([closingBatch(lastOffset, epoch, lastTimestampMs)])
+        const epoch = Math.max(last.partitionLeaderEpoch, epochs.epochAt(lastOffset))
+        append([closingBatch(lastOffset, epoch, last.maxTimestampMs)])
       }
       cleaned.file.syncNow()
       isWhole = true
@@ -245,15 +289,26 @@ class Compaction implements CompactionPass {
     }
     return cleaned
   }
-}
 
-/** The snapshot is read when the first marker asks for it, so never in a log without transactions. */
-function openTransactionsAt(segments: Segments, offset: Offset): () => Set<ProducerId> {
-  let open: Set<ProducerId> | undefined
-  return () =>
-    (open ??= new Set(
-      Array.from(segments.producersAt(offset).openTransactions(), entry => entry.producerId),
-    ))
+  /** Returns what stays of the batches, and enters the aborted transactions among them into `aborted`. */
+  #filter(
+    batches: readonly WholeBatch[],
+    rules: SegmentRules,
+    aborted: IndexEntries,
+  ): Uint8Array[] {
+    const parts: Uint8Array[] = []
+    for (const { bytes, header } of batches) {
+      // An entry goes with the last batch of its transaction. If it outlived the marker, consumers would skip the
+      // producer's later records.
+      const endsData = header.isControl && rules.withData.has(header.producerId)
+      const entry = endsData ? rules.aborted.of(header) : null
+      if (entry !== null) appendAborted(aborted, entry)
+      const kept = filterBatch(bytes, header, rules)
+      if (kept !== null) parts.push(kept)
+      else if (header.isControl) this.#removedMarkerCount++
+    }
+    return parts
+  }
 }
 
 function sizeOf(parts: readonly Uint8Array[]): number {
@@ -262,26 +317,29 @@ function sizeOf(parts: readonly Uint8Array[]): number {
   return sizeBytes
 }
 
-/** Visits all batches of a segment, and yields after each `stepBytesMax`. */
-function* inSteps(
+interface WholeBatch {
+  readonly header: BatchHeader
+  readonly bytes: Uint8Array
+}
+
+/** Reads the batches that begin within `stepBytesMax` from `position`. */
+function* readStep(
   segment: Segment,
-  visit: (bytes: Uint8Array, header: BatchHeader) => void,
-): Generator<void> {
-  let position = 0
-  while (position < segment.sizeBytes) {
-    const stepEnd = position + stepBytesMax
-    position = segment.scan({ from: position }, batch => {
-      if (batch.position >= stepEnd) return false
-      const bytes = batch.bytes()
-      // A rewritten batch gets a new checksum, with which damage would look whole ever after.
-      if (!verifyBatchCrc(bytes, 0, bytes.length)) {
-        throw corrupt(segment.file.path, 'checksum mismatch', batch.position)
-      }
-      visit(bytes, batch.header)
-      return true
-    })
-    yield
-  }
+  position: number,
+): Reading<{ readonly batches: readonly WholeBatch[]; readonly endPosition: number }> {
+  const batches: WholeBatch[] = []
+  let endPosition = position
+  yield* segment.scan({ from: position, wantsBytes: () => true }, batch => {
+    const bytes = batch.bytes()
+    // A rewritten batch gets a new checksum, with which damage would look whole ever after.
+    if (!verifyBatchCrc(bytes, 0, bytes.length)) {
+      throw corrupt(segment.file.path, 'checksum mismatch', batch.position)
+    }
+    batches.push({ header: batch.header, bytes })
+    endPosition += bytes.length
+    return endPosition - position < stepBytesMax
+  })
+  return { batches, endPosition }
 }
 
 function groupsOf(

@@ -12,6 +12,7 @@ import { FilePool } from '../segment/file-pool.ts'
 import { newLogsPerTurn, PendingFiles } from '../segment/pending-files.ts'
 import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
+import type { Segments } from '../segment/segments.ts'
 import { SharedSync } from '../shared-sync.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { parentOf, partitionDirectoryName } from './file-names.ts'
@@ -20,7 +21,10 @@ import { parentOf, partitionDirectoryName } from './file-names.ts'
 const openFileCountMax = 512
 /** The newest bytes of a log that are taken to be in the page cache: a second of one log at full speed. */
 const warmBytes = 64 * 1024 * 1024
-/** Indexes in memory. The offset index of a full 1 GiB segment takes 2 MiB, with an entry every 4 KiB. */
+/**
+ * Indexes of sealed segments in memory, and as much again for those of active ones. The offset index of a full 1 GiB
+ * segment takes 2 MiB, with an entry every 4 KiB.
+ */
 const indexBytesMax = 64 * 1024 * 1024
 /** Recently appended batches in memory: 64 logs with tails of 1 MiB, or fewer if some are read from further back. */
 const tailBytesMax = 64 * 1024 * 1024
@@ -36,8 +40,9 @@ export interface LogDirectoryOptions {
   readonly openFileCountMax?: number
   /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
   readonly newLogsPerTurn?: number
-  /** See LogContext. A simulation sets it low in order to meet cold reads. */
+  /** See LogContext. A simulation sets these low in order to meet cold reads and unloaded indexes. */
   readonly warmBytes?: number
+  readonly indexBytesMax?: number
   /** Receives the duration of each fsync of a segment. */
   readonly flushed?: (elapsedMs: number) => void
 }
@@ -57,6 +62,7 @@ export interface LogOwner extends NewLog {
   readonly isClosed: boolean
   readonly recoveryPoint: Offset
   readonly firstDirtyOffset: Offset
+  roll(): void
 }
 
 interface DirectoryEvents {
@@ -81,7 +87,10 @@ export class LogContext {
   readonly files: FilePool
   readonly pendingFiles: PendingFiles
   readonly tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(delayMs, work))
-  readonly indexes = new LoadedIndexes<Segment>(indexBytesMax, segment => this.#unload(segment))
+  /** The indexes of sealed segments. Unloading one writes what its files do not hold yet. */
+  readonly indexes: LoadedIndexes<Segment>
+  /** An append cannot wait for the indexes of the active segment, so a log that has to give them up is rolled. */
+  readonly activeIndexes: LoadedIndexes<Segments>
   /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
   readonly nameSyncs = new Slots(nameSyncsAtOnce)
   /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
@@ -97,6 +106,11 @@ export class LogContext {
     this.logEvent = options.logEvent
     this.events = events
     this.warmBytes = options.warmBytes ?? warmBytes
+    const bytesMax = options.indexBytesMax ?? indexBytesMax
+    this.indexes = new LoadedIndexes(bytesMax, segment => this.#unload(segment))
+    this.activeIndexes = new LoadedIndexes(bytesMax, segments =>
+      this.later(0, () => this.#roll(segments)),
+    )
     this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax)
     this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? newLogsPerTurn)
     this.#directory = options.directory
@@ -126,6 +140,14 @@ export class LogContext {
       segment.unload()
     } catch (error) {
       this.fail(error, segment.file.path)
+    }
+  }
+
+  #roll({ log, directory }: Segments): void {
+    try {
+      if (!log.isClosed && this.#failed === null) log.roll()
+    } catch (error) {
+      this.fail(error, directory)
     }
   }
 

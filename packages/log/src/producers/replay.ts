@@ -1,6 +1,7 @@
 import type { Disk, Offset } from '@trimaran/common'
 import { type BatchHeader, decodeMarkerBatch, type StoredMarker } from '@trimaran/protocol'
 import type { ScannedBatch } from '../segment/batch-scan.ts'
+import type { Reading } from '../segment/reading.ts'
 import type { SegmentIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import { appendAborted } from '../segment/transaction-index.ts'
@@ -35,19 +36,19 @@ export function applyScanned(
 }
 
 /** Returns the producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
-export function replayProducers(
+export function* replayProducers(
   disk: Disk,
   directory: string,
   segments: readonly Segment[],
   endOffset: Offset,
-): ProducerStates {
+): Reading<ProducerStates> {
   const states = new ProducerStates()
   const logFrom = Math.min(segments[0]?.baseOffset ?? endOffset, endOffset)
   let from = logFrom
   for (const offset of snapshotOffsets(disk, directory)) {
     if (offset > endOffset) continue
     if (offset < logFrom) break
-    const snapshot = readSnapshot(disk, directory, offset)
+    const snapshot = yield* readSnapshot(disk, directory, offset)
     if (snapshot === null) continue
     states.restore(snapshot.entries, snapshot.undetermined, offset)
     from = offset
@@ -57,7 +58,7 @@ export function replayProducers(
   const first = segments.findLastIndex(segment => segment.baseOffset <= from)
   for (const segment of segments.slice(first)) {
     if (segment.baseOffset >= endOffset) break
-    segment.scan({ from: 0 }, batch => {
+    yield* segment.scan({ from: 0 }, batch => {
       if (batch.header.baseOffset >= endOffset) return false
       if (batch.header.lastOffset >= from) applyScanned(states, batch, null)
       return true

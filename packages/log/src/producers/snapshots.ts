@@ -1,5 +1,7 @@
 import type { Disk, Offset } from '@trimaran/common'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
+import { openCutTo } from '../segment/file-pool.ts'
+import { type Reading, readWholeFile } from '../segment/reading.ts'
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
@@ -13,13 +15,34 @@ function pathOf(directory: string, offset: Offset): string {
 }
 
 /** Returns null if the snapshot is missing or damaged. */
-export function readSnapshot(
+export function* readSnapshot(
   disk: Disk,
   directory: string,
   offset: Offset,
-): ProducerSnapshot | null {
-  const path = pathOf(directory, offset)
-  return disk.exists(path) ? decodeProducerSnapshot(disk.readFile(path)) : null
+): Reading<ProducerSnapshot | null> {
+  const bytes = yield* readWholeFile(disk, pathOf(directory, offset))
+  return bytes && decodeProducerSnapshot(bytes)
+}
+
+/** What stays of the snapshot at `offset` when it comes to vouch for another segment. */
+export interface KeptSnapshot {
+  readonly directory: string
+  readonly offset: Offset
+  readonly states: ProducerStates
+  readonly epochsCrc: number | null
+}
+
+/** Returns null if the snapshot is missing or damaged. */
+export function* keptOfSnapshot(
+  disk: Disk,
+  directory: string,
+  offset: Offset,
+): Reading<KeptSnapshot | null> {
+  const snapshot = yield* readSnapshot(disk, directory, offset)
+  if (snapshot === null) return null
+  const states = new ProducerStates()
+  states.restore(snapshot.entries, snapshot.undetermined, offset)
+  return { directory, offset, states, epochsCrc: snapshot.epochsCrc }
 }
 
 /** The file is not synced: a lost snapshot is rebuilt, and a torn one fails its checksum. */
@@ -29,23 +52,20 @@ export function writeSnapshot(
   states: ProducerStates,
   vouched: Vouched,
 ): void {
-  const file = disk.open(pathOf(target.directory, target.offset), { create: true })
+  const file = openCutTo(disk, pathOf(target.directory, target.offset), 0)
   try {
-    if (file.sizeBytes > 0) file.truncate(0)
     file.append([encodeProducerSnapshot(states, vouched)])
   } finally {
     file.close()
   }
 }
 
-/** Makes the snapshot at `offset` vouch for no segment, durably. Its producers stay. */
-export function disclaimSegment(disk: Disk, directory: string, offset: Offset): void {
-  const kept = readSnapshot(disk, directory, offset)
-  if (kept === null) return
-  const states = new ProducerStates()
-  states.restore(kept.entries, kept.undetermined, offset)
-  const bytes = encodeProducerSnapshot(states, { summary: null, epochsCrc: kept.epochsCrc })
-  disk.writeFileAtomic(pathOf(directory, offset), bytes)
+/** Makes a snapshot vouch for no segment, durably. Its producers stay. */
+export function disclaimSegment(disk: Disk, kept: KeptSnapshot): void {
+  const path = pathOf(kept.directory, kept.offset)
+  if (!disk.exists(path)) return
+  const bytes = encodeProducerSnapshot(kept.states, { summary: null, epochsCrc: kept.epochsCrc })
+  disk.writeFileAtomic(path, bytes)
 }
 
 /** Returns the offsets of the snapshot files, newest first. */

@@ -4,6 +4,7 @@ import { parseEpochs } from '../directory/checkpoints.ts'
 import { epochsFileName } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
+import { readNow } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 
 interface EpochRange {
@@ -29,7 +30,7 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   // The file was written after a deletion whose checkpoint is lost. It lacks the epochs of the records that are back.
   if (isCutOff(epochs, segments, range.logStartOffset)) return rebuildEpochs(segments, range.from)
   if (range.vouchedAt !== null) {
-    const snapshot = readSnapshot(disk, segments.directory, range.vouchedAt)
+    const snapshot = readNow(readSnapshot(disk, segments.directory, range.vouchedAt))
     if (snapshot?.epochsCrc === crc32c(bytes)) return epochs
   }
   return agreeWithBatches(epochs, segments, range.from)
@@ -65,7 +66,7 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
   }
   for (const segment of segments.all.slice(0, from)) {
     if (head !== undefined && segment.baseOffset < head.startOffset) continue
-    const first = segment.headerAt(0)
+    const first = readNow(segment.headerAt(0))
     if (first === null || first.partitionLeaderEpoch === noEpoch) continue
     if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false
   }
@@ -76,7 +77,7 @@ function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
   const number = segments.floor(offset)
   if (number < 0) return null
   const segment = segments.at(number)
-  return segment.headerAt(segment.positionOf(offset))
+  return readNow(segment.headerAt(readNow(segment.positionOf(offset))))
 }
 
 /**
@@ -89,14 +90,15 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   let nextOffset: Offset | null = null
   for (let number = 0; number < count; number++) {
     const next = segments.all[number + 1]
-    const endEpoch = next === undefined ? null : next.headerAt(0)?.partitionLeaderEpoch
-    segments.at(number).scan({ from: 0 }, ({ header }) => {
+    const endEpoch = next === undefined ? null : readNow(next.headerAt(0))?.partitionLeaderEpoch
+    const scan = segments.at(number).scan({ from: 0 }, ({ header }) => {
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset)
       }
       nextOffset = header.lastOffset + 1
       return header.partitionLeaderEpoch !== endEpoch
     })
+    readNow(scan)
   }
   return epochs
 }

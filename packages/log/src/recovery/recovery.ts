@@ -11,8 +11,14 @@ import type { LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, logStateOf, type RecoveryReport } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
-import { disclaimSegment, readSnapshot, removeSnapshots } from '../producers/snapshots.ts'
+import {
+  disclaimSegment,
+  keptOfSnapshot,
+  readSnapshot,
+  removeSnapshots,
+} from '../producers/snapshots.ts'
 import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
+import { readNow } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { loadEpochs } from './epoch-recovery.ts'
@@ -45,6 +51,17 @@ export function openLogState(
   checkpoints: LogCheckpoints,
 ): LogState {
   const segments = new Segments(context, log)
+  try {
+    return stateOf(segments, checkpoints)
+  } catch (error) {
+    // The directory may be set aside now, so no file of it stays open, and no index waits to be written into it.
+    segments.close()
+    throw error
+  }
+}
+
+function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
+  const { context, log } = segments
   const options = { ...checkpoints, context, directory: segments.directory, config: log.config }
   adoptFiles(segments, options)
   const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint)
@@ -58,18 +75,33 @@ export function openLogState(
     segments.create(logStartOffset)
     logEndOffset = logStartOffset
     epochs.clear()
-    producers = segments.producersAt(logEndOffset)
+    producers = readNow(segments.producersAt(logEndOffset))
   }
   epochs.truncateFromEnd(logEndOffset)
   epochs.truncateFromStart(logStartOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
+  prepareForAppends(segments)
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
   return logStateOf(
     { segments, epochs, producers, logStartOffset, logEndOffset, firstDirtyOffset, recovery },
     // A process that was killed may have left names that no sync made durable.
     { recoveryPoint: Math.min(options.recoveryPoint, logEndOffset), isNew: !options.isClean },
   )
+}
+
+/** Reads what an append must know of the active segment, because an append cannot wait for the disk. */
+function prepareForAppends(segments: Segments): void {
+  const { active } = segments
+  active.firstTimestampMs()
+  try {
+    if (active.isEmpty) segments.reset(active)
+    else segments.indexesOf(active)
+  } catch (error) {
+    // The other segments can still be read. Whoever uses this one meets the damage again and reports it.
+    if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
+  }
+  active.file.rest()
 }
 
 interface Opened {
@@ -117,10 +149,11 @@ function completeSwap(disk: Disk, directory: string, name: string): void {
   const file = disk.open(`${directory}/${name}`)
   let nextOffset = base
   const range = { from: 0, to: file.sizeBytes, minOffset: base, verify: false }
-  scanBatches(file, range, ({ header }) => {
+  const scan = scanBatches(file, range, ({ header }) => {
     nextOffset = header.lastOffset + 1
     return true
   })
+  readNow(scan)
   file.close()
   for (const other of disk.list(directory)) {
     const parsed = parseSegmentFileName(other)
@@ -136,7 +169,9 @@ function completeSwap(disk: Disk, directory: string, name: string): void {
     return parsed?.kind === 'log' && parsed.baseOffset > base ? [parsed.baseOffset] : []
   })
   // The snapshot where the next segment begins may vouch for a source that is gone.
-  if (following.length > 0) disclaimSegment(disk, directory, Math.min(...following))
+  if (following.length === 0) return
+  const kept = readNow(keptOfSnapshot(disk, directory, Math.min(...following)))
+  if (kept !== null) disclaimSegment(disk, kept)
 }
 
 /** Restores the active segment from the snapshot at the log's end; false if it is not as the clean stop left it. */
@@ -144,7 +179,7 @@ function restoreActive(segments: Segments, logEndOffset: Offset): boolean {
   const { active } = segments
   if (active.isEmpty) return active.baseOffset === logEndOffset
   const { disk } = segments.context
-  const summary = readSnapshot(disk, segments.directory, logEndOffset)?.summary ?? null
+  const summary = readNow(readSnapshot(disk, segments.directory, logEndOffset))?.summary ?? null
   if (summary === null || summary.baseOffset !== active.baseOffset) return false
   if (summary.sizeBytes !== active.sizeBytes) return false
   active.restoreNotes(summary)
@@ -159,7 +194,7 @@ function restoreRest(segments: Segments, options: OpenLogOptions): Opened {
   const logStartOffset = startOf(segments, options)
   return {
     logEndOffset,
-    producers: segments.producersAt(logEndOffset),
+    producers: readNow(segments.producersAt(logEndOffset)),
     epochs: loadEpochs(segments, {
       from: segments.all.length,
       vouchedAt: logEndOffset,
@@ -183,7 +218,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   const logStartOffset = startOf(segments, options)
   const epochs = loadEpochs(segments, { from, vouchedAt: null, logStartOffset })
   epochs.truncateFromEnd(start.baseOffset)
-  const producers = segments.producersAt(start.baseOffset)
+  const producers = readNow(segments.producersAt(start.baseOffset))
   let nextOffset = start.baseOffset
   let scannedBytes = 0
   let damage: Damage | null = null
@@ -248,7 +283,7 @@ function isShortenedByCompaction(
   { context, directory, firstDirtyOffset }: OpenLogOptions,
 ): boolean {
   if (endOffset <= firstDirtyOffset) return true
-  const snapshot = readSnapshot(context.disk, directory, endOffset)
+  const snapshot = readNow(readSnapshot(context.disk, directory, endOffset))
   if (snapshot === null) return false
   const { summary } = snapshot
   if (summary === null) return true
@@ -269,7 +304,7 @@ function recoverSegment(
   let nextOffset = segment.baseOffset
   let wentBack = false
   const range = { from: 0, to: segment.sizeBytes, minOffset: segment.baseOffset, verify: true }
-  const scan = scanBatches(segment.file, range, batch => {
+  const scanning = scanBatches(segment.file, range, batch => {
     const { header } = batch
     const epoch = header.partitionLeaderEpoch
     if (epoch >= 0 && epoch < epochs.latestEpoch) {
@@ -283,6 +318,7 @@ function recoverSegment(
     nextOffset = header.lastOffset + 1
     return true
   })
+  const scan = readNow(scanning)
   const problem = wentBack ? 'leader epoch went back' : scan.problem
   return { position: scan.position, nextOffset, problem }
 }

@@ -1,4 +1,5 @@
 import type { Offset, ProducerId } from '@trimaran/common'
+import type { Reading } from './reading.ts'
 import type { Segments } from './segments.ts'
 import { abortedAt, type AbortedTransaction, abortedCountBelow } from './transaction-index.ts'
 
@@ -6,24 +7,27 @@ import { abortedAt, type AbortedTransaction, abortedCountBelow } from './transac
  * Returns every aborted transaction that overlaps [from, to), ascending by first offset. Clients take the list from its
  * head as they reach each first offset, so any other order would show them aborted records.
  */
-export function abortedBetween(
+export function* abortedBetween(
   segments: Segments,
   from: Offset,
   to: Offset,
-): { producerId: ProducerId; firstOffset: Offset }[] {
-  return inMarkerOrder(segments, from, to)
+): Reading<{ producerId: ProducerId; firstOffset: Offset }[]> {
+  return (yield* inMarkerOrder(segments, from, to))
     .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
     .sort((a, b) => a.firstOffset - b.firstOffset)
 }
 
-/** Loading indexes holds up the event loop, so the search goes only as far as the transactions of the range reach. */
-function inMarkerOrder(segments: Segments, from: Offset, to: Offset): AbortedTransaction[] {
+/** Loading indexes takes time, so the search goes only as far as the transactions of the range reach. */
+function* inMarkerOrder(
+  segments: Segments,
+  from: Offset,
+  to: Offset,
+): Reading<AbortedTransaction[]> {
   const found: AbortedTransaction[] = []
-  for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-    const segment = segments.at(number)
-    if (segment.baseOffset >= to && segments.decidedBelow(segment) >= to) break
-    if (!segments.mayHaveAborted(segment)) continue
-    const { aborted } = segments.indexesOf(segment)
+  for (const segment of segments.from(from)) {
+    if (segment.baseOffset >= to && (yield* segments.decidedBelow(segment)) >= to) break
+    if (!(yield* segments.mayHaveAborted(segment))) continue
+    const { aborted } = yield* segments.readIndexes(segment)
     for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
       const entry = abortedAt(aborted, at)
       if (entry.firstOffset < to) found.push(entry)

@@ -1,4 +1,4 @@
-import { ClusterError, emptyBytes, type Offset } from '@trimaran/common'
+import { assert, ClusterError, emptyBytes, type Offset } from '@trimaran/common'
 import {
   BATCH_OVERHEAD,
   type BatchHeader,
@@ -8,21 +8,19 @@ import {
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol'
+import { type ReadableFile, readBytes, type Reading } from './reading.ts'
 
-/** Bytes read at a time for headers only: twice the usual spacing of the offset index. */
-const headerChunkBytes = 8 * 1024
-/** Bytes read at a time when checksums need every byte. */
+/** A scan reads this much first, because many end soon: twice the usual spacing of the offset index. */
+const firstChunkBytes = 8 * 1024
+/** Each further read is four times as large, up to this. */
 const wholeChunkBytes = 1024 * 1024
-
-export interface ScannableFile {
-  readonly path: string
-  read(position: number, lengthBytes: number): Uint8Array
-}
+/** After a batch of this size that nobody looked into, it is cheaper to read only the next header. */
+const skippedBytesMin = 128 * 1024
 
 export interface ScannedBatch {
   readonly header: BatchHeader
   readonly position: number
-  /** The batch's bytes; loaded only if they were not read anyway. Throws CORRUPT for a damaged marker. */
+  /** The batch's bytes, if it is a marker or the scan asked for them. Throws CORRUPT for a damaged marker. */
   bytes(): Uint8Array
 }
 
@@ -40,50 +38,48 @@ interface ScanRange {
   readonly minOffset: Offset
   /** If this is true, the checksum of every batch is verified before it is visited. */
   readonly verify: boolean
+  /** Tells for which batches the visitor calls `bytes`. */
+  readonly wantsBytes?: (header: BatchHeader) => boolean
 }
 
 /** Visits batches until the visitor returns false, the range ends or something else than the next batch is met. */
-export function scanBatches(
-  file: ScannableFile,
+export function* scanBatches(
+  file: ReadableFile,
   range: ScanRange,
   visit: (batch: ScannedBatch) => boolean,
-): ScanResult {
+): Reading<ScanResult> {
   let position = range.from
   let nextOffset = range.minOffset
   let chunk = emptyBytes
   let chunkStart = position
-  const load = (lengthBytes: number): void => {
+  let chunkBytes = range.verify ? wholeChunkBytes : firstChunkBytes
+  function* load(leastBytes: number): Reading<void> {
+    const lengthBytes = Math.min(Math.max(leastBytes, chunkBytes), range.to - position)
+    chunk = yield* readBytes(file, position, lengthBytes)
     chunkStart = position
-    chunk = file.read(position, Math.min(lengthBytes, range.to - position))
+    chunkBytes = Math.min(chunkBytes * 4, wholeChunkBytes)
   }
   while (position < range.to) {
     if (range.to - position < BATCH_OVERHEAD) return { position, problem: 'half a batch header' }
-    let at = position - chunkStart
-    if (chunk.length - at < BATCH_OVERHEAD) {
-      load(range.verify ? wholeChunkBytes : headerChunkBytes)
-      at = 0
-    }
-    const header = plausibleHeader(chunk, at, { nextOffset, roomBytes: range.to - position })
+    if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
+    const expected = { nextOffset, roomBytes: range.to - position }
+    const header = plausibleHeader(chunk, position - chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
-    if (range.verify) {
-      if (chunk.length - at < sizeBytes) {
-        load(Math.max(sizeBytes, wholeChunkBytes))
-        at = 0
-      }
-      if (!verifyBatchCrc(chunk, at, sizeBytes)) return { position, problem: 'checksum mismatch' }
-    }
+    const isWanted = range.verify || header.isControl || range.wantsBytes?.(header) === true
+    if (isWanted && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
+    if (!isWanted && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
     const here = chunk
+    const at = position - chunkStart
+    if (range.verify && !verifyBatchCrc(here, at, sizeBytes))
+      return { position, problem: 'checksum mismatch' }
     const batchPosition = position
     const bytes = (): Uint8Array => {
-      const whole =
-        here.length - at >= sizeBytes
-          ? here.subarray(at, at + sizeBytes)
-          : file.read(batchPosition, sizeBytes)
+      assert(isWanted, 'a scan says which batches it looks into')
       // In a marker, one bit tells an abort from a commit.
-      if (header.isControl && !range.verify && !verifyBatchCrc(whole, 0, sizeBytes))
+      if (header.isControl && !range.verify && !verifyBatchCrc(here, at, sizeBytes))
         throw corrupt(file.path, 'checksum mismatch', batchPosition)
-      return whole
+      return here.subarray(at, at + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
     nextOffset = header.lastOffset + 1
@@ -115,7 +111,7 @@ export function plausibleHeader(
  * middle are lost; if there is none (null), the tail is torn. Checksums are computed only where a header is plausible.
  */
 export function positionOfBatchAfter(
-  file: ScannableFile,
+  file: Pick<ReadableFile, 'read'>,
   range: { readonly from: number; readonly to: number; readonly minOffset: Offset },
 ): number | null {
   let position = range.from + 1

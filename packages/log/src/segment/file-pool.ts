@@ -58,20 +58,6 @@ export class FilePool {
   }
 }
 
-/** `load` reads the bytes off the event loop, so that the next `read` need not wait. `release` frees them. */
-export interface ColdRead {
-  readonly sizeBytes: number
-  readonly load: () => Promise<void>
-  readonly release: () => void
-}
-
-/** Bytes that one reader has loaded off the event loop for its next read. */
-interface LoadedBytes {
-  readonly position: number
-  readonly bytes: Uint8Array
-}
-const nothingLoaded: readonly LoadedBytes[] = []
-
 /** One file, opened when it is used. Invariant: `sizeBytes` is what the broker wrote; the disk is not asked again. */
 export class PooledFile {
   readonly #pool: FilePool
@@ -82,12 +68,9 @@ export class PooledFile {
   /** The owner sets this after it has renamed the file. */
   path: string
   #sizeBytes: number
-  #closeWhenIdle = false
+  #isClosed = false
   /** Syncs and reads off the event loop that have not ended. */
   callsUnderWay = 0
-  /** Number of truncations. Bytes that were loaded before one may differ from those of the file. */
-  #cuts = 0
-  #loaded = nothingLoaded
 
   private constructor(pool: FilePool, path: string, sizeBytes: number) {
     this.#pool = pool
@@ -104,10 +87,8 @@ export class PooledFile {
   }
 
   static create(pool: FilePool, disk: Disk, path: string): PooledFile {
-    const handle = disk.open(path, { create: true })
-    if (handle.sizeBytes > 0) handle.truncate(0)
     const file = new PooledFile(pool, path, 0)
-    pool.adopt(file, handle)
+    pool.adopt(file, openCutTo(disk, path, 0))
     return file
   }
 
@@ -156,41 +137,11 @@ export class PooledFile {
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
-    const end = position + lengthBytes
-    let best: LoadedBytes | null = null
-    for (const loaded of this.#loaded) {
-      const covers = loaded.position <= position && loaded.position + loaded.bytes.length >= end
-      // The shortest is taken, because a longer one may be for a reader that wants more.
-      if (covers && (best === null || loaded.bytes.length < best.bytes.length)) best = loaded
-    }
-    if (best === null) return this.#handle.read(position, lengthBytes)
-    // The reader owns the bytes, so they are given out only once.
-    this.#unload(best)
-    return best.bytes.subarray(position - best.position, end - best.position)
+    return this.#handle.read(position, lengthBytes)
   }
 
-  /** A read whose bytes are loaded before, so that it need not wait for the device. Each reader has its own. */
-  coldRead(position: number, lengthBytes: number): ColdRead {
-    let loaded: LoadedBytes | null = null
-    let isReleased = false
-    return {
-      sizeBytes: lengthBytes,
-      load: async () => {
-        const cuts = this.#cuts
-        const bytes = await this.#underWay(handle => handle.readLater(position, lengthBytes))
-        if (this.#cuts !== cuts || isReleased) return
-        loaded = { position, bytes }
-        this.#loaded = [...this.#loaded, loaded]
-      },
-      release: () => {
-        isReleased = true
-        if (loaded !== null) this.#unload(loaded)
-      },
-    }
-  }
-
-  #unload(loaded: LoadedBytes): void {
-    this.#loaded = this.#loaded.filter(other => other !== loaded)
+  readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#underWay(handle => handle.readLater(position, lengthBytes))
   }
 
   /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
@@ -199,8 +150,6 @@ export class PooledFile {
     handle.truncate(sizeBytes)
     handle.syncNow()
     this.#sizeBytes = sizeBytes
-    this.#cuts++
-    this.#loaded = nothingLoaded
   }
 
   sync(): Promise<void> {
@@ -214,7 +163,7 @@ export class PooledFile {
       return await call(handle)
     } finally {
       this.callsUnderWay--
-      if (this.callsUnderWay === 0 && this.#closeWhenIdle) this.#pool.close(this)
+      if (this.callsUnderWay === 0 && this.#isClosed) this.#pool.close(this)
     }
   }
 
@@ -224,7 +173,29 @@ export class PooledFile {
 
   close(): void {
     this.#pending?.cancel()
-    if (this.callsUnderWay > 0) this.#closeWhenIdle = true
-    else this.#pool.close(this)
+    this.#isClosed = true
+    if (this.callsUnderWay === 0) this.#pool.close(this)
+  }
+
+  /** Gives the descriptor back. The next use opens the file again. */
+  rest(): void {
+    if (this.callsUnderWay === 0) this.#pool.close(this)
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+}
+
+/** Opens or creates a file with this size. Asking an existing file for its size would wait for the disk, so it is cut. */
+export function openCutTo(disk: Disk, path: string, sizeBytes: number): DiskFile {
+  const needsCut = sizeBytes > 0 || disk.exists(path)
+  const file = disk.open(path, { create: true })
+  try {
+    if (needsCut) file.truncate(sizeBytes)
+    return file
+  } catch (error) {
+    file.close()
+    throw error
   }
 }

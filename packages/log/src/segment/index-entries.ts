@@ -1,4 +1,5 @@
 import { assert, type Disk } from '@trimaran/common'
+import { openCutTo } from './file-pool.ts'
 
 /** The first buffer holds this many entries, and doubles from there. */
 const firstCapacity = 8
@@ -107,10 +108,9 @@ export class IndexEntries {
       this.#fileHoldsMore = false
       return
     }
-    const file = disk.open(this.path, { create: true })
+    const keptBytes = this.#writtenCount * this.entryBytes
+    const file = openCutTo(disk, this.path, keptBytes)
     try {
-      const keptBytes = this.#writtenCount * this.entryBytes
-      if (file.sizeBytes !== keptBytes) file.truncate(keptBytes)
       if (this.#count > this.#writtenCount) {
         // The disk may write the bytes later, and memory of entries that are cut off is used again, so it gets a copy.
         file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)])

@@ -1,5 +1,7 @@
 import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
+import type { BatchHeader } from '@trimaran/protocol'
 import type { ScannedBatch } from './batch-scan.ts'
+import type { Reading } from './reading.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
 import { storedRecords } from './stored-records.ts'
@@ -11,24 +13,19 @@ export interface RecordPosition {
 }
 
 /** Returns the first record from `from` on with a timestamp at or after the one given. */
-export function findTimestamp(
+export function* findTimestamp(
   segments: Segments,
   wanted: { readonly timestampMs: number; readonly from: Offset },
-): RecordPosition | null {
-  let number = Math.max(0, segments.floor(wanted.from))
-  for (; number < segments.all.length; number++) {
-    const segment = segments.at(number)
-    if (segment.isEmpty || segments.largestTimestampMs(segment) < wanted.timestampMs) continue
-    const first = segment.firstBatchAtOrAfter(wanted.timestampMs)
-    if (first === null) continue
+): Reading<RecordPosition | null> {
+  const wantsBytes = (header: BatchHeader): boolean =>
+    header.maxTimestampMs >= wanted.timestampMs && header.lastOffset >= wanted.from
+  for (const segment of segments.from(wanted.from)) {
+    if (segment.isEmpty || (yield* segments.largestTimestampMs(segment)) < wanted.timestampMs)
+      continue
+    const from = yield* segment.positionBefore(wanted.timestampMs)
     let found: RecordPosition | null = null
-    segment.scan({ from: first.position }, batch => {
-      if (
-        batch.header.maxTimestampMs >= wanted.timestampMs &&
-        batch.header.lastOffset >= wanted.from
-      ) {
-        found = recordIn(batch, wanted)
-      }
+    yield* segment.scan({ from, wantsBytes }, batch => {
+      if (wantsBytes(batch.header)) found = recordIn(batch, wanted)
       return found === null
     })
     if (found !== null) return found
@@ -36,26 +33,29 @@ export function findTimestamp(
   return null
 }
 
-export function findMaxTimestamp(segments: Segments, from: Offset): RecordPosition | null {
+export function* findMaxTimestamp(
+  segments: Segments,
+  from: Offset,
+): Reading<RecordPosition | null> {
   let largestMs = -1
-  for (let number = Math.max(0, segments.floor(from)); number < segments.all.length; number++) {
-    const segment = segments.at(number)
-    if (segments.largestTimestampMs(segment) <= largestMs) continue
-    largestMs = Math.max(largestMs, largestTimestampFrom(segment, from))
+  for (const segment of segments.from(from)) {
+    if ((yield* segments.largestTimestampMs(segment)) <= largestMs) continue
+    largestMs = Math.max(largestMs, yield* largestTimestampFrom(segment, from))
   }
-  return largestMs < 0 ? null : findTimestamp(segments, { timestampMs: largestMs, from })
+  return largestMs < 0 ? null : yield* findTimestamp(segments, { timestampMs: largestMs, from })
 }
 
 /**
  * Returns the largest timestamp of the records from `from` on. The largest one that the segment knows may lie below the
  * log's start, or in a batch whose records were compacted away; then all headers from `from` on are looked at.
  */
-function largestTimestampFrom(segment: Segment, from: Offset): number {
-  const header = segment.headerAt(segment.positionOf(segment.offsetOfMaxTimestamp))
+function* largestTimestampFrom(segment: Segment, from: Offset): Reading<number> {
+  const header = yield* segment.headerAt(yield* segment.positionOf(segment.offsetOfMaxTimestamp))
   const isThere = header !== null && header.baseOffset >= from && header.recordCount > 0
   let largestMs = isThere ? header.maxTimestampMs : -1
   if (largestMs >= 0) return largestMs
-  segment.scan({ from: segment.positionOf(from) }, batch => {
+  const wantsBytes = ({ baseOffset }: BatchHeader): boolean => baseOffset < from
+  yield* segment.scan({ from: yield* segment.positionOf(from), wantsBytes }, batch => {
     largestMs = Math.max(largestMs, largestTimestampIn(batch, from))
     return true
   })

@@ -3,6 +3,7 @@ import { crc32c } from '@trimaran/protocol'
 import { type SegmentFileKind, segmentFilePath } from '../directory/file-names.ts'
 import { IndexEntries } from './index-entries.ts'
 import { offsetEntryBytes } from './offset-index.ts'
+import { type Reading, readWholeFile } from './reading.ts'
 import { timeEntryBytes } from './time-index.ts'
 import { abortedEntryBytes } from './transaction-index.ts'
 
@@ -42,21 +43,25 @@ export function emptyIndexes(directory: string, baseOffset: Offset): SegmentInde
 }
 
 /** Returns null if one of the files does not match the summary. */
-export function loadIndexes(
+export function* loadIndexes(
   disk: Disk,
   directory: string,
   summary: SegmentSummary,
-): SegmentIndexes | null {
-  const load = (kind: SegmentFileKind, entryBytes: number, crc: number): IndexEntries | null => {
+): Reading<SegmentIndexes | null> {
+  function* load(
+    kind: SegmentFileKind,
+    entryBytes: number,
+    crc: number,
+  ): Reading<IndexEntries | null> {
     const path = segmentFilePath(directory, summary.baseOffset, kind)
-    const bytes = disk.exists(path) ? disk.readFile(path) : new Uint8Array(0)
+    const bytes = (yield* readWholeFile(disk, path)) ?? new Uint8Array(0)
     return crc32c(bytes, 0, bytes.length) === crc
       ? IndexEntries.fromFile(path, entryBytes, bytes)
       : null
   }
-  const offsets = load('index', offsetEntryBytes, summary.offsetsCrc)
-  const times = load('timeindex', timeEntryBytes, summary.timesCrc)
-  const aborted = load('txnindex', abortedEntryBytes, summary.abortedCrc)
+  const offsets = yield* load('index', offsetEntryBytes, summary.offsetsCrc)
+  const times = yield* load('timeindex', timeEntryBytes, summary.timesCrc)
+  const aborted = yield* load('txnindex', abortedEntryBytes, summary.abortedCrc)
   if (offsets === null || times === null || aborted === null) return null
   return { offsets, times, aborted }
 }
@@ -77,10 +82,7 @@ export function contentCrc(entries: IndexEntries): number {
   return crc32c(content, 0, content.length)
 }
 
-/**
- * The loaded indexes of one data directory. When they take too much, the least recently used ones are unloaded, which
- * writes what their files do not hold yet.
- */
+/** Indexes in memory, within a budget. When they take too much, the least recently used ones have to go. */
 export class LoadedIndexes<Owner extends object> {
   readonly #bytesMax: number
   readonly #unload: (owner: Owner) => void

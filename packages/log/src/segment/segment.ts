@@ -19,12 +19,13 @@ import {
   offsetEntryBytes,
   truncateOffsetIndex,
 } from './offset-index.ts'
+import { readBytes, type Reading, readNow } from './reading.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
 import {
   appendTimeEntry,
   lastOffsetOlderThan,
   timeEntryBytes,
-  truncateTimeIndex,
+  timeEntriesBelow,
 } from './time-index.ts'
 import { truncateAborted } from './transaction-index.ts'
 
@@ -52,8 +53,18 @@ export interface ReadLimits {
 
 /** The log's list of segments, which knows how to load, rebuild and write indexes. */
 export interface SegmentOwner {
+  /** This waits for the disk unless the indexes are in memory, as those of an active segment are. */
   indexesOf(segment: Segment): SegmentIndexes
+  readIndexes(segment: Segment): Reading<SegmentIndexes>
   settle(segment: Segment): SegmentSummary
+}
+
+/** What a segment is like after a cut at `position`. */
+export interface SegmentCut {
+  readonly position: number
+  readonly endOffset: Offset
+  readonly maxTimestampMs: number
+  readonly offsetOfMaxTimestamp: Offset
 }
 
 /** One `.log` file. Invariant: its batches are whole, and their offsets ascend from `baseOffset` on. */
@@ -76,11 +87,13 @@ export class Segment {
   writtenAtWallMs: number | null = null
   /** This is null while the indexes are not in memory. */
   indexes: SegmentIndexes | null = null
+  /** Readers that need the indexes while they are being loaded wait for the same load. */
+  loading: Promise<void> | null = null
   /** What the index files must match; null if that is not known or out of date. */
   summary: SegmentSummary | null = null
   /** Every transaction that began below this offset has its marker in an earlier segment; null if not known yet. */
   decidedBelow: Offset | null = null
-  /** While compaction writes the segment, its indexes stay in memory, because a source still has their names. */
+  /** The segment is not in the log yet: compaction writes it, or a scan fills its indexes. They stay in memory. */
   isDetached = false
   #notesKnown = true
   #hints: readonly ReadHint[] = noHints
@@ -108,16 +121,21 @@ export class Segment {
   }
 
   /** Returns −1 if the first batch has no timestamp or is damaged, because damage there must not stop appends. */
+  *readFirstTimestampMs(): Reading<number | null> {
+    if (this.#firstTimestampMs !== null || this.isEmpty) return this.#firstTimestampMs
+    let firstMs = -1
+    const range = { from: 0, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
+    yield* scanBatches(this.file, range, batch => {
+      firstMs = batch.header.maxTimestampMs
+      return false
+    })
+    this.#firstTimestampMs = firstMs
+    return firstMs
+  }
+
+  /** An active segment knows it without a read. */
   firstTimestampMs(): number | null {
-    if (this.#firstTimestampMs === null && !this.isEmpty) {
-      this.#firstTimestampMs = -1
-      const range = { from: 0, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
-      scanBatches(this.file, range, batch => {
-        this.#firstTimestampMs = batch.header.maxTimestampMs
-        return false
-      })
-    }
-    return this.#firstTimestampMs
+    return this.#firstTimestampMs ?? readNow(this.readFirstTimestampMs())
   }
 
   /** Returns whether the file, its relative offsets or one of its indexes has no room for a batch. */
@@ -134,7 +152,7 @@ export class Segment {
   note(header: BatchHeader, indexIntervalBytes: number): void {
     const { offsets } = this.#owner.indexesOf(this)
     if (this.#notedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
-    this.#noteMaxTimestamp(header)
+    noteMaxTimestamp(this, header)
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
       appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#notedBytes)
       this.noteTime()
@@ -143,13 +161,6 @@ export class Segment {
     this.summary = null
     this.#notedBytes += header.sizeBytes
     this.#bytesSinceIndexEntry += header.sizeBytes
-  }
-
-  /** Skips batches that compaction has emptied: they keep their timestamp, but no record has it. */
-  #noteMaxTimestamp({ maxTimestampMs, lastOffset, recordCount }: BatchHeader): void {
-    if (recordCount === 0 || maxTimestampMs <= this.maxTimestampMs) return
-    this.maxTimestampMs = maxTimestampMs
-    this.offsetOfMaxTimestamp = lastOffset
   }
 
   /** Enters the largest timestamp so far into the time index. A sealed or closed segment ends with such an entry. */
@@ -181,12 +192,24 @@ export class Segment {
     this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp
   }
 
+  /** Takes over the indexes and notes that a scan of the same file has put into `scanned`. */
+  adoptNotes(scanned: Segment): void {
+    this.forgetNotes()
+    this.summary = null
+    this.indexes = scanned.indexes
+    this.#notedBytes = scanned.#notedBytes
+    this.#bytesSinceIndexEntry = scanned.#bytesSinceIndexEntry
+    this.#firstTimestampMs = scanned.#firstTimestampMs
+    this.maxTimestampMs = scanned.maxTimestampMs
+    this.offsetOfMaxTimestamp = scanned.offsetOfMaxTimestamp
+  }
+
   get bytesSinceIndexEntry(): number {
     return this.#bytesSinceIndexEntry
   }
 
   unload(): void {
-    if (this.indexes === null || this.isDetached) return
+    if (this.indexes === null) return
     if (!this.file.isPending || !this.isEmpty) this.#owner.settle(this)
     this.indexes = null
   }
@@ -195,24 +218,25 @@ export class Segment {
    * Returns whole batches from `offset` on, as a view of the bytes that were read. Empty if the limits allow no batch;
    * null if no batch of this segment reaches `offset`.
    */
-  read(offset: Offset, limits: ReadLimits): Uint8Array | null {
-    const range = this.firstRange(offset, limits.maxBytes)
+  *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array | null> {
+    const range = yield* this.#firstRange(offset, limits.maxBytes)
     const sizeBytes = this.sizeBytes
     let { start } = range
     if (start >= sizeBytes) return null
-    let chunk = this.file.read(start, range.lengthBytes)
+    let chunk = yield* readBytes(this.file, start, range.lengthBytes)
     let at = 0
     let skippedAt = -1
     // Skips the batches before the one that holds `offset`.
     for (;;) {
       if (start + at >= sizeBytes) {
-        if (skippedAt >= 0) this.#verifyAt(skippedAt)
+        if (skippedAt >= 0) yield* this.#verifyAt(skippedAt)
         return null
       }
       if (chunk.length - at < BATCH_OVERHEAD) {
         start += at
         at = 0
-        chunk = this.file.read(
+        chunk = yield* readBytes(
+          this.file,
           start,
           Math.min(Math.max(limits.maxBytes, headerSlackBytes), sizeBytes - start),
         )
@@ -223,33 +247,40 @@ export class Segment {
       at += batchSizeBytes(chunk, at)
     }
     // `offset` lies in a gap: compaction left it, or the skipped batch is damaged and tells a wrong end.
-    if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) this.#verifyAt(skippedAt)
-    return this.#take(chunk, { at, start }, limits)
+    if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) yield* this.#verifyAt(skippedAt)
+    return yield* this.#take(chunk, { at, start }, limits)
   }
 
   /** Returns the bytes that a read at `offset` reads first. They nearly always suffice. */
-  firstRange(
+  *#firstRange(
     offset: Offset,
     maxBytes: number,
-  ): { readonly start: number; readonly lengthBytes: number } {
+  ): Reading<{ readonly start: number; readonly lengthBytes: number }> {
     let start = this.#hintFor(offset)
     let slackBytes = 0
     if (start < 0) {
-      start = floorPosition(this.#owner.indexesOf(this).offsets, this.baseOffset, offset)
+      start = floorPosition((yield* this.#owner.readIndexes(this)).offsets, this.baseOffset, offset)
       slackBytes = headerSlackBytes
     }
     return { start, lengthBytes: Math.min(maxBytes + slackBytes, this.sizeBytes - start) }
   }
 
-  #take(
+  /** Returns about where `offset` lies, as far as memory tells; otherwise the segment's start. */
+  roughPositionOf(offset: Offset): number {
+    const hinted = this.#hintFor(offset)
+    if (hinted >= 0) return hinted
+    return this.indexes === null ? 0 : floorPosition(this.indexes.offsets, this.baseOffset, offset)
+  }
+
+  *#take(
     chunk: Uint8Array,
     where: { readonly at: number; readonly start: number },
     limits: ReadLimits,
-  ): Uint8Array {
+  ): Reading<Uint8Array> {
     const { at, start } = where
     if (lastOffsetAt(chunk, at) >= limits.endOffset) {
       // Bounds lie between batches, so this is rare, and the header may be damaged.
-      this.#verifyAt(start + at)
+      yield* this.#verifyAt(start + at)
       return emptyBytes
     }
     const firstBytes = batchSizeBytes(chunk, at)
@@ -258,7 +289,7 @@ export class Segment {
       if (firstBytes > this.sizeBytes - start - at) {
         throw corrupt(this.file.path, 'half a batch', start + at)
       }
-      const batch = this.file.read(start + at, firstBytes)
+      const batch = yield* readBytes(this.file, start + at, firstBytes)
       this.#verify(batch, 0, start + at)
       this.#hint(lastOffsetAt(batch, 0) + 1, start + at + firstBytes)
       return batch
@@ -288,14 +319,14 @@ export class Segment {
   }
 
   /** Verifies a whole batch of which only the header was read, before that header is believed. */
-  #verifyAt(position: number): void {
-    const header = this.file.read(position, BATCH_OVERHEAD)
+  *#verifyAt(position: number): Reading<void> {
+    const header = yield* readBytes(this.file, position, BATCH_OVERHEAD)
     this.#check(header, 0, position)
     const batchBytes = batchSizeBytes(header, 0)
     if (batchBytes > this.sizeBytes - position) {
       throw corrupt(this.file.path, 'half a batch', position)
     }
-    this.#verify(this.file.read(position, batchBytes), 0, position)
+    this.#verify(yield* readBytes(this.file, position, batchBytes), 0, position)
   }
 
   /** Throws unless a plausible header begins at `at`, because its length and offsets are about to be followed. */
@@ -320,28 +351,23 @@ export class Segment {
   }
 
   /** Returns the position of the first batch that reaches `offset`; the file's end if there is none. */
-  positionOf(offset: Offset): number {
-    const from = floorPosition(this.#owner.indexesOf(this).offsets, this.baseOffset, offset)
-    return this.scan({ from }, batch => batch.header.lastOffset < offset)
+  *positionOf(offset: Offset): Reading<number> {
+    const { offsets } = yield* this.#owner.readIndexes(this)
+    const from = floorPosition(offsets, this.baseOffset, offset)
+    return yield* this.scan({ from }, batch => batch.header.lastOffset < offset)
   }
 
-  /** Returns the first batch whose largest timestamp is at or after `timestampMs`. */
-  firstBatchAtOrAfter(timestampMs: number): ScannedBatch | null {
-    const { times } = this.#owner.indexesOf(this)
+  /** Returns a position before which every batch is older than `timestampMs`. */
+  *positionBefore(timestampMs: number): Reading<number> {
+    const { offsets, times } = yield* this.#owner.readIndexes(this)
     const older = lastOffsetOlderThan(times, this.baseOffset, timestampMs)
-    let found: ScannedBatch | null = null
-    this.scan({ from: older < this.baseOffset ? 0 : this.positionOf(older) }, batch => {
-      if (batch.header.maxTimestampMs < timestampMs) return true
-      found = batch
-      return false
-    })
-    return found
+    return older < this.baseOffset ? 0 : floorPosition(offsets, this.baseOffset, older)
   }
 
   /** Returns the header of the batch at `position`; null at the file's end. */
-  headerAt(position: number): BatchHeader | null {
+  *headerAt(position: number): Reading<BatchHeader | null> {
     let header: BatchHeader | null = null
-    this.scan({ from: position }, batch => {
+    yield* this.scan({ from: position }, batch => {
       header = batch.header
       return false
     })
@@ -349,54 +375,70 @@ export class Segment {
   }
 
   /** Reads headers, without checksums, until `visit` returns false. Returns the position where it stopped. */
-  scan(range: { readonly from: number }, visit: (batch: ScannedBatch) => boolean): number {
-    const result = scanBatches(
-      this.file,
-      { from: range.from, to: this.sizeBytes, minOffset: this.baseOffset, verify: false },
-      visit,
-    )
+  *scan(
+    range: { readonly from: number; readonly wantsBytes?: (header: BatchHeader) => boolean },
+    visit: (batch: ScannedBatch) => boolean,
+  ): Reading<number> {
+    const whole = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
+    const result = yield* scanBatches(this.file, whole, visit)
     if (result.problem !== null) throw corrupt(this.file.path, result.problem, result.position)
     return result.position
   }
 
-  /** Cuts the segment at a batch boundary: first the file, durably, then the indexes. */
-  truncateTo(position: number): void {
-    const indexes = this.#owner.indexesOf(this)
+  /** Reads what `cut` must know of the batches before `position`, which is a batch boundary. */
+  *planCut(position: number): Reading<SegmentCut> {
+    const indexes = yield* this.#owner.readIndexes(this)
     let endOffset = this.baseOffset
-    const from = floorBefore(indexes, position)
-    this.scan({ from }, batch => {
+    yield* this.scan({ from: floorBefore(indexes, position) }, batch => {
       if (batch.position >= position) return false
       endOffset = batch.header.lastOffset + 1
       return true
     })
-    this.file.truncate(position)
-    this.summary = null
-    truncateOffsetIndex(indexes.offsets, position)
-    truncateTimeIndex(indexes.times, endOffset - this.baseOffset)
-    truncateAborted(indexes.aborted, endOffset)
-    this.#notedBytes = position
-    this.#bytesSinceIndexEntry = position - from
-    this.#hints = noHints
-    this.#restoreMaxTimestamp(indexes)
-    if (position === 0) this.#firstTimestampMs = null
-  }
-
-  #restoreMaxTimestamp(indexes: SegmentIndexes): void {
-    this.maxTimestampMs = -1
-    this.offsetOfMaxTimestamp = -1
+    const largest = { maxTimestampMs: -1, offsetOfMaxTimestamp: -1 }
     let from = 0
     const { times } = indexes
-    if (times.count > 0) {
-      const at = (times.count - 1) * timeEntryBytes
-      this.maxTimestampMs = int64At(times.bytes, at)
-      this.offsetOfMaxTimestamp = this.baseOffset + int32At(times.bytes, at + 8)
-      from = this.positionOf(this.offsetOfMaxTimestamp)
+    const count = timeEntriesBelow(times, endOffset - this.baseOffset)
+    if (count > 0) {
+      const at = (count - 1) * timeEntryBytes
+      largest.maxTimestampMs = int64At(times.bytes, at)
+      largest.offsetOfMaxTimestamp = this.baseOffset + int32At(times.bytes, at + 8)
+      from = yield* this.positionOf(largest.offsetOfMaxTimestamp)
     }
-    this.scan({ from }, ({ header }) => {
-      this.#noteMaxTimestamp(header)
+    yield* this.scan({ from }, batch => {
+      if (batch.position >= position) return false
+      noteMaxTimestamp(largest, batch.header)
       return true
     })
+    // The segment will be the active one.
+    yield* this.readFirstTimestampMs()
+    return { position, endOffset, ...largest }
   }
+
+  /** Cuts first the file, durably, then the indexes. */
+  cut({ position, endOffset, maxTimestampMs, offsetOfMaxTimestamp }: SegmentCut): void {
+    const indexes = this.#owner.indexesOf(this)
+    this.file.truncate(position)
+    this.summary = null
+    this.#bytesSinceIndexEntry = position - floorBefore(indexes, position)
+    truncateOffsetIndex(indexes.offsets, position)
+    indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
+    truncateAborted(indexes.aborted, endOffset)
+    this.#notedBytes = position
+    this.#hints = noHints
+    this.maxTimestampMs = maxTimestampMs
+    this.offsetOfMaxTimestamp = offsetOfMaxTimestamp
+    if (position === 0) this.#firstTimestampMs = null
+  }
+}
+
+/** Skips batches that compaction has emptied: they keep their timestamp, but no record has it. */
+function noteMaxTimestamp(
+  largest: { maxTimestampMs: number; offsetOfMaxTimestamp: Offset },
+  { maxTimestampMs, lastOffset, recordCount }: BatchHeader,
+): void {
+  if (recordCount === 0 || maxTimestampMs <= largest.maxTimestampMs) return
+  largest.maxTimestampMs = maxTimestampMs
+  largest.offsetOfMaxTimestamp = lastOffset
 }
 
 function lastOffsetAt(bytes: Uint8Array, at: number): Offset {

@@ -7,10 +7,17 @@ import {
   segmentFilePath,
   swapSuffix,
 } from '../directory/file-names.ts'
-import { ProducerStates } from '../producers/producer-state.ts'
+import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned, replayProducers } from '../producers/replay.ts'
-import { disclaimSegment, readSnapshot, writeSnapshot } from '../producers/snapshots.ts'
-import { type ColdRead, PooledFile } from './file-pool.ts'
+import {
+  disclaimSegment,
+  keptOfSnapshot,
+  type KeptSnapshot,
+  readSnapshot,
+  writeSnapshot,
+} from '../producers/snapshots.ts'
+import { PooledFile } from './file-pool.ts'
+import { fromDisk, type Reading, readLater, readNow } from './reading.ts'
 import {
   contentCrc,
   emptyIndexes,
@@ -33,11 +40,30 @@ export class Segments implements SegmentOwner {
   #list: Segment[] = []
   #isOnDisk = true
   #damageReportedMs = -Infinity
+  #version = 0
 
   constructor(context: LogContext, log: LogOwner) {
     this.context = context
     this.directory = context.directoryOf(log)
     this.log = log
+  }
+
+  /** This number grows whenever bytes at offsets that stay in the log change: by a cut, by compaction, by closing. */
+  get version(): number {
+    return this.#version
+  }
+
+  /** See `readLater` in reading.ts. @throws ClusterError STOPPING once the log is closed */
+  readLater<T>(begin: () => Reading<T>): T | Promise<T> {
+    let isFirst = true
+    const beginIfOpen = (): Reading<T> => {
+      // A change that failed half way may have left closed files in the list, which would outdate the work for ever.
+      if (!isFirst && this.context.failed !== null) throw this.context.failed
+      isFirst = false
+      if (this.log.isClosed) throw new ClusterError('STOPPING', `${this.directory} is closed`)
+      return begin()
+    }
+    return readLater(beginIfOpen, () => this.#version)
   }
 
   get isOnDisk(): boolean {
@@ -75,8 +101,11 @@ export class Segments implements SegmentOwner {
     const { files, disk } = this.context
     this.#ensureDirectory()
     const path = this.#pathOf(baseOffset)
+    const sealed = this.#list.at(-1)
     const segment = this.#push(baseOffset, PooledFile.create(files, disk, path))
     segment.indexes = emptyIndexes(this.directory, baseOffset)
+    this.context.activeIndexes.forget(this)
+    if (sealed?.indexes) this.#used(sealed, sealed.indexes)
     return segment
   }
 
@@ -131,43 +160,96 @@ export class Segments implements SegmentOwner {
     return must(this.#list[number], `a log has segment ${number}`)
   }
 
+  /** Lists the segments from the one that holds `offset` on. Retention may remove some while the caller reads. */
+  *from(offset: Offset): Generator<Segment> {
+    let segment = this.#list[Math.max(0, this.floor(offset))]
+    for (; segment !== undefined; segment = this.#after(segment)) yield segment
+  }
+
+  #after(segment: Segment): Segment | undefined {
+    return this.#list[this.floor(segment.baseOffset) + 1]
+  }
+
   /** Returns where the next segment begins; for the active one, the log's end. */
   endOffset(number: number, logEndOffset: Offset): Offset {
     return this.#list[number + 1]?.baseOffset ?? logEndOffset
   }
 
-  producersAt(offset: Offset): ProducerStates {
-    return replayProducers(this.context.disk, this.directory, this.#list, offset)
+  producersAt(offset: Offset): Reading<ProducerStates> {
+    return replayProducers(this.context.disk, this.directory, this.#list.slice(), offset)
   }
 
   indexesOf(segment: Segment): SegmentIndexes {
-    const indexes = segment.indexes ?? this.#load(segment)
-    this.context.indexes.used(segment, indexBytes(indexes))
+    if (segment.indexes === null) return readNow(this.readIndexes(segment))
+    return this.#used(segment, segment.indexes)
+  }
+
+  *readIndexes(segment: Segment): Reading<SegmentIndexes> {
+    if (segment.indexes === null && segment.file.isPending) this.reset(segment)
+    while (segment.indexes === null) {
+      yield* fromDisk({
+        file: segment.file,
+        now: () => readNow(this.#load(segment)),
+        later: () =>
+          (segment.loading ??= this.#loadLater(segment).finally(() => {
+            segment.loading = null
+          })),
+      })
+    }
+    return this.#used(segment, segment.indexes)
+  }
+
+  #used(segment: Segment, indexes: SegmentIndexes): SegmentIndexes {
+    if (segment.isDetached) return indexes
+    if (segment === this.#list.at(-1)) this.context.activeIndexes.used(this, indexBytes(indexes))
+    else this.context.indexes.used(segment, indexBytes(indexes))
     return indexes
   }
 
-  #load(segment: Segment): SegmentIndexes {
-    if (segment.file.isPending) return this.reset(segment)
-    const summary = this.#summaryOf(segment)
-    if (summary !== null && summary.sizeBytes === segment.sizeBytes) {
-      const loaded = loadIndexes(this.context.disk, this.directory, summary)
-      if (loaded !== null) {
-        segment.indexes = loaded
-        segment.restoreNotes(summary)
-        return loaded
-      }
+  async #loadLater(segment: Segment): Promise<void> {
+    const load = (): Reading<void> => this.#load(segment)
+    await this.readLater(function* () {
+      if (!segment.file.isClosed) yield* load()
+    })
+  }
+
+  *#load(segment: Segment): Reading<void> {
+    const wasClosed = segment.file.isClosed
+    // During a read the segment may leave the log, or get its indexes from somebody who could not wait.
+    const isNeeded = (): boolean => segment.indexes === null && segment.file.isClosed === wasClosed
+    const summary = yield* this.#summaryOf(segment)
+    const isVouchedFor = summary !== null && summary.sizeBytes === segment.sizeBytes
+    const loaded = isVouchedFor
+      ? yield* loadIndexes(this.context.disk, this.directory, summary)
+      : null
+    if (!isNeeded()) return
+    if (summary !== null && loaded !== null) {
+      segment.restoreNotes(summary)
+      segment.indexes = this.#used(segment, loaded)
+      return
     }
-    return this.#rebuild(segment)
+    const { scanned, states } = yield* this.#scanAnew(segment)
+    const next = this.#after(segment)
+    const kept = next && (yield* this.keptAt(next.baseOffset, states))
+    if (!isNeeded()) return
+    segment.adoptNotes(scanned)
+    const indexes = this.indexesOf(segment)
+    if (kept) this.#vouchFor(segment, kept)
+    this.context.logEvent('info', 'segment indexes rebuilt', {
+      path: segment.file.path,
+      offsetEntries: indexes.offsets.count,
+      timeEntries: indexes.times.count,
+    })
   }
 
   /** Returns the summary in memory, or else the one in the snapshot at the segment's end. */
-  #summaryOf(segment: Segment): SegmentSummary | null {
+  *#summaryOf(segment: Segment): Reading<SegmentSummary | null> {
     if (segment.summary !== null) return segment.summary
-    const next = this.#list[this.#list.indexOf(segment) + 1]
+    const next = this.#after(segment)
     if (next === undefined) return null
-    const summary =
-      readSnapshot(this.context.disk, this.directory, next.baseOffset)?.summary ?? null
-    if (summary !== null && summary.baseOffset !== segment.baseOffset) {
+    const snapshot = yield* readSnapshot(this.context.disk, this.directory, next.baseOffset)
+    const summary = snapshot?.summary ?? null
+    if (summary !== null && summary.baseOffset !== segment.baseOffset && !segment.file.isClosed) {
       throw new ClusterError(
         'CORRUPT',
         `${this.directory}: the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`,
@@ -176,34 +258,41 @@ export class Segments implements SegmentOwner {
     return summary
   }
 
-  /** Reads the headers in the log file. Aborted transactions also need the producer state at the segment's start. */
-  #rebuild(segment: Segment): SegmentIndexes {
-    const states = this.producersAt(segment.baseOffset)
+  /**
+   * Reads the headers in the log file into a segment of its own, so that nobody sees half an index. Aborted transactions
+   * also need the producer state at the segment's start.
+   */
+  *#scanAnew(segment: Segment): Reading<{ scanned: Segment; states: ProducerStates }> {
+    const states = yield* this.producersAt(segment.baseOffset)
     const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes
-    const indexes = this.reset(segment)
-    segment.scan({ from: 0 }, batch => {
-      segment.note(batch.header, intervalBytes)
+    const scanned = new Segment(segment.baseOffset, segment.file, this, segment.openedAtWallMs)
+    scanned.isDetached = true
+    const indexes = this.reset(scanned)
+    yield* segment.scan({ from: 0 }, batch => {
+      scanned.note(batch.header, intervalBytes)
       applyScanned(states, batch, indexes)
       return true
     })
-    if (segment !== this.active) this.#rewriteSummary(segment, states)
-    this.context.logEvent('info', 'segment indexes rebuilt', {
-      path: segment.file.path,
-      offsetEntries: indexes.offsets.count,
-      timeEntries: indexes.times.count,
-    })
-    return indexes
+    return { scanned, states }
+  }
+
+  /** Reads the snapshot at the end of a sealed segment. Without a good one, `states` or the batches tell its producers. */
+  *keptAt(offset: Offset, states?: ProducerStates): Reading<KeptSnapshot> {
+    const { directory } = this
+    const kept = yield* keptOfSnapshot(this.context.disk, directory, offset)
+    if (kept !== null) return kept
+    return {
+      directory,
+      offset,
+      states: states ?? (yield* this.producersAt(offset)),
+      epochsCrc: null,
+    }
   }
 
   /** Updates the snapshot at the end of a sealed segment, which vouches for the index files. */
-  #rewriteSummary(segment: Segment, statesAtEnd: ProducerStates | null): void {
-    const { disk } = this.context
-    const offset = this.endOffset(this.#list.indexOf(segment), 0)
-    const kept = readSnapshot(disk, this.directory, offset)
-    const states = kept === null ? (statesAtEnd ?? this.producersAt(offset)) : new ProducerStates()
-    if (kept !== null) states.restore(kept.entries, kept.undetermined, offset)
-    const vouched = { summary: this.settle(segment), epochsCrc: kept?.epochsCrc ?? null }
-    writeSnapshot(disk, { directory: this.directory, offset }, states, vouched)
+  #vouchFor(segment: Segment, kept: KeptSnapshot): void {
+    const vouched = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
+    writeSnapshot(this.context.disk, kept, kept.states, vouched)
   }
 
   reset(segment: Segment): SegmentIndexes {
@@ -214,15 +303,15 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is at hand. */
-  largestTimestampMs(segment: Segment): number {
-    this.#knowNotes(segment)
+  *largestTimestampMs(segment: Segment): Reading<number> {
+    yield* this.#knowNotes(segment)
     return segment.maxTimestampMs
   }
 
   /** See `Segment.decidedBelow`. The snapshot that tells it is the one that the segment before is loaded by. */
-  decidedBelow(segment: Segment): Offset {
+  *decidedBelow(segment: Segment): Reading<Offset> {
     segment.decidedBelow ??=
-      readSnapshot(this.context.disk, this.directory, segment.baseOffset)?.entries.reduce(
+      (yield* readSnapshot(this.context.disk, this.directory, segment.baseOffset))?.entries.reduce(
         (lowest, { currentTransactionFirstOffset: first }) =>
           first < 0 ? lowest : Math.min(lowest, first),
         segment.baseOffset,
@@ -231,8 +320,8 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns false if the segment has no aborted transaction. Its indexes are loaded only if no summary is at hand. */
-  mayHaveAborted(segment: Segment): boolean {
-    this.#knowNotes(segment)
+  *mayHaveAborted(segment: Segment): Reading<boolean> {
+    yield* this.#knowNotes(segment)
     if (segment.indexes !== null) return segment.indexes.aborted.count > 0
     // An empty index has the checksum 0, and no file.
     const path = segmentFilePath(this.directory, segment.baseOffset, 'txnindex')
@@ -240,20 +329,24 @@ export class Segments implements SegmentOwner {
   }
 
   /** The age of a segment whose records have no timestamp counts from here. */
-  writtenAtMs(segment: Segment): number {
-    segment.writtenAtWallMs ??=
-      this.context.disk.modifiedAtMs?.(segment.file.path) ?? segment.openedAtWallMs
+  *writtenAtMs(segment: Segment): Reading<number> {
+    const { disk } = this.context
+    const { file } = segment
+    if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs
+    const now = (): number | null => disk.modifiedAtMs?.(file.path) ?? null
+    const later = async (): Promise<number | null> =>
+      disk.modifiedAtMsLater ? disk.modifiedAtMsLater(file.path) : now()
+    const modifiedAtMs = yield* fromDisk({ file, now, later })
+    segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs
     return segment.writtenAtWallMs
   }
 
-  #knowNotes(segment: Segment): void {
+  *#knowNotes(segment: Segment): Reading<void> {
     if (segment.notesKnown) return
-    const summary = this.#summaryOf(segment)
-    if (summary === null || summary.sizeBytes !== segment.sizeBytes) {
-      this.indexesOf(segment)
-      return
-    }
-    segment.restoreNotes(summary)
+    const summary = yield* this.#summaryOf(segment)
+    if (summary === null || summary.sizeBytes !== segment.sizeBytes)
+      yield* this.readIndexes(segment)
+    else if (!segment.notesKnown) segment.restoreNotes(summary)
   }
 
   /** Brings the index files up to date and returns the summary that they match. */
@@ -280,13 +373,16 @@ export class Segments implements SegmentOwner {
   }
 
   /** Creates the segment that compaction makes of neighbours, beside the first. It counts as old as the youngest. */
-  detached(sources: readonly Segment[]): Segment {
+  *detached(sources: readonly Segment[]): Reading<Segment> {
+    let writtenAtWallMs = -Infinity
+    for (const source of sources)
+      writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source))
     const { files, disk, clock } = this.context
     const { baseOffset, decidedBelow } = must(sources[0], 'a group has a segment')
     const path = `${this.#pathOf(baseOffset)}${cleanedSuffix}`
     const file = PooledFile.create(files, disk, path)
     const segment = new Segment(baseOffset, file, this, clock.wallMs())
-    segment.writtenAtWallMs = Math.max(...sources.map(source => this.writtenAtMs(source)))
+    segment.writtenAtWallMs = writtenAtWallMs
     segment.isDetached = true
     segment.decidedBelow = decidedBelow
     segment.indexes = emptyIndexes(this.directory, baseOffset)
@@ -294,8 +390,7 @@ export class Segments implements SegmentOwner {
   }
 
   discard(segment: Segment): void {
-    const { disk, indexes } = this.context
-    indexes.forget(segment)
+    const { disk } = this.context
     segment.file.close()
     if (disk.exists(segment.file.path)) disk.removeFile(segment.file.path)
   }
@@ -305,10 +400,11 @@ export class Segments implements SegmentOwner {
    * leaves the sources; after a later one, `completeSwap` finishes the replacement. The snapshot at the end must stop
    * vouching for the last source first. The one at the start stays, because it vouches for the segment before.
    */
-  replace(sources: readonly Segment[], cleaned: Segment, delayMs: number): void {
+  replace(sources: readonly Segment[], cleaned: Segment, atEnd: KeptSnapshot): void {
     const { disk } = this.context
+    this.#version++
     const number = this.#list.indexOf(must(sources[0], 'a group has a segment'))
-    disclaimSegment(disk, this.directory, this.endOffset(number + sources.length - 1, 0))
+    disclaimSegment(disk, atEnd)
     const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.syncDirectory(this.directory)
@@ -319,8 +415,9 @@ export class Segments implements SegmentOwner {
     disk.syncDirectory(this.directory)
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
-    this.#rewriteSummary(cleaned, null)
-    this.context.removeLater(paths, delayMs)
+    this.indexesOf(cleaned)
+    this.#vouchFor(cleaned, atEnd)
+    this.context.removeLater(paths, this.log.config.fileDeleteDelayMs)
   }
 
   /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
@@ -337,7 +434,10 @@ export class Segments implements SegmentOwner {
   /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Durable when it returns. */
   removeFrom(number: number, delayMs: number): void {
     const paths: string[] = []
+    this.#version++
     while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths)
+    // The indexes of the segment that is the last one now must stay in memory.
+    if (number > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
     if (paths.length > 0) this.context.disk.syncDirectory(this.directory)
   }
@@ -359,10 +459,10 @@ export class Segments implements SegmentOwner {
   }
 
   /** See PartitionLog.read. Damage is reported here, because the reader gets no more than an error code. */
-  read(offset: Offset, limits: ReadLimits): Uint8Array {
+  *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array> {
     try {
-      for (let number = Math.max(0, this.floor(offset)); number < this.#list.length; number++) {
-        const bytes = this.at(number).read(offset, limits)
+      for (const segment of this.from(offset)) {
+        const bytes = yield* segment.read(offset, limits)
         if (bytes !== null) return bytes
       }
       return emptyBytes
@@ -372,18 +472,14 @@ export class Segments implements SegmentOwner {
     }
   }
 
-  coldRead(offset: Offset, maxBytes: number): ColdRead | null {
-    const number = this.floor(offset)
-    if (number < 0) return null
-    const segment = this.at(number)
+  /** Returns true if more than `warmBytes` of the log follow `offset`. */
+  isCold(offset: Offset): boolean {
+    const number = Math.max(0, this.floor(offset))
     const { warmBytes } = this.context
-    let behindBytes = 0
-    for (let at = this.#list.length - 1; at > number && behindBytes < warmBytes; at--)
+    let behindBytes = -this.at(number).roughPositionOf(offset)
+    for (let at = number; at < this.#list.length && behindBytes < warmBytes; at++)
       behindBytes += this.at(at).sizeBytes
-    if (behindBytes < warmBytes && behindBytes + segment.sizeBytes < warmBytes) return null
-    const { start, lengthBytes } = segment.firstRange(offset, maxBytes)
-    if (behindBytes + segment.sizeBytes - start < warmBytes || lengthBytes <= 0) return null
-    return segment.file.coldRead(start, lengthBytes)
+    return behindBytes >= warmBytes
   }
 
   #reportDamage(err: ClusterError): void {
@@ -399,6 +495,8 @@ export class Segments implements SegmentOwner {
   }
 
   close(): void {
+    this.#version++
+    this.context.activeIndexes.forget(this)
     for (const segment of this.#list) {
       this.context.indexes.forget(segment)
       segment.file.close()

@@ -40,7 +40,7 @@ export function appendTimeEntry(
   setInt32(index.bytes, at + 8, relativeOffset)
 }
 
-export function truncateTimeIndex(index: IndexEntries, relativeOffset: number): void {
+export function timeEntriesBelow(index: IndexEntries, relativeOffset: number): number {
   const { bytes } = index
-  index.truncateTo(index.countWhile(at => int32At(bytes, at + 8) < relativeOffset))
+  return index.countWhile(at => int32At(bytes, at + 8) < relativeOffset)
 }

@@ -29,7 +29,9 @@ export interface SimDiskOptions {
 }
 
 /** Operations that the kernel may hold up for as long as it likes. */
-const changes: ReadonlySet<DiskOperation> = new Set<DiskOperation>([
+const mayTakeLong: ReadonlySet<DiskOperation> = new Set<DiskOperation>([
+  'open',
+  'read',
   'append',
   'truncate',
   'rename',
@@ -115,19 +117,21 @@ export class SimDisk implements LaterDisk {
     const life = this.#life
     this.#isServing = true
     const isDoneFirst = this.#random.between(0, 1) === 1
-    const early = isDoneFirst ? { result: this.#offLoop(work) } : null
+    const early = isDoneFirst ? { result: this.offLoop(work) } : null
     await new Promise<void>(resolve => this.#afterWork(resolve))
     // A process that died meanwhile never gets the result.
     if (this.#life !== life) return new Promise(() => undefined)
-    return early === null ? this.#offLoop(work) : early.result
+    return early === null ? this.offLoop(work) : early.result
   }
 
-  #offLoop<T>(work: () => T): T {
+  /** Runs work that may wait for the disk: that of another thread, or of a checker. */
+  offLoop<T>(work: () => T): T {
+    const before = this.#isOffLoop
     this.#isOffLoop = true
     try {
       return work()
     } finally {
-      this.#isOffLoop = false
+      this.#isOffLoop = before
     }
   }
 
@@ -178,7 +182,7 @@ export class SimDisk implements LaterDisk {
   }
 
   async removeDirectory(directory: string): Promise<void> {
-    this.#offLoop(() => this.check('remove', directory))
+    this.offLoop(() => this.check('remove', directory))
     if (!(this.#find(directory) instanceof SimDirectory)) return
     this.#unlink(this.#parent(directory), nameOf(directory))
   }
@@ -212,7 +216,7 @@ export class SimDisk implements LaterDisk {
     const covered = new Set(this.#nameOperations)
     await new Promise<void>(resolve => this.#afterSync(resolve))
     if (this.#life !== life) return new Promise(() => undefined)
-    this.#offLoop(() => this.check('syncDirectory', directory))
+    this.offLoop(() => this.check('syncDirectory', directory))
     this.#settle(found, covered)
     return undefined
   }
@@ -289,7 +293,7 @@ export class SimDisk implements LaterDisk {
 
   /** @internal */
   check(operation: DiskOperation, path: string): void {
-    if (changes.has(operation)) this.mayWait(operation, path)
+    if (mayTakeLong.has(operation)) this.mayWait(operation, path)
     const code = this.fault(operation, path)
     this.#hasFailed ||= code !== null
     if (code !== null) throw new ClusterError(code, `${operation} ${path}: simulated`)
@@ -422,7 +426,7 @@ class SimFile implements LaterFile {
     const bytes = this.#inode.read(position, lengthBytes)
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))
     if (this.#disk.life !== this.#life) return new Promise(() => undefined)
-    this.#disk.check('read', this.path)
+    this.#disk.offLoop(() => this.#disk.check('read', this.path))
     return bytes
   }
 

@@ -226,6 +226,10 @@ export class FaultyDisk implements LaterDisk {
     return this.#disk.modifiedAtMs?.(path) ?? null
   }
 
+  async modifiedAtMsLater(path: string): Promise<number | null> {
+    return (await this.#disk.modifiedAtMsLater?.(path)) ?? null
+  }
+
   #full(path: string): string {
     return isAbsolute(path) ? join(path) : join(this.#root, path)
   }

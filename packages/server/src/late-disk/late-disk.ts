@@ -198,6 +198,35 @@ export class LateDisk implements Disk {
     return this.read(file, 0, file.sizeBytes)
   }
 
+  async readFileLater(path: string): Promise<Uint8Array> {
+    if (!this.exists(path)) throw missing('read', path)
+    return this.#look('read', path, async () => {
+      const file = await this.#disk.openLater(path)
+      try {
+        return await file.readLater(0, file.sizeBytes)
+      } finally {
+        file.close()
+      }
+    })
+  }
+
+  modifiedAtMsLater(path: string): Promise<number | null> {
+    return this.#look(
+      'look at',
+      path,
+      async () => (await this.#disk.modifiedAtMsLater?.(path)) ?? null,
+    )
+  }
+
+  /** Looks at a file between the earlier and the later changes of its directory. A failure is not one of the disk. */
+  #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      void this.#lanes.run([this.#laneOf(path)], () =>
+        this.#timed(doing, path, () => look().then(resolve, reject)),
+      )
+    })
+  }
+
   writeFileAtomic(path: string, content: Uint8Array): void {
     if (!this.#isLate) this.#disk.writeFileAtomic(path, content)
     this.#known.made(path)
@@ -292,7 +321,9 @@ export class LateDisk implements Disk {
     const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd)
     file.useCount++
     try {
-      const real = await this.#real(file, this.#names.placesOf(file.path)[0])
+      // The file is opened in order, because its name may belong to another one before or after a rename.
+      const { path } = file
+      const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
       const landed = await real.readLater(position, landedEnd - position)
       return late === null ? landed : joined(landed, late)
     } finally {
@@ -374,7 +405,7 @@ export class LateDisk implements Disk {
   async #real(file: LateFile, path = file.path): Promise<LaterFile> {
     if (file.real !== null) return file.real
     const opened = await this.#disk.openLater(path)
-    // A read on the loop may have opened it meanwhile.
+    // A read may have opened it meanwhile.
     if (file.real !== null) opened.close()
     file.real ??= opened
     return file.real

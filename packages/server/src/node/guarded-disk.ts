@@ -69,6 +69,12 @@ export class GuardedDisk implements Disk {
     return this.#live.readFile(path)
   }
 
+  async readFileLater(path: string): Promise<Uint8Array> {
+    const bytes = (await this.#live.readFileLater?.(path)) ?? this.#live.readFile(path)
+    this.#check()
+    return bytes
+  }
+
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.#write(() => this.#disk.writeFileAtomic(path, content))
   }
@@ -104,6 +110,11 @@ export class GuardedDisk implements Disk {
 
   modifiedAtMs(path: string): number | null {
     return this.#live.modifiedAtMs?.(path) ?? null
+  }
+
+  async modifiedAtMsLater(path: string): Promise<number | null> {
+    const disk = this.#live
+    return disk.modifiedAtMsLater ? disk.modifiedAtMsLater(path) : this.modifiedAtMs(path)
   }
 
   get #live(): Disk {

@@ -43,6 +43,8 @@ export interface ClusterNodeOptions {
   readonly replicasPerTurn?: number
   /** This is passed to the log directory as `warmBytes` of LogDirectoryOptions. */
   readonly warmLogBytes?: number
+  /** This is passed to the log directory too. */
+  readonly indexBytesMax?: number
   readonly birthsPerTurn?: number
   /** Segment files that may be open at a time. */
   readonly openFileCountMax?: number

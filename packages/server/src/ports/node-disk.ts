@@ -183,6 +183,11 @@ export class NodeDisk implements LaterDisk {
     return attempt('look at', full, () => fs.statSync(full)).mtimeMs
   }
 
+  async modifiedAtMsLater(path: string): Promise<number> {
+    const full = this.#resolve(path)
+    return (await attemptLater('look at', full, () => fs.promises.stat(full))).mtimeMs
+  }
+
   #resolve(path: string): string {
     return isAbsolute(path) ? path : join(this.#root, path)
   }
@@ -273,7 +278,7 @@ class NodeDiskFile implements LaterFile {
               return
             }
           }
-          // What was written remains as a torn tail, and the size must include it.
+          // What was written remains as a torn tail, and the size must include it. The node is about to stop.
           else this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
           this.#idle()
           if (error === null) resolve()

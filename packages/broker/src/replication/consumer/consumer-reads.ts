@@ -5,17 +5,16 @@ import {
   giveBack,
   noEpoch,
   type Offset,
-  Slots,
   type TopicId,
 } from '@trimaran/common'
-import type { ColdRead, PartitionLog, ReadLimits } from '@trimaran/log'
 import {
-  batchBaseOffset,
-  batchSizeBytes,
-  errorCodes,
-  isTransactionalBatch,
-  readBatchHeader,
-} from '@trimaran/protocol'
+  endOfEmptied,
+  type Fetched,
+  type FetchLimits,
+  nothingFetched,
+  type PartitionLog,
+} from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
@@ -32,93 +31,104 @@ import type {
   ProducersResult,
   Requester,
 } from '../types.ts'
-import { ColdPace } from './cold-pace.ts'
 import { FetchPurgatory } from './fetch-purgatory.ts'
-import { listOffset, listOffsetError } from './list-offsets.ts'
+import { FileFetches, type InFile, type Loaded } from './file-fetches.ts'
+import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
 
-/**
- * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
- * wait, so that readers of last week's records do not slow down clients that read and write at the end of the log.
- */
-const coldFetchesMax = 2
+const nothingLoaded: Loaded = new Map()
+
+/** With 'wait' a part whose records are not in memory is read on the event loop. */
+interface Attempt {
+  readonly request: FetchRequest
+  readonly files: Loaded | 'wait'
+}
 
 /** Serves the fetches and offset lookups of consumers. They see up to the high watermark or the last stable offset. */
 export class ConsumerReads {
   readonly #context: ReplicationContext
   readonly purgatory: FetchPurgatory
-  readonly #coldSlots = new Slots(coldFetchesMax)
-  readonly #coldPace: ColdPace
+  readonly #files: FileFetches
 
   constructor(context: ReplicationContext) {
     this.#context = context
-    const { clock, timers, metrics } = context
-    this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum)
-    this.purgatory = new FetchPurgatory(context.clock, context.timers, (request, force) =>
-      this.#attempt(request, force),
+    this.#files = new FileFetches(context, request => this.#inFiles(request))
+    this.purgatory = new FetchPurgatory(
+      context.clock,
+      context.timers,
+      ({ request, requester }, isDue) =>
+        this.#inFiles(request).length === 0
+          ? this.#attempt({ request, files: nothingLoaded }, isDue())
+          : this.#files.load(request, requester, files =>
+              this.#attempt({ request, files }, isDue()),
+            ),
     )
   }
 
   /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
   fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const cold = this.#coldReads(request)
-    if (cold.length === 0) return this.#fetchNow(request, requester)
-    return this.#coldSlots
-      .run(async () => {
-        await this.#coldPace.turn(cold.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0))
-        for (const { load } of cold) {
-          // If a load fails, the read below fails as well and reports the error.
-          if (!requester.closed) await load().catch(() => null)
-        }
-        const answer = this.#fetchNow(request, requester)
-        for (const { release } of cold) release()
-        // The wrapper keeps the answer from being awaited here: a fetch that parks must not keep its slot.
-        return { answer }
-      })
-      .then(({ answer }) => answer)
-  }
-
-  /** Lists the reads that may miss the page cache ("cold" ones), in the request's order, as far as the answer has room. */
-  #coldReads(request: FetchRequest): ColdRead[] {
-    const cold: ColdRead[] = []
-    let room = request.maxBytes
-    for (const part of request.partitions) {
-      if (room <= 0) break
-      const { partition } = this.#find(part)
-      const maxBytes = Math.min(part.maxBytes, room)
-      const read = partition?.log.coldRead(part.fetchOffset, maxBytes) ?? null
-      if (read === null) continue
-      cold.push(read)
-      room -= maxBytes
+    const needsFiles = this.#inFiles(request).length > 0
+    if (!needsFiles || requester.closed) {
+      const isDue = request.maxWaitMs <= 0 || requester.closed
+      const results = this.#attempt({ request, files: nothingLoaded }, isDue)
+      if (results) return Promise.resolve(results)
     }
-    return cold
-  }
-
-  #fetchNow(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const force = request.maxWaitMs <= 0 || requester.closed
-    const results = this.#attempt(request, force)
-    if (results) return Promise.resolve(results)
     const parkedAt: PartitionWaiters[] = []
     for (const { topicId, partition } of request.partitions) {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) parkedAt.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park(request, parkedAt, requester)
+    return this.purgatory.park({ request, requester, parkedAt }, needsFiles)
   }
 
-  /** Answers a fetch at once, even if that blocks on the disk. It is for the test kit, not for requests. */
+  /** Lists the parts that have records to give which are not in memory. */
+  #inFiles(request: FetchRequest): InFile[] {
+    const inFiles: InFile[] = []
+    for (const part of request.partitions) {
+      const { partition } = this.#find(part)
+      if (!partition || !mayServe(partition, request)) continue
+      const { log } = partition
+      const { fetchOffset } = part
+      const endOffset = visibleEnd(partition, request)
+      if (fetchOffset < log.logStartOffset || fetchOffset >= endOffset) continue
+      if (!log.isInMemory(fetchOffset, request.isolation)) inFiles.push({ part, log, endOffset })
+    }
+    return inFiles
+  }
+
+  /** Answers a fetch at once, even if that waits for the disk. It is for the test kit, not for requests. */
   peek(request: FetchRequest): readonly FetchResult[] {
-    return this.#attempt(request, true) ?? []
+    return this.#attempt({ request, files: 'wait' }, true) ?? []
   }
 
+  /** A lookup by time waits for the disk here, so requests take `listOffsetLater`. */
   listOffset(request: ListOffsetRequest): ListOffsetResult {
     const { partition, errorCode } = this.#find(request)
     if (!partition) return listOffsetError(errorCode)
+    const { log } = partition
     try {
-      return listOffset(partition, request)
+      return listOffset(partition, request, wanted =>
+        wanted === 'largest' ? log.maxTimestamp() : log.offsetForTimestamp(wanted),
+      )
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       return listOffsetError(readErrorCode(error))
     }
+  }
+
+  async listOffsetLater(request: ListOffsetRequest): Promise<ListOffsetResult> {
+    const wanted = wantedTimestamp(request)
+    const { partition } = this.#find(request)
+    const leading = partition?.leading
+    if (wanted === null || !partition || !leading) return this.listOffset(request)
+    try {
+      const found = await partition.log.offsetForTimestampLater(wanted)
+      // Only a leader's log is never cut, so the record is still there.
+      if (partition.leading === leading) return listOffset(partition, request, () => found)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      if (partition.leading === leading) return listOffsetError(readErrorCode(error))
+    }
+    return this.listOffsetLater(request)
   }
 
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult {
@@ -153,14 +163,15 @@ export class ConsumerReads {
   }
 
   /** Returns null if there is too little to answer with and no reason to answer early. */
-  #attempt(request: FetchRequest, force: boolean): readonly FetchResult[] | null {
+  #attempt(attempt: Attempt, isDue: boolean): readonly FetchResult[] | null {
+    const { request } = attempt
     const results: FetchResult[] = []
     let sizeBytes = 0
     let newsBytes = 0
-    let isUrgent = force
+    let isUrgent = isDue
     for (const part of request.partitions) {
       const room = request.maxBytes - sizeBytes
-      const result = this.#read(part, request, room, sizeBytes === 0)
+      const result = this.#read(part, attempt, room, sizeBytes === 0)
       results.push(result)
       sizeBytes += result.records.length
       // Batches that compaction has emptied must not wake a consumer: it would ask for them again and again.
@@ -172,10 +183,15 @@ export class ConsumerReads {
     return null
   }
 
-  #read(part: FetchPartition, request: FetchRequest, room: number, isFirst: boolean): FetchResult {
+  #read(
+    part: FetchPartition,
+    { request, files }: Attempt,
+    room: number,
+    isFirst: boolean,
+  ): FetchResult {
     const { partition, errorCode } = this.#find(part)
     if (!partition) return this.#failed(part, errorCode)
-    if (!partition.leading && !(partition.following && request.allowFollower)) {
+    if (!mayServe(partition, request)) {
       return this.#failed(part, errorCodes.NOT_LEADER_OR_FOLLOWER)
     }
     const { log } = partition
@@ -192,25 +208,15 @@ export class ConsumerReads {
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     if (diverging) return { ...resultOf(partition), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    const isCommitted = request.isolation === 'readCommitted'
-    const endOffset = isCommitted ? partition.lastStableOffset : partition.highWatermark
+    const limits = {
+      maxBytes: Math.max(Math.min(part.maxBytes, room), 0),
+      endOffset: visibleEnd(partition, request),
+      minOneBatch: isFirst,
+      reader: request.isolation,
+    }
     try {
-      const maxBytes = Math.min(part.maxBytes, room)
-      const mayRead = fetchOffset < endOffset && (isFirst || maxBytes > 0)
-      const records = mayRead
-        ? withoutWaste(
-            readPastEmptied(log, fetchOffset, {
-              maxBytes: Math.max(maxBytes, 0),
-              endOffset,
-              minOneBatch: isFirst,
-            }),
-          )
-        : emptyBytes
-      return {
-        ...resultOf(partition),
-        abortedTransactions: isCommitted ? abortedIn(records, log, fetchOffset) : null,
-        records,
-      }
+      const { records, abortedTransactions } = fetchFrom(log, part, limits, files)
+      return { ...resultOf(partition), abortedTransactions, records: withoutWaste(records) }
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       return this.#failed(part, readErrorCode(error))
@@ -254,51 +260,26 @@ export class ConsumerReads {
   }
 }
 
-/**
- * Lists the aborted transactions that a consumer of these batches must know. Many clients read with read_committed by
- * default, so batches without a transaction cost no look at an index.
- */
-function abortedIn(
-  batches: Uint8Array,
+const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
+  leading !== null || (following !== null && allowFollower)
+
+const visibleEnd = (partition: Partition, { isolation }: FetchRequest): Offset =>
+  isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark
+
+/** Records that are neither in memory nor loaded are left for the next fetch. */
+function fetchFrom(
   log: PartitionLog,
-  fetchOffset: Offset,
-): FetchResult['abortedTransactions'] {
-  let lastAt = -1
-  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
-    if (isTransactionalBatch(batches, at)) lastAt = at
-  }
-  if (lastAt < 0) return []
-  return log.abortedTransactions(fetchOffset, batchBaseOffset(batches, lastAt) + 1)
-}
-
-/** The end offset of batches that compaction has emptied; null if one of them has records, or if there is none. */
-function endOfEmptied(batches: Uint8Array): Offset | null {
-  let endOffset: Offset | null = null
-  for (let at = 0; at < batches.length;) {
-    const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, at)
-    if (recordCount > 0) return null
-    endOffset = lastOffset + 1
-    at += sizeBytes
-  }
-  return endOffset
-}
-
-/**
- * Some clients, such as kafkajs, go on after the last record that they got, so batches without records would stop them
- * for ever. Emptied batches are therefore skipped, unless nothing follows them.
- */
-function readPastEmptied(log: PartitionLog, offset: Offset, limits: ReadLimits): Uint8Array {
-  let records = log.read(offset, limits)
-  for (
-    let next = endOfEmptied(records);
-    next !== null && next < limits.endOffset;
-    next = endOfEmptied(records)
-  ) {
-    const more = log.read(next, limits)
-    if (more.length === 0) break
-    records = more
-  }
-  return records
+  part: FetchPartition,
+  limits: FetchLimits,
+  files: Attempt['files'],
+): Fetched {
+  const { fetchOffset } = part
+  const hasRoom = limits.minOneBatch || limits.maxBytes > 0
+  if (fetchOffset >= limits.endOffset || !hasRoom) return nothingFetched(limits)
+  if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))
+    return log.fetch(fetchOffset, limits)
+  const loaded = files.get(part)
+  return loaded?.isOf(log) === true ? loaded.take(limits) : nothingFetched(limits)
 }
 
 const noOffset: Offset = -1

@@ -1,13 +1,17 @@
 import { type Clock, EndOfTurn, type TimerQueue } from '@trimaran/common'
-import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
+import type { ParkedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
-import type { FetchRequest, FetchResult, Requester } from '../types.ts'
+import type { FetchResult } from '../types.ts'
 
-/** Returns null if there is not enough yet. With `force` it returns whatever there is. */
-type AttemptFetch = (request: FetchRequest, force: boolean) => readonly FetchResult[] | null
+type Attempted = readonly FetchResult[] | null
+/**
+ * Gives null if there is not enough yet, unless `isDue` says that the fetch cannot wait any longer. It returns a promise
+ * if files have to be read.
+ */
+type AttemptFetch = (fetch: ParkedFetch, isDue: () => boolean) => Attempted | Promise<Attempted>
 
 /**
- * Consumers' fetches that found too little and are parked. A change of a partition wakes those that are parked on it.
+ * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that are parked on it.
  * They are tried again once, at the end of the turn, so that one answer has everything that the turn brought.
  */
 export class FetchPurgatory {
@@ -29,24 +33,29 @@ export class FetchPurgatory {
     return this.#parked.size
   }
 
+  /** With `triesNow` the first attempt is made here, where no change of a partition can be missed during its reads. */
   park(
-    request: FetchRequest,
-    parkedAt: readonly PartitionWaiters[],
-    requester: Requester,
+    asked: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,
+    triesNow: boolean,
   ): Promise<readonly FetchResult[]> {
+    const { request, requester, parkedAt } = asked
     return new Promise(answer => {
       const fetch: ParkedFetch = {
         request,
+        requester,
         parkedAt,
         answer,
         timer: null,
         unsubscribe: () => {},
+        isDue: request.maxWaitMs <= 0,
+        reading: 'no',
       }
       this.#parked.add(fetch)
       for (const waiters of parkedAt) waiters.addFetch(fetch)
       const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
       fetch.timer = this.#timers.at(deadlineMs, () => this.#end(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#end(fetch))
+      if (triesNow) this.#try(fetch)
     })
   }
 
@@ -66,14 +75,32 @@ export class FetchPurgatory {
   #tryWoken(): void {
     const woken = [...this.#woken]
     this.#woken.clear()
-    for (const fetch of woken) {
-      const results = this.#attempt(fetch.request, false)
-      if (results) this.#finish(fetch, results)
-    }
+    for (const fetch of woken) this.#try(fetch)
   }
 
   #end(fetch: ParkedFetch): void {
-    if (this.#parked.has(fetch)) this.#finish(fetch, this.#attempt(fetch.request, true) ?? [])
+    fetch.isDue = true
+    this.#try(fetch)
+  }
+
+  #try(fetch: ParkedFetch): void {
+    if (!this.#parked.has(fetch)) return
+    if (fetch.reading !== 'no') {
+      fetch.reading = 'woken'
+      return
+    }
+    const attempted = this.#attempt(fetch, () => fetch.isDue)
+    if (attempted instanceof Promise) {
+      fetch.reading = 'yes'
+      void attempted.then(results => this.#afterReading(fetch, results))
+    } else if (attempted) this.#finish(fetch, attempted)
+  }
+
+  #afterReading(fetch: ParkedFetch, results: Attempted): void {
+    const wasWoken = fetch.reading === 'woken'
+    fetch.reading = 'no'
+    if (results) this.#finish(fetch, results)
+    else if (wasWoken) this.#try(fetch)
   }
 
   #finish(fetch: ParkedFetch, results: readonly FetchResult[]): void {

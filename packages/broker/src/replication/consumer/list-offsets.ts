@@ -1,3 +1,4 @@
+import type { RecordPosition } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from '../partition.ts'
 import { type ListOffsetRequest, type ListOffsetResult, listOffsetTimestamps } from '../types.ts'
@@ -6,11 +7,21 @@ const noOffset = { offset: -1, timestampMs: -1, leaderEpoch: -1 } as const
 
 export const listOffsetError = (errorCode: number): ListOffsetResult => ({ errorCode, ...noOffset })
 
+/** Returns what has to be searched among the records; null if the request needs no search. */
+export function wantedTimestamp({ timestamp }: ListOffsetRequest): number | 'largest' | null {
+  if (timestamp === listOffsetTimestamps.maxTimestamp) return 'largest'
+  return timestamp < 0 ? null : timestamp
+}
+
 /**
  * Answers from the leader's log, bounded by what consumers may see. Until a new leader's high watermark has reached the
  * start of its epoch it may be behind what an earlier leader showed: then the end is not available yet (KIP-207).
  */
-export function listOffset(partition: Partition, request: ListOffsetRequest): ListOffsetResult {
+export function listOffset(
+  partition: Partition,
+  request: ListOffsetRequest,
+  search: (wanted: number | 'largest') => RecordPosition | null,
+): ListOffsetResult {
   const { log, leading } = partition
   if (!leading) return listOffsetError(errorCodes.NOT_LEADER_OR_FOLLOWER)
   const end =
@@ -34,13 +45,9 @@ export function listOffset(partition: Partition, request: ListOffsetRequest): Li
       // Nothing is tiered.
       return at(-1, -1)
     default: {
-      if (request.timestamp < 0 && request.timestamp !== listOffsetTimestamps.maxTimestamp) {
-        return listOffsetError(errorCodes.UNSUPPORTED_VERSION)
-      }
-      const found =
-        request.timestamp === listOffsetTimestamps.maxTimestamp
-          ? log.maxTimestamp()
-          : log.offsetForTimestamp(request.timestamp)
+      const wanted = wantedTimestamp(request)
+      if (wanted === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION)
+      const found = search(wanted)
       if (found && found.offset < end) return at(found.offset, found.leaderEpoch, found.timestampMs)
       return isEndKnown ? at(-1, -1) : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
     }

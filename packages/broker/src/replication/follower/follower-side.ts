@@ -115,6 +115,7 @@ export class FollowerSide {
       case 'error':
         return 'backOff'
       case 'truncate': {
+        if (!this.#isReadyToTruncate(partition, follower, action.toOffset)) return 'idle'
         this.#logIfCommitted(partition, action.toOffset)
         const endBefore = partition.logEndOffset
         partition.log.truncateTo(action.toOffset)
@@ -131,6 +132,26 @@ export class FollowerSide {
       case 'append':
         return this.#append(partition, follower, action)
     }
+  }
+
+  /**
+   * A truncation reads the log, which is done off the event loop first. Afterwards the follower asks its leader again, as
+   * if this answer had been lost, so that it never acts on an old one.
+   * @throws ClusterError if those reads have failed
+   */
+  #isReadyToTruncate(partition: Partition, follower: FollowerState, toOffset: number): boolean {
+    const failure = follower.truncationFailure
+    follower.truncationFailure = null
+    if (failure !== null) throw failure
+    const reading = partition.log.prepareTruncation(toOffset)
+    if (reading === null) return true
+    void reading
+      .catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        follower.truncationFailure = error
+      })
+      .then(() => this.renew(partition))
+    return false
   }
 
   #append(

@@ -37,6 +37,8 @@ export class FollowerState {
   lag = 0
   /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
   doubtfulBelow: Offset | null = null
+  /** Why the reads before a truncation have failed. It is handled with the next answer. */
+  truncationFailure: Error | null = null
 
   constructor(leader: BrokerId, leaderEpoch: LeaderEpoch) {
     this.leader = leader

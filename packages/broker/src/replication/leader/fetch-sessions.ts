@@ -21,7 +21,7 @@ export const highWatermarkLingerMs = 50
  * and join them again, and a large answer keeps the follower's event loop busy. A follower that is behind fetches again
  * at once.
  */
-const answerBytesMax = 960 * 1024
+export const answerBytesMax = 960 * 1024
 /** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
 const sessionsMax = 2048
 
@@ -127,7 +127,7 @@ export class FetchSessions {
   /** This broker stops hosting the partition. Its followers are told, and their positions wait in case it comes back. */
   onUnhosted(partition: Partition): void {
     const positions = partition.takePositions()
-    for (const position of positions) position.releaseCold()
+    for (const position of positions) position.dropFromFile()
     this.wake(positions)
     for (const position of positions) this.#attach(position)
   }
@@ -163,6 +163,7 @@ export class FetchSessions {
       positions: new Set(),
       queue: [],
       awaitingMetadata: new Set(),
+      readingFiles: new Set(),
       parked: null,
     }
     this.#sessions.set(request.replicaId, session)
@@ -192,7 +193,7 @@ export class FetchSessions {
   }
 
   #detach(position: FollowerPosition): void {
-    position.releaseCold()
+    position.dropFromFile()
     const hosted = this.#context.table.get(position.topicId, position.partition)
     if (hosted) return hosted.removePosition(position)
     const key = partitionKey(position.topicId, position.partition)

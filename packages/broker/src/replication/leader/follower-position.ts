@@ -7,7 +7,6 @@ import type {
   Timer,
   TopicId,
 } from '@trimaran/common'
-import type { ColdRead } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type {
   ReplicaFetchPartition,
@@ -15,6 +14,7 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '../../channels.ts'
+import type { FileFetch } from '../file-fetch.ts'
 
 /** A leader keeps one session for each broker that fetches from it. */
 export interface FetchSession {
@@ -28,6 +28,8 @@ export interface FetchSession {
   queue: FollowerPosition[]
   /** Positions whose follower has newer metadata. They are read again with new metadata, or at the deadline. */
   readonly awaitingMetadata: Set<FollowerPosition>
+  /** The positions whose `fromFile` is set. */
+  readonly readingFiles: Set<FollowerPosition>
   parked: ParkedReplicaFetch | null
 }
 
@@ -50,7 +52,7 @@ export interface Room {
 
 /**
  * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer.
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many files are being read.
  */
 export type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
 export type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer
@@ -74,8 +76,8 @@ export class FollowerPosition {
   isQueued = false
   /** True once the leader has counted what the follower claims. It cannot before this broker knows that it leads. */
   isCounted = false
-  /** Set if the records at the fetch offset may have left the page cache: they are being loaded, or wait to be read. */
-  cold: { readonly read: ColdRead; isLoaded: boolean } | null = null
+  /** Set if the records at the fetch offset are not in memory: they are being read, or wait for an answer. */
+  fromFile: FileFetch | null = null
 
   constructor(session: FetchSession, named: ReplicaFetchPartition, topicId: TopicId) {
     this.session = session
@@ -93,9 +95,9 @@ export class FollowerPosition {
   update(named: ReplicaFetchPartition): void {
     // In a new leader epoch the follower may have truncated its log, and lowered its high watermark with it.
     if (named.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
+    if (named.fetchOffset !== this.fetchOffset) this.dropFromFile()
     this.currentLeaderEpoch = named.currentLeaderEpoch
     this.partitionEpoch = named.partitionEpoch
-    if (named.fetchOffset !== this.fetchOffset) this.releaseCold()
     this.fetchOffset = named.fetchOffset
     this.lastFetchedEpoch = named.lastFetchedEpoch
     this.logStartOffset = named.logStartOffset
@@ -104,14 +106,16 @@ export class FollowerPosition {
     this.isCounted = false
   }
 
-  releaseCold(): void {
-    this.cold?.read.release()
-    this.cold = null
+  dropFromFile(): void {
+    if (this.fromFile === null) return
+    this.fromFile = null
+    this.session.readingFiles.delete(this)
   }
 
   markSent(result: ReplicaFetchResult): void {
     const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging
     this.sentHighWatermark = continuesLog ? result.highWatermark : -1
+    this.dropFromFile()
     this.sentLogStartOffset = result.logStartOffset
     this.isAnswered = result.records.length > 0 || !continuesLog
   }

@@ -8,12 +8,16 @@ import type {
 } from '../../channels.ts'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
+import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
-import type { FetchSessions } from './fetch-sessions.ts'
+import { answerBytesMax, type FetchSessions } from './fetch-sessions.ts'
 import type { FollowerPosition, PositionAnswer, ReadPosition, Room } from './follower-position.ts'
 import type { LeaderSide } from './leader-side.ts'
+
+/** So many reads of files are kept for one follower, each of at most one answer's size, or of one batch. */
+const readingFilesMax = 8
 
 /**
  * Serves the fetches of followers. A fetch does two things. Its offsets acknowledge the records below them, which may
@@ -80,20 +84,22 @@ export class ReplicaFetches {
     const { log } = partition
     let records = emptyBytes
     if (position.fetchOffset < log.logEndOffset) {
-      if (!this.#ensureLoaded(log, position)) return 'nothingNew'
-      const maxBytes = Math.min(position.maxBytes, room.maxBytes)
+      const isInMemory = log.isInMemory(position.fetchOffset, 'replica')
+      const fromFile = isInMemory ? null : this.#fromFile(log, position)
+      if (typeof fromFile === 'string') return fromFile
+      const limits = {
+        maxBytes: Math.min(position.maxBytes, room.maxBytes),
+        endOffset: log.logEndOffset,
+        minOneBatch: room.minOneBatch,
+      }
       try {
-        records = log.read(position.fetchOffset, {
-          maxBytes,
-          endOffset: log.logEndOffset,
-          minOneBatch: room.minOneBatch,
-        })
+        records = fromFile?.take(limits).records ?? log.read(position.fetchOffset, limits)
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
         return resultOf(position, partition, { errorCode: readErrorCode(error) })
-      } finally {
-        position.releaseCold()
       }
+      // A read that found nothing must not stand for the records that come later.
+      if (fromFile?.sizeBytes === 0) position.dropFromFile()
       if (records.length === 0) return 'noRoom'
     }
     const isNews =
@@ -103,24 +109,25 @@ export class ReplicaFetches {
     return isNews ? resultOf(position, partition, { records }) : 'nothingNew'
   }
 
-  /**
-   * Returns true if the records can be read now. Records that have left the page cache are first loaded off the event
-   * loop, so that nothing else waits for the device.
-   */
-  #ensureLoaded(log: PartitionLog, position: FollowerPosition): boolean {
-    if (position.cold !== null) return position.cold.isLoaded
-    const read = log.coldRead(position.fetchOffset, position.maxBytes)
-    if (read === null) return true
-    const cold = { read, isLoaded: false }
-    position.cold = cold
-    const onLoaded = (): void => {
-      cold.isLoaded = true
-      if (position.cold === cold) this.#sessions.wake([position])
-      else read.release()
-    }
-    // If the load fails, the read that follows fails as well and reports the error.
-    read.load().then(onLoaded, onLoaded)
-    return false
+  /** Returns the records once they are read. Until then it says why the follower gets none. */
+  #fromFile(log: PartitionLog, position: FollowerPosition): FileFetch | 'nothingNew' | 'noRoom' {
+    const { fromFile: known, session } = position
+    if (known !== null && !known.isLoaded) return 'nothingNew'
+    if (known !== null && known.isOf(log)) return known
+    position.dropFromFile()
+    if (session.readingFiles.size >= readingFilesMax) return 'noRoom'
+    const fromFile = new FileFetch(log, position.fetchOffset, {
+      maxBytes: Math.min(position.maxBytes, answerBytesMax),
+      endOffset: log.logEndOffset,
+      minOneBatch: true,
+      reader: 'replica',
+    })
+    position.fromFile = fromFile
+    session.readingFiles.add(position)
+    void fromFile.loaded.then(() => {
+      if (position.fromFile === fromFile) this.#sessions.wake([position])
+    })
+    return 'nothingNew'
   }
 }
 

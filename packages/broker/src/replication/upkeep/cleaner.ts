@@ -33,46 +33,66 @@ export class Cleaner {
       const partition = partitions[at] as Partition
       const pass = this.#guarded(partition, () => this.#begin(partition))
       if (pass === null) continue
+      if (pass instanceof Promise) {
+        void this.#guardedLater(partition, () => pass.then(() => at)).then(next =>
+          this.#after(0, () => this.#clean(partitions, next ?? at + 1)),
+        )
+        return
+      }
       this.#after(0, () => this.#step(pass, partition, () => this.#clean(partitions, at + 1)))
       return
     }
     this.start()
   }
 
-  #begin(partition: Partition): CompactionPass | null {
-    const { clock } = this.#context
+  /** Returns a promise if files have to be read before it is known whether a pass is worth it. */
+  #begin(partition: Partition): CompactionPass | Promise<void> | null {
+    const nowWallMs = this.#context.clock.wallMs()
+    const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs)
+    if (reading !== null) return reading
     const { isr, replicas } = partition.image
     const areAllInSync = isr.length === replicas.length
-    return partition.log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync)
+    return partition.log.startCompaction(partition.highWatermark, nowWallMs, areAllInSync)
   }
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
-    const hasMore = this.#guarded(partition, () => pass.step()) ?? false
-    const goOn = hasMore ? () => this.#step(pass, partition, next) : next
-    // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
-    void pass.written().then(() => this.#after(0, goOn))
+    void this.#guardedLater(partition, () => pass.stepLater()).then(hasMore =>
+      this.#after(0, hasMore === true ? () => this.#step(pass, partition, next) : next),
+    )
+  }
+
+  #guarded<T>(partition: Partition, work: () => T): T | null {
+    try {
+      return partition.failure ? null : work()
+    } catch (error) {
+      return this.#failed(partition, error)
+    }
+  }
+
+  async #guardedLater<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
+    try {
+      return partition.failure ? null : await work()
+    } catch (error) {
+      return this.#failed(partition, error)
+    }
   }
 
   /**
    * A failed write takes only this replica offline. Damage ends the pass: the log still serves its undamaged batches,
    * and no damaged one is copied.
    */
-  #guarded<T>(partition: Partition, work: () => T): T | null {
-    if (partition.failure) return null
-    try {
-      return work()
-    } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
-      if (error.code !== 'CORRUPT') this.#context.takeOffline(partition, error)
-      else {
-        this.#context.logEvent('error', 'damaged log is not compacted', {
-          topic: partition.topicName,
-          partition: partition.partition,
-          err: error,
-        })
-      }
-      return null
+  #failed(partition: Partition, error: unknown): null {
+    if (!(error instanceof ClusterError)) throw error
+    if (this.#isStopped) return null
+    if (error.code !== 'CORRUPT') this.#context.takeOffline(partition, error)
+    else {
+      this.#context.logEvent('error', 'damaged log is not compacted', {
+        topic: partition.topicName,
+        partition: partition.partition,
+        err: error,
+      })
     }
+    return null
   }
 
   #after(delayMs: number, run: () => void): void {

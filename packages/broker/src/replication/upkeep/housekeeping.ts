@@ -85,16 +85,19 @@ export class Housekeeping {
     }
   }
 
-  #retain(partition: Partition): void {
+  #retain(partition: Partition): Promise<void> | undefined {
     // The log never had a record.
-    if (!partition.log.isOnDisk) return
+    if (!partition.log.isOnDisk) return undefined
     const { context, leaderSide } = this.#options
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
+    const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
+    if (reading !== null) return reading
     const { lastStableOffset } = partition
     const removed = partition.log.enforceRetention(partition.highWatermark, nowWallMs)
     if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
     else if (removed > 0) leaderSide.sessions.wake(partition.positions)
+    return undefined
   }
 
   #flushIfDue(partition: Partition): void {
@@ -102,23 +105,38 @@ export class Housekeeping {
     if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition)
   }
 
-  #spread(among: Iterable<Partition>, job: (partition: Partition) => void): void {
+  /** A job that returns a promise has to read files first, and is called again afterwards. The others wait for it. */
+  #spread(among: Iterable<Partition>, job: (partition: Partition) => Promise<void> | void): void {
     const partitions = [...among]
     const runFrom = (from: number): void => {
       if (this.#isStopped) return
-      for (const partition of partitions.slice(from, from + logsPerTurn)) {
-        if (partition.failure) continue
+      const next = Math.min(from + logsPerTurn, partitions.length)
+      for (let at = from; at < next; at++) {
+        const partition = partitions[at] as Partition
+        if (partition.failure || partition.log.isClosed) continue
         try {
-          job(partition)
+          const reading = job(partition)
+          if (reading === undefined) continue
+          reading.then(
+            () => runFrom(at),
+            (error: unknown) => {
+              this.#failed(partition, error)
+              runFrom(at + 1)
+            },
+          )
+          return
         } catch (error) {
-          if (!(error instanceof ClusterError)) throw error
-          this.#options.context.takeOffline(partition, error)
+          this.#failed(partition, error)
         }
       }
-      const next = from + logsPerTurn
       if (next < partitions.length) this.#after(0, () => runFrom(next))
     }
     runFrom(0)
+  }
+
+  #failed(partition: Partition, error: unknown): void {
+    if (!(error instanceof ClusterError)) throw error
+    if (!this.#isStopped) this.#options.context.takeOffline(partition, error)
   }
 
   #every(intervalMs: number, job: () => void): void {

@@ -24,12 +24,13 @@ export async function compactNow(
   while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs)
   // A pass ends early when another one, or retention, has changed the log under it.
   while (log.firstDirtyOffset < endOffset && !log.isClosed) {
+    await log.prepareCompaction(partition.highWatermark, clock.wallMs())
     const config = { ...log.config, minCleanableDirtyRatio: 0, minCompactionLagMs: 0 }
     const { isr, replicas } = partition.image
     const areAllInSync = isr.length === replicas.length
     const pass = log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync, config)
     if (pass === null) return
-    while (pass.step()) await pause(clock, 0)
+    while (await pass.stepLater()) await pause(clock, 0)
   }
 }
 
@@ -37,23 +38,30 @@ export async function compactNow(
  * Returns where the log would begin if retention removed single records instead of segments, by age and by size. As
  * with segments, at least `retention.bytes` are left.
  */
-export function expiredBelow({ log, highWatermark }: Partition, nowWallMs: number): Offset {
+export async function expiredBelow(
+  { log, highWatermark }: Partition,
+  nowWallMs: number,
+): Promise<Offset> {
   const { retentionMs, retentionBytes, cleanupDelete } = log.config
   let offset = log.logStartOffset
   if (!cleanupDelete) return offset
   if (retentionMs >= 0) {
-    const kept = log.offsetForTimestamp(nowWallMs - retentionMs)?.offset ?? highWatermark
+    const kept =
+      (await log.offsetForTimestampLater(nowWallMs - retentionMs))?.offset ?? highWatermark
     offset = Math.min(highWatermark, Math.max(offset, kept))
   }
   if (retentionBytes < 0) return offset
   const batches: { readonly endOffset: Offset; readonly sizeBytes: number }[] = []
   for (let at = offset; at < highWatermark;) {
-    const bytes = log.read(at, {
+    const { records } = await log.fetchLater(at, {
+      reader: 'replica',
       maxBytes: readBytesMax,
       endOffset: highWatermark,
       minOneBatch: true,
     })
-    forEachBatch(bytes, header => {
+    // The log was cut, compacted or shortened during the read.
+    if (records.length === 0) return offset
+    forEachBatch(records, header => {
       batches.push({ endOffset: header.lastOffset + 1, sizeBytes: header.sizeBytes })
     })
     at = batches.at(-1)?.endOffset ?? highWatermark

@@ -1,0 +1,101 @@
+import { type Offset, Slots } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import type { ReplicationContext } from '../context.ts'
+import { FileFetch } from '../file-fetch.ts'
+import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
+import { ColdPace } from './cold-pace.ts'
+
+/**
+ * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
+ * wait, so that readers of last week's records do not slow down clients that read and write at the end of the log.
+ */
+const coldFetchesMax = 2
+
+/** A part of a fetch whose records are not in memory. */
+export interface InFile {
+  readonly part: FetchPartition
+  readonly log: PartitionLog
+  readonly endOffset: Offset
+}
+
+export type Loaded = ReadonlyMap<FetchPartition, FileFetch>
+
+/** Reads what the fetches of consumers need from files, and no more than their answers have room for. */
+export class FileFetches {
+  readonly #inFiles: (request: FetchRequest) => InFile[]
+  readonly #coldSlots = new Slots(coldFetchesMax)
+  readonly #coldPace: ColdPace
+
+  /** `inFiles` lists the parts in the order of the request. */
+  constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => InFile[]) {
+    const { clock, timers, metrics } = context
+    this.#inFiles = inFiles
+    this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum)
+  }
+
+  /** Calls `answer` in the very turn in which everything is loaded, so that nothing changes in between. */
+  load<T>(request: FetchRequest, requester: Requester, answer: (loaded: Loaded) => T): Promise<T> {
+    let coldBytes = 0
+    for (const { part, log } of this.#inFiles(request))
+      if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
+    if (coldBytes === 0) return this.#load(request, requester, answer)
+    return this.#coldSlots.run(async () => {
+      await this.#coldPace.turn(Math.min(coldBytes, request.maxBytes))
+      return this.#load(request, requester, answer)
+    })
+  }
+
+  async #load<T>(
+    request: FetchRequest,
+    requester: Requester,
+    answer: (loaded: Loaded) => T,
+  ): Promise<T> {
+    const loaded = new Map<FetchPartition, FileFetch>()
+    while (!requester.closed) {
+      // Logs change during a read, so an answer that would be empty looks again at what it lacks.
+      const parts = this.#inFiles(request)
+      const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
+      const hasRecords = parts.some(({ part, log }) => {
+        const fetch = loaded.get(part)
+        return fetch !== undefined && fetch.isOf(log) && fetch.sizeBytes > 0
+      })
+      if (hasRecords || lacking.length === 0) break
+      await loadParts(lacking, { request, requester }, loaded)
+    }
+    return answer(loaded)
+  }
+}
+
+async function loadParts(
+  waiting: InFile[],
+  { request, requester }: { readonly request: FetchRequest; readonly requester: Requester },
+  loaded: Map<FetchPartition, FileFetch>,
+): Promise<void> {
+  let sizeBytes = 0
+  while (
+    waiting.length > 0 &&
+    !requester.closed &&
+    (sizeBytes === 0 || sizeBytes < request.maxBytes)
+  ) {
+    const roomBytes = request.maxBytes - sizeBytes
+    // The first records of an answer may be one batch of any size, so they are read alone.
+    const minOneBatch = sizeBytes === 0
+    const together = waiting.splice(0, minOneBatch ? 1 : countWithin(waiting, roomBytes))
+    const fetches = together.map(({ part, log, endOffset }) => {
+      const maxBytes = Math.max(0, Math.min(part.maxBytes, roomBytes))
+      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
+      const fetch = new FileFetch(log, part.fetchOffset, limits)
+      loaded.set(part, fetch)
+      return fetch
+    })
+    await Promise.all(fetches.map(fetch => fetch.loaded))
+    for (const fetch of fetches) sizeBytes += fetch.sizeBytes
+  }
+}
+
+/** Returns how many of the first parts fit into the room if each gives all that it may; at least one. */
+function countWithin(parts: readonly InFile[], roomBytes: number): number {
+  let leftBytes = roomBytes
+  const count = parts.findIndex(({ part }) => (leftBytes -= Math.max(part.maxBytes, 0)) < 0)
+  return count < 0 ? parts.length : Math.max(count, 1)
+}

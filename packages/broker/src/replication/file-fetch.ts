@@ -1,0 +1,58 @@
+import { ClusterError, emptyBytes } from '@trimaran/common'
+import {
+  batchesWithin,
+  type Fetched,
+  type FetchLimits,
+  nothingFetched,
+  type PartitionLog,
+  type ReadLimits,
+} from '@trimaran/log'
+
+/** Records that the tail of a log does not have, read off the event loop for one answer. */
+export class FileFetch {
+  /** Resolves when `take` can be called. It never rejects. */
+  readonly loaded: Promise<void>
+  readonly #log: PartitionLog
+  readonly #version: number
+  readonly #limits: FetchLimits
+  #outcome: Fetched | ClusterError | null = null
+
+  constructor(log: PartitionLog, offset: number, limits: FetchLimits) {
+    this.#log = log
+    this.#version = log.version
+    this.#limits = limits
+    this.loaded = log.fetchLater(offset, limits).then(
+      fetched => {
+        this.#outcome = fetched
+      },
+      (error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        this.#outcome = error
+      },
+    )
+  }
+
+  get isLoaded(): boolean {
+    return this.#outcome !== null
+  }
+
+  get sizeBytes(): number {
+    const outcome = this.#outcome
+    return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length
+  }
+
+  /** Returns false if the log was cut, compacted or replaced since the read began. */
+  isOf(log: PartitionLog): boolean {
+    return log === this.#log && log.version === this.#version
+  }
+
+  /** Returns the batches that fit into the answer. @throws ClusterError as the read did */
+  take(room: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
+    const outcome = this.#outcome
+    if (outcome instanceof ClusterError) throw outcome
+    const records = outcome === null ? emptyBytes : batchesWithin(outcome.records, room)
+    return outcome === null || records.length === 0
+      ? nothingFetched(this.#limits)
+      : { ...outcome, records }
+  }
+}

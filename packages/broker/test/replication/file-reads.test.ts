@@ -1,0 +1,153 @@
+import { ClusterError } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import { errorCodes, forEachBatch } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import type { FetchResult } from '../../src/replication/types.ts'
+import { type Cluster, startedCluster, topicId, watch } from '../support/replica-cluster.ts'
+
+/** Takes the offsets below one out of a log's memory. Each read of them from the file ends when the test says so. */
+function moveToFile(log: PartitionLog, below: number, ends: (() => void)[] = []): (() => void)[] {
+  const fetchLater = log.fetchLater.bind(log)
+  log.isInMemory = offset => offset >= below
+  log.fetchLater = async (offset, limits) => {
+    const fetched = await fetchLater(offset, limits)
+    await new Promise<void>(resolve => ends.push(resolve))
+    return fetched
+  }
+  return ends
+}
+
+async function endAll(cluster: Cluster, ends: (() => void)[]): Promise<void> {
+  await cluster.clock.run(0)
+  while (ends.length > 0) {
+    for (const end of ends.splice(0)) end()
+    await cluster.clock.run(0)
+  }
+}
+
+async function withRecords(count: number, partitionCount = 1): Promise<Cluster> {
+  const cluster = await startedCluster(undefined, partitionCount)
+  for (let partition = 0; partition < partitionCount; partition++)
+    for (let at = 0; at < count; at++) void cluster.append(1, { partition })
+  await cluster.clock.run(100)
+  return cluster
+}
+
+function offsetsOf(result: FetchResult | undefined): number[] {
+  const offsets: number[] = []
+  if (result) forEachBatch(result.records, ({ baseOffset }) => offsets.push(baseOffset))
+  return offsets
+}
+
+test('two fetches from far behind read at a time, while others are answered', async () => {
+  const cluster = await withRecords(10)
+  const ends = moveToFile(cluster.log(1), 5)
+  cluster.log(1).isCold = offset => offset < 3
+  const behind = [0, 1, 2, 3].map(offset => watch(cluster.read(1, offset)))
+  const atEnd = watch(cluster.read(1, 7))
+  await cluster.clock.run(0)
+  expect(offsetsOf(atEnd.value)).toEqual([7, 8, 9])
+  expect(behind.filter(({ value }) => value !== undefined)).toEqual([])
+  expect(ends, 'two cold reads, and the one that is not cold').toHaveLength(3)
+  await endAll(cluster, ends)
+  expect(behind.map(({ value }) => offsetsOf(value)[0])).toEqual([0, 1, 2, 3])
+})
+
+test('a read that fails is answered with a storage error', async () => {
+  const cluster = await withRecords(1)
+  moveToFile(cluster.log(1), 5)
+  cluster.log(1).fetchLater = () => Promise.reject(new ClusterError('DISK_FAILED', 'for once'))
+  const read = watch(cluster.read(1, 0))
+  await cluster.clock.run(0)
+  expect(read.value?.errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+})
+
+test('a fetch of many partitions reads no more of them than its answer has room for', async () => {
+  const cluster = await withRecords(2, 10)
+  const ends: (() => void)[] = []
+  for (let partition = 0; partition < 10; partition++)
+    moveToFile(cluster.log(1, partition), 5, ends)
+  const { sizeBytes } = cluster.log(1)
+  const part = { topicId, fetchOffset: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
+  const partitions = Array.from({ length: 10 }, (_, partition) => ({
+    ...part,
+    partition,
+    maxBytes: sizeBytes,
+  }))
+  const read = watch(cluster.read(1, 0, { partitions, maxBytes: 3 * sizeBytes }))
+  let readCount = 0
+  for (await cluster.clock.run(0); ends.length > 0; await cluster.clock.run(0)) {
+    readCount++
+    ends.shift()?.()
+  }
+  expect(offsetsOf(read.value)).toEqual([0, 1])
+  expect(readCount).toBe(3)
+})
+
+test('a fetch that waits for more bytes does not miss those that come while it reads', async () => {
+  const cluster = await withRecords(1)
+  const ends = moveToFile(cluster.log(1), 1)
+  const minBytes = 2 * cluster.log(1).sizeBytes
+  const read = watch(cluster.read(1, 0, { minBytes, maxWaitMs: 10_000 }))
+  await cluster.appendWithin(10, 1)
+  await endAll(cluster, ends)
+  expect(offsetsOf(read.value)).toEqual([0, 1])
+})
+
+test('a follower gets records from a file once they are read, and its fetch does not wait for that', async () => {
+  const cluster = await startedCluster()
+  const ends = moveToFile(cluster.log(1), 1)
+  void cluster.append(1)
+  await cluster.clock.run(600)
+  expect(ends).toHaveLength(2)
+  expect(cluster.replica(2)?.logEndOffset).toBe(0)
+  const answered = cluster.fetches.filter(({ response }) => response !== null)
+  expect(answered.length, 'the fetch of each follower has ended at its deadline').toBe(2)
+  await endAll(cluster, ends)
+  for (const nodeId of [2, 3]) expect(cluster.replica(nodeId)?.logEndOffset).toBe(1)
+})
+
+test('a follower that is behind in many partitions has eight of them read at a time', async () => {
+  const cluster = await startedCluster(undefined, 30)
+  const ends: (() => void)[] = []
+  for (let partition = 0; partition < 30; partition++) {
+    moveToFile(cluster.log(1, partition), 1, ends)
+    void cluster.append(1, { partition })
+  }
+  await cluster.clock.run(100)
+  expect(ends, 'for each of two followers').toHaveLength(16)
+  await endAll(cluster, ends)
+  for (let partition = 0; partition < 30; partition++)
+    expect(cluster.replica(2, partition)?.logEndOffset).toBe(1)
+})
+
+test('reads for partitions that a follower follows no more make room for its others', async () => {
+  const cluster = await startedCluster(undefined, 9)
+  for (let partition = 0; partition < 8; partition++) {
+    moveToFile(cluster.log(1, partition), 1)
+    void cluster.append(1, { partition })
+  }
+  await cluster.clock.run(100)
+  const ends = moveToFile(cluster.log(1, 8), 1)
+  void cluster.append(1, { partition: 8 })
+  await cluster.clock.run(100)
+  expect(ends).toHaveLength(0)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, replicas: [1, 2], isr: [1, 2] })
+  await cluster.clock.run(1200)
+  expect(ends).toHaveLength(1)
+})
+
+test('a lookup by time is not answered by a broker that has lost the lead while it read', async () => {
+  const cluster = await withRecords(3)
+  const { promise: reading, resolve: end } = Promise.withResolvers<null>()
+  cluster.log(1).offsetForTimestampLater = () => reading
+  const asked = { topicId, partition: 0, currentLeaderEpoch: 0, timestamp: 1 }
+  const { reads } = cluster.node(1).manager
+  const found = reads.listOffsetLater({ ...asked, isolation: 'readUncommitted' })
+  cluster.elect(2)
+  await cluster.clock.run(10)
+  cluster.elect(1)
+  await cluster.clock.run(10)
+  end(null)
+  expect((await found).errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
+})

@@ -1,0 +1,104 @@
+import type { Disk } from '@trimaran/common'
+
+/** One call that may wait for the device, in both of its forms. */
+export interface DiskRead<T = unknown> {
+  /** If this file is closed before the result is used, its segment has left the log and the work is outdated. */
+  readonly file?: { readonly isClosed?: boolean }
+  now(): T
+  later(): Promise<T>
+}
+
+/**
+ * Work that reads files. It yields each read instead of making it, so that it is written once and runs in two ways: with
+ * `readNow` while a node starts and in tools, and with `readLater` while it serves. Other work may run at each `yield*`.
+ */
+export type Reading<T> = Generator<DiskRead, T, unknown>
+
+export interface ReadableFile {
+  readonly path: string
+  readonly isClosed?: boolean
+  read(position: number, lengthBytes: number): Uint8Array
+  readLater(position: number, lengthBytes: number): Promise<Uint8Array>
+}
+
+export function* fromDisk<T>(read: DiskRead<T>): Reading<T> {
+  return (yield read) as T
+}
+
+export function readBytes(
+  file: ReadableFile,
+  position: number,
+  lengthBytes: number,
+): Reading<Uint8Array> {
+  return fromDisk({
+    file,
+    now: () => file.read(position, lengthBytes),
+    later: () => file.readLater(position, lengthBytes),
+  })
+}
+
+/** Returns null if there is no such file. */
+export function* readWholeFile(disk: Disk, path: string): Reading<Uint8Array | null> {
+  if (!disk.exists(path)) return null
+  return yield* fromDisk({
+    now: () => disk.readFile(path),
+    later: async () => (await disk.readFileLater?.(path)) ?? disk.readFile(path),
+  })
+}
+
+/** What a read gave. The work gets the error at its `yield`, so that its `catch` and `finally` blocks run. */
+export type Outcome = { readonly value: unknown } | { readonly error: unknown }
+
+export function outcomeNow(read: DiskRead): Outcome {
+  try {
+    return { value: read.now() }
+  } catch (error) {
+    return { error }
+  }
+}
+
+export async function outcomeLater(read: DiskRead): Promise<Outcome> {
+  try {
+    return { value: await read.later() }
+  } catch (error) {
+    return { error }
+  }
+}
+
+export function resume<Y, T>(
+  work: Generator<Y, T, unknown>,
+  outcome: Outcome,
+): IteratorResult<Y, T> {
+  return 'error' in outcome ? work.throw(outcome.error) : work.next(outcome.value)
+}
+
+/** Does the work at once, and waits for the device on the event loop. */
+export function readNow<T>(work: Reading<T>): T {
+  let next = work.next()
+  while (next.done !== true) next = resume(work, outcomeNow(next.value))
+  return next.value
+}
+
+/**
+ * Does the work with its reads off the event loop. Work that needs no read is done when this returns. Work is begun anew
+ * if `version` changes during a read or the file that it reads leaves the log, so it must change nothing before its
+ * last read.
+ */
+export function readLater<T>(begin: () => Reading<T>, version: () => number): T | Promise<T> {
+  const work = begin()
+  const first = work.next()
+  if (first.done === true) return first.value
+  const begunIn = version()
+  const goOn = async (): Promise<T> => {
+    let next: IteratorResult<DiskRead, T> = first
+    while (next.done !== true) {
+      const read: DiskRead = next.value
+      const isOutdated = (): boolean => version() !== begunIn || read.file?.isClosed === true
+      const outcome = isOutdated() ? null : await outcomeLater(read)
+      if (outcome === null || isOutdated()) return readLater(begin, version)
+      next = resume(work, outcome)
+    }
+    return next.value
+  }
+  return goOn()
+}
