@@ -232,6 +232,11 @@ export class ReplicatedLogs {
           'P5',
           `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} with too few in sync`,
         )
+      } else if (highWatermark > replica.log.writtenEndOffset) {
+        violated(
+          'P5',
+          `leader ${mirror.nodeId} commits ${log.name} to ${highWatermark} before it has written that far`,
+        )
       }
       this.#commit(mirror, highWatermark)
       this.changed.add(log)
