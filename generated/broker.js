@@ -4740,6 +4740,9 @@ var FileFetch = class {
 	get isLoaded() {
 		return this.#outcome !== null;
 	}
+	get hasFailed() {
+		return this.#outcome instanceof ClusterError;
+	}
 	get sizeBytes() {
 		const outcome = this.#outcome;
 		return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length;
@@ -4795,6 +4798,8 @@ var ColdPace = class {
 };
 // packages/broker/src/replication/consumer/file-fetches.ts
 const coldFetchesMax = 2;
+const readsPerAnswerMax = 256;
+const worthSendingBytes = 262144;
 var FileFetches = class {
 	#inFiles;
 	#coldSlots = new Slots(coldFetchesMax);
@@ -4822,20 +4827,21 @@ var FileFetches = class {
 				const fetch = loaded.get(part);
 				return fetch !== void 0 && fetch.isOf(log) && fetch.sizeBytes > 0;
 			}) || lacking.length === 0) break;
-			await loadParts(lacking, {
+			if (await loadParts(lacking, {
 				request,
 				requester
-			}, loaded);
+			}, loaded) === "enough") break;
 		}
 		return answer(loaded);
 	}
 };
 async function loadParts(waiting, { request, requester }, loaded) {
 	let sizeBytes = 0;
+	let hasFailure = false;
 	while (waiting.length > 0 && !requester.closed && (sizeBytes === 0 || sizeBytes < request.maxBytes)) {
 		const roomBytes = request.maxBytes - sizeBytes;
 		const minOneBatch = sizeBytes === 0;
-		const fetches = waiting.splice(0, minOneBatch ? 1 : countWithin(waiting, roomBytes)).map(({ part, log, endOffset }) => {
+		const fetches = waiting.splice(0, minOneBatch ? 1 : Math.min(countWithin(waiting, roomBytes), readsPerAnswerMax)).map(({ part, log, endOffset }) => {
 			const limits = {
 				maxBytes: Math.max(0, Math.min(part.maxBytes, roomBytes)),
 				endOffset,
@@ -4847,8 +4853,14 @@ async function loadParts(waiting, { request, requester }, loaded) {
 			return fetch;
 		});
 		await Promise.all(fetches.map((fetch) => fetch.loaded));
+		const before = sizeBytes;
 		for (const fetch of fetches) sizeBytes += fetch.sizeBytes;
+		hasFailure ||= fetches.some((fetch) => fetch.hasFailed);
+		if (hasFailure && loaded.size >= readsPerAnswerMax) return "enough";
+		if (sizeBytes > 0 && loaded.size >= readsPerAnswerMax) break;
+		if (sizeBytes === before && sizeBytes >= worthSendingBytes) break;
 	}
+	return "done";
 }
 function countWithin(parts, roomBytes) {
 	let leftBytes = roomBytes;

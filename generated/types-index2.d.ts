@@ -2707,6 +2707,7 @@ declare class FileFetch {
   readonly loaded: Promise<void>;
   constructor(log: PartitionLog, offset: number, limits: FetchLimits);
   get isLoaded(): boolean;
+  get hasFailed(): boolean;
   get sizeBytes(): number;
   /** Returns false if the log was cut, compacted or replaced since the read began. */
   isOf(log: PartitionLog): boolean;

@@ -36,6 +36,10 @@ export class FileFetch {
     return this.#outcome !== null
   }
 
+  get hasFailed(): boolean {
+    return this.#outcome instanceof ClusterError
+  }
+
   get sizeBytes(): number {
     const outcome = this.#outcome
     return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length

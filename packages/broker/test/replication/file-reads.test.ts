@@ -84,6 +84,37 @@ test('a fetch of many partitions reads no more of them than its answer has room 
   expect(readCount).toBe(3)
 })
 
+test.each([
+  ['gives records', 256, { records: 1, maxBytes: 1e6, fails: false }],
+  ['fails', 256, { records: 1, maxBytes: 1e6, fails: true }],
+  ['nearly fills the answer', 2, { records: 10_000, maxBytes: 400_000, fails: false }],
+])(
+  'a fetch that names a partition 5,000 times, which %s, reads %i times',
+  async (_, count, how) => {
+    const cluster = await startedCluster()
+    await cluster.appendWithin(10, 1, { records: how.records })
+    const log = cluster.log(1)
+    const fetchLater = log.fetchLater.bind(log)
+    let readCount = 0
+    log.isInMemory = () => false
+    log.fetchLater = (...args) => {
+      readCount++
+      return how.fails
+        ? Promise.reject(new ClusterError('CORRUPT', 'damaged'))
+        : fetchLater(...args)
+    }
+    const part = { topicId, partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
+    const partitions = Array.from({ length: 5000 }, () => ({
+      ...part,
+      fetchOffset: 0,
+      maxBytes: 1e9,
+    }))
+    const { errorCode } = await cluster.read(1, 0, { partitions, maxBytes: how.maxBytes })
+    expect(errorCode).toBe(how.fails ? errorCodes.CORRUPT_MESSAGE : errorCodes.NONE)
+    expect(readCount).toBe(count)
+  },
+)
+
 test('a fetch that waits for more bytes does not miss those that come while it reads', async () => {
   const cluster = await withRecords(1)
   const ends = moveToFile(cluster.log(1), 1)

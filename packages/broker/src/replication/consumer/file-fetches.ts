@@ -10,6 +10,10 @@ import { ColdPace } from './cold-pace.ts'
  * wait, so that readers of last week's records do not slow down clients that read and write at the end of the log.
  */
 const coldFetchesMax = 2
+/** An answer that has something to tell takes no more reads than this. Its consumer gets the rest with the next one. */
+const readsPerAnswerMax = 256
+/** An answer of this size is sent when a read finds no room in it, instead of trying every other partition. */
+const worthSendingBytes = 256 * 1024
 
 /** A part of a fetch whose records are not in memory. */
 export interface InFile {
@@ -60,18 +64,20 @@ export class FileFetches {
         return fetch !== undefined && fetch.isOf(log) && fetch.sizeBytes > 0
       })
       if (hasRecords || lacking.length === 0) break
-      await loadParts(lacking, { request, requester }, loaded)
+      if ((await loadParts(lacking, { request, requester }, loaded)) === 'enough') break
     }
     return answer(loaded)
   }
 }
 
+/** Returns 'enough' if so many reads were made, and one has failed, that the answer goes out even without records. */
 async function loadParts(
   waiting: InFile[],
   { request, requester }: { readonly request: FetchRequest; readonly requester: Requester },
   loaded: Map<FetchPartition, FileFetch>,
-): Promise<void> {
+): Promise<'enough' | 'done'> {
   let sizeBytes = 0
+  let hasFailure = false
   while (
     waiting.length > 0 &&
     !requester.closed &&
@@ -80,7 +86,10 @@ async function loadParts(
     const roomBytes = request.maxBytes - sizeBytes
     // The first records of an answer may be one batch of any size, so they are read alone.
     const minOneBatch = sizeBytes === 0
-    const together = waiting.splice(0, minOneBatch ? 1 : countWithin(waiting, roomBytes))
+    const together = waiting.splice(
+      0,
+      minOneBatch ? 1 : Math.min(countWithin(waiting, roomBytes), readsPerAnswerMax),
+    )
     const fetches = together.map(({ part, log, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, roomBytes))
       const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
@@ -89,8 +98,14 @@ async function loadParts(
       return fetch
     })
     await Promise.all(fetches.map(fetch => fetch.loaded))
+    const before = sizeBytes
     for (const fetch of fetches) sizeBytes += fetch.sizeBytes
+    hasFailure ||= fetches.some(fetch => fetch.hasFailed)
+    if (hasFailure && loaded.size >= readsPerAnswerMax) return 'enough'
+    if (sizeBytes > 0 && loaded.size >= readsPerAnswerMax) break
+    if (sizeBytes === before && sizeBytes >= worthSendingBytes) break
   }
+  return 'done'
 }
 
 /** Returns how many of the first parts fit into the room if each gives all that it may; at least one. */
