@@ -10,10 +10,15 @@ export interface BenchOptions {
   readonly besideControl: string | null
   /** A shell command that runs kafka-producer-perf-test; null means that there is none. */
   readonly perfTest: string | null
+  /** The loads of `sustained`. */
+  readonly loads: readonly LoadName[]
   readonly json: boolean
   readonly readme: boolean
   readonly help: boolean
 }
+
+export const loadNames = ['franz-go', 'apache', 'kcat', 'perf'] as const
+export type LoadName = (typeof loadNames)[number]
 
 /** How many rounds to measure instead of each measurement's own number. */
 export interface Rounds {
@@ -45,10 +50,19 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
     beside: values.beside === undefined ? null : values.beside.split(',').map(addressOf),
     besideControl,
     perfTest: values['perf-test'] ?? null,
+    loads: values.loads?.split(',').map(loadNamed) ?? loadNames,
     json: values.json ?? false,
     readme: values.readme ?? false,
     help: values.help ?? false,
   }
+}
+
+function loadNamed(name: string): LoadName {
+  const known = loadNames.find(each => each === name)
+  if (known !== undefined) return known
+  throw new UsageError(
+    `--loads takes some of ${loadNames.join(', ')}, and "${name}" is none of them.`,
+  )
 }
 
 function assertMeasured(name: string, names: readonly string[]): void {
@@ -93,6 +107,7 @@ function parse(args: readonly string[]) {
         beside: { type: 'string' },
         'beside-control': { type: 'string' },
         'perf-test': { type: 'string' },
+        loads: { type: 'string' },
         json: { type: 'boolean' },
         readme: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
@@ -110,9 +125,10 @@ export function usage(
   return `Measures Trimaran from outside, over its own raw Kafka connections, on a cluster that it starts itself.
 
   node test-cluster/bench/main.ts [--only NAME,…] [--rounds N,NAME=N,…] [--beside HOST:PORT,… [--beside-control COMMAND]]
-                           [--perf-test COMMAND] [--json] [--readme]
+                           [--perf-test COMMAND] [--loads NAME,…] [--json] [--readme]
 
   --only NAME,…    some of the measurements instead of all
+  --loads NAME,…   some of the loads of sustained, five minutes each: ${loadNames.join(', ')}
   --rounds N,NAME=N,…
                    instead of each measurement's own number of rounds; N of all, NAME=N of one
   --beside HOST:PORT,…

@@ -26,7 +26,7 @@ export interface Load {
   produce(brokers: readonly Address[], topic: string): Promise<readonly number[]>
 }
 
-/** Returns the loads whose tools this machine has. */
+/** Returns the loads that are asked for and whose tools this machine has. */
 export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   const [hasGo, hasKcat] = await Promise.all([isThere('go', 'version'), isThere('kcat', '-V')])
   const absent = [
@@ -35,11 +35,14 @@ export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
     ...(context.perfTest === null ? ["Apache's producer: --perf-test is not given"] : []),
   ]
   if (absent.length > 0) context.progress(`left out: ${absent.join(', ')}`)
+  const { loads, perfTest: command } = context
   return [
-    ...(hasGo ? [franzGo(await buildGoProgram(context, 'load'))] : []),
-    ...(context.perfTest === null ? [] : [perfTest(context.perfTest, context)]),
-    ...(hasKcat ? [kcat(writeLines(context))] : []),
-    generator,
+    ...(hasGo && loads.includes('franz-go')
+      ? [franzGo(await buildGoProgram(context, 'load'))]
+      : []),
+    ...(command !== null && loads.includes('apache') ? [perfTest(command, context)] : []),
+    ...(hasKcat && loads.includes('kcat') ? [kcat(writeLines(context))] : []),
+    ...(loads.includes('perf') ? [generator] : []),
   ]
 }
 

@@ -132,6 +132,7 @@ async function measureAll(options: BenchOptions): Promise<Results> {
       besideCluster,
       ownCluster,
       perfTest: options.perfTest,
+      loads: options.loads,
       rounds: usual => options.rounds.of.get(name) ?? options.rounds.ofAll ?? usual,
       progress: text => say(`    ${text}`),
       onEnd: clean => tasks.push(clean),

@@ -1,3 +1,4 @@
+import type { LoadName } from './arguments.ts'
 import type { BesideCluster } from './beside.ts'
 import type { Address } from './client.ts'
 import type { Outcome } from './report.ts'
@@ -13,6 +14,7 @@ export interface BenchContext extends ClusterContext {
   readonly ownCluster: WarmCluster
   /** The command that runs kafka-producer-perf-test, or null if there is none. */
   readonly perfTest: string | null
+  readonly loads: readonly LoadName[]
   /** Returns how many rounds to measure. `usual` is the measurement's own number. */
   rounds(usual: number): number
   progress(text: string): void

@@ -129,6 +129,12 @@ test('the brokers beside are host:port, and nothing else', () => {
     expect(() => parseOptions(['--beside', wrong], [])).toThrow(UsageError)
 })
 
+test('all loads are taken unless some are named', () => {
+  expect(parseOptions([], []).loads).toEqual(['franz-go', 'apache', 'kcat', 'perf'])
+  expect(parseOptions(['--loads', 'kcat,perf'], []).loads).toEqual(['kcat', 'perf'])
+  expect(() => parseOptions(['--loads', 'kcat,java'], [])).toThrow('"java" is none of them')
+})
+
 test('a control command needs brokers to control, and is not empty', () => {
   const command = './apache-kafka {} --dir /tmp/k'
   const given = parseOptions(['--beside', 'a:1', '--beside-control', command], [])
