@@ -122,7 +122,7 @@ export class ConsumerReads {
     if (wanted === null || !partition || !leading) return this.listOffset(request)
     try {
       const found = await partition.log.offsetForTimestampLater(wanted)
-      // Only a leader's log is never cut, so the record is still there.
+      // A log is not cut while it leads, so the record is still there.
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
