@@ -4698,7 +4698,7 @@ var FetchPurgatory = class {
 			fetch.reading = "woken";
 			return;
 		}
-		const attempted = this.#attempt(fetch, () => fetch.isDue);
+		const attempted = this.#attempt(fetch);
 		if (attempted instanceof Promise) {
 			fetch.reading = "yes";
 			attempted.then((results) => this.#afterReading(fetch, results));
@@ -4753,9 +4753,10 @@ var FileFetch = class {
 	take(room) {
 		const outcome = this.#outcome;
 		if (outcome instanceof ClusterError) throw outcome;
-		const records = outcome === null ? emptyBytes : batchesWithin(outcome.records, room);
-		return outcome === null || records.length === 0 ? nothingFetched(this.#limits) : {
-			...outcome,
+		const fetched = must(outcome, "records are taken after they are loaded");
+		const records = batchesWithin(fetched.records, room);
+		return records.length === 0 ? nothingFetched(this.#limits) : {
+			...fetched,
 			records
 		};
 	}
@@ -4809,28 +4810,25 @@ var FileFetches = class {
 		this.#inFiles = inFiles;
 		this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum);
 	}
-	load(request, requester, answer) {
+	load(asked, inFiles, answer) {
 		let coldBytes = 0;
-		for (const { part, log } of this.#inFiles(request)) if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1);
-		if (coldBytes === 0) return this.#load(request, requester, answer);
+		for (const { part, log } of inFiles) if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1);
+		if (coldBytes === 0) return this.#load(asked, answer);
 		return this.#coldSlots.run(async () => {
-			await this.#coldPace.turn(Math.min(coldBytes, request.maxBytes));
-			return this.#load(request, requester, answer);
+			await this.#coldPace.turn(Math.min(coldBytes, asked.request.maxBytes));
+			return this.#load(asked, answer);
 		});
 	}
-	async #load(request, requester, answer) {
+	async #load(asked, answer) {
 		const loaded = new Map();
-		while (!requester.closed) {
-			const parts = this.#inFiles(request);
+		while (!asked.requester.closed) {
+			const parts = this.#inFiles(asked.request);
 			const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log));
 			if (parts.some(({ part, log }) => {
 				const fetch = loaded.get(part);
 				return fetch !== void 0 && fetch.isOf(log) && fetch.sizeBytes > 0;
 			}) || lacking.length === 0) break;
-			if (await loadParts(lacking, {
-				request,
-				requester
-			}, loaded) === "enough") break;
+			if (await loadParts(lacking, asked, loaded) === "enough") break;
 		}
 		return answer(loaded);
 	}
@@ -4923,13 +4921,15 @@ var ConsumerReads = class {
 	constructor(context) {
 		this.#context = context;
 		this.#files = new FileFetches(context, (request) => this.#inFiles(request));
-		this.purgatory = new FetchPurgatory(context.clock, context.timers, ({ request, requester }, isDue) => this.#inFiles(request).length === 0 ? this.#attempt({
-			request,
-			files: nothingLoaded
-		}, isDue()) : this.#files.load(request, requester, (files) => this.#attempt({
-			request,
-			files
-		}, isDue())));
+		this.purgatory = new FetchPurgatory(context.clock, context.timers, (fetch) => {
+			const { request } = fetch;
+			const answer = (files) => this.#attempt({
+				request,
+				files
+			}, fetch.isDue);
+			const inFiles = this.#inFiles(request);
+			return inFiles.length === 0 ? answer(nothingLoaded) : this.#files.load(fetch, inFiles, answer);
+		});
 	}
 	fetch(request, requester) {
 		const needsFiles = this.#inFiles(request).length > 0;

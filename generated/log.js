@@ -913,7 +913,7 @@ var PooledFile = class PooledFile {
 	close() {
 		this.#pending?.cancel();
 		this.#isClosed = true;
-		if (this.callsUnderWay === 0) this.#pool.close(this);
+		this.rest();
 	}
 	rest() {
 		if (this.callsUnderWay === 0) this.#pool.close(this);

@@ -2747,7 +2747,8 @@ interface Room {
 }
 /**
  * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many files are being read.
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many
+ * files are being read.
  */
 type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom';
 type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer;
@@ -3076,14 +3077,12 @@ interface ReplicationContext {
   readonly takeOffline: (partition: Partition, error: ClusterError) => void;
 }
 type Attempted = readonly FetchResult[] | null;
+/** Gives null if there is not enough yet and the fetch is not due. It returns a promise if files have to be read. */
+type AttemptFetch = (fetch: ParkedFetch$1) => Attempted | Promise<Attempted>;
 /**
- * Gives null if there is not enough yet, unless `isDue` says that the fetch cannot wait any longer. It returns a promise
- * if files have to be read.
- */
-type AttemptFetch = (fetch: ParkedFetch$1, isDue: () => boolean) => Attempted | Promise<Attempted>;
-/**
- * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that are parked on it.
- * They are tried again once, at the end of the turn, so that one answer has everything that the turn brought.
+ * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that
+ * are parked on it. They are tried again once, at the end of the turn, so that one answer has everything that the turn
+ * brought.
  */
 declare class FetchPurgatory {
   #private;

@@ -1,8 +1,7 @@
 /** Measures how long the event loops of nodes stand still during a load, by what their metrics tell. */
+import { httpPortOffset } from '@trimaran/cluster/processes/state'
 import type { Address } from './client.ts'
 
-/** The distance from a node's port for clients to that for HTTP, as `cluster up` sets it. */
-const httpDistance = 2000
 /** The nodes remember their longest delay for a minute, so a longer load needs readings in between. */
 const readEveryMs = 55_000
 
@@ -26,7 +25,7 @@ export async function withStandstill<T>(
 }
 
 const metricsOf = ({ host, port }: Address): Promise<string> =>
-  fetch(`http://${host}:${port + httpDistance}/metrics`).then(
+  fetch(`http://${host}:${port + httpPortOffset}/metrics`).then(
     answer => answer.text(),
     () => '',
   )

@@ -138,7 +138,20 @@ test('compaction is planned and done off the loop', async () => {
   expect(disk.waits).toEqual([])
 })
 
-test('a pass that is overtaken during a read does not remove the file of the next one', async () => {
+test('a step of compaction ends only when the disk has done what it asked for', async () => {
+  const { log, disk } = await filled({ config: { cleanupCompact: true } })
+  const { promise: writing, resolve: endWrite } = Promise.withResolvers<void>()
+  Object.assign(disk, { settled: () => writing })
+  const pass = must(log.startCompaction(50, firstMs), 'the whole log is dirty')
+  let hasEnded = false
+  const step = pass.stepLater().then(() => (hasEnded = true))
+  await new Promise(resolve => setImmediate(resolve))
+  expect(hasEnded).toBe(false)
+  endWrite()
+  await step
+})
+
+test('a pass that is overtaken does not remove the file of the next one', async () => {
   const { bench, log, disk } = await filled({ config: { cleanupCompact: true } })
   const isCopying = (): boolean => disk.exists(`${bench.path()}.cleaned`)
   const first = must(log.startCompaction(50, firstMs), 'the whole log is dirty')

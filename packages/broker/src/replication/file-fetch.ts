@@ -1,4 +1,4 @@
-import { ClusterError, emptyBytes } from '@trimaran/common'
+import { ClusterError, must } from '@trimaran/common'
 import {
   batchesWithin,
   type Fetched,
@@ -54,9 +54,8 @@ export class FileFetch {
   take(room: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome
-    const records = outcome === null ? emptyBytes : batchesWithin(outcome.records, room)
-    return outcome === null || records.length === 0
-      ? nothingFetched(this.#limits)
-      : { ...outcome, records }
+    const fetched = must(outcome, 'records are taken after they are loaded')
+    const records = batchesWithin(fetched.records, room)
+    return records.length === 0 ? nothingFetched(this.#limits) : { ...fetched, records }
   }
 }

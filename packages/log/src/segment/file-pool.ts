@@ -174,7 +174,7 @@ export class PooledFile {
   close(): void {
     this.#pending?.cancel()
     this.#isClosed = true
-    if (this.callsUnderWay === 0) this.#pool.close(this)
+    this.rest()
   }
 
   /** Gives the descriptor back. The next use opens the file again. */

@@ -52,16 +52,13 @@ export class ConsumerReads {
   constructor(context: ReplicationContext) {
     this.#context = context
     this.#files = new FileFetches(context, request => this.#inFiles(request))
-    this.purgatory = new FetchPurgatory(
-      context.clock,
-      context.timers,
-      ({ request, requester }, isDue) =>
-        this.#inFiles(request).length === 0
-          ? this.#attempt({ request, files: nothingLoaded }, isDue())
-          : this.#files.load(request, requester, files =>
-              this.#attempt({ request, files }, isDue()),
-            ),
-    )
+    this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => {
+      const { request } = fetch
+      const answer = (files: Loaded): readonly FetchResult[] | null =>
+        this.#attempt({ request, files }, fetch.isDue)
+      const inFiles = this.#inFiles(request)
+      return inFiles.length === 0 ? answer(nothingLoaded) : this.#files.load(fetch, inFiles, answer)
+    })
   }
 
   /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */

@@ -4,15 +4,13 @@ import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
 
 type Attempted = readonly FetchResult[] | null
-/**
- * Gives null if there is not enough yet, unless `isDue` says that the fetch cannot wait any longer. It returns a promise
- * if files have to be read.
- */
-type AttemptFetch = (fetch: ParkedFetch, isDue: () => boolean) => Attempted | Promise<Attempted>
+/** Gives null if there is not enough yet and the fetch is not due. It returns a promise if files have to be read. */
+type AttemptFetch = (fetch: ParkedFetch) => Attempted | Promise<Attempted>
 
 /**
- * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that are parked on it.
- * They are tried again once, at the end of the turn, so that one answer has everything that the turn brought.
+ * Consumers' fetches that found too little, or wait for files, and are parked. A change of a partition wakes those that
+ * are parked on it. They are tried again once, at the end of the turn, so that one answer has everything that the turn
+ * brought.
  */
 export class FetchPurgatory {
   readonly #clock: Clock
@@ -89,7 +87,7 @@ export class FetchPurgatory {
       fetch.reading = 'woken'
       return
     }
-    const attempted = this.#attempt(fetch, () => fetch.isDue)
+    const attempted = this.#attempt(fetch)
     if (attempted instanceof Promise) {
       fetch.reading = 'yes'
       void attempted.then(results => this.#afterReading(fetch, results))

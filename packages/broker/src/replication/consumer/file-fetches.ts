@@ -22,6 +22,11 @@ export interface InFile {
   readonly endOffset: Offset
 }
 
+interface Asked {
+  readonly request: FetchRequest
+  readonly requester: Requester
+}
+
 export type Loaded = ReadonlyMap<FetchPartition, FileFetch>
 
 /** Reads what the fetches of consumers need from files, and no more than their answers have room for. */
@@ -38,33 +43,29 @@ export class FileFetches {
   }
 
   /** Calls `answer` in the very turn in which everything is loaded, so that nothing changes in between. */
-  load<T>(request: FetchRequest, requester: Requester, answer: (loaded: Loaded) => T): Promise<T> {
+  load<T>(asked: Asked, inFiles: readonly InFile[], answer: (loaded: Loaded) => T): Promise<T> {
     let coldBytes = 0
-    for (const { part, log } of this.#inFiles(request))
+    for (const { part, log } of inFiles)
       if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(request, requester, answer)
+    if (coldBytes === 0) return this.#load(asked, answer)
     return this.#coldSlots.run(async () => {
-      await this.#coldPace.turn(Math.min(coldBytes, request.maxBytes))
-      return this.#load(request, requester, answer)
+      await this.#coldPace.turn(Math.min(coldBytes, asked.request.maxBytes))
+      return this.#load(asked, answer)
     })
   }
 
-  async #load<T>(
-    request: FetchRequest,
-    requester: Requester,
-    answer: (loaded: Loaded) => T,
-  ): Promise<T> {
+  async #load<T>(asked: Asked, answer: (loaded: Loaded) => T): Promise<T> {
     const loaded = new Map<FetchPartition, FileFetch>()
-    while (!requester.closed) {
+    while (!asked.requester.closed) {
       // Logs change during a read, so an answer that would be empty looks again at what it lacks.
-      const parts = this.#inFiles(request)
+      const parts = this.#inFiles(asked.request)
       const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
       const hasRecords = parts.some(({ part, log }) => {
         const fetch = loaded.get(part)
         return fetch !== undefined && fetch.isOf(log) && fetch.sizeBytes > 0
       })
       if (hasRecords || lacking.length === 0) break
-      if ((await loadParts(lacking, { request, requester }, loaded)) === 'enough') break
+      if ((await loadParts(lacking, asked, loaded)) === 'enough') break
     }
     return answer(loaded)
   }
@@ -73,7 +74,7 @@ export class FileFetches {
 /** Returns 'enough' if so many reads were made, and one has failed, that the answer goes out even without records. */
 async function loadParts(
   waiting: InFile[],
-  { request, requester }: { readonly request: FetchRequest; readonly requester: Requester },
+  { request, requester }: Asked,
   loaded: Map<FetchPartition, FileFetch>,
 ): Promise<'enough' | 'done'> {
   let sizeBytes = 0

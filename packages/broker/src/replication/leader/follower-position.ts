@@ -52,7 +52,8 @@ export interface Room {
 
 /**
  * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many files are being read.
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many
+ * files are being read.
  */
 export type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
 export type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer
