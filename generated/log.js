@@ -88,6 +88,7 @@ const logStartOffsetsFileName = "log-start-offset-checkpoint";
 const firstDirtyOffsetsFileName = "cleaner-offset-checkpoint";
 const cleanShutdownFileName = ".kafka_cleanshutdown";
 const lifeFileName = ".trimaran_life";
+const truncatingFileName = ".trimaran_truncating";
 const deletedSuffix = ".deleted";
 const cleanedSuffix = ".cleaned";
 const swapSuffix = ".swap";
@@ -646,32 +647,6 @@ function checkMarker(entry, header, marker, transactionVersion) {
 	if (marker.coordinatorEpoch < entry.coordinatorEpoch) return rejected(errorCodes.TRANSACTION_COORDINATOR_FENCED, `the marker has coordinator epoch ${marker.coordinatorEpoch}, but the log has seen epoch ${entry.coordinatorEpoch}`);
 	return next;
 }
-function appendAborted(index, aborted) {
-	const at = index.push();
-	const { bytes } = index;
-	setInt16(bytes, at, 0);
-	setInt64(bytes, at + 2, aborted.producerId);
-	setInt64(bytes, at + 10, aborted.firstOffset);
-	setInt64(bytes, at + 18, aborted.lastOffset);
-	setInt64(bytes, at + 26, aborted.lastStableOffset);
-}
-function abortedAt(index, number) {
-	const at = number * 34;
-	const { bytes } = index;
-	return {
-		producerId: int64At(bytes, at + 2),
-		firstOffset: int64At(bytes, at + 10),
-		lastOffset: int64At(bytes, at + 18),
-		lastStableOffset: int64At(bytes, at + 26)
-	};
-}
-function abortedCountBelow(index, offset) {
-	const { bytes } = index;
-	return index.countWhile((at) => int64At(bytes, at + 18) < offset);
-}
-function truncateAborted(index, endOffset) {
-	index.truncateTo(abortedCountBelow(index, endOffset));
-}
 // packages/log/src/segment/pending-files.ts
 const turnMs = 5;
 const waitingBytesMax = 16777216;
@@ -1154,11 +1129,11 @@ function readSummary(bytes, at) {
 	};
 }
 // packages/log/src/producers/snapshots.ts
-function pathOf(directory, offset) {
+function pathOf$1(directory, offset) {
 	return segmentFilePath(directory, offset, "snapshot");
 }
 function* readSnapshot(disk, directory, offset) {
-	const bytes = yield* readWholeFile(disk, pathOf(directory, offset));
+	const bytes = yield* readWholeFile(disk, pathOf$1(directory, offset));
 	return bytes && decodeProducerSnapshot(bytes);
 }
 function* keptOfSnapshot(disk, directory, offset) {
@@ -1174,7 +1149,7 @@ function* keptOfSnapshot(disk, directory, offset) {
 	};
 }
 function writeSnapshot(disk, target, states, vouched) {
-	const file = openCutTo(disk, pathOf(target.directory, target.offset), 0);
+	const file = openCutTo(disk, pathOf$1(target.directory, target.offset), 0);
 	try {
 		file.append([encodeProducerSnapshot(states, vouched)]);
 	} finally {
@@ -1182,7 +1157,7 @@ function writeSnapshot(disk, target, states, vouched) {
 	}
 }
 function disclaimSegment(disk, kept) {
-	const path = pathOf(kept.directory, kept.offset);
+	const path = pathOf$1(kept.directory, kept.offset);
 	if (!disk.exists(path)) return;
 	const bytes = encodeProducerSnapshot(kept.states, {
 		summary: null,
@@ -1200,8 +1175,34 @@ function snapshotOffsets(disk, directory) {
 }
 function removeSnapshots(disk, directory, isUnwanted) {
 	const unwanted = snapshotOffsets(disk, directory).filter(isUnwanted);
-	for (const offset of unwanted) disk.removeFile(pathOf(directory, offset));
+	for (const offset of unwanted) disk.removeFile(pathOf$1(directory, offset));
 	if (unwanted.length > 0) disk.syncDirectory(directory);
+}
+function appendAborted(index, aborted) {
+	const at = index.push();
+	const { bytes } = index;
+	setInt16(bytes, at, 0);
+	setInt64(bytes, at + 2, aborted.producerId);
+	setInt64(bytes, at + 10, aborted.firstOffset);
+	setInt64(bytes, at + 18, aborted.lastOffset);
+	setInt64(bytes, at + 26, aborted.lastStableOffset);
+}
+function abortedAt(index, number) {
+	const at = number * 34;
+	const { bytes } = index;
+	return {
+		producerId: int64At(bytes, at + 2),
+		firstOffset: int64At(bytes, at + 10),
+		lastOffset: int64At(bytes, at + 18),
+		lastStableOffset: int64At(bytes, at + 26)
+	};
+}
+function abortedCountBelow(index, offset) {
+	const { bytes } = index;
+	return index.countWhile((at) => int64At(bytes, at + 18) < offset);
+}
+function truncateAborted(index, endOffset) {
+	index.truncateTo(abortedCountBelow(index, endOffset));
 }
 // packages/log/src/producers/replay.ts
 function applyBatch(states, header, marker, indexes) {
@@ -2334,6 +2335,22 @@ function prepare(state, begin) {
 		});
 	});
 }
+function writeCaches({ context, segments, epochs, producers, logEndOffset }) {
+	const { active, directory } = segments;
+	if (active.isEmpty) return;
+	const summary = segments.settle(active);
+	const { disk } = context;
+	const bases = new Set(segments.all.map((segment) => segment.baseOffset));
+	removeSnapshots(disk, directory, (offset) => !bases.has(offset) && offset !== logEndOffset);
+	const epochsCrc = crc32c(formatEpochs(epochs.starts));
+	writeSnapshot(disk, {
+		directory,
+		offset: logEndOffset
+	}, producers, {
+		summary,
+		epochsCrc
+	});
+}
 // packages/log/src/segment/stored-records.ts
 function storedRecords(batch, maxDecompressedBytes = DECOMPRESSED_BYTES_MAX) {
 	const { baseOffset, lastOffset, compression } = readBatchHeader(batch, 0);
@@ -2907,6 +2924,22 @@ function rebuildEpochs(segments, count) {
 	}
 	return epochs;
 }
+// packages/log/src/recovery/truncation-marker.ts
+const pathOf = ({ directory }) => `${directory}/${truncatingFileName}`;
+function whileMarked(segments, cut) {
+	if (!segments.isOnDisk) return cut();
+	const { disk } = segments.context;
+	disk.open(pathOf(segments), { create: true }).close();
+	cut();
+	disk.removeFile(pathOf(segments));
+}
+function syncInterruptedTruncation(segments) {
+	const { disk } = segments.context;
+	if (!disk.exists(pathOf(segments))) return;
+	segments.active.file.syncNow();
+	disk.syncDirectory(segments.directory);
+	disk.removeFile(pathOf(segments));
+}
 // packages/log/src/recovery/recovery.ts
 function openLogState(context, log, checkpoints) {
 	const segments = new Segments(context, log);
@@ -2926,6 +2959,7 @@ function stateOf(segments, checkpoints) {
 		config: log.config
 	};
 	adoptFiles(segments, options);
+	syncInterruptedTruncation(segments);
 	const opened = options.isClean && restoreActive(segments, options.recoveryPoint) ? restoreRest(segments, options) : recoverTail(segments, options);
 	let { logEndOffset, producers } = opened;
 	const { epochs, report: recovery } = opened;
@@ -3163,8 +3197,10 @@ function cutDamage(segments, damage, options) {
 		minOffset: damage.offset
 	}) !== null) && damage.offset < options.highWatermark) refuse("good batches follow, and the damage lies below the high watermark");
 	const cutBytes = later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position;
-	segments.removeFrom(damage.number + 1, 0);
-	if (damage.position < file.sizeBytes) file.truncate(damage.position);
+	whileMarked(segments, () => {
+		segments.removeFrom(damage.number + 1, 0);
+		if (damage.position < file.sizeBytes) file.truncate(damage.position);
+	});
 	return cutBytes;
 }
 // packages/log/src/retention.ts
@@ -3525,22 +3561,26 @@ function cutAt(state, offset) {
 	const cut = preparedCut(state, offset) ?? readNow(planCut(state, offset));
 	if (state.nextCut === cut) state.nextCut = null;
 	if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset);
-	segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs);
-	cut.segment.cut(cut.ofSegment);
-	state.producers = cut.producers ?? state.producers;
-	cutCaches(state, cut.endOffset);
+	whileMarked(segments, () => {
+		segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs);
+		cut.segment.cut(cut.ofSegment);
+		state.producers = cut.producers ?? state.producers;
+		cutCaches(state, cut.endOffset);
+	});
 }
 function startOver(state, offset) {
 	const { context, segments } = state;
-	segments.removeFrom(0, state.log.config.fileDeleteDelayMs);
-	segments.create(offset);
-	state.flusher.namesChanged();
-	state.flusher.syncNames();
-	state.logStartOffset = offset;
-	state.epochs.clear();
-	removeSnapshots(context.disk, segments.directory, () => true);
-	state.producers = new ProducerStates();
-	cutCaches(state, offset);
+	whileMarked(segments, () => {
+		segments.removeFrom(0, state.log.config.fileDeleteDelayMs);
+		segments.create(offset);
+		state.flusher.namesChanged();
+		state.flusher.syncNames();
+		state.logStartOffset = offset;
+		state.epochs.clear();
+		removeSnapshots(context.disk, segments.directory, () => true);
+		state.producers = new ProducerStates();
+		cutCaches(state, offset);
+	});
 	state.flusher.beganAt(offset);
 	state.written.beganAt(offset);
 	context.logEvent("info", "log emptied", {
@@ -3621,6 +3661,9 @@ var PartitionLog = class {
 	}
 	get segmentCount() {
 		return this.#state.segments?.all.length ?? 0;
+	}
+	get newestTimestampMs() {
+		return this.#state.segments?.active.maxTimestampMs ?? -1;
 	}
 	get producerCount() {
 		return this.#state.producers.count;
@@ -3964,22 +4007,6 @@ var PartitionLog = class {
 		state.segments.close();
 	}
 };
-function writeCaches({ context, segments, epochs, producers, logEndOffset }) {
-	const { active, directory } = segments;
-	if (active.isEmpty) return;
-	const summary = segments.settle(active);
-	const { disk } = context;
-	const bases = new Set(segments.all.map((segment) => segment.baseOffset));
-	removeSnapshots(disk, directory, (offset) => !bases.has(offset) && offset !== logEndOffset);
-	const epochsCrc = crc32c(formatEpochs(epochs.starts));
-	writeSnapshot(disk, {
-		directory,
-		offset: logEndOffset
-	}, producers, {
-		summary,
-		epochsCrc
-	});
-}
 // packages/log/src/directory/context.ts
 const openFileCountMax = 512;
 const warmBytes = 67108864;
@@ -4330,6 +4357,7 @@ var LogDirectory = class LogDirectory {
 			directory.#previousBrokerEpoch = -1;
 			directory.distrustPageCache();
 		}
+		for (const log of directory.logs()) directory.#checkpoints.lowerRecoveryPoint(log, directory.logs());
 		return directory;
 	}
 	#hasLosses() {

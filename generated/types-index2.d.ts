@@ -1941,6 +1941,8 @@ declare class PartitionLog {
   get latestEpoch(): LeaderEpoch;
   get sizeBytes(): number;
   get segmentCount(): number;
+  /** The largest timestamp of the active segment; −1 if it has none. */
+  get newestTimestampMs(): number;
   get producerCount(): number;
   /** Returns what the log remembers of each producer, the longest silent one first. */
   producers(): Iterable<Readonly<ProducerEntry>>;
@@ -2978,6 +2980,8 @@ declare class Partition implements HostedPartition {
   /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null;
   isFlushing: boolean;
+  /** A log from an earlier process may once have been longer. This is true until it has reached a leader's end. */
+  mayHaveLostRecords: boolean;
   constructor(options: {
     readonly checkpointDue: Set<Partition>;
     readonly log: PartitionLog;

@@ -1,8 +1,11 @@
 import { ClusterError, type Offset } from '@trimaran/common'
+import { crc32c } from '@trimaran/protocol'
+import { formatEpochs } from './directory/checkpoints.ts'
 import type { LogContext, LogOwner } from './directory/context.ts'
 import { type Durability, Flusher } from './flusher.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import { ProducerStates } from './producers/producer-state.ts'
+import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
 import type { Reading } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
@@ -130,4 +133,24 @@ export function prepare(state: LogState, begin: () => Reading<unknown>): Promise
       })
     },
   )
+}
+
+/** Writes what lets the next opening skip the scan of the active segment. The log must be durable. */
+export function writeCaches({
+  context,
+  segments,
+  epochs,
+  producers,
+  logEndOffset,
+}: LogState): void {
+  const { active, directory } = segments
+  if (active.isEmpty) return
+  const summary = segments.settle(active)
+  const { disk } = context
+  // A snapshot at another offset than a segment's start served the last opening and is not needed again.
+  const bases = new Set(segments.all.map(segment => segment.baseOffset))
+  removeSnapshots(disk, directory, offset => !bases.has(offset) && offset !== logEndOffset)
+  // The flush in `close` has written the file of epochs.
+  const epochsCrc = crc32c(formatEpochs(epochs.starts))
+  writeSnapshot(disk, { directory, offset: logEndOffset }, producers, { summary, epochsCrc })
 }

@@ -1,7 +1,6 @@
 import { assert, emptyBytes, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
 import {
   type BatchHeader,
-  crc32c,
   decodeMarkerBatch,
   encodeMarkerBatch,
   type ErrorCode,
@@ -18,7 +17,6 @@ import {
   planCompaction,
 } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
-import { formatEpochs } from './directory/checkpoints.ts'
 import type { LogContext, NewLog } from './directory/context.ts'
 import {
   type Fetched,
@@ -35,10 +33,11 @@ import {
   noFiles,
   prepare,
   type RecoveryReport,
+  writeCaches,
 } from './log-state.ts'
 import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
-import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
+import { writeSnapshot } from './producers/snapshots.ts'
 import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
 import { removableCount } from './retention.ts'
 import { isRollDue, needsRoll } from './rolling.ts'
@@ -154,6 +153,11 @@ export class PartitionLog {
 
   get segmentCount(): number {
     return this.#state.segments?.all.length ?? 0
+  }
+
+  /** The largest timestamp of the active segment; −1 if it has none. */
+  get newestTimestampMs(): number {
+    return this.#state.segments?.active.maxTimestampMs ?? -1
   }
 
   get producerCount(): number {
@@ -579,17 +583,4 @@ export class PartitionLog {
     state.tail?.clear()
     state.segments.close()
   }
-}
-
-function writeCaches({ context, segments, epochs, producers, logEndOffset }: LogState): void {
-  const { active, directory } = segments
-  if (active.isEmpty) return
-  const summary = segments.settle(active)
-  const { disk } = context
-  // A snapshot at another offset than a segment's start served the last opening and is not needed again.
-  const bases = new Set(segments.all.map(segment => segment.baseOffset))
-  removeSnapshots(disk, directory, offset => !bases.has(offset) && offset !== logEndOffset)
-  // The flush in `close` has written the file of epochs.
-  const epochsCrc = crc32c(formatEpochs(epochs.starts))
-  writeSnapshot(disk, { directory, offset: logEndOffset }, producers, { summary, epochsCrc })
 }

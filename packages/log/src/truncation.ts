@@ -2,6 +2,7 @@ import type { Offset } from '@trimaran/common'
 import { type LogState, prepare } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots } from './producers/snapshots.ts'
+import { whileMarked } from './recovery/truncation-marker.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { Segment, SegmentCut } from './segment/segment.ts'
 
@@ -65,24 +66,28 @@ export function cutAt(state: LogState, offset: Offset): void {
   const cut = preparedCut(state, offset) ?? readNow(planCut(state, offset))
   if (state.nextCut === cut) state.nextCut = null
   if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset)
-  segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs)
-  cut.segment.cut(cut.ofSegment)
-  state.producers = cut.producers ?? state.producers
-  cutCaches(state, cut.endOffset)
+  whileMarked(segments, () => {
+    segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs)
+    cut.segment.cut(cut.ofSegment)
+    state.producers = cut.producers ?? state.producers
+    cutCaches(state, cut.endOffset)
+  })
 }
 
 /** Drops all batches. The log then begins and ends at `offset`. */
 export function startOver(state: LogState, offset: Offset): void {
   const { context, segments } = state
-  segments.removeFrom(0, state.log.config.fileDeleteDelayMs)
-  segments.create(offset)
-  state.flusher.namesChanged()
-  state.flusher.syncNames()
-  state.logStartOffset = offset
-  state.epochs.clear()
-  removeSnapshots(context.disk, segments.directory, () => true)
-  state.producers = new ProducerStates()
-  cutCaches(state, offset)
+  whileMarked(segments, () => {
+    segments.removeFrom(0, state.log.config.fileDeleteDelayMs)
+    segments.create(offset)
+    state.flusher.namesChanged()
+    state.flusher.syncNames()
+    state.logStartOffset = offset
+    state.epochs.clear()
+    removeSnapshots(context.disk, segments.directory, () => true)
+    state.producers = new ProducerStates()
+    cutCaches(state, offset)
+  })
   state.flusher.beganAt(offset)
   state.written.beganAt(offset)
   context.logEvent('info', 'log emptied', { directory: segments.directory, startOffset: offset })

@@ -11,6 +11,8 @@ export const firstDirtyOffsetsFileName = 'cleaner-offset-checkpoint'
 export const cleanShutdownFileName = '.kafka_cleanshutdown'
 /** This file says which broker epoch writes here, and into which page cache: see life-marker.ts. */
 export const lifeFileName = '.trimaran_life'
+/** This empty file is in a log's directory while the log is cut: see truncation-marker.ts. */
+export const truncatingFileName = '.trimaran_truncating'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'

@@ -99,6 +99,9 @@ export class LogDirectory {
       // The next process finds nothing to cut, and must know of the loss if this one dies before it is registered.
       directory.distrustPageCache()
     }
+    // A process that was killed during a truncation may have left checkpoints beyond the log's end.
+    for (const log of directory.logs())
+      directory.#checkpoints.lowerRecoveryPoint(log, directory.logs())
     return directory
   }
 

@@ -22,6 +22,7 @@ import { readNow } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { loadEpochs } from './epoch-recovery.ts'
+import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
 
 /** What the checkpoints of the data directory say about one log. An offset that they lack is 0. */
 export interface LogCheckpoints {
@@ -64,6 +65,7 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   const { context, log } = segments
   const options = { ...checkpoints, context, directory: segments.directory, config: log.config }
   adoptFiles(segments, options)
+  syncInterruptedTruncation(segments)
   const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint)
   const opened = isRestored ? restoreRest(segments, options) : recoverTail(segments, options)
   let { logEndOffset, producers } = opened
@@ -347,7 +349,9 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
   }
   const cutBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position
-  segments.removeFrom(damage.number + 1, 0)
-  if (damage.position < file.sizeBytes) file.truncate(damage.position)
+  whileMarked(segments, () => {
+    segments.removeFrom(damage.number + 1, 0)
+    if (damage.position < file.sizeBytes) file.truncate(damage.position)
+  })
   return cutBytes
 }

@@ -317,7 +317,8 @@ export class SimDisk implements LaterDisk {
     try {
       this.check('sync', path)
     } catch (error) {
-      inode.forgetPending()
+      // Any other error stands for the end of the process, which leaves the pages dirty.
+      if (error instanceof ClusterError) inode.forgetPending()
       throw error
     }
   }

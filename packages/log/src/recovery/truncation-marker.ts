@@ -1,0 +1,28 @@
+/**
+ * A process that is killed in the middle of a truncation leaves a log that looks cut, while the device may still have
+ * the old end. A loss of power would bring that back, beside what has been appended since. A marker tells the next
+ * process which logs to sync, so that a start need not sync them all. The marker itself is never synced: after a loss of
+ * power the files are what the device has.
+ */
+import { truncatingFileName } from '../directory/file-names.ts'
+import type { Segments } from '../segment/segments.ts'
+
+const pathOf = ({ directory }: Segments): string => `${directory}/${truncatingFileName}`
+
+/** `cut` must make its changes durable. If it throws, the marker stays. */
+export function whileMarked(segments: Segments, cut: () => void): void {
+  if (!segments.isOnDisk) return cut()
+  const { disk } = segments.context
+  disk.open(pathOf(segments), { create: true }).close()
+  cut()
+  disk.removeFile(pathOf(segments))
+}
+
+/** Makes durable what an interrupted truncation has done. A follower learns from its leader what is left to cut. */
+export function syncInterruptedTruncation(segments: Segments): void {
+  const { disk } = segments.context
+  if (!disk.exists(pathOf(segments))) return
+  segments.active.file.syncNow()
+  disk.syncDirectory(segments.directory)
+  disk.removeFile(pathOf(segments))
+}

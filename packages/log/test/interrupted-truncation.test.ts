@@ -1,0 +1,38 @@
+import { expect, test } from 'vitest'
+import { type Bench, crashAt, headersIn, tenBatches } from './support.ts'
+
+/** Visits a durable log of ten batches after each place at which its process can be killed during a truncation. */
+async function afterEachKill(toOffset: number, visit: (bench: Bench) => Promise<void> | void) {
+  for (let stopAt = 0, wasKilled = true; wasKilled; stopAt++) {
+    const bench = tenBatches()
+    await bench.restart()
+    const truncate = () => bench.log.truncateTo(toOffset)
+    wasKilled = await crashAt(bench.disk, { stopAt, mode: 'process' }, truncate)
+    bench.open()
+    // A follower asks its leader again, and finishes what is left of the truncation.
+    truncate()
+    await visit(bench)
+  }
+}
+
+test.each([3, 5, 7])(
+  'P7: batches from %i on that a killed process has cut off do not come back in a later loss of power',
+  toOffset =>
+    afterEachKill(toOffset, bench => {
+      bench.append({}, 1)
+      bench.kill('lose-all')
+      expect([...bench.directory.damaged()]).toEqual([])
+      const oldOnes = headersIn(bench.readAll()).filter(one => one.partitionLeaderEpoch === 0)
+      expect(oldOnes).toHaveLength(toOffset)
+      expect(bench.disk.list(bench.logDirectory)).not.toContain('.trimaran_truncating')
+    }),
+)
+
+test('the recovery point from before an interrupted truncation does not vouch for what is appended after it', () =>
+  afterEachKill(7, bench => {
+    bench.append({}, 1)
+    bench.disk.damage(bench.path(5), content => content.subarray(0, 230))
+    bench.kill('process')
+    expect([...bench.directory.damaged()]).toEqual([])
+    expect(bench.log.logEndOffset).toBe(7)
+  }))
