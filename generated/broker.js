@@ -5792,29 +5792,40 @@ var FollowerState = class {
 		return Math.max(own, Math.min(ofLeader, logEndOffset));
 	}
 };
-// packages/broker/src/replication/follower/missed-markers.ts
+// packages/broker/src/replication/follower/missed-deletions.ts
 const clockMarginMs = 72e5;
+const expiredBeforeMs = (log, nowWallMs) => nowWallMs - log.config.deleteRetentionMs + clockMarginMs;
+function mayMissTombstone(log, records, nowWallMs) {
+	if (log.newestTimestampMs >= expiredBeforeMs(log, nowWallMs)) return false;
+	return someBatch(records, log.logEndOffset, ({ lastOffset, recordCount }, next) => recordCount <= lastOffset - next);
+}
 function oldOpenTransactions(log, copiedFrom, nowWallMs) {
-	const writtenBeforeMs = nowWallMs - log.config.deleteRetentionMs + clockMarginMs;
+	const writtenBeforeMs = expiredBeforeMs(log, nowWallMs);
 	const producerIds = new Set();
 	for (const { producerId, currentTransactionFirstOffset, lastTimestampMs } of log.openTransactions()) if (currentTransactionFirstOffset < copiedFrom && lastTimestampMs < writtenBeforeMs) producerIds.add(producerId);
 	return producerIds;
 }
 function hasGapBeforeMarkers(records, from, producerIds) {
 	const open = new Set(producerIds);
+	return someBatch(records, from, ({ baseOffset, recordCount, producerId, isControl }, next) => {
+		const hasGap = open.size > 0 && (baseOffset > next || recordCount === 0 && producerId < 0);
+		if (isControl) open.delete(producerId);
+		return hasGap;
+	});
+}
+function someBatch(records, from, holds) {
 	let next = from;
-	let hasGap = false;
+	let isFound = false;
 	try {
-		forEachBatch(records, ({ baseOffset, lastOffset, recordCount, producerId, isControl }) => {
-			hasGap ||= open.size > 0 && (baseOffset > next || recordCount === 0 && producerId < 0);
-			if (isControl) open.delete(producerId);
-			next = lastOffset + 1;
+		forEachBatch(records, (header) => {
+			isFound ||= holds(header, next);
+			next = header.lastOffset + 1;
 		});
 	} catch (error) {
 		if (error instanceof ProtocolError) return false;
 		throw error;
 	}
-	return hasGap;
+	return isFound;
 }
 // packages/broker/src/replication/follower/follower-side.ts
 var FollowerSide = class {
@@ -5928,9 +5939,10 @@ var FollowerSide = class {
 		const { records } = action;
 		if (records.length > 0) {
 			if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return "again";
-			if (this.#mayMissMarker(partition, follower, records)) return this.#beginAnew(partition, action.leaderLogStartOffset);
+			const missed = this.#missedDeletion(partition, follower, records);
+			if (missed !== null) return this.#beginAnew(partition, action.leaderLogStartOffset, missed);
 			log.appendAsFollower(records);
-		}
+		} else partition.mayHaveLostRecords = false;
 		this.#raiseHighWatermark(partition, follower, action.highWatermark);
 		const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark);
 		const startMoves = startOffset > log.logStartOffset;
@@ -5944,6 +5956,13 @@ var FollowerSide = class {
 		this.#flusher.request(partition);
 		return "flushing";
 	}
+	#missedDeletion(partition, follower, records) {
+		if (this.#mayMissMarker(partition, follower, records)) return "the marker of a transaction that is open here";
+		const { log } = partition;
+		if (log.sizeBytes === 0) partition.mayHaveLostRecords = false;
+		if (!partition.mayHaveLostRecords) return null;
+		return mayMissTombstone(log, records, this.#context.clock.wallMs()) ? "the tombstone of a key that is stored here" : null;
+	}
 	#mayMissMarker({ log }, follower, records) {
 		follower.doubtfulBelow ??= log.logEndOffset;
 		if (follower.doubtfulBelow === 0) return false;
@@ -5952,9 +5971,9 @@ var FollowerSide = class {
 		follower.doubtfulBelow = 0;
 		return false;
 	}
-	#beginAnew(partition, leaderLogStartOffset) {
+	#beginAnew(partition, leaderLogStartOffset, missed) {
 		const { logStartOffset, logEndOffset } = partition;
-		this.#log("warn", "follower copies its log anew", partition, { reason: "compaction may have removed the marker of a transaction that is open here" });
+		this.#log("warn", "follower copies its log anew", partition, { reason: `compaction may have removed ${missed}` });
 		partition.log.truncateFullyAndStartAt(Math.max(logStartOffset, leaderLogStartOffset));
 		this.#afterTruncation(partition, logEndOffset);
 		return "again";
@@ -7276,6 +7295,7 @@ var Partition = class {
 	positions = noPositions;
 	waiters = null;
 	isFlushing = false;
+	mayHaveLostRecords;
 	#highWatermark;
 	constructor(options) {
 		const { log, checkpointDue } = options;
@@ -7283,6 +7303,7 @@ var Partition = class {
 		this.#checkpointDue = checkpointDue;
 		this.image = options.image;
 		this.config = options.config;
+		this.mayHaveLostRecords = log.sizeBytes > 0;
 		this.#highWatermark = Math.max(log.logStartOffset, Math.min(options.highWatermark, log.logEndOffset));
 		if (this.#highWatermark !== options.highWatermark) checkpointDue.add(this);
 	}

@@ -149,10 +149,7 @@ export class ReplicatedLogs {
   #truncated(mirror: Mirror, replica: ReplicaView): void {
     const { logEndOffset } = replica
     this.truncations++
-    // A replica that lacks committed records may copy a compacted log anew, if it ends inside a transaction.
-    const { log } = mirror
-    const beginsAnew =
-      logEndOffset === replica.logStartOffset && log.isCompacted && log.spans.wasOpenAt(mirror.end)
+    const beginsAnew = logEndOffset === replica.logStartOffset && mayMissDeletion(mirror)
     if (logEndOffset < mirror.highWatermark && !beginsAnew) {
       violated(
         'P8',
@@ -279,4 +276,12 @@ export class ReplicatedLogs {
     }
     mirror.verified = to
   }
+}
+
+/** A replica may copy a compacted log anew if it ends inside a transaction, or before a record that compaction may remove. */
+function mayMissDeletion({ log, end }: Mirror): boolean {
+  if (!log.isCompacted) return false
+  if (log.spans.wasOpenAt(end)) return true
+  for (let offset = end; offset < log.end; offset++) if (log.mayLack(offset)) return true
+  return false
 }

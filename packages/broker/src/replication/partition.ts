@@ -35,6 +35,8 @@ export class Partition implements HostedPartition {
   /** This is null until a request parks here, which on most partitions never happens. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
+  /** A log from an earlier process may once have been longer. This is true until it has reached a leader's end. */
+  mayHaveLostRecords: boolean
   #highWatermark: Offset
 
   constructor(options: {
@@ -49,6 +51,7 @@ export class Partition implements HostedPartition {
     this.#checkpointDue = checkpointDue
     this.image = options.image
     this.config = options.config
+    this.mayHaveLostRecords = log.sizeBytes > 0
     // A checkpoint may be ahead of a log that lost its tail, or behind one whose head is gone.
     this.#highWatermark = Math.max(
       log.logStartOffset,

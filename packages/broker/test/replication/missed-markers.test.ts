@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { oldOpenTransactions } from '../../src/replication/follower/missed-markers.ts'
+import { oldOpenTransactions } from '../../src/replication/follower/missed-deletions.ts'
 import { replicaConfig, startedCluster } from '../support/replica-cluster.ts'
 import { mark, transactionalPart } from '../support/transactional-partition.ts'
 

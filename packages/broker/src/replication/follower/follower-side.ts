@@ -7,7 +7,7 @@ import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
-import { hasGapBeforeMarkers, oldOpenTransactions } from './missed-markers.ts'
+import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
 
 /** Runs the partitions that this broker follows. It keeps one fetcher per leader, and applies the answers to the logs. */
 export class FollowerSide {
@@ -165,9 +165,12 @@ export class FollowerSide {
       // Records that begin below the log's end are in the log already: they answer a fetch from an earlier position. An
       // empty log is different, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
-      if (this.#mayMissMarker(partition, follower, records))
-        return this.#beginAnew(partition, action.leaderLogStartOffset)
+      const missed = this.#missedDeletion(partition, follower, records)
+      if (missed !== null) return this.#beginAnew(partition, action.leaderLogStartOffset, missed)
       log.appendAsFollower(records)
+    } else {
+      // A leader answers without records only if the follower has them all.
+      partition.mayHaveLostRecords = false
     }
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark)
@@ -184,11 +187,23 @@ export class FollowerSide {
     return 'flushing'
   }
 
+  /** Names what compaction may have removed between the log's end and the end of `records`, or returns null. */
+  #missedDeletion(
+    partition: Partition,
+    follower: FollowerState,
+    records: Uint8Array,
+  ): string | null {
+    if (this.#mayMissMarker(partition, follower, records))
+      return 'the marker of a transaction that is open here'
+    const { log } = partition
+    if (log.sizeBytes === 0) partition.mayHaveLostRecords = false
+    if (!partition.mayHaveLostRecords) return null
+    const mayMiss = mayMissTombstone(log, records, this.#context.clock.wallMs())
+    return mayMiss ? 'the tombstone of a key that is stored here' : null
+  }
+
   /**
-   * Compaction removes a marker only while all replicas have it, but a replica may lose it afterwards, in a power cut
-   * or when its disk is restored from a backup. Its transaction would stay open there, or end with the producer's next
-   * marker. Records that this leader has sent are safe, because it keeps a marker longer than the records of its
-   * transaction.
+   * Records that this leader has sent are safe, because it keeps a marker longer than the records of its transaction.
    */
   #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
     follower.doubtfulBelow ??= log.logEndOffset
@@ -200,10 +215,10 @@ export class FollowerSide {
   }
 
   /** The leader has compacted records that this replica lacks, so the replica is not in sync and may be emptied. */
-  #beginAnew(partition: Partition, leaderLogStartOffset: number): Applied {
+  #beginAnew(partition: Partition, leaderLogStartOffset: number, missed: string): Applied {
     const { logStartOffset, logEndOffset } = partition
     this.#log('warn', 'follower copies its log anew', partition, {
-      reason: 'compaction may have removed the marker of a transaction that is open here',
+      reason: `compaction may have removed ${missed}`,
     })
     partition.log.truncateFullyAndStartAt(Math.max(logStartOffset, leaderLogStartOffset))
     this.#afterTruncation(partition, logEndOffset)
