@@ -253,9 +253,9 @@ export class Simulation {
         workload: this.#workload,
         replicaCount: 3,
       })
-    const easeAtMs = this.#world.nowMs + recoveryMaxMs / 2
+    const healedAtMs = this.#world.nowMs
     const isRecovered = (): boolean => {
-      if (this.#world.nowMs >= easeAtMs) this.#workload.ease()
+      this.#workload.ease(this.#world.nowMs - healedAtMs)
       return picture() === null
     }
     this.#runUntil('recovery', recoveryMaxMs, isRecovered, picture)
@@ -276,7 +276,8 @@ export class Simulation {
       },
       (error: unknown) => this.#fail(error),
     )
-    this.#runUntil('final reads', finalReadsMaxMs, () => isRead)
+    // A batch whose producer has given up may still be committed, so the history is judged before any further event.
+    this.#runUntil('final reads', finalReadsMaxMs, () => isRead, undefined, 1)
     this.#oracle.atEnd()
     checkHistory(this.#history, this.#oracle.logs)
   }
@@ -399,11 +400,12 @@ export class Simulation {
     withinMs: number,
     isDone: () => boolean,
     picture: () => string | null = () => null,
+    stepsPerLook = 16,
   ): void {
     const untilUs = this.#world.nowUs + withinMs * 1000
     for (let steps = 0; ; steps++) {
       // To check everything after every event would cost more than the event.
-      if (steps % 16 === 0 && isDone()) return
+      if (steps % stepsPerLook === 0 && isDone()) return
       if (!this.#step(untilUs)) {
         const links = this.#network.picture()
         throw new LivenessError(

@@ -16,6 +16,9 @@ import { type TransactionSetting, TransactionWorkload } from './transaction-work
 /** min.insync.replicas of all topics: with fewer replicas, one broker that loses writes is one too many. */
 const replicasMin = 2
 const replicasMax = 4
+const easeEveryMs = 7_500
+/** Some load always remains, because a replica must be able to join while records arrive. */
+const pauseFactorMax = 16
 const compressions = ['none', 'none', 'none', 'none', 'none', 'none', 'snappy', 'snappy'] as const
 
 /** The random streams of clients that only some seeds have. Producers and consumers count theirs from 1. */
@@ -78,9 +81,12 @@ export class Workload {
     return this.#running.size === 0 && this.producers.every(producer => producer.isIdle)
   }
 
-  /** Halves the load. Some seeds write as fast as their small fetches and slow disks can copy, so no replica catches up. */
-  ease(): void {
-    this.#shared.pauseFactor = 2
+  /**
+   * Halves the load at intervals while a recovery lasts. Some seeds write faster than a replica can copy with small
+   * fetches, each of which waits for a slow read and a slow fsync.
+   */
+  ease(sinceHealMs: number): void {
+    this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(sinceHealMs / easeEveryMs))
   }
 
   /** Nothing new begins; what is under way goes on to its end. */
