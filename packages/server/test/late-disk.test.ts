@@ -273,3 +273,18 @@ test('nothing keeps the unfinished work of a failed disk in memory', async () =>
   await collectGarbage('regular')
   expect(unfinished.deref()).toBeUndefined()
 })
+
+test('the time of a file is asked for after the rename that gives it its name', async () => {
+  const { disk, late, answerOne } = slowDisk(1)
+  late.makeDirectory('logs/a-0')
+  late.writeFileAtomic('logs/a-0/old.log', new Uint8Array(1))
+  Object.assign(disk, {
+    modifiedAtMsLater: (path: string) => Promise.resolve(disk.exists(path) ? 7 : null),
+  })
+  late.beLate()
+  late.writeFileAtomic('logs/a-0/earlier.log', new Uint8Array(1))
+  late.rename('logs/a-0/old.log', 'logs/a-0/new.log')
+  const modifiedAtMs = late.modifiedAtMsLater('logs/a-0/new.log')
+  while (await answerOne());
+  expect(await modifiedAtMs).toBe(7)
+})

@@ -182,3 +182,38 @@ test('a lookup by time is not answered by a broker that has lost the lead while 
   end(null)
   expect((await found).errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
 })
+
+/** Broker 1 has a record that nobody else has, and then follows broker 2. `prepared` stands for its first reads. */
+async function diverged(prepared: Promise<void>): Promise<Cluster> {
+  const cluster = await withRecords(1)
+  await cluster.cutOff(1)
+  await cluster.appendWithin(10, 1, { acks: 1 })
+  const log = cluster.log(1)
+  log.prepareTruncation = () => {
+    log.prepareTruncation = () => null
+    return prepared
+  }
+  cluster.node(1).isCutOff = false
+  cluster.elect(2)
+  await cluster.clock.run(100)
+  return cluster
+}
+
+test('a follower truncates when the reads for it are done', async () => {
+  const { promise, resolve } = Promise.withResolvers<void>()
+  const cluster = await diverged(promise)
+  expect(cluster.log(1).logEndOffset).toBe(2)
+  resolve()
+  await cluster.clock.run(600)
+  expect(cluster.log(1).logEndOffset).toBe(1)
+})
+
+test('a follower whose reads for a truncation fail goes offline with its log as it was', async () => {
+  const { promise, reject } = Promise.withResolvers<void>()
+  const cluster = await diverged(promise)
+  const log = cluster.log(1)
+  reject(new ClusterError('DISK_FAILED', 'for once'))
+  await cluster.clock.run(600)
+  expect(cluster.replica(1)?.role).toBe('offline')
+  expect(log.logEndOffset).toBe(2)
+})
