@@ -54,9 +54,10 @@ export class FaultBudget {
     for (const topic of this.#image().topicsById.values()) {
       for (const { partition, replicas, isr, elr = [] } of topic.partitions) {
         if (!replicas.includes(victim.id)) continue
-        const isHeld = (id: NodeId): boolean =>
-          id !== victim.id && this.#rot.isGood(topic.id, partition, id)
-        if (![...isr, ...elr].some(isHeld)) return false
+        const isGood = (id: NodeId): boolean => this.#rot.isGood(topic.id, partition, id)
+        // A change under way may add the victim to the ISR, which empties the ELR. A damaged copy would then be the last.
+        const holders = isr.every(isGood) ? [...isr, ...elr] : isr
+        if (!holders.some(id => id !== victim.id && isGood(id))) return false
       }
     }
     return true
