@@ -5065,6 +5065,7 @@ var ConsumerReads = class {
 		if (fetchOffset < log.logStartOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
 		if (!partition.leading && (part.lastFetchedEpoch > log.latestEpoch || fetchOffset > log.logEndOffset)) return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE);
 		const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition);
+		if (diverging && !partition.leading && fetchOffset > partition.highWatermark) return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE);
 		if (diverging === "unknown") return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE);
 		if (diverging) return {
 			...resultOf$1(partition),

@@ -93,6 +93,21 @@ test('followers serve consumers that may read from them, up to their own high wa
   expect(await cluster.read(1, 5)).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE })
 })
 
+test('a follower does not tell a consumer of a divergence that lies in its own uncommitted records (P13)', async () => {
+  const cluster = await clusterWithRecord()
+  await cluster.cutOff(2, 3)
+  await cluster.appendWithin(10, 1, { acks: 1 })
+  // Broker 3 leads for a moment, and has its own record where broker 1 has one of the epoch before.
+  cluster.elect(3)
+  await cluster.appendWithin(10, 3, { acks: 1 })
+  cluster.elect(1)
+  const behindFirst = { allowFollower: true, lastFetchedEpoch: 0 }
+  expect(await cluster.read(3, 2, behindFirst)).toMatchObject({
+    errorCode: errorCodes.OFFSET_NOT_AVAILABLE,
+    diverging: null,
+  })
+})
+
 test('a request with another leader epoch is fenced or told to wait (P9)', async () => {
   const cluster = await startedCluster()
   cluster.elect(1)

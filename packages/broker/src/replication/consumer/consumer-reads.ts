@@ -202,6 +202,10 @@ export class ConsumerReads {
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
     const diverging = divergenceOf(fetchOffset, part.lastFetchedEpoch, partition)
+    if (diverging && !partition.leading && fetchOffset > partition.highWatermark) {
+      // Above its high watermark a follower may have records of its own that it has yet to truncate.
+      return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
+    }
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     if (diverging) return { ...resultOf(partition), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
