@@ -49,10 +49,16 @@ function isNode(pid, ownDirectory) {
 		return false;
 	}
 	try {
-		return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(resolve(ownDirectory));
+		const commandLine = readFileSync(`/proc/${pid}/cmdline`, "utf8");
+		return commandLine === "" ? isBeingLoaded(pid) : commandLine.includes(resolve(ownDirectory));
 	} catch {
 		return !existsSync("/proc");
 	}
+}
+const exitingFlag = 4;
+function isBeingLoaded(pid) {
+	const [, parent, , , , , flags] = processFields(pid);
+	return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0;
 }
 function processState(directory, id) {
 	const pid = readPid(directory, id);

@@ -92,11 +92,21 @@ function isNode(pid: number, ownDirectory: string): boolean {
     return false
   }
   try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(resolve(ownDirectory))
+    const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+    return commandLine === '' ? isBeingLoaded(pid) : commandLine.includes(resolve(ownDirectory))
   } catch {
     // No /proc on this system: the signal has shown that a process of that number is there.
     return !existsSync('/proc')
   }
+}
+
+/** Linux sets this flag (PF_EXITING) before it takes the command line of a process away. */
+const exitingFlag = 0x4
+
+/** `spawn` may return before the kernel has given the child its command line. */
+function isBeingLoaded(pid: number): boolean {
+  const [, parent, , , , , flags] = processFields(pid)
+  return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0
 }
 
 export type ProcessState = 'running' | 'paused' | 'down'

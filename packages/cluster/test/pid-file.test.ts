@@ -1,0 +1,36 @@
+import { spawn } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { nodeDirectory, readPid, writePid } from '../src/processes/state.ts'
+
+// Every command line reads as the kernel shows it while a program is being loaded.
+vi.mock(import('node:fs'), async original => {
+  const fs = await original()
+  const readFileSync = (path: string, encoding: 'utf8') =>
+    path.endsWith('/cmdline') ? '' : fs.readFileSync(path, encoding)
+  return { ...fs, readFileSync: readFileSync as typeof fs.readFileSync }
+})
+
+test.runIf(existsSync('/proc'))(
+  'a process without a command line is a node if it was just spawned, and not if it is foreign or dead',
+  () => {
+    const directory = mkdtempSync(join(tmpdir(), 'trimaran-pid-'))
+    const child = spawn('sleep', ['60'], { stdio: 'ignore' })
+    onTestFinished(() => {
+      child.kill('SIGKILL')
+      rmSync(directory, { recursive: true })
+    })
+    mkdirSync(nodeDirectory(directory, 1), { recursive: true })
+    writePid(directory, 1, process.ppid)
+    expect(readPid(directory, 1)).toBe(null)
+    writePid(directory, 1, child.pid ?? -1)
+    expect(readPid(directory, 1)).toBe(child.pid)
+    child.kill('SIGKILL')
+    // The event loop gets no turn, so the child stays a zombie.
+    const deadlineMs = performance.now() + 4_000
+    while (readPid(directory, 1) !== null && performance.now() < deadlineMs);
+    expect(readPid(directory, 1)).toBe(null)
+  },
+)
