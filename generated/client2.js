@@ -1054,7 +1054,8 @@ var PartitionReader = class {
 			await setTimeout$1(retryPauseMs);
 			return [];
 		}
-		return (await Promise.all([...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, waitMs)))).flat();
+		const isBehind = [...groups.values()].flat().some((one) => one.nextOffset < one.highWatermark);
+		return (await Promise.all([...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)))).flat();
 	}
 	async #leaderOf(position) {
 		let metadata = this.#topics.get(position.topic);

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ClusterClient, Producer } from '@trimaran/client'
+import { ClusterClient, PartitionReader, Producer } from '@trimaran/client'
 import { startCluster } from '@trimaran/cluster'
 import { apis } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
@@ -54,4 +54,22 @@ test('the last read reaches the end although deletions overtake it again and aga
   const whole = lines.find(({ f }) => f === 'read-to-end')?.stream
   const read = lines.filter(({ stream }) => stream === whole).flatMap(line => line.records ?? [])
   expect(read.map(([at]) => at)).toEqual([5, 6, 7])
+})
+
+test('a leader without new records does not slow the reading of another', async () => {
+  await using cluster = await startCluster({ nodes: 2 })
+  await cluster.createTopic({ name: 't', partitions: 2, replicationFactor: 1 })
+  const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers, clientId: 'test' })
+  onTestFinished(() => client.close())
+  const producer = new Producer(client, { topic: 't', acks: -1, onDelivery: () => {} })
+  await producer.open()
+  await producer.send(plainRecord(0), 0)
+  await producer.flush()
+  // If the idle leader held the poll for this long, the test would time out.
+  const reader = new PartitionReader(client, { readCommitted: false, maxWaitMs: 600_000 })
+  reader.assign([
+    { topic: 't', partition: 0, nextOffset: 0, highWatermark: 1 },
+    { topic: 't', partition: 1, nextOffset: 0, highWatermark: 0 },
+  ])
+  expect(await reader.poll()).toHaveLength(1)
 })

@@ -148,8 +148,10 @@ export class PartitionReader {
       await sleep(retryPauseMs)
       return []
     }
+    // A poll ends with its last answer, so a leader without news must not hold it up while another has records.
+    const isBehind = [...groups.values()].flat().some(one => one.nextOffset < one.highWatermark)
     const rounds = await Promise.all(
-      [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, waitMs)),
+      [...groups].map(([leaderId, group]) => this.#fetch(leaderId, group, isBehind ? 0 : waitMs)),
     )
     return rounds.flat()
   }
