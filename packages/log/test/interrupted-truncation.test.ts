@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { truncatingFileName } from '../src/directory/file-names.ts'
 import { type Bench, crashAt, headersIn, tenBatches } from './support.ts'
 
 /** Visits a durable log of ten batches after each place at which its process can be killed during a truncation. */
@@ -11,6 +12,7 @@ async function afterEachKill(toOffset: number, visit: (bench: Bench) => Promise<
     bench.open()
     // A follower asks its leader again, and finishes what is left of the truncation.
     truncate()
+    expect(bench.disk.list(bench.logDirectory)).not.toContain(truncatingFileName)
     await visit(bench)
   }
 }
@@ -24,7 +26,7 @@ test.each([3, 5, 7])(
       expect([...bench.directory.damaged()]).toEqual([])
       const oldOnes = headersIn(bench.readAll()).filter(one => one.partitionLeaderEpoch === 0)
       expect(oldOnes).toHaveLength(toOffset)
-      expect(bench.disk.list(bench.logDirectory)).not.toContain('.trimaran_truncating')
+      expect(bench.disk.list(bench.logDirectory)).not.toContain(truncatingFileName)
     }),
 )
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { oldOpenTransactions } from '../../src/replication/follower/missed-deletions.ts'
+import { compactAndLead } from '../support/compacted-leader.ts'
 import { replicaConfig, startedCluster } from '../support/replica-cluster.ts'
 import { mark, transactionalPart } from '../support/transactional-partition.ts'
 
@@ -17,22 +18,11 @@ async function clusterWithMissedMarker(deleteRetentionMs: number) {
 test('T11: a follower whose leader has compacted a marker away does not keep the records of its transaction', async () => {
   const cluster = await clusterWithMissedMarker(0)
   const leader = cluster.log(2)
-  const config = {
-    ...leader.config,
-    cleanupCompact: true,
-    minCleanableDirtyRatio: 0,
-  }
-  // The first pass gives the marker its horizon, and the second removes it.
-  for (const producerEpoch of [3, 4]) {
+  const writes = [3, 4].map(producerEpoch => async () => {
     await mark(cluster, { producerEpoch })
     await cluster.clock.run(100)
-    leader.roll()
-    const pass = leader.startCompaction(leader.logEndOffset, cluster.clock.wallMs(), true, config)
-    while (pass?.step());
-  }
-  cluster.node(3).isCutOff = false
-  cluster.elect(2)
-  await cluster.clock.run(100)
+  })
+  await compactAndLead(cluster, writes)
   const limits = { maxBytes: 1, endOffset: leader.logEndOffset, minOneBatch: true }
   expect([...cluster.log(3).read(0, limits)]).toEqual([...leader.read(0, limits)])
   expect(cluster.replica(3)?.lastStableOffset).toBe(leader.logEndOffset)

@@ -1,6 +1,7 @@
 import { defaultLogConfig } from '@trimaran/log/testing'
 import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
+import { compactAndLead } from '../support/compacted-leader.ts'
 import { Cluster, replicaConfig, topicId } from '../support/replica-cluster.ts'
 
 const dayMs = 86_400_000
@@ -33,28 +34,16 @@ async function returnAfterCompaction(options: { ageMs: number; wasInSyncBefore: 
   await cluster.clock.run(10)
   await cluster.cutOff(3)
   cluster.controller.fence(3)
-  const leader = cluster.log(2)
-  const config = {
-    ...leader.config,
-    cleanupCompact: true,
-    minCleanableDirtyRatio: 0,
-    deleteRetentionMs: 0,
-  }
-  // The first pass gives the tombstone its horizon, and the second removes it.
-  for (const batch of [keyed('deleted', null, nowMs), keyed('kept', 'value', nowMs)]) {
+  const batches = [keyed('deleted', null, nowMs), keyed('kept', 'value', nowMs)]
+  const writes = batches.map(batch => async () => {
     expect(await cluster.appendWithin(100, 1, { batch, header: readBatchHeader(batch, 0) })).toBe(0)
-    leader.roll()
-    const pass = leader.startCompaction(leader.logEndOffset, cluster.clock.wallMs(), true, config)
-    while (pass?.step());
-  }
-  cluster.node(3).isCutOff = false
-  cluster.elect(2)
-  await cluster.clock.run(100)
-  expect(cluster.log(3).logEndOffset).toBe(leader.logEndOffset)
+  })
+  await compactAndLead(cluster, writes)
+  expect(cluster.log(3).logEndOffset).toBe(cluster.log(2).logEndOffset)
   return cluster
 }
 
-test('a follower that may have lost a tombstone, which its leader no longer has, does not keep the deleted key', async () => {
+test('a follower drops a deleted key whose tombstone its leader has compacted away', async () => {
   const cluster = await returnAfterCompaction({ ageMs: 2 * dayMs, wasInSyncBefore: false })
   const log = cluster.log(3)
   const records = log.read(0, { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true })

@@ -1,0 +1,27 @@
+import type { Cluster } from './replica-cluster.ts'
+
+/**
+ * Broker 2 compacts after each of `writes`, while broker 3 is cut off, and then leads it. Of two passes the first gives a
+ * tombstone or a marker its horizon, and the second removes it.
+ */
+export async function compactAndLead(
+  cluster: Cluster,
+  writes: readonly (() => Promise<void>)[],
+): Promise<void> {
+  const log = cluster.log(2)
+  const config = {
+    ...log.config,
+    cleanupCompact: true,
+    minCleanableDirtyRatio: 0,
+    deleteRetentionMs: 0,
+  }
+  for (const write of writes) {
+    await write()
+    log.roll()
+    const pass = log.startCompaction(log.logEndOffset, cluster.clock.wallMs(), true, config)
+    while (pass?.step());
+  }
+  cluster.node(3).isCutOff = false
+  cluster.elect(2)
+  await cluster.clock.run(100)
+}
