@@ -142,15 +142,15 @@ async function simulate(seeds: number): Promise<void> {
   if (seeds >= seedsOfMarks) args.push('--marks')
   const child = spawn(join(bin, 'node'), args, { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] })
   const ended = once(child, 'close') as Promise<[number | null]>
-  const seedsFailed = new Set<string>()
+  const complaints = new Set<string>()
   for await (const line of createInterface({ input: child.stdout })) {
     say(line)
-    if (/^seed \d+: /.test(line)) seedsFailed.add(line)
+    if (/^seed \d+: |^marks .*, not: /.test(line)) complaints.add(line)
   }
   const [status] = await ended
   if (status === 0) totals.passed++
   else {
-    const what = [...seedsFailed].map(line => `\n    ${line}`).join('')
+    const what = [...complaints].map(line => `\n    ${line}`).join('')
     failed(`simulation ended with ${String(status)}; what it said of each seed is above${what}`)
   }
 }

@@ -2,6 +2,12 @@ import type { RunOptions } from './options.ts'
 import type { Outcome } from './simulation.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 
+/**
+ * The rarest situations come once in some 300 seeds, and every change of the product deals the seeds anew. So a
+ * campaign that still misses one goes on, up to this many times its seeds.
+ */
+const extensionFactor = 3
+
 /** Runs a range of seeds in several processes at once. */
 export class Campaign {
   readonly #options: RunOptions
@@ -17,8 +23,12 @@ export class Campaign {
     this.#next = options.from
   }
 
-  async run(): Promise<void> {
-    await Promise.all(this.#workers.map(worker => this.#work(worker)))
+  /** Further seeds follow those of the range as long as `wantsMore` says so. */
+  async run(wantsMore: () => boolean = () => false): Promise<void> {
+    const { from, seeds } = this.#options
+    const hasNext = (): boolean =>
+      this.#next < from + seeds || (this.#next < from + seeds * extensionFactor && wantsMore())
+    await Promise.all(this.#workers.map(worker => this.#work(worker, hasNext)))
     this.stop()
   }
 
@@ -27,9 +37,9 @@ export class Campaign {
     for (const worker of this.#workers) worker[Symbol.dispose]()
   }
 
-  async #work(worker: SimulatorProcess): Promise<void> {
-    const { from, seeds, nodes, seconds, transactions } = this.#options
-    while (this.#next < from + seeds && !this.#isOver) {
+  async #work(worker: SimulatorProcess, hasNext: () => boolean): Promise<void> {
+    const { nodes, seconds, transactions } = this.#options
+    while (!this.#isOver && hasNext()) {
       const outcome = await worker.run({ seed: this.#next++, nodes, seconds, transactions })
       if (!this.#isOver) this.#onOutcome(outcome)
     }

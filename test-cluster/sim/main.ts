@@ -57,9 +57,15 @@ async function runMany(options: RunOptions): Promise<number> {
   })
   const progress = setInterval(() => {
     const perSecond = tally.simulatedMs / (performance.now() - startedMs)
-    say(`… ${tally.seeds} of ${seeds} seeds, ${Math.round(perSecond)} simulated seconds per second`)
+    const done =
+      tally.seeds <= seeds
+        ? `${tally.seeds} of ${seeds} seeds`
+        : `${tally.seeds} seeds, in search of ${tally.marksMissed.length} marks`
+    say(`… ${done}, ${Math.round(perSecond)} simulated seconds per second`)
   }, progressEveryMs)
-  await campaign.run()
+  await campaign.run(
+    () => options.marks && tally.failed.length === 0 && tally.marksMissed.length > 0,
+  )
   clearInterval(progress)
   const summary = tally.summary(performance.now() - startedMs)
   const [first] = tally.failed.toSorted((a, b) => a.seed - b.seed)

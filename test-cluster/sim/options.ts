@@ -42,7 +42,7 @@ export const usage = `Simulates the whole cluster, seed by seed.
                  ${bugNames.join(' ')}
   --bank         finds the first seed that notices each bug (or --bug NAME; at most 2000 seeds of 6 s) and stores it
                  in bug-bank.json; with --missing, only for bugs that have no seed there
-  --marks        fails if a situation of marks.ts was not met
+  --marks        goes on until every situation of marks.ts is met, and fails after three times the seeds
   --json         the summary as JSON
 
 Exit codes: 127 crash, 128 liveness, 129 correctness.`

@@ -48,6 +48,10 @@ export class Tally {
     for (const state of outcome.states) this.#states.add(state)
   }
 
+  get marksMissed(): readonly string[] {
+    return marksWanted.filter(mark => (this.#marks[mark] ?? 0) === 0)
+  }
+
   summary(wallMs: number): Summary {
     return {
       seeds: this.seeds,
@@ -59,7 +63,7 @@ export class Tally {
       faults: this.#faults,
       counts: this.#counts,
       marks: this.#marks,
-      marksMissed: marksWanted.filter(mark => (this.#marks[mark] ?? 0) === 0),
+      marksMissed: this.marksMissed,
       states: this.#states.size,
     }
   }
