@@ -11,7 +11,7 @@ import module from "node:module";
 import * as fs from "node:fs";
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
-import { access, statfs } from "node:fs/promises";
+import { access, open as open$1, readFile, statfs } from "node:fs/promises";
 import { promisify } from "node:util";
 import { createHash, randomBytes, randomUUID } from "node:crypto";
 import { availableParallelism, freemem, hostname, loadavg, release, tmpdir, totalmem, type } from "node:os";
@@ -1455,7 +1455,7 @@ function noteDeadBuffers(sizeBytes) {
 	deadBytes = 0;
 	collector()({ type: "minor" });
 }
-const lookEveryMs$1 = 2e3;
+const lookEveryMs$2 = 2e3;
 const lookSpreadMs = 1e3;
 const quietLooksMin = 4;
 const busyLooksMin = 5;
@@ -1465,7 +1465,7 @@ const grownBytesMin = 6291456;
 const thoroughBytesMax = 33554432;
 const heapBytesMax = 67108864;
 function releaseMemoryWhenQuiet(random) {
-	const periodMs = lookEveryMs$1 + random.between(0, lookSpreadMs);
+	const periodMs = lookEveryMs$2 + random.between(0, lookSpreadMs);
 	let keptBytes = 0;
 	let quietLooks = 0;
 	let busyLooks = 0;
@@ -6775,7 +6775,7 @@ function attempt(decode) {
 // packages/server/src/disk-space.ts
 const lowBytes = 1024 ** 3;
 const enoughBytes = 2 * lowBytes;
-const lookEveryMs = 3e4;
+const lookEveryMs$1 = 3e4;
 var DiskSpace = class {
 	#options;
 	#size = null;
@@ -6789,7 +6789,7 @@ var DiskSpace = class {
 		gauge("VolumeUsableBytes", "Bytes of the data disk that this node can still use", "usableBytes");
 	}
 	watch() {
-		setInterval(() => void this.look(), lookEveryMs).unref();
+		setInterval(() => void this.look(), lookEveryMs$1).unref();
 		this.look();
 	}
 	async look() {
@@ -7954,6 +7954,60 @@ function metricsText(node) {
 		processMetricsText()
 	].join("");
 }
+// packages/server/src/program-cache.ts
+const lookEveryMs = 3e3;
+const readEveryMs = 2e4;
+const backlogBytesMin = 33554432;
+const chunkBytes = 262144;
+var ProgramCache = class {
+	#procDirectory;
+	#readMs = Number.NEGATIVE_INFINITY;
+	#isLooking = false;
+	constructor(procDirectory = "/proc") {
+		this.#procDirectory = procDirectory;
+	}
+	watch() {
+		if (process.platform !== "linux") return;
+		setInterval(() => void this.look(performance.now()), lookEveryMs).unref();
+	}
+	async look(nowMs) {
+		if (this.#isLooking || nowMs - this.#readMs < readEveryMs) return 0;
+		this.#isLooking = true;
+		try {
+			if (backlogBytes(await this.#text("meminfo")) < backlogBytesMin) return 0;
+			this.#readMs = nowMs;
+			const chunk = Buffer.allocUnsafeSlow(chunkBytes);
+			let readBytes = 0;
+			for (const path of programFiles(await this.#text("self/maps"))) readBytes += await readThrough(path, chunk).catch(() => 0);
+			return readBytes;
+		} finally {
+			this.#isLooking = false;
+		}
+	}
+	#text(name) {
+		return readFile(`${this.#procDirectory}/${name}`, "utf8").catch(() => "");
+	}
+};
+function backlogBytes(meminfo) {
+	return [...meminfo.matchAll(/^(?:Dirty|Writeback): +(\d+) kB$/gm)].reduce((sum, [, kibibytes]) => sum + Number(kibibytes) * 1024, 0);
+}
+function programFiles(maps) {
+	const lines = [...maps.matchAll(/^\S+ r-xp \S+ \S+ \d+ +(\/.*)$/gm)];
+	return new Set(lines.map(([, path = ""]) => path));
+}
+async function readThrough(path, chunk) {
+	const file = await open$1(path);
+	try {
+		let position = 0;
+		for (;;) {
+			const { bytesRead } = await file.read(chunk, 0, chunk.length, position);
+			if (bytesRead === 0) return position;
+			position += bytesRead;
+		}
+	} finally {
+		await file.close();
+	}
+}
 // packages/server/src/ports/end-at-once.ts
 const hangsAfterMs = 2e3;
 function endAtOnce(exitCode) {
@@ -8139,11 +8193,16 @@ async function answerHttp({ httpListener }, options) {
 	});
 }
 async function watchMemoryAndDisk(random, disk) {
-	const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all([import("./heap-memory.js"), import("./disk-space.js")]);
+	const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }, { ProgramCache }] = await Promise.all([
+		import("./heap-memory.js"),
+		import("./disk-space.js"),
+		import("./program-cache.js")
+	]);
 	letHeapGrow();
 	optimizeEarly();
 	releaseMemoryWhenQuiet(random);
 	new DiskSpace(disk).watch();
+	new ProgramCache().watch();
 }
 function requireClusterId({ bootstrapServers, clusterId }, stored) {
 	if (bootstrapServers.length === 0 || clusterId !== null || stored !== null) return;
@@ -8207,6 +8266,6 @@ function stopSignal(logger) {
 		process.on("SIGINT", stop);
 	});
 }
-export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, noteDeadBuffers, openDiskStorage, openLogger, optimizeEarly, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
+export { ClusterNode, DiskSpace, FaultSwitches, MemoryStorage, NodeHost, ProgramCache, checkKeys, claimDirectory, collectGarbage, explainLeaderless, explainStatus, isPublic, joinLoggers, kindOfKey, leaderlessLines, letHeapGrow, loadConfig, markedEncoding, nearestKey, nearestOf, noteDeadBuffers, openDiskStorage, openLogger, optimizeEarly, parseProperties, readConfigFile, readQuorum, refuseKafkasData, releaseMemoryWhenQuiet, runConfiguredNode, runNode, serveHttp, sizeOf, storedClusterId, systemClock, systemRandom, textOfFile };
 
 //# sourceMappingURL=server.js.map

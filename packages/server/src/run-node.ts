@@ -234,13 +234,17 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
 }
 
 async function watchMemoryAndDisk(random: Random, disk: DiskSpaceOptions): Promise<void> {
-  const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }] = await Promise.all(
-    [import('./heap-memory.ts'), import('./disk-space.ts')],
-  )
+  const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }, { ProgramCache }] =
+    await Promise.all([
+      import('./heap-memory.ts'),
+      import('./disk-space.ts'),
+      import('./program-cache.ts'),
+    ])
   letHeapGrow()
   optimizeEarly()
   releaseMemoryWhenQuiet(random)
   new DiskSpace(disk).watch()
+  new ProgramCache().watch()
 }
 
 /** A node that joins a cluster cannot make up an id: the cluster would refuse it. */

@@ -1,0 +1,1 @@
+export { ProgramCache } from "./server.js";
