@@ -24,7 +24,7 @@ export class Campaign {
   }
 
   /** Further seeds follow those of the range as long as `wantsMore` says so. */
-  async run(wantsMore: () => boolean = () => false): Promise<void> {
+  async run(wantsMore: () => boolean): Promise<void> {
     const { from, seeds } = this.#options
     const hasNext = (): boolean =>
       this.#next < from + seeds || (this.#next < from + seeds * extensionFactor && wantsMore())

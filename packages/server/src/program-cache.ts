@@ -9,7 +9,7 @@
 import { open, readFile } from 'node:fs/promises'
 
 const lookEveryMs = 3_000
-/** A read of Node's 130 MB takes 20 ms of processor time. Kernels that reclaim idle pages wait a minute or more. */
+/** A read takes some 60 ms of processor time, and has to come before the kernel takes the pages for idle. */
 const readEveryMs = 20_000
 /** A slow disk needs a second for this, and an idle machine has a few MB. */
 const backlogBytesMin = 32 * 1024 * 1024
