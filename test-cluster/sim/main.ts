@@ -60,7 +60,7 @@ async function runMany(options: RunOptions): Promise<number> {
     const done =
       tally.seeds <= seeds
         ? `${tally.seeds} of ${seeds} seeds`
-        : `${tally.seeds} seeds, in search of ${tally.marksMissed.length} marks`
+        : `${tally.seeds} seeds (marks still missing: ${tally.marksMissed.length})`
     say(`… ${done}, ${Math.round(perSecond)} simulated seconds per second`)
   }, progressEveryMs)
   await campaign.run(
