@@ -112,6 +112,21 @@ importers:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
 
+  examples:
+    devDependencies:
+      '@platformatic/kafka':
+        specifier: 'catalog:'
+        version: 2.12.1
+      kafkajs:
+        specifier: 'catalog:'
+        version: 2.2.4
+      trimaran:
+        specifier: workspace:@trimaran/cli@*
+        version: link:../packages/cli
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
+
   packages/broker:
     dependencies:
       '@trimaran/common':

@@ -161,7 +161,11 @@ check('types', 'tsc', ['-b', 'packages', 'test-cluster', 'scripts'])
 check('types of tests', 'tsc', ['-p', 'packages/tsconfig.tests.json'])
 check('package', 'node', ['scripts/package/main.ts', '--check'])
 if (!checksOnly) {
-  vitest('packages and scripts', ['packages/', 'scripts/', 'test-cluster/bench'], twice)
+  vitest(
+    'packages and scripts',
+    ['packages/', 'examples/', 'scripts/', 'test-cluster/bench'],
+    twice,
+  )
   vitest('cluster: simulator and checkers', [
     'test-cluster/sim',
     'test-cluster/checkers',
