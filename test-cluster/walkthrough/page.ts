@@ -1,4 +1,4 @@
-/** Writes the results of the walkthrough into docs/compatibility.md. */
+/** Writes the results of the walkthrough into docs/tutorials.md. */
 import type { Chapter, Row, Verdict } from './row.ts'
 
 const begin = '<!-- Written by `npm run walkthrough -- -u`. -->\n\n'
@@ -46,7 +46,7 @@ function table({ title, rows }: Chapter, verdicts: Verdicts): string {
       const verdict = verdicts.get(row)
       return verdict === undefined ? [] : [line(row, verdict)]
     })
-  return [`### ${title}`, '', '| | command or behaviour | |', '|---|---|---|', ...lines].join('\n')
+  return [`## ${title}`, '', '| | command or behaviour | |', '|---|---|---|', ...lines].join('\n')
 }
 
 /** Returns the page with these verdicts in place of the old ones. */

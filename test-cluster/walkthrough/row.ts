@@ -9,6 +9,7 @@ export type Proof = readonly [file: string, ...titles: string[]]
 
 /** One thing that tutorials promise, and how it is tried. */
 export interface Row {
+  /** The chapter's short name and a number, as `topics-3`; the steps of a tutorial are `1.1`, `1.2`, …. */
   readonly id: string
   /** The command line as the tutorials have it. It is typed, and must end with 0. */
   readonly command?: string

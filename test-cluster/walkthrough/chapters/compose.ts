@@ -77,17 +77,17 @@ export const compose: Chapter = {
   brokerIds: [1, 2, 3],
   rows: [
     {
-      id: 'K05',
+      id: 'compose-5',
       what: 'three services with `KAFKA_CFG_PROCESS_ROLES=broker,controller` and the same voters',
       check: composeUp,
     },
     {
-      id: 'K02',
+      id: 'compose-2',
       what: 'settings as `KAFKA_NUM_PARTITIONS` and `KAFKA_MESSAGE_MAX_BYTES: 10000000`',
       check: sendLarge,
     },
     {
-      id: 'K07',
+      id: 'compose-7',
       what: '9093 as the port of controllers, also for `--bootstrap-controller`',
       check: async kafka => {
         const [controller] = controllersOf(kafka)
@@ -95,21 +95,21 @@ export const compose: Chapter = {
         expect(await kafka.ok(`${command} describe --status`)).toMatch(/LeaderId: +[123]\n/)
       },
     },
-    { id: 'K08', what: '`docker-compose down` ends brokers in order', check: composeDown },
+    { id: 'compose-8', what: '`docker-compose down` ends brokers in order', check: composeDown },
     {
-      id: 'K01',
+      id: 'compose-1',
       what: 'three brokers on one host, with `KAFKA_ZOOKEEPER_CONNECT`',
       lacks: needsVoters,
       proof: ['test-cluster/compat/images/images.test.ts', 'brokers that share only ZooKeeper say'],
     },
     {
-      id: 'K04',
+      id: 'compose-4',
       what: 'three hosts, with `KAFKA_CFG_ZOOKEEPER_CONNECT`',
       lacks: needsVoters,
       proof: ['packages/server/test/compose-files.test.ts', 'that have the line form one cluster'],
     },
     {
-      id: 'K03',
+      id: 'compose-3',
       what: '`restart: always`',
       proof: [
         'packages/cluster/test/cluster.test.ts',
@@ -117,7 +117,7 @@ export const compose: Chapter = {
       ],
     },
     {
-      id: 'K06',
+      id: 'compose-6',
       what: 'the data of another cluster has to be removed first',
       proof: [
         'test-cluster/hostile/start.test.ts',
@@ -125,7 +125,7 @@ export const compose: Chapter = {
       ],
     },
     {
-      id: 'K09',
+      id: 'compose-9',
       what: 'a service for ZooKeeper',
       differs: 'it is not needed, and nothing asks it',
       proof: [configTests, 'of a file for ZooKeeper starts, with one notice that names the way'],

@@ -50,21 +50,21 @@ export const groups: Chapter = {
   title: 'Consumer groups',
   rows: [
     {
-      id: 'H01',
+      id: 'groups-1',
       what: 'each partition has one reader in a group',
       proof: [kafkaJsTests, 'a group of three owns each partition once, and goes on with two'],
     },
-    shared('H02', 'more members than partitions: some have nothing to do', [1, 2], [0, 1]),
-    shared('H03', 'fewer members than partitions: some read twice as much', [3, 2], [1, 2]),
-    shared('H04', 'as many members as partitions: one for each', [2, 2], [1, 1]),
-    shared('H05', 'a single consumer reads all partitions', [3, 1], [3]),
+    shared('groups-2', 'more members than partitions: some have nothing to do', [1, 2], [0, 1]),
+    shared('groups-3', 'fewer members than partitions: some read twice as much', [3, 2], [1, 2]),
+    shared('groups-4', 'as many members as partitions: one for each', [2, 2], [1, 1]),
+    shared('groups-5', 'a single consumer reads all partitions', [3, 1], [3]),
     {
-      id: 'H06',
+      id: 'groups-6',
       what: 'where a consumer is, and what it has committed, are two offsets',
       proof: ['packages/cli/test/scripts-groups.test.ts', 'members are shown with what they read'],
     },
     {
-      id: 'H07',
+      id: 'groups-7',
       what: '`__consumer_offsets` has groups and their offsets',
       proof: [
         'packages/coordinator/test/records.test.ts',
@@ -72,13 +72,13 @@ export const groups: Chapter = {
       ],
     },
     {
-      id: 'H08',
+      id: 'groups-8',
       what: 'offsets of old consumers in ZooKeeper',
       differs: 'offsets are in the topic alone',
       proof: ['packages/coordinator/test/records.test.ts', 'a committed offset is key v1'],
     },
     {
-      id: 'H09',
+      id: 'groups-9',
       what: '`enable.auto.commit`',
       check: async kafka => {
         const produce = `kafka-console-producer.sh ${bootstrap} --topic committed`
@@ -91,27 +91,27 @@ export const groups: Chapter = {
       },
     },
     {
-      id: 'H10',
+      id: 'groups-10',
       what: 'members that come, go or fall silent change who reads what',
       proof: [join, 'a member whose session expires leaves a stable group to the others'],
     },
     {
-      id: 'H11',
+      id: 'groups-11',
       what: '`group.max.session.timeout.ms`',
       proof: [join, 'a session timeout beyond the maximum'],
     },
     {
-      id: 'H12',
+      id: 'groups-12',
       what: '`group.initial.rebalance.delay.ms`',
       proof: [join, 'the first rebalance waits while members keep coming'],
     },
     {
-      id: 'H13',
+      id: 'groups-13',
       what: 'consumers ask, and wait for `fetch.min.bytes` or `fetch.max.wait.ms`',
       proof: ['packages/broker/test/replication/reads.test.ts', 'a fetch waits for minBytes'],
     },
     {
-      id: 'H14',
+      id: 'groups-14',
       what: 'a group goes back and reads again',
       check: async kafka => {
         const reset = `kafka-consumer-groups.sh ${bootstrap} --reset-offsets --group auto`
@@ -121,12 +121,12 @@ export const groups: Chapter = {
       },
     },
     {
-      id: 'H15',
+      id: 'groups-15',
       what: 'records of one key are in one partition',
       proof: ['packages/cli/test/words.test.ts', "a key goes to the partition where Kafka's own"],
     },
     {
-      id: 'H16',
+      id: 'groups-16',
       what: 'records of one partition are read in their order',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
@@ -134,7 +134,7 @@ export const groups: Chapter = {
       ],
     },
     {
-      id: 'H17',
+      id: 'groups-17',
       what: 'log collection, messaging, stream processing',
       untried: 'the table of clients above has what connects; Spark and Flink use the Java client',
     },

@@ -23,7 +23,7 @@ export const logs: Chapter = {
   title: 'Logs on the disk',
   rows: [
     {
-      id: 'F01',
+      id: 'logs-1',
       what: 'a partition is a folder: `/tmp/kafka-logs/kept-0`',
       check: async kafka => {
         await kafka.ok(`kafka-topics.sh --create ${bootstrap} --topic kept --replication-factor 3`)
@@ -34,7 +34,7 @@ export const logs: Chapter = {
       },
     },
     {
-      id: 'F02',
+      id: 'logs-2',
       what: 'a segment is a `.log`, an `.index` and a `.timeindex`, named by its first offset',
       check: async kafka => {
         const [folder = ''] = kafka.partitionFolders('kept-0')
@@ -46,12 +46,12 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F03',
+      id: 'logs-3',
       what: 'indexes are sparse',
       proof: ['packages/log/test/formats.test.ts', 'a segment, byte by byte'],
     },
     {
-      id: 'F04',
+      id: 'logs-4',
       what: '`log.message.timestamp.type=CreateTime/LogAppendTime`',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
@@ -59,12 +59,12 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F05',
+      id: 'logs-5',
       what: 'a record is found by its offset: segment, index, log',
       proof: ['packages/log/test/partition-log.test.ts', 'a read begins with the batch that holds'],
     },
     {
-      id: 'F06',
+      id: 'logs-6',
       what: '`log.segment.bytes`, `log.roll.hours`, `log.roll.ms`, `log.index.size.max.bytes`',
       proof: [
         'packages/log/test/partition-log.test.ts',
@@ -74,7 +74,7 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F07',
+      id: 'logs-7',
       what: '`log.cleaner.enable`, `log.cleanup.policy`, `log.retention.check.interval.ms`',
       proof: [
         'packages/broker/test/compaction.test.ts',
@@ -83,12 +83,12 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F08',
+      id: 'logs-8',
       what: '`log.retention.hours`, `log.retention.minutes`, `log.retention.ms`',
       proof: ['packages/metadata/test/configs.test.ts', 'hours and minutes become milliseconds'],
     },
     {
-      id: 'F09',
+      id: 'logs-9',
       what: '`log.retention.bytes`',
       proof: [
         'packages/log/test/retention.test.ts',
@@ -96,19 +96,19 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F10',
+      id: 'logs-10',
       what: 'compaction keeps the last value of each key',
       proof: ['packages/log/test/compaction.test.ts', 'only the newest record of each key is left'],
     },
     {
-      id: 'F11',
+      id: 'logs-11',
       what: 'records stay, whether they were read or not',
       check: async kafka => {
         for (const _ of ['first', 'again']) expect(await readAll(kafka, 'kept', 2)).toBe('a\nb\n')
       },
     },
     {
-      id: 'F12',
+      id: 'logs-12',
       what: 'writes go to the page cache, and replicas make up for a machine that fails',
       proof: [
         'packages/log/test/log-directory.test.ts',
@@ -116,7 +116,7 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F13',
+      id: 'logs-13',
       what: 'records are appended, and never written elsewhere',
       proof: [
         'packages/log/test/partition-log.test.ts',
@@ -124,39 +124,43 @@ export const logs: Chapter = {
       ],
     },
     {
-      id: 'F14',
+      id: 'logs-14',
       what: 'zero copy with `sendfile`',
       differs:
         'Node has no `sendfile`: bytes go from the file through one buffer to the socket, as they are',
       proof: ['packages/protocol/test/golden.test.ts', 'hands large records over by reference'],
     },
     {
-      id: 'F15',
+      id: 'logs-15',
       what: 'many records are read and written at once',
       proof: [
         'packages/log/test/partition-log.test.ts',
         'a sequential reader needs one read of the',
       ],
     },
-    { id: 'F16', what: 'batches are compressed with gzip, Snappy, LZ4 or zstd', check: compress },
     {
-      id: 'F17',
+      id: 'logs-16',
+      what: 'batches are compressed with gzip, Snappy, LZ4 or zstd',
+      check: compress,
+    },
+    {
+      id: 'logs-17',
       what: '`batch.size` and `linger.ms` of a producer',
       // The first row has written its records with these settings.
       check: kafka => readAll(kafka, 'kept', 2),
     },
     {
-      id: 'F18',
+      id: 'logs-18',
       what: 'reading takes no longer where a log is large',
       untried: 'a log that would show it takes hours to write',
     },
     {
-      id: 'F19',
+      id: 'logs-19',
       what: 'a million records a second',
       untried: '[benchmarks](benchmarks.md) have what one machine does',
     },
     {
-      id: 'F20',
+      id: 'logs-20',
       what: 'a broker is added, another one is lost, and no record is',
       proof: [
         'packages/cluster/test/voters.test.ts',

@@ -23,7 +23,7 @@ export const monitoring: Chapter = {
   brokerIds: [7],
   rows: [
     {
-      id: 'J04',
+      id: 'monitoring-4',
       command: 'JMX_PORT=9999 bin/kafka-server-start.sh -daemon config/server.properties',
       typed: { env: { KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' } },
       given: kafka => {
@@ -41,14 +41,14 @@ export const monitoring: Chapter = {
       },
     },
     {
-      id: 'J05',
+      id: 'monitoring-5',
       what: '`KAFKA_JMX_OPTS`',
       differs: 'accepted without effect',
       // The running node was started with this variable.
       check: kafka => get(kafka, '/livez'),
     },
     {
-      id: 'J06',
+      id: 'monitoring-6',
       what: 'beans as `kafka.server:type=BrokerTopicMetrics,name=MessagesInPerSec`',
       differs: 'they are read over HTTP, at `/jolokia` of `http.listener`',
       check: async kafka => {
@@ -57,20 +57,20 @@ export const monitoring: Chapter = {
       },
     },
     {
-      id: 'J01',
+      id: 'monitoring-1',
       command: './bin/cmak -Dconfig.file=conf/application.conf -Dhttp.port=8080',
       untried: `${noCmak}; the commands above do what its pages do`,
     },
-    { id: 'J02', what: 'CMAK on port 9000, with a password', untried: noCmak },
+    { id: 'monitoring-2', what: 'CMAK on port 9000, with a password', untried: noCmak },
     {
-      id: 'J03',
+      id: 'monitoring-3',
       command: 'curl -f http://127.0.0.1:9000/api/health',
       untried: `${noCmak}; a node answers \`/healthz\``,
       check: kafka =>
         until('the node is healthy', async () => (await get(kafka, '/healthz')) !== ''),
     },
     {
-      id: 'J07',
+      id: 'monitoring-7',
       what: 'a web page that shows what Kafka has in ZooKeeper',
       untried: 'it asks a ZooKeeper; `zookeeper-shell.sh` shows the same',
     },

@@ -9,19 +9,19 @@ export const records: Chapter = {
   title: 'Records',
   rows: [
     {
-      id: 'C01',
+      id: 'records-1',
       command: 'kafka-console-producer.sh --broker-list localhost:9092 --topic test',
       given: kafka => kafka.ok(`kafka-topics.sh --create ${bootstrap} --topic test`),
       typed: { input: 'hello world\n' },
     },
     {
-      id: 'C02',
+      id: 'records-2',
       command:
         'kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic test --from-beginning',
       typed: { ctrlCAfter: 'hello world\n' },
     },
     {
-      id: 'C04',
+      id: 'records-4',
       what: 'Ctrl-C ends a consumer, which says how much it has read',
       check: async kafka => {
         const { stdout, stderr } = await kafka.type(`${consume} --from-beginning`, {
@@ -31,7 +31,7 @@ export const records: Chapter = {
       },
     },
     {
-      id: 'C05',
+      id: 'records-5',
       command:
         'bin/kafka-console-producer.sh --broker-list 192.169.1.147:9093, 192.169.1.147:9094, 192.169.1.147:9095 --topic test',
       typed: { input: 'second\n' },
@@ -42,7 +42,7 @@ export const records: Chapter = {
       },
     },
     {
-      id: 'C08',
+      id: 'records-8',
       what: 'each group reads everything, from any offset on',
       check: async kafka => {
         for (const group of ['first', 'second'])
@@ -52,18 +52,18 @@ export const records: Chapter = {
       },
     },
     {
-      id: 'C06',
+      id: 'records-6',
       command:
         './kafka-console-consumer.sh --bootstrap-server localhost:9092 --topic __consumer_offsets --formatter "kafka.coordinator.group.GroupMetadataManager\\$OffsetsMessageFormatter" --from-beginning',
       typed: { ctrlCAfter: '[first,test,0]::OffsetAndMetadata(offset=2,' },
     },
     {
-      id: 'C03',
+      id: 'records-3',
       what: 'records are there after a restart of all brokers',
       proof: ['packages/cluster/test/cluster.test.ts', 'a cluster on disk keeps its records'],
     },
     {
-      id: 'C07',
+      id: 'records-7',
       what: 'a consumer on another host reaches brokers by `advertised.listeners`',
       untried: 'there is one host; brokers on one machine are reached by what they advertise',
       proof: [
@@ -71,11 +71,11 @@ export const records: Chapter = {
         'brokers are listed with their endpoints',
       ],
     },
-    { id: 'D01', what: 'MySQL with `binlog-format=ROW`', untried: noMySql },
-    { id: 'D02', what: 'a user of MySQL for Canal', untried: noMySql },
-    { id: 'D03', what: '`canal.deployer-1.1.4`', untried: noMySql },
+    { id: 'records-9', what: 'MySQL with `binlog-format=ROW`', untried: noMySql },
+    { id: 'records-10', what: 'a user of MySQL for Canal', untried: noMySql },
+    { id: 'records-11', what: '`canal.deployer-1.1.4`', untried: noMySql },
     {
-      id: 'D04',
+      id: 'records-12',
       what: '`canal.serverMode=kafka`, `canal.mq.servers=host:9092`',
       untried: `${noMySql}; the requests that its producer, of Kafka 1.1, sends are tried in all versions`,
       proof: [
@@ -84,7 +84,7 @@ export const records: Chapter = {
       ],
     },
     {
-      id: 'D05',
+      id: 'records-13',
       what: '`canal.mq.topic=canal-topic` is created for its first record',
       check: async kafka => {
         const produce = 'kafka-console-producer.sh --broker-list localhost:9092 --topic canal-topic'
@@ -95,16 +95,16 @@ export const records: Chapter = {
       },
     },
     {
-      id: 'D06',
+      id: 'records-14',
       what: 'records for one partition stay in their order',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
         'requests of one connection are appended',
       ],
     },
-    { id: 'D08', command: 'sh startup.sh', untried: noMySql },
+    { id: 'records-15', command: 'sh startup.sh', untried: noMySql },
     {
-      id: 'D09',
+      id: 'records-16',
       what: 'changes of a table as JSON at the console',
       untried: `${noMySql}; such a record is written and read above`,
     },

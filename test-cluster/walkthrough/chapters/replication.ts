@@ -9,7 +9,7 @@ export const replication: Chapter = {
   title: 'Replication and the controller',
   rows: [
     {
-      id: 'G01',
+      id: 'replication-1',
       what: 'one broker is the controller',
       check: async kafka => {
         const controller = await kafka.ok('zookeeper-shell.sh localhost:2181 get /controller')
@@ -18,22 +18,22 @@ export const replication: Chapter = {
       },
     },
     {
-      id: 'G02',
+      id: 'replication-2',
       what: 'another broker takes over when the controller dies',
       proof: [cluster, 'killing the node that leads and controls loses no acknowledged record'],
     },
     {
-      id: 'G03',
+      id: 'replication-3',
       what: 'replicas are in sync (ISR) or not, and records need no majority',
       proof: [leader, 'a replica that was silent for the lag time leaves'],
     },
     {
-      id: 'G04',
+      id: 'replication-4',
       what: 'the log end offset (LEO) is where the next record goes',
       proof: ['packages/broker/test/offsets-api.test.ts', 'latest and earliest are the ends'],
     },
     {
-      id: 'G05',
+      id: 'replication-5',
       what: 'the high watermark (HW) is the smallest LEO of the ISR',
       proof: [
         leader,
@@ -41,7 +41,7 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G06',
+      id: 'replication-6',
       what: 'clients talk to the leader, or read from a replica in their rack',
       proof: [
         'packages/broker/test/consumer-sessions.test.ts',
@@ -49,17 +49,17 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G07',
+      id: 'replication-7',
       what: 'a follower may lag behind',
       proof: [leader, 'a replica that is always a little behind stays in the ISR'],
     },
     {
-      id: 'G08',
+      id: 'replication-8',
       what: 'the replicas of a partition are on different brokers',
       proof: ['packages/controller/test/placement.test.ts', 'leaders and replicas are even'],
     },
     {
-      id: 'G09',
+      id: 'replication-9',
       what: 'the controller knows the replicas of each broker and the leader of each partition',
       proof: [
         'packages/controller/test/invariants.test.ts',
@@ -67,12 +67,12 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G10',
+      id: 'replication-10',
       what: 'seven states of a replica',
       proof: [states, 'the 14 legal and 35 illegal transitions of replicas are those of Kafka'],
     },
     {
-      id: 'G11',
+      id: 'replication-11',
       what: 'a new topic: its first replica leads, and all are in sync',
       proof: [
         states,
@@ -80,7 +80,7 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G12',
+      id: 'replication-12',
       what: 'a deletion that fails is tried again',
       proof: [
         'packages/controller/test/deletion.test.ts',
@@ -89,27 +89,27 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G13',
+      id: 'replication-13',
       what: 'four states of a partition',
       proof: [states, 'the 8 legal and 8 illegal transitions of partitions are those of Kafka'],
     },
     {
-      id: 'G14',
+      id: 'replication-14',
       what: 'a partition is offline while no replica can lead',
       proof: [states, 'a broker that goes takes its replicas offline'],
     },
     {
-      id: 'G15',
+      id: 'replication-15',
       what: 'what a controller does: topics, partitions, reassignments, elections, brokers',
       proof: ['packages/controller/test/invariants.test.ts', 'whatever happens, the rules hold'],
     },
     {
-      id: 'G16',
+      id: 'replication-16',
       what: 'a broker that is stopped hands over first',
       proof: [brokers, 'controlled shutdown moves leaders first'],
     },
     {
-      id: 'G17',
+      id: 'replication-17',
       what: 'leadership returns to the first replica',
       proof: [
         'packages/controller/test/elections.test.ts',
@@ -117,7 +117,7 @@ export const replication: Chapter = {
       ],
     },
     {
-      id: 'G18',
+      id: 'replication-18',
       what: 'with three replicas no acknowledged record is lost when a broker is',
       proof: [cluster, 'killing the node that leads and controls loses no acknowledged record'],
     },

@@ -19,13 +19,13 @@ export const server: Chapter = {
   brokerIds: [1],
   rows: [
     {
-      id: 'A01',
+      id: 'server-1',
       command: './bin/zookeeper-server-start.sh config/zookeeper.properties',
       says: 'there is no ZooKeeper to start',
       differs: 'the nodes keep the metadata, so the script says that nothing is to be started',
     },
     {
-      id: 'A04',
+      id: 'server-4',
       what: '`broker.id` cannot change after the first start',
       check: async kafka => {
         const id = (await kafka.ok('kafka-storage.sh random-uuid')).trim()
@@ -35,12 +35,12 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A06',
+      id: 'server-6',
       command: 'nohup ./bin/kafka-server-start.sh ./config/server.properties &',
       check: serves,
     },
     {
-      id: 'A02',
+      id: 'server-2',
       command: 'ps -ef|grep zookeeper',
       differs: 'there is no such process; `ps -ef|grep kafka` finds the nodes',
       check: async kafka => {
@@ -49,9 +49,9 @@ export const server: Chapter = {
         expect(await kafka.ok('ps -ef|grep kafka')).toMatch(row)
       },
     },
-    { id: 'A10', command: 'ss -ntl | grep 9092', says: 'LISTEN' },
+    { id: 'server-10', command: 'ss -ntl | grep 9092', says: 'LISTEN' },
     {
-      id: 'A05',
+      id: 'server-5',
       what: '`listeners=PLAINTEXT://IP:9092` listens on that address alone',
       check: async kafka => {
         const [, port] = kafka.broker(0).split(':')
@@ -60,7 +60,7 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A03',
+      id: 'server-3',
       what: '`config/server.properties`, edited by hand, also that of older releases',
       check: async kafka => {
         expect(existsSync(join(kafka.data(0), 'meta.properties'))).toBe(true)
@@ -68,14 +68,14 @@ export const server: Chapter = {
       proof: ['packages/server/test/config.test.ts', 'of a file for ZooKeeper starts'],
     },
     {
-      id: 'A09',
+      id: 'server-9',
       command: './kafka-server-stop.sh ../config/server.properties',
       check: async kafka => {
         expect(await kafka.refused('./kafka-server-stop.sh')).toContain('No kafka server to stop')
       },
     },
     {
-      id: 'A07',
+      id: 'server-7',
       command: start,
       differs:
         'all of the log is in `server.log`; there are no `controller.log` and `state-change.log`',
@@ -85,7 +85,7 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A12',
+      id: 'server-12',
       what: '`KAFKA_HOME` is a symbolic link, and its `bin` in the `PATH`',
       check: async kafka => {
         const link = join(kafka.root, 'kafka')
@@ -94,7 +94,7 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A08',
+      id: 'server-8',
       what: 'logs are in `logs`, or where `LOG_DIR` says',
       check: async kafka => {
         const logs = join(kafka.root, 'elsewhere')
@@ -104,7 +104,7 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A11',
+      id: 'server-11',
       what: 'a new beginning: stop, delete `log.dirs`, start',
       check: async kafka => {
         await kafka.ok('kafka-topics.sh --create --zookeeper localhost:2181 --topic old')
@@ -115,7 +115,7 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A13',
+      id: 'server-13',
       what: '`KAFKA_HEAP_OPTS="-Xmx256M -Xms256M"`',
       differs:
         'accepted without effect, as there is no JVM; the start script has no line of it to edit',
@@ -123,13 +123,13 @@ export const server: Chapter = {
       check: serves,
     },
     {
-      id: 'A14',
+      id: 'server-14',
       command: 'ls $KAFKA_HOME',
       says: 'bin\nconfig\nlogs\n',
       differs: '`trimaran scripts kafka/bin` takes the place of unpacking; there is no `libs`',
     },
     {
-      id: 'A18',
+      id: 'server-17',
       command: 'bin/kafka-run-class.sh kafka.admin.TopicCommand --list --zookeeper localhost:2181',
       differs: 'a class of Kafka stands for the script that does the same; other Java is refused',
       check: async kafka => {
@@ -137,12 +137,12 @@ export const server: Chapter = {
       },
     },
     {
-      id: 'A16',
+      id: 'server-15',
       what: 'a script that starts and stops Kafka on several hosts through ssh',
       untried: 'there is one host; what the script sends is tried above',
     },
     {
-      id: 'A17',
+      id: 'server-16',
       command: 'zkServer.sh status',
       untried: 'a program of ZooKeeper, which is not needed',
     },

@@ -16,7 +16,7 @@ export const tools: Chapter = {
   title: 'Programs',
   rows: [
     {
-      id: 'A15',
+      id: 'programs-1',
       what: 'Kafka copied to two more machines, with another `broker.id` there',
       differs:
         'brokers on one machine find each other by `zookeeper.connect`; on several machines they need the same `controller.quorum.voters`, as the start script says',
@@ -26,31 +26,31 @@ export const tools: Chapter = {
       },
     },
     {
-      id: 'A37',
+      id: 'programs-20',
       command: 'zookeeper-shell.sh localhost:2181 get /controller',
       says: /"brokerid":[012]/,
       differs: 'it reads brokers, topics and the controller, and changes nothing',
       check: kafka => kafka.ok('zookeeper-server-stop.sh'),
     },
     {
-      id: 'A19',
+      id: 'programs-2',
       command: 'bin/connect-standalone.sh config/connect-standalone.properties',
       says: 'is a program of its own, in Java',
       lacks: "Kafka Connect is Java; Apache's own works with this cluster",
     },
     {
-      id: 'A20',
+      id: 'programs-3',
       command:
         'kafka-acls.sh --bootstrap-server localhost:9092 --add --allow-principal User:alice --operation Read --topic tools',
       says: 'Adding ACLs',
     },
     {
-      id: 'A21',
+      id: 'programs-4',
       command: 'kafka-broker-api-versions.sh --bootstrap-server localhost:9092',
       says: /\(id: 0 rack: null.*\n(.*\n)*\tFetch\(1\): 4 to 18 \[usable: 18\]/,
     },
     {
-      id: 'A22',
+      id: 'programs-5',
       command:
         'kafka-configs.sh --bootstrap-server localhost:9092 --alter --entity-type topics --entity-name tools --add-config retention.ms=3600000',
       given: kafka =>
@@ -62,7 +62,7 @@ export const tools: Chapter = {
       },
     },
     {
-      id: 'A25',
+      id: 'programs-8',
       command:
         'kafka-producer-perf-test.sh --topic tools --num-records 1000 --record-size 100 --throughput -1 --producer-props bootstrap.servers=localhost:9092',
       says: /1000 records sent, .* records\/sec .* 99\.9th/,
@@ -72,7 +72,7 @@ export const tools: Chapter = {
       },
     },
     {
-      id: 'A23',
+      id: 'programs-6',
       what: '`kafka-console-producer.sh` and `kafka-console-consumer.sh`',
       check: async kafka => {
         const produce = `kafka-console-producer.sh ${bootstrap} --topic tools`
@@ -83,20 +83,20 @@ export const tools: Chapter = {
       },
     },
     {
-      id: 'A24',
+      id: 'programs-7',
       command:
         'kafka-consumer-groups.sh --bootstrap-server localhost:9092 --describe --group readers',
       says: /GROUP +TOPIC +PARTITION +CURRENT-OFFSET +LOG-END-OFFSET +LAG +CONSUMER-ID +HOST +CLIENT-ID/,
       proof: ['packages/cli/test/scripts-groups.test.ts', 'a shift starts at the committed offset'],
     },
     {
-      id: 'A26',
+      id: 'programs-9',
       command:
         'kafka-delegation-tokens.sh --bootstrap-server localhost:9092 --create --max-life-time-period -1 --command-config admin.properties',
       given: kafka => writeFileSync(join(kafka.home(0), 'admin.properties'), ''),
     },
     {
-      id: 'A27',
+      id: 'programs-10',
       command:
         'kafka-delete-records.sh --bootstrap-server localhost:9092 --offset-json-file delete.json',
       given: kafka =>
@@ -107,18 +107,18 @@ export const tools: Chapter = {
       says: /partition: tools-0\s+low_watermark: 3/,
     },
     {
-      id: 'A28',
+      id: 'programs-11',
       command:
         'kafka-dump-log.sh --files /tmp/kafka-logs/tools-0/00000000000000000000.log --print-data-log',
       says: /baseOffset: 0 lastOffset: .*\n(.*\n)*.*payload: one more/,
     },
     {
-      id: 'A29',
+      id: 'programs-12',
       command: 'kafka-log-dirs.sh --bootstrap-server localhost:9092 --describe --topic-list tools',
       says: /"partition":"tools-0","size":\d+,"offsetLag":0,"isFuture":false/,
     },
     {
-      id: 'A30',
+      id: 'programs-13',
       what: '`kafka-mirror-maker.sh --consumer.config config/consumer.properties --producer.config config/producer.properties --whitelist tools`',
       proof: [
         'packages/cli/test/scripts-data.test.ts',
@@ -126,32 +126,32 @@ export const tools: Chapter = {
       ],
     },
     {
-      id: 'A31',
+      id: 'programs-14',
       command: 'kafka-preferred-replica-election.sh --zookeeper localhost:2181',
       says: 'Successfully started preferred replica election',
       proof: ['packages/controller/test/elections.test.ts', 'the preferred leader is elected on'],
     },
     {
-      id: 'A32',
+      id: 'programs-15',
       command:
         'kafka-reassign-partitions.sh --bootstrap-server localhost:9092 --topics-to-move-json-file move.json --broker-list 1,2 --generate',
       given: kafka => writeJson(kafka, 'move.json', { version: 1, topics: [{ topic: 'tools' }] }),
       says: /Current partition replica assignment\n.*\n\nProposed partition reassignment configuration\n/,
     },
     {
-      id: 'A33',
+      id: 'programs-16',
       command:
         'kafka-replica-verification.sh --broker-list localhost:9092 --report-interval-ms 500',
       typed: { ctrlCAfter: 'max lag is 0 for partition' },
     },
     {
-      id: 'A34',
+      id: 'programs-17',
       command:
         'kafka-streams-application-reset.sh --bootstrap-server localhost:9092 --application-id app --input-topics tools',
       says: 'tools',
     },
     {
-      id: 'A35',
+      id: 'programs-18',
       command:
         'kafka-verifiable-producer.sh --bootstrap-server localhost:9092 --topic tools --max-messages 5',
       says: /"name":"tool_data".*"acked":5|"acked":5.*"name":"tool_data"/,
@@ -161,7 +161,7 @@ export const tools: Chapter = {
       },
     },
     {
-      id: 'A36',
+      id: 'programs-19',
       command: 'bin/trogdor.sh agent --agent.config trogdor.conf --node-name node0',
       says: 'is a program of its own, in Java',
       lacks: 'Trogdor is Java; `trimaran perf` and `trimaran chaos run` load and break a cluster',

@@ -26,24 +26,24 @@ export const topics: Chapter = {
   title: 'Topics',
   rows: [
     {
-      id: 'B01',
+      id: 'topics-1',
       command:
         'sh bin/kafka-topics.sh --create --zookeeper localhost:2181 --replication-factor 1 --partitions 1 --topic gptest',
       says: 'Created topic gptest.',
     },
     {
-      id: 'B02',
+      id: 'topics-2',
       command:
         './kafka-topics.sh --create --bootstrap-server localhost:9092 --replication-factor 1 --partitions 3 --topic my-test-topic',
       says: 'Created topic my-test-topic.',
     },
     {
-      id: 'B03',
+      id: 'topics-3',
       command: 'sh bin/kafka-topics.sh -list -zookeeper localhost:2181',
       says: /gptest\n(.*\n)*my-test-topic\n/,
     },
     {
-      id: 'B13',
+      id: 'topics-13',
       what: '`--bootstrap-server` with several hosts, of which one answers',
       check: async kafka => {
         const nobody = '127.0.0.1:1'
@@ -52,12 +52,12 @@ export const topics: Chapter = {
       },
     },
     {
-      id: 'B04',
+      id: 'topics-4',
       command: 'kafka-topics.sh --bootstrap-server localhost:9092 --describe --topic my-test-topic',
       says: /Topic: my-test-topic\tTopicId: .{22}\tPartitionCount: 3\tReplicationFactor: 1\tConfigs: .*\n\tTopic: my-test-topic\tPartition: 0\tLeader: /,
     },
     {
-      id: 'B10',
+      id: 'topics-10',
       command:
         './kafka-reassign-partitions.sh --zookeeper localhost:2181 --reassignment-json-file reassign.json --execute',
       given: writeReassignment,
@@ -71,7 +71,7 @@ export const topics: Chapter = {
       },
     },
     {
-      id: 'B05',
+      id: 'topics-5',
       command:
         './kafka-topics.sh --bootstrap-server localhost:9092 --alter --topic my-test-topic --partitions 10',
       check: async kafka => {
@@ -80,7 +80,7 @@ export const topics: Chapter = {
       },
     },
     {
-      id: 'B11',
+      id: 'topics-11',
       what: 'partitions can be added, and not removed',
       check: async kafka => {
         const alter = `kafka-topics.sh ${bootstrap} --alter --topic my-test-topic`
@@ -88,7 +88,7 @@ export const topics: Chapter = {
       },
     },
     {
-      id: 'B06',
+      id: 'topics-6',
       command: './kafka-topics.sh --bootstrap-server localhost:9092 --delete --topic my-test-topic',
       check: async kafka => {
         expect(await kafka.ok(`kafka-topics.sh ${bootstrap} --list`)).not.toContain('my-test')
@@ -97,7 +97,7 @@ export const topics: Chapter = {
       proof: ['packages/log/test/log-directory.test.ts', 'a deleted log frees its name at once'],
     },
     {
-      id: 'B07',
+      id: 'topics-7',
       what: 'with `delete.topic.enable=false` topics cannot be deleted',
       proof: [
         'packages/controller/test/deletion.test.ts',
@@ -105,7 +105,7 @@ export const topics: Chapter = {
       ],
     },
     {
-      id: 'B08',
+      id: 'topics-8',
       what: 'deletion by force: znodes, folders, `rmr /controller`',
       differs:
         'nothing has to be forced: a broker that was away deletes its replicas when it is back',
@@ -115,7 +115,7 @@ export const topics: Chapter = {
       ],
     },
     {
-      id: 'B09',
+      id: 'topics-9',
       what: 'a topic that is not there is created for its first record, with `num.partitions`',
       check: async kafka => {
         const produce = 'kafka-console-producer.sh --broker-list localhost:9092 --topic made-so'
@@ -124,7 +124,7 @@ export const topics: Chapter = {
       },
     },
     {
-      id: 'B12',
+      id: 'topics-12',
       what: 'replicas are placed when the topic is created',
       check: async kafka => {
         await kafka.ok(`${create} placed --replica-assignment 1:2,2:0`)

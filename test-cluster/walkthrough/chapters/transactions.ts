@@ -59,60 +59,64 @@ export const transactions: Chapter = {
   title: 'Idempotence and transactions',
   rows: [
     {
-      id: 'E01',
+      id: 'transactions-2',
       what: 'a record that a producer sends again is stored once',
       proof: ['packages/log/test/producers.test.ts', 'a retry of one of the last five batches is'],
     },
     {
-      id: 'E02',
+      id: 'transactions-3',
       what: 'a transaction over several topics, offsets included',
       check: kafka => writeTogether(kafka, 'together'),
     },
     {
-      id: 'E03',
+      id: 'transactions-4',
       what: 'a commit in two phases outlives its coordinator',
       proof: [deaths, 'the next coordinator completes what a dead one has decided'],
     },
     {
-      id: 'E04',
+      id: 'transactions-5',
       what: 'the transaction coordinator moves with its partition',
       proof: [deaths, 'the coordinator moves with its partition'],
     },
     {
-      id: 'E05',
+      id: 'transactions-6',
       what: 'the log of transactions is a topic',
       check: async kafka => {
         const command = `kafka-topics.sh ${bootstrap} --describe --topic __transaction_state`
         expect(await kafka.ok(command)).toContain('PartitionCount: 50')
       },
     },
-    { id: 'E06', what: 'one producer at a time has a transactional id', check: fence },
+    { id: 'transactions-7', what: 'one producer at a time has a transactional id', check: fence },
     {
-      id: 'E07',
+      id: 'transactions-8',
       what: '`initTransactions`, write, commit, and only then are records read',
       check: kafka => writeTogether(kafka, 'in-steps'),
     },
     {
-      id: 'E08',
+      id: 'transactions-9',
       what: 'transactions survive a restart of the cluster',
       proof: [deaths, 'open and decided transactions outlive the death of all nodes'],
     },
     {
-      id: 'D07',
+      id: 'transactions-1',
       what: '`canal.mq.transaction=true`',
       check: kafka => writeTogether(kafka, 'canal'),
     },
     {
-      id: 'E09',
+      id: 'transactions-10',
       what: 'a consumer whose records were deleted meanwhile is told so',
       proof: [
         'packages/broker/test/produce-fetch.test.ts',
         'offsets outside the log are out of range',
       ],
     },
-    { id: 'E10', what: '`isolation.level=read_committed` hides what was aborted', check: abort },
     {
-      id: 'E11',
+      id: 'transactions-11',
+      what: '`isolation.level=read_committed` hides what was aborted',
+      check: abort,
+    },
+    {
+      id: 'transactions-12',
       what: 'at least once: nothing is lost while brokers restart',
       proof: [
         'test-cluster/compat/kafkajs.test.ts',
@@ -120,12 +124,12 @@ export const transactions: Chapter = {
       ],
     },
     {
-      id: 'E12',
+      id: 'transactions-13',
       what: 'a consumer goes on behind its last commit',
       proof: ['packages/cli/test/commands.test.ts', 'a group goes on where it stopped'],
     },
     {
-      id: 'E13',
+      id: 'transactions-14',
       what: 'offsets are kept elsewhere, and reading begins at any of them',
       check: async kafka => {
         const produce = `kafka-console-producer.sh ${bootstrap} --topic numbers`
@@ -135,7 +139,7 @@ export const transactions: Chapter = {
       },
     },
     {
-      id: 'E14',
+      id: 'transactions-15',
       what: 'a producer sends again until it is acknowledged',
       proof: [
         'test-cluster/compat/kafkajs.test.ts',
@@ -143,7 +147,7 @@ export const transactions: Chapter = {
       ],
     },
     {
-      id: 'E15',
+      id: 'transactions-16',
       what: '`acks` of 0, 1 and −1: nobody, the leader, all in-sync replicas',
       check: async kafka => {
         const produce = `kafka-console-producer.sh ${bootstrap} --topic acks`

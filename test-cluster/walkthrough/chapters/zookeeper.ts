@@ -6,7 +6,7 @@ export const zookeeper: Chapter = {
   title: 'What was in ZooKeeper',
   rows: [
     {
-      id: 'T01',
+      id: 'zookeeper-1',
       what: '`zkCli.sh`, and there `ls /brokers/ids`',
       differs: '`zookeeper-shell.sh localhost:2181 ls /brokers/ids` says the same',
       check: async kafka => {
@@ -15,24 +15,24 @@ export const zookeeper: Chapter = {
       },
     },
     {
-      id: 'T02',
+      id: 'zookeeper-2',
       command: 'zookeeper-shell.sh localhost:2181 rmr /brokers',
       says: 'There is no ZooKeeper',
       lacks: nothingToDelete,
     },
     {
-      id: 'T03',
+      id: 'zookeeper-3',
       command: 'zookeeper-shell.sh localhost:2181 rmr /controller',
       says: 'There is no ZooKeeper',
       lacks: nothingToDelete,
     },
     {
-      id: 'T04',
+      id: 'zookeeper-4',
       command: 'zkCli.sh -server localhost:2181',
       untried: 'a program of ZooKeeper, which is not needed',
     },
     {
-      id: 'T05',
+      id: 'zookeeper-5',
       command: 'kafka-metadata-quorum.sh --bootstrap-server localhost:9092 describe --status',
       says: /LeaderId: +[012]\n/,
     },
