@@ -80,7 +80,7 @@ export class GrpcTransport {
       // The client of grpc-js keeps what it has sent, for a retry, until it gets the headers of the response.
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call)
-      // A node of version 0.1.0 sends no id, and uses one stream for both directions.
+      // The first build of 0.1.0 sends no id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? pairs.add(linkId, stream, direction) : stream
       if (link !== null) accept(link)
     }
@@ -131,7 +131,7 @@ export class GrpcTransport {
       client.close()
       this.#clients.delete(client)
       const { OK, UNIMPLEMENTED } = this.#grpc.status
-      // A node of version 0.1.0 does not know the second stream, and answers on the first.
+      // The first build of 0.1.0 does not know the second stream, and answers on the first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
         stream.finish(code === OK ? null : details)
     })

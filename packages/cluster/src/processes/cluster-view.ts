@@ -126,7 +126,7 @@ function nodeView(
     port: node.port,
     leaderOf: hosts.filter(partition => partition.leader === node.id).length,
     replicaOf: hosts.length,
-    // Nodes of version 0.1.0 do not report it.
+    // Nodes of the first build of 0.1.0 do not report it.
     diskWaitMs: own?.diskWaitMs ?? 0,
     lastWords: process === 'down' ? lastWords(directory, node.id) : null,
   }

@@ -6,7 +6,7 @@ import { UsageError } from '@trimaran/common/tool'
 export interface LocalCluster {
   readonly clusterId: string
   readonly nodes: readonly LocalNode[]
-  /** `cluster up --override` gave these to every node. Version 0.1.0 did not save them. */
+  /** `cluster up --override` gave these to every node. The first build of 0.1.0 did not save them. */
   readonly settings?: Readonly<Record<string, string>>
 }
 

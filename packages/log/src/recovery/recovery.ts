@@ -275,9 +275,9 @@ function orderProblem(
 }
 
 /**
- * Release 0.1.0 compacted without closing batches, so its segments may end before the next one begins. Such a segment
- * is whole if the checkpoint of compaction reaches `endOffset`, or if the snapshot there vouches for its size. That
- * snapshot may also vouch for no segment, because a compacted one was about to take this one's place.
+ * The first build of 0.1.0 compacted without closing batches, so its segments may end before the next one begins. Such
+ * a segment is whole if the checkpoint of compaction reaches `endOffset`, or if the snapshot there vouches for its
+ * size. That snapshot may also vouch for no segment, because a compacted one was about to take this one's place.
  */
 function isShortenedByCompaction(
   segment: Segment,

@@ -128,8 +128,8 @@ function withHost<T extends HostPort | null>(address: T, ownHost: string): T {
 const reachable = (host: string): string | null => (isEveryInterface(host) ? null : host)
 
 /**
- * Version 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that map a port
- * to it. So 9092 is served as well if it is free.
+ * The first build of 0.1.0 listened on 9092 whatever KAFKA_ADVERTISED_LISTENERS said, and there are compose files that
+ * map a port to it. So 9092 is served as well if it is free.
  */
 export function withReleasedPort(listeners: readonly NamedAddress[]): readonly NamedAddress[] {
   const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)
