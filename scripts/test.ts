@@ -70,7 +70,7 @@ interface VitestReport {
 /** The first lines of a failure's message say what was expected, and where. */
 const messageLines = 12
 
-function tellFailures(report: VitestReport): number {
+function printFailures(report: VitestReport): number {
   const before = totals.failed
   for (const file of report.testResults) {
     const path = relative(root, file.name)
@@ -123,7 +123,7 @@ function vitest(name: string, filters: readonly string[], extra: readonly string
     totals.skipped += read.numPendingTests + read.numTodoTests
     const outside = JSON.parse(readFileSync(errors, 'utf8')) as string[]
     for (const error of outside) failed(`${name}: ${firstLines(error).trimStart()}`)
-    if (tellFailures(read) + outside.length === 0 && result.status !== 0) {
+    if (printFailures(read) + outside.length === 0 && result.status !== 0) {
       failed(`${name}: every test passed, and the runner ended with ${String(result.status)}`)
     }
   } catch {

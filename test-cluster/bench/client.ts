@@ -87,7 +87,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
   const configs = { 'min.insync.replicas': '2', ...topic.configs }
   let refusal = ''
   await untilGiven(`topic ${name} is created`, async () => {
-    const answer = await connection.request(apis.createTopics, {
+    const response = await connection.request(apis.createTopics, {
       topics: [
         {
           name,
@@ -102,7 +102,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
       validateOnly: false,
     })
     const { errorCode = errorCodes.UNKNOWN_SERVER_ERROR, errorMessage = null } =
-      answer.topics[0] ?? {}
+      response.topics[0] ?? {}
     refusal = errorMessage ?? errorInfo(errorCode).name
     const isThere = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS
     return isThere ? true : null
@@ -117,11 +117,11 @@ export async function layoutOf(
   name: string,
   { inSync = false }: { readonly inSync?: boolean } = {},
 ): Promise<TopicLayout | null> {
-  const answer = await connection.request(apis.metadata, {
+  const response = await connection.request(apis.metadata, {
     topics: [{ name }],
     allowAutoTopicCreation: false,
   })
-  const topic = answer.topics[0]
+  const topic = response.topics[0]
   if (topic === undefined || topic.errorCode !== errorCodes.NONE) return null
   const partitions = topic.partitions.toSorted((a, b) => a.partitionIndex - b.partitionIndex)
   const isWhole = partitions.every(
@@ -129,7 +129,7 @@ export async function layoutOf(
   )
   if (inSync && !isWhole) return null
   const addresses = new Map(
-    answer.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),
+    response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),
   )
   const leaders = partitions.map(({ leaderId }) => leaderId)
   if (leaders.length === 0 || leaders.some(leader => !addresses.has(leader))) return null
@@ -143,7 +143,7 @@ export async function produce(
   partition: number,
   batch: Uint8Array,
 ): Promise<number> {
-  const answer = await connection.request(apis.produce, {
+  const response = await connection.request(apis.produce, {
     transactionalId: null,
     acks: -1,
     timeoutMs: 10_000,
@@ -155,7 +155,7 @@ export async function produce(
       },
     ],
   })
-  return answer.responses[0]?.partitionResponses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
+  return response.responses[0]?.partitionResponses[0]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
 }
 
 /** Encodes records whose values cannot be compressed. They are all the same, since nobody looks at them. */

@@ -67,8 +67,8 @@ async function quorumLeaderIfHealthy(
       ),
     )
     if (brokers.length < brokerCount || !isWhole) return null
-    const answer = await connection.request(apis.describeQuorum, quorum)
-    const { errorCode, leaderId = -1 } = answer.topics[0]?.partitions[0] ?? {}
+    const response = await connection.request(apis.describeQuorum, quorum)
+    const { errorCode, leaderId = -1 } = response.topics[0]?.partitions[0] ?? {}
     return errorCode === errorCodes.NONE && leaderId >= 0 ? leaderId : null
   } catch {
     // The node is not up yet, or has gone away meanwhile.

@@ -30,7 +30,7 @@ export async function createTopics(
   partitions: number,
 ): Promise<void> {
   await inChunks(addresses, names, async (connection, chunk) => {
-    const answer = await connection.request(
+    const response = await connection.request(
       apis.createTopics,
       {
         topics: chunk.map(name => ({
@@ -45,7 +45,7 @@ export async function createTopics(
       },
       requestTimeoutMs,
     )
-    return answer.topics.filter(({ errorCode }) => errorCode !== errorCodes.TOPIC_ALREADY_EXISTS)
+    return response.topics.filter(({ errorCode }) => errorCode !== errorCodes.TOPIC_ALREADY_EXISTS)
   })
 }
 
@@ -54,7 +54,7 @@ export async function deleteTopics(
   names: readonly string[],
 ): Promise<void> {
   await inChunks(addresses, names, async (connection, chunk) => {
-    const answer = await connection.request(
+    const response = await connection.request(
       apis.deleteTopics,
       {
         topics: chunk.map(name => ({ name, topicId: zeroUuid })),
@@ -63,7 +63,7 @@ export async function deleteTopics(
       },
       requestTimeoutMs,
     )
-    return answer.responses
+    return response.responses
   })
 }
 
@@ -106,17 +106,17 @@ async function leadersOf(
   connection: KafkaConnection,
   names: readonly string[],
 ): Promise<LeadersOf | null> {
-  const answer = await connection.request(apis.metadata, {
+  const response = await connection.request(apis.metadata, {
     topics: names.map(name => ({ name })),
     allowAutoTopicCreation: false,
   })
   const leaders = new Map(
-    answer.brokers.map(({ nodeId, host, port }) => [
+    response.brokers.map(({ nodeId, host, port }) => [
       nodeId,
       { address: { host, port }, led: new Map<string, { topicId: string; indexes: number[] }>() },
     ]),
   )
-  for (const topic of answer.topics) {
+  for (const topic of response.topics) {
     if (topic.errorCode !== errorCodes.NONE || topic.name === null) return null
     for (const { leaderId, partitionIndex } of topic.partitions) {
       const led = leaders.get(leaderId)?.led
@@ -149,7 +149,7 @@ async function untilLeads(address: Address, led: Led): Promise<void> {
 
 async function notLed(connection: KafkaConnection, led: Led): Promise<Led> {
   if (led.size === 0) return led
-  const answer = await connection.request(apis.listOffsets, {
+  const response = await connection.request(apis.listOffsets, {
     replicaId: -1,
     isolationLevel: 0,
     topics: [...led].map(([name, { indexes }]) => ({
@@ -159,7 +159,7 @@ async function notLed(connection: KafkaConnection, led: Led): Promise<Led> {
     timeoutMs: requestTimeoutMs,
   })
   return new Map(
-    answer.topics.flatMap(({ name, partitions }) => {
+    response.topics.flatMap(({ name, partitions }) => {
       const refused = partitions.filter(({ errorCode }) => errorCode !== errorCodes.NONE)
       const topicId = led.get(name)?.topicId ?? zeroUuid
       const indexes = refused.map(({ partitionIndex }) => partitionIndex)

@@ -26,7 +26,7 @@ export async function withStandstill<T>(
 
 const metricsOf = ({ host, port }: Address): Promise<string> =>
   fetch(`http://${host}:${port + httpPortOffset}/metrics`).then(
-    answer => answer.text(),
+    response => response.text(),
     () => '',
   )
 

@@ -83,14 +83,14 @@ export async function bundledWriter(options: WriterOptions): Promise<Writer> {
   }
   const send: SendOne = async (partition, values) => {
     const producer = producers.get(partition)
-    const answer = Promise.withResolvers<number>()
-    answer.promise.catch(() => {})
-    waiting.set(partition, answer)
+    const response = Promise.withResolvers<number>()
+    response.promise.catch(() => {})
+    waiting.set(partition, response)
     for (const value of values) {
       await producer?.send({ key: null, value: Buffer.from(String(value)) }, partition)
     }
     await producer?.flush()
-    return answer.promise
+    return response.promise
   }
   return start('bundled', options, send, () => client.close())
 }
@@ -105,10 +105,10 @@ export async function kafkaJsWriter(options: WriterOptions): Promise<Writer> {
   // others.
   const send: SendOne = async (partition, values) => {
     const messages = values.map(value => ({ value: String(value), partition }))
-    const [answer] = await producer.send({ topic: options.topic, acks: -1, messages })
-    if (answer?.errorCode !== errorCodes.NONE)
+    const [response] = await producer.send({ topic: options.topic, acks: -1, messages })
+    if (response?.errorCode !== errorCodes.NONE)
       throw new Error('the response does not acknowledge the partition')
-    return Number(answer.baseOffset)
+    return Number(response.baseOffset)
   }
   return start('kafkajs', options, send, () => producer.disconnect())
 }
@@ -119,7 +119,7 @@ export async function platformaticWriter(options: WriterOptions): Promise<Writer
   const send: SendOne = async (partition, values) => {
     const messages = values.map(value => ({ topic, value: String(value), partition }))
     const { offsets } = await producer.send({ messages })
-    const offset = offsets?.find(answer => answer.partition === partition)?.offset
+    const offset = offsets?.find(response => response.partition === partition)?.offset
     if (offset === undefined) throw new Error('the response does not acknowledge the partition')
     return Number(offset)
   }

@@ -199,9 +199,9 @@ test('bits that flip under a running leader reach no consumer and no replica; ot
   const errors = new Set<number>()
   const wrong: number[] = []
   for (let offset = 0; offset < filledCount; offset += 7) {
-    const answer = await client.fetch('filled', { fetchOffset: offset, maxBytes: 1 })
-    const records = answer.records ?? new Uint8Array(0)
-    errors.add(answer.errorCode)
+    const response = await client.fetch('filled', { fetchOffset: offset, maxBytes: 1 })
+    const records = response.records ?? new Uint8Array(0)
+    errors.add(response.errorCode)
     forEachBatch(records, (_header, at) => {
       for (const { offset: own, value } of decodeBatch(records, at).records) {
         if (Buffer.from(value ?? []).toString() !== valueOf(own)) wrong.push(own)

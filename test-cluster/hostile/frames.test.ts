@@ -166,10 +166,10 @@ test('a reader that asks for much and never reads costs no more than one answer 
   }
   await sleep(1_000)
   await scene.expectHealthy()
-  const answers = readers.length * 24 * batch.length
+  const responses = readers.length * 24 * batch.length
   const grown = leader.rssBytes() - before
   process.stdout.write(`four readers that do not read: ${grown >> 20} MiB more\n`)
-  expect(grown).toBeLessThan(2 * answers)
+  expect(grown).toBeLessThan(2 * responses)
   for (const reader of readers) reader.destroy()
 })
 

@@ -4,7 +4,7 @@ import { Prng } from '@trimaran/common'
 import { type Api, apis } from '@trimaran/protocol'
 import { minimalFrame, mutated, versionsOf } from './support/mutations.ts'
 import { framed, RawClient } from './support/raw-client.ts'
-import { answerTimeMs, Scene } from './support/scene.ts'
+import { responseTimeMs, Scene } from './support/scene.ts'
 
 const seed = Number(process.env['TRIMARAN_FUZZ_SEED'] ?? 20_260)
 const durationMs = Number(process.env['TRIMARAN_FUZZ_MS'] ?? 12_000)
@@ -43,7 +43,7 @@ test(`mutated requests of every api and version, and plain noise, cost nothing b
   const watching = (async () => {
     while (performance.now() < deadlineMs) {
       for (const { ports } of scene.cluster.nodes) {
-        slowestMs = Math.max(slowestMs, await answerTimeMs(ports.client))
+        slowestMs = Math.max(slowestMs, await responseTimeMs(ports.client))
       }
       await sleep(50)
     }

@@ -187,7 +187,7 @@ test.each(requests)(
   async (what, bytes) => {
     const request = bytes()
     const client = await RawClient.connect(target.ports.client)
-    const watch = await watchAnswers(target)
+    const watch = await watchResponses(target)
     const startMs = performance.now()
     client.send(request)
     const frame = await client.frame()
@@ -206,14 +206,14 @@ test('a request of a million topics ends its connection before anything is made 
   const topics = Array.from({ length: 1_000_000 }, () => ({ name: 't' }))
   const request = requestBytes(apis.metadata, 4, { topics, allowAutoTopicCreation: true })
   const client = await RawClient.connect(target.ports.client)
-  const watch = await watchAnswers(target)
+  const watch = await watchResponses(target)
   client.send(request)
   expect(await client.frame()).toBe(null)
   expect(await watch.stop()).toBeLessThan(stallMsMax)
 })
 
 /** Sends requests on another connection all the time. The slowest response shows the longest stall. */
-async function watchAnswers(node: NodeProcess): Promise<{ stop(): Promise<number> }> {
+async function watchResponses(node: NodeProcess): Promise<{ stop(): Promise<number> }> {
   const client = await RawClient.connect(node.ports.client)
   let stopped = false
   let slowestMs = 0

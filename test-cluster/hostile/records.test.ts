@@ -253,9 +253,9 @@ test('a record without a key is refused by a compacted topic, and named (K40)', 
     timeoutMs: 1_000,
     topicData: [{ name: 'compacted', partitionData: [{ index: 0, records: batch }] }],
   })
-  const [answer] = responses[0]?.partitionResponses ?? []
-  expect(answer?.errorCode).toBe(INVALID_RECORD)
-  expect(answer?.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1])
+  const [response] = responses[0]?.partitionResponses ?? []
+  expect(response?.errorCode).toBe(INVALID_RECORD)
+  expect(response?.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1])
 })
 
 test('acks of 2, an internal topic, a negative partition and a strange time-out are answered (K41, K44)', async () => {

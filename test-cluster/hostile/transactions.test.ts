@@ -125,12 +125,12 @@ describe.each([1, 2] as const)('with transaction.version %i', version => {
     const producer = await started(version)
     await producer.write(topic, 0, 'once')
     const { identity } = producer
-    const answers = []
+    const responses = []
     for (const outcome of ['commit', 'abort', 'commit'] as const) {
       producer.identity = identity
-      answers.push(await producer.end(outcome))
+      responses.push(await producer.end(outcome))
     }
-    expect(answers).toEqual(['NONE', 'INVALID_TXN_STATE', 'NONE'])
+    expect(responses).toEqual(['NONE', 'INVALID_TXN_STATE', 'NONE'])
     await probe.untilState(producer.id, 'CompleteCommit')
     const laterEpoch = 1000
     for (const outcome of ['commit', 'commit', 'abort'] as const)

@@ -30,8 +30,8 @@ const adding = {
 
 async function voters(): Promise<readonly { readonly id: number; readonly directory: string }[]> {
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-  const answer = await client.request(apis.describeQuorum, { topics })
-  return (answer.topics[0]?.partitions[0]?.currentVoters ?? [])
+  const response = await client.request(apis.describeQuorum, { topics })
+  return (response.topics[0]?.partitions[0]?.currentVoters ?? [])
     .map(({ replicaId, replicaDirectoryId }) => ({ id: replicaId, directory: replicaDirectoryId }))
     .toSorted((a, b) => a.id - b.id)
 }
@@ -61,8 +61,11 @@ test.each([
   ['a voter with a negative timeout', { timeoutMs: -(2 ** 31) }, errorCodes.REQUEST_TIMED_OUT],
 ])('to add %s ends in a clear error', async (_what, changes, errorCode) => {
   const before = await voters()
-  const answer = await client.request(apis.addRaftVoter, { ...adding, ...changes })
-  expect(answer).toMatchObject({ errorCode, errorMessage: expect.stringMatching(/\w/) as unknown })
+  const response = await client.request(apis.addRaftVoter, { ...adding, ...changes })
+  expect(response).toMatchObject({
+    errorCode,
+    errorMessage: expect.stringMatching(/\w/) as unknown,
+  })
   expect(await voters()).toEqual(before)
 })
 
@@ -75,8 +78,11 @@ test.each([
 ])('to remove %s ends in a clear error', async (_what, changes, errorCode) => {
   const before = await voters()
   const request = { clusterId: null, voterDirectoryId: directory, ...changes }
-  const answer = await client.request(apis.removeRaftVoter, request)
-  expect(answer).toMatchObject({ errorCode, errorMessage: expect.stringMatching(/\w/) as unknown })
+  const response = await client.request(apis.removeRaftVoter, request)
+  expect(response).toMatchObject({
+    errorCode,
+    errorMessage: expect.stringMatching(/\w/) as unknown,
+  })
   expect(await voters()).toEqual(before)
 })
 
@@ -89,7 +95,7 @@ test('a thousand requests at once to remove all voters leave a quorum, and the o
       raw.send(requestBytes(apis.removeRaftVoter, 0, request))
     }
   }
-  for (let answers = 0; answers < 334 * before.length; answers++) {
+  for (let responses = 0; responses < 334 * before.length; responses++) {
     expect(await raw.frame()).not.toBeNull()
   }
   raw.socket.destroy()

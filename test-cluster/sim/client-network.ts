@@ -93,7 +93,7 @@ export class ClientPort {
 
   serverDied(isTold: boolean): void {
     this.#context.close()
-    if (isTold) this.#tellClosed()
+    if (isTold) this.#notifyClosed()
   }
 
   #handle(frame: Uint8Array): void {
@@ -102,8 +102,8 @@ export class ClientPort {
     const slot: Slot = { answer: undefined, closes: false }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
-      answer => {
-        slot.answer = answer
+      response => {
+        slot.answer = response
         this.#flush()
       },
       (error: unknown) => {
@@ -121,7 +121,7 @@ export class ClientPort {
       if (answer) this.#answer(answer)
       if (!closes) continue
       this.#leave()
-      this.#tellClosed()
+      this.#notifyClosed()
     }
   }
 
@@ -141,7 +141,7 @@ export class ClientPort {
     this.#server.clients.delete(this)
   }
 
-  #tellClosed(): void {
+  #notifyClosed(): void {
     this.#toClientUs = this.#later(this.#toClientUs, this.#server.id, clientPlace)
     this.#world.at(this.#toClientUs, this.#world.outside, () => {
       if (!this.isOpen) return

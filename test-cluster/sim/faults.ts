@@ -81,7 +81,7 @@ export class Nemesis {
 
   start(): void {
     for (const decision of this.#options.plan)
-      this.#after(decision.atMs, () => this.#carryOut(decision))
+      this.#after(decision.atMs, () => this.#execute(decision))
   }
 
   /** Runs something later, unless the time of faults is over by then. */
@@ -104,7 +104,7 @@ export class Nemesis {
     }
   }
 
-  #carryOut({ kind, victim: id, stream }: Decision): void {
+  #execute({ kind, victim: id, stream }: Decision): void {
     this.#random = new Prng(stream)
     const victim = this.#options.nodes[id - 1] ?? this.#controller()
     const role = roleOf(victim)

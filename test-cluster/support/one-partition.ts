@@ -51,8 +51,8 @@ export class OnePartition implements AsyncDisposable {
       const partitionData = [{ index: 0, records: batch }]
       const topicData = [{ name: topic, topicId, partitionData }]
       const request = { transactionalId: null, acks: -1, timeoutMs: 5000, topicData }
-      const answer = await leader.request(apis.produce, request)
-      const told = must(answer.responses[0]?.partitionResponses[0], 'an answer')
+      const response = await leader.request(apis.produce, request)
+      const told = must(response.responses[0]?.partitionResponses[0], 'an answer')
       return { errorCode: told.errorCode, value: told.baseOffset }
     })
   }
@@ -82,8 +82,8 @@ export class OnePartition implements AsyncDisposable {
     const resource = { resourceType: topicResource, resourceName: topic, configs: changes }
     await this.#until(async () => {
       const request = { resources: [resource], validateOnly: false }
-      const answer = await this.client.request(apis.incrementalAlterConfigs, request)
-      return { errorCode: must(answer.responses[0], 'an answer').errorCode, value: undefined }
+      const response = await this.client.request(apis.incrementalAlterConfigs, request)
+      return { errorCode: must(response.responses[0], 'an answer').errorCode, value: undefined }
     })
   }
 
@@ -91,8 +91,8 @@ export class OnePartition implements AsyncDisposable {
     const { topicId } = await this.client.topic(topic)
     await this.#until(async () => {
       const request = { topics: [{ name: null, topicId }], topicNames: [topic], timeoutMs: 5000 }
-      const answer = await this.client.request(apis.deleteTopics, request)
-      const { errorCode } = must(answer.responses[0], 'an answer')
+      const response = await this.client.request(apis.deleteTopics, request)
+      const { errorCode } = must(response.responses[0], 'an answer')
       const isGone = errorCode === errorCodes.UNKNOWN_TOPIC_ID
       return { errorCode: isGone ? errorCodes.NONE : errorCode, value: undefined }
     })
@@ -101,11 +101,11 @@ export class OnePartition implements AsyncDisposable {
   async move(topic: string, replicas: readonly number[]): Promise<void> {
     const partitions = [{ partitionIndex: 0, replicas }]
     await this.#until(async () => {
-      const answer = await this.client.request(apis.alterPartitionReassignments, {
+      const response = await this.client.request(apis.alterPartitionReassignments, {
         timeoutMs: 5000,
         topics: [{ name: topic, partitions }],
       })
-      const errorCode = answer.errorCode || answer.responses[0]?.partitions[0]?.errorCode
+      const errorCode = response.errorCode || response.responses[0]?.partitions[0]?.errorCode
       return { errorCode: errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, value: undefined }
     })
   }
@@ -132,13 +132,13 @@ export class OnePartition implements AsyncDisposable {
     const partition = { partitionIndex: 0, committedOffset, committedMetadata: null }
     await this.#until(async () => {
       const coordinator = await this.client.coordinator(groupId)
-      const answer = await coordinator.request(apis.offsetCommit, {
+      const response = await coordinator.request(apis.offsetCommit, {
         groupId,
         generationIdOrMemberEpoch: -1,
         memberId: '',
         topics: [{ name: topic, topicId, partitions: [partition] }],
       })
-      const { errorCode } = must(answer.topics[0]?.partitions[0], 'an answer')
+      const { errorCode } = must(response.topics[0]?.partitions[0], 'an answer')
       return { errorCode, value: undefined }
     })
   }
@@ -150,8 +150,8 @@ export class OnePartition implements AsyncDisposable {
     return this.#until(async () => {
       const coordinator = await this.client.coordinator(groupId)
       const request = { groupId, topics, groups: [{ groupId, topics }] }
-      const answer = await coordinator.request(apis.offsetFetch, request)
-      const group = must(answer.groups[0], 'a group')
+      const response = await coordinator.request(apis.offsetFetch, request)
+      const group = must(response.groups[0], 'a group')
       const partition = group.topics[0]?.partitions[0]
       const errorCode = group.errorCode || (partition?.errorCode ?? errorCodes.NONE)
       return { errorCode, value: partition?.committedOffset ?? -1 }

@@ -25,18 +25,18 @@ export class RawProducer {
 
   async init(transactionTimeoutMs = usualTimeoutMs): Promise<string> {
     const request = { transactionalId: this.id, transactionTimeoutMs }
-    const answer = await this.#probe.settled(async () =>
+    const response = await this.#probe.settled(async () =>
       (await this.#probe.coordinator(this.id)).request(apis.initProducerId, request),
     )
-    if (answer.error === 'NONE') this.#become(answer)
-    return answer.error
+    if (response.error === 'NONE') this.#become(response)
+    return response.error
   }
 
   /** Returns the errors by `topic-partition`. */
   async add(partitions: Readonly<Record<string, number[]>>): Promise<Record<string, string>> {
     const { results } = await this.#probe.settled(async () => {
       const coordinator = await this.#probe.coordinator(this.id)
-      const answer = await coordinator.requestVersion(apis.addPartitionsToTxn, 3, {
+      const response = await coordinator.requestVersion(apis.addPartitionsToTxn, 3, {
         v3AndBelowTransactionalId: this.id,
         v3AndBelowProducerId: this.identity.producerId,
         v3AndBelowProducerEpoch: this.identity.producerEpoch,
@@ -45,7 +45,7 @@ export class RawProducer {
           partitions: indexes,
         })),
       })
-      const all = answer.resultsByTopicV3AndBelow.flatMap(({ name, resultsByPartition }) =>
+      const all = response.resultsByTopicV3AndBelow.flatMap(({ name, resultsByPartition }) =>
         resultsByPartition.map(
           each => [`${name}-${each.partitionIndex}`, each.partitionErrorCode] as const,
         ),
@@ -67,7 +67,7 @@ export class RawProducer {
     })
     const { error } = await this.#probe.settled(async () => {
       const leader = await this.#probe.leader(topic, index)
-      const answer = await leader.requestVersion(
+      const response = await leader.requestVersion(
         apis.produce,
         versions[this.#transactionVersion].produce,
         {
@@ -77,7 +77,7 @@ export class RawProducer {
           topicData: [{ name: topic, partitionData: [{ index, records }] }],
         },
       )
-      return answer.responses[0]?.partitionResponses[0]
+      return response.responses[0]?.partitionResponses[0]
     })
     if (error === 'NONE') this.#sequences.set(place, baseSequence + 1)
     return error
@@ -92,11 +92,11 @@ export class RawProducer {
   async end(outcome: 'commit' | 'abort'): Promise<string> {
     const request = { transactionalId: this.id, ...this.identity, committed: outcome === 'commit' }
     const version = versions[this.#transactionVersion].endTxn
-    const answer = await this.#probe.settled(async () =>
+    const response = await this.#probe.settled(async () =>
       (await this.#probe.coordinator(this.id)).requestVersion(apis.endTxn, version, request),
     )
-    if (answer.error === 'NONE' && this.#transactionVersion === 2) this.#become(answer)
-    return answer.error
+    if (response.error === 'NONE' && this.#transactionVersion === 2) this.#become(response)
+    return response.error
   }
 
   /** Sends a marker with this producer's identity to partition 0, past the coordinator. */

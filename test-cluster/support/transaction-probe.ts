@@ -121,9 +121,9 @@ export class TransactionProbe {
   ): Promise<T & { readonly error: string }> {
     let error = 'none'
     const final = async () => {
-      const answer = must(await this.client.retry(attempt), 'an answer')
-      error = errorInfo(answer.errorCode).name
-      return passingError.test(error) ? null : { ...answer, error }
+      const response = must(await this.client.retry(attempt), 'an answer')
+      error = errorInfo(response.errorCode).name
+      return passingError.test(error) ? null : { ...response, error }
     }
     return until('a request has its final answer', final, patienceMs).catch((cause: Error) => {
       throw new Error(`${cause.message} The last answer was ${error}.`, { cause })
@@ -156,10 +156,10 @@ export class TransactionProbe {
   async stateOf(id: string): Promise<string> {
     const { error, transactionState } = await this.settled(async () => {
       const coordinator = await this.coordinator(id)
-      const answer = await coordinator.request(apis.describeTransactions, {
+      const response = await coordinator.request(apis.describeTransactions, {
         transactionalIds: [id],
       })
-      return answer.transactionStates[0]
+      return response.transactionStates[0]
     })
     return error === 'NONE' ? transactionState : error
   }
@@ -173,8 +173,8 @@ export class TransactionProbe {
     const request = { stateFilters, producerIdFilters: [] }
     const ids: string[] = []
     for (const broker of await this.#brokers()) {
-      const answer = await this.settled(() => broker.request(apis.listTransactions, request))
-      ids.push(...answer.transactionStates.map(({ transactionalId }) => transactionalId))
+      const response = await this.settled(() => broker.request(apis.listTransactions, request))
+      ids.push(...response.transactionStates.map(({ transactionalId }) => transactionalId))
     }
     return ids
   }

@@ -122,10 +122,10 @@ async function replicate(
     stepBytes: sizeBytes * partitions.length * of.batches,
     stepsMax: Math.ceil((48 * mib) / (sizeBytes * partitions.length * of.batches)),
     ours: async () => {
-      const answers: Promise<void>[] = []
+      const responses: Promise<void>[] = []
       for (let at = 0; at < of.batches; at++)
-        for (const part of partitions) answers.push(trio.append([part]))
-      await Promise.all(answers)
+        for (const part of partitions) responses.push(trio.append([part]))
+      await Promise.all(responses)
     },
     naive: () => {
       for (let at = 0; at < of.batches; at++) {

@@ -74,13 +74,13 @@ export class TopicAutoCreator {
 
   /** Resolves with false if the controller refuses, or does not answer. */
   async #send(topic: TopicToCreate): Promise<boolean> {
-    const answer = await forward(
+    const response = await forward(
       this.#controller,
       'createTopics',
       { validateOnly: false, topics: [{ ...topic, assignments: [] }] },
       this.#config.requestTimeoutMs,
     )
-    const outcome = answer.kind === 'failed' ? answer : answer.response.topics[0]
+    const outcome = response.kind === 'failed' ? response : response.response.topics[0]
     if (outcome === undefined) return false
     const { errorCode, errorMessage } = outcome
     if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return true

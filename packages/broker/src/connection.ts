@@ -11,8 +11,8 @@ export interface ConnectionContext {
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
-  /** This is set while produces of the connection wait for a transaction coordinator: see `throughGate`. */
-  produceGate?: Promise<void> | undefined
+  /** This is set while produces of the connection wait for a transaction coordinator: see `inConnectionOrder`. */
+  pendingProduce?: Promise<void> | undefined
 }
 
 /** The connection must be closed without an answer; nothing else of the node is concerned. */

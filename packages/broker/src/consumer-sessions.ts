@@ -9,8 +9,8 @@ import { errorCodes, type apis, type RequestOf, type ResponseOf } from '@trimara
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
 type PartitionRequest = TopicRequest['partitions'][number]
-type TopicAnswer = ResponseOf<typeof apis.fetch>['responses'][number]
-type PartitionAnswer = TopicAnswer['partitions'][number]
+type TopicResponse = ResponseOf<typeof apis.fetch>['responses'][number]
+type PartitionResponse = TopicResponse['partitions'][number]
 
 /** All sessions together remember no more partitions than this, at 200 bytes each: 40 MB. */
 const partitionsMax = 200_000
@@ -95,33 +95,33 @@ export class ConsumerSession {
   }
 
   /** Takes out of an answer what the consumer knows already, and remembers what it learns from the rest. */
-  news(responses: readonly TopicAnswer[]): TopicAnswer[] {
-    const topics: TopicAnswer[] = []
+  news(responses: readonly TopicResponse[]): TopicResponse[] {
+    const topics: TopicResponse[] = []
     for (const response of responses) {
-      const partitions = response.partitions.filter(partition => this.#tell(response, partition))
+      const partitions = response.partitions.filter(partition => this.#notify(response, partition))
       if (partitions.length > 0) topics.push({ ...response, partitions })
     }
     return topics
   }
 
-  #tell(topic: TopicAnswer, answer: PartitionAnswer): boolean {
+  #notify(topic: TopicResponse, response: PartitionResponse): boolean {
     const key = this.#keyOf(
       { topic: topic.topic ?? '', topicId: topic.topicId ?? '' },
-      answer.partitionIndex,
+      response.partitionIndex,
     )
     const known = this.#partitions.get(key)
     if (known === undefined) return true
-    const { highWatermark, logStartOffset = -1 } = answer
-    const hasRecords = (answer.records?.length ?? 0) > 0
+    const { highWatermark, logStartOffset = -1 } = response
+    const hasRecords = (response.records?.length ?? 0) > 0
     const isNews =
       hasRecords ||
-      answer.errorCode !== errorCodes.NONE ||
+      response.errorCode !== errorCodes.NONE ||
       highWatermark !== known.highWatermark ||
       logStartOffset !== known.logStartOffset ||
-      answer.divergingEpoch !== undefined ||
-      (answer.preferredReadReplica ?? -1) >= 0
+      response.divergingEpoch !== undefined ||
+      (response.preferredReadReplica ?? -1) >= 0
     // An error is reported each time, and so is its end.
-    known.highWatermark = answer.errorCode === errorCodes.NONE ? highWatermark : -1
+    known.highWatermark = response.errorCode === errorCodes.NONE ? highWatermark : -1
     known.logStartOffset = logStartOffset
     if (hasRecords) {
       this.#partitions.delete(key)

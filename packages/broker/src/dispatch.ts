@@ -63,7 +63,7 @@ export class Dispatcher<S extends AdminServices> {
     const startMs = this.#services.clock.monotonicMs()
     try {
       const parsed = this.#parse(frame)
-      if (parsed.kind === 'answered') return Promise.resolve(parsed.answer)
+      if (parsed.kind === 'answered') return Promise.resolve(parsed.response)
       const { entry, header, request } = parsed
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
       const context = contextOf(this.#services, connection, header)
@@ -71,9 +71,15 @@ export class Dispatcher<S extends AdminServices> {
       // Only the size is kept, so that the request's bytes can be freed while the answer waits.
       const requestBytes = frame.length
       const finish = (body: unknown): readonly Uint8Array[] | null => {
-        const answer = body === null ? null : encode(entry.handler.api, header, body)
-        this.#count(entry, requestBytes, answer, body, this.#services.clock.monotonicMs() - startMs)
-        return answer
+        const response = body === null ? null : encode(entry.handler.api, header, body)
+        this.#count(
+          entry,
+          requestBytes,
+          response,
+          body,
+          this.#services.clock.monotonicMs() - startMs,
+        )
+        return response
       }
       if (!(outcome instanceof Promise)) return Promise.resolve(finish(outcome))
       return outcome.then(finish).catch((error: unknown) => this.#reject(error))
@@ -95,7 +101,7 @@ export class Dispatcher<S extends AdminServices> {
       if (apiKey !== apis.apiVersions.key) {
         throw new CloseConnection(`${entry.handler.api.name} v${apiVersion} is not served`)
       }
-      return { kind: 'answered', answer: this.#versionsInOldest(reader.int32()) }
+      return { kind: 'answered', response: this.#versionsInOldest(reader.int32()) }
     }
     reader.position = 0
     const header = decodeRequestHeader(reader)
@@ -113,14 +119,14 @@ export class Dispatcher<S extends AdminServices> {
   #count(
     { handler, metrics }: Entry<S>,
     requestBytes: number,
-    answer: readonly Uint8Array[] | null,
+    response: readonly Uint8Array[] | null,
     body: unknown,
     elapsedMs: number,
   ): void {
     metrics.requests.add()
     metrics.requestBytes.add(requestBytes)
     metrics.totalTime.record(elapsedMs)
-    if (answer !== null) for (const part of answer) metrics.responseBytes.add(part.length)
+    if (response !== null) for (const part of response) metrics.responseBytes.add(part.length)
     const errorCode = errorCodeIn(body)
     if (errorCode !== errorCodes.NONE)
       this.#services.metrics.countError(handler.api.name, errorInfo(errorCode).name)
@@ -140,7 +146,7 @@ export class Dispatcher<S extends AdminServices> {
 }
 
 type Parsed<S> =
-  | { readonly kind: 'answered'; readonly answer: readonly Uint8Array[] }
+  | { readonly kind: 'answered'; readonly response: readonly Uint8Array[] }
   | {
       readonly kind: 'request'
       readonly entry: Entry<S>

@@ -238,19 +238,19 @@ export class BrokerLifecycle {
 
   async #register(): Promise<boolean> {
     const { controller, registration, previousBrokerEpoch, sessionTimeoutMs } = this.#options
-    const answer = await controller.request(
+    const response = await controller.request(
       'registerBroker',
       { ...registration, incarnationId: this.#incarnationId, previousBrokerEpoch },
       sessionTimeoutMs,
     )
     if (this.#isOver()) return true
-    if (answer.errorCode !== errorCodes.NONE) {
-      this.#refused('registration refused', answer)
+    if (response.errorCode !== errorCodes.NONE) {
+      this.#refused('registration refused', response)
       return false
     }
-    this.#options.onRegistered(answer.brokerEpoch)
-    this.#brokerEpoch = answer.brokerEpoch
-    this.#options.logEvent('info', 'broker registered', { brokerEpoch: answer.brokerEpoch })
+    this.#options.onRegistered(response.brokerEpoch)
+    this.#brokerEpoch = response.brokerEpoch
+    this.#options.logEvent('info', 'broker registered', { brokerEpoch: response.brokerEpoch })
     // The first heartbeat does not wait for the interval, because it lifts the fence.
     this.#isNextDue = true
     return true
@@ -259,7 +259,7 @@ export class BrokerLifecycle {
   async #heartbeat(): Promise<boolean> {
     const { controller, registration, sessionTimeoutMs } = this.#options
     const brokerEpoch = this.#brokerEpoch
-    const answer = await controller.request(
+    const response = await controller.request(
       'heartbeat',
       {
         brokerId: registration.brokerId,
@@ -271,25 +271,25 @@ export class BrokerLifecycle {
       Math.ceil(sessionTimeoutMs / heartbeatsPerSession),
     )
     if (this.#isOver()) return true
-    if (answer.errorCode !== errorCodes.NONE) {
-      this.#refused('heartbeat refused', answer)
+    if (response.errorCode !== errorCodes.NONE) {
+      this.#refused('heartbeat refused', response)
       return false
     }
-    this.#fenced = answer.isFenced
-    this.#followAnswer(answer)
+    this.#fenced = response.isFenced
+    this.#followResponse(response)
     return true
   }
 
-  #followAnswer(answer: ControllerRequests['heartbeat']['response']): void {
+  #followResponse(response: ControllerRequests['heartbeat']['response']): void {
     switch (this.#state) {
       case 'starting':
-        if (answer.isCaughtUp) this.#become(answer.isFenced ? 'recovery' : 'running')
+        if (response.isCaughtUp) this.#become(response.isFenced ? 'recovery' : 'running')
         return
       case 'recovery':
-        if (!answer.isFenced) this.#become('running')
+        if (!response.isFenced) this.#become('running')
         return
       case 'pendingControlledShutdown':
-        if (answer.shouldShutDown) this.#finish('nothing is led here any more')
+        if (response.shouldShutDown) this.#finish('nothing is led here any more')
         return
       case 'running':
       case 'notRunning':
@@ -300,11 +300,11 @@ export class BrokerLifecycle {
 
   #refused(
     phrase: string,
-    answer: { readonly errorCode: number; readonly errorMessage: string | null },
+    response: { readonly errorCode: number; readonly errorMessage: string | null },
   ): void {
-    const error = errorInfo(answer.errorCode).name
-    const { errorMessage } = answer
-    switch (answer.errorCode) {
+    const error = errorInfo(response.errorCode).name
+    const { errorMessage } = response
+    switch (response.errorCode) {
       case errorCodes.INCONSISTENT_CLUSTER_ID:
         this.#finish(error)
         this.#options.onFatal(

@@ -67,15 +67,15 @@ export class ProducerIds {
   }
 
   async #allocate(): Promise<number> {
-    const answer = await forward(
+    const response = await forward(
       this.#controller,
       'allocateProducerIds',
       { brokerId: this.#brokerId, brokerEpoch: this.#brokerEpoch() },
       blockTimeoutMs,
     )
     // Clients take this code as "soon": Kafka's brokers answer the same while a block is under way.
-    if (answer.kind === 'failed') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
-    const { errorCode, firstProducerId, count } = answer.response
+    if (response.kind === 'failed') return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
+    const { errorCode, firstProducerId, count } = response.response
     if (errorCode !== errorCodes.NONE || count <= 0) return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
     this.#following = { next: firstProducerId, end: firstProducerId + count }
     return errorCodes.NONE

@@ -31,9 +31,9 @@ const topicResource = 2
 const brokerResource = 4
 
 test('a topic is created through any broker, and that broker knows it when it answers', async () => {
-  const answer = await createTopics([newTopic('orders', 3, 2)])
+  const response = await createTopics([newTopic('orders', 3, 2)])
   const topic = cluster.topic('orders')
-  expect(answer.topics[0]).toMatchObject({
+  expect(response.topics[0]).toMatchObject({
     name: 'orders',
     errorCode: errorCodes.NONE,
     topicId: topic.id,
@@ -41,7 +41,7 @@ test('a topic is created through any broker, and that broker knows it when it an
     replicationFactor: 2,
   })
   expect(cluster.broker(2).image.topicsByName.has('orders')).toBe(true)
-  const configOf = (name: string) => answer.topics[0]?.configs?.find(each => each.name === name)
+  const configOf = (name: string) => response.topics[0]?.configs?.find(each => each.name === name)
   expect(configOf('retention.ms')).toMatchObject({ value: '1000', configSource: 1 })
   expect(configOf('cleanup.policy')).toMatchObject({ value: 'delete', configSource: 5 })
 })
@@ -78,11 +78,11 @@ test('when the controller is lost in the middle, the finished parts are reported
     if (++asked === 2) return Promise.reject(new ClusterError('RPC_TIMEOUT', 'nobody there'))
     return request(kind, body, timeoutMs)
   }
-  const answer = await createTopics(
+  const response = await createTopics(
     Array.from({ length: 75 }, (_, at) => newTopic(`t${at}`, 20)),
     { timeoutMs: 10_000 },
   )
-  const codes = answer.topics.map(topic => topic.errorCode)
+  const codes = response.topics.map(topic => topic.errorCode)
   expect(codes).toEqual(
     Array.from({ length: 75 }, (_, at) => (at < 25 ? 0 : errorCodes.REQUEST_TIMED_OUT)),
   )
@@ -91,12 +91,12 @@ test('when the controller is lost in the middle, the finished parts are reported
 
 test('duplicates and the topic of the quorum are refused, the rest is created', async () => {
   const topics = [newTopic('a'), newTopic('b'), newTopic('a'), newTopic('__cluster_metadata')]
-  const answer = await client.call(apis.createTopics, 5, {
+  const response = await client.call(apis.createTopics, 5, {
     topics,
     timeoutMs: 1000,
     validateOnly: false,
   })
-  expect(new Map(answer.topics.map(t => [t.name, t.errorCode]))).toEqual(
+  expect(new Map(response.topics.map(t => [t.name, t.errorCode]))).toEqual(
     new Map([
       ['a', errorCodes.INVALID_REQUEST],
       ['__cluster_metadata', errorCodes.INVALID_REQUEST],
@@ -106,8 +106,8 @@ test('duplicates and the topic of the quorum are refused, the rest is created', 
 })
 
 test('validateOnly creates nothing', async () => {
-  const answer = await createTopics([newTopic('orders')], { validateOnly: true })
-  expect(answer.topics[0]?.errorCode).toBe(errorCodes.NONE)
+  const response = await createTopics([newTopic('orders')], { validateOnly: true })
+  expect(response.topics[0]?.errorCode).toBe(errorCodes.NONE)
   expect(cluster.controller.image.topicsByName.size).toBe(0)
 })
 
@@ -149,12 +149,12 @@ test('topics are deleted by name and by id, each once', async () => {
     ['b', 0],
     ['nope', errorCodes.UNKNOWN_TOPIC_OR_PARTITION],
   ])
-  const answer = await deleteTopics([
+  const response = await deleteTopics([
     { name: null, topicId: a.id },
     { name: 'c', topicId: c.id },
     { name: null, topicId: zeroUuid },
   ])
-  const codes = new Map(answer.responses.map(r => [r.name ?? r.topicId, r.errorCode]))
+  const codes = new Map(response.responses.map(r => [r.name ?? r.topicId, r.errorCode]))
   expect(codes.get('a')).toBe(0)
   expect(codes.get('c')).toBe(errorCodes.INVALID_REQUEST)
   expect(codes.get(zeroUuid)).toBe(errorCodes.INVALID_REQUEST)
@@ -168,20 +168,20 @@ test('topics are deleted by name and by id, each once', async () => {
 
 test('a request may name as many topics as fit into it', async () => {
   const topicNames = Array.from({ length: 130_000 }, (_, at) => `t${at}`)
-  const answer = await client.call(apis.deleteTopics, 5, { topicNames, timeoutMs: 1000 })
-  expect(answer.responses).toHaveLength(topicNames.length)
+  const response = await client.call(apis.deleteTopics, 5, { topicNames, timeoutMs: 1000 })
+  expect(response.responses).toHaveLength(topicNames.length)
 })
 
 test('partitions are added, duplicates refused', async () => {
   await cluster.addTopic('a', [[1]])
   await cluster.addTopic('b', [[1]])
   const grow = (name: string, count: number) => ({ name, count, assignments: null })
-  const answer = await client.call(apis.createPartitions, 3, {
+  const response = await client.call(apis.createPartitions, 3, {
     topics: [grow('a', 3), grow('b', 2), grow('b', 3), grow('nope', 1)],
     timeoutMs: 1000,
     validateOnly: false,
   })
-  expect(new Map(answer.results.map(r => [r.name, r.errorCode]))).toEqual(
+  expect(new Map(response.results.map(r => [r.name, r.errorCode]))).toEqual(
     new Map([
       ['b', errorCodes.INVALID_REQUEST],
       ['a', errorCodes.NONE],
@@ -194,15 +194,15 @@ test('partitions are added, duplicates refused', async () => {
 test('DescribeConfigs tells value, source and synonyms of a topic', async () => {
   await cluster.addTopic('orders', [[1]])
   cluster.setTopicConfig('orders', 'retention.ms', '5000')
-  const answer = await client.call(apis.describeConfigs, 4, {
+  const response = await client.call(apis.describeConfigs, 4, {
     resources: [
       { resourceType: topicResource, resourceName: 'orders', configurationKeys: ['retention.ms'] },
     ],
     includeSynonyms: true,
     includeDocumentation: true,
   })
-  expect(answer.results[0]).toMatchObject({ errorCode: errorCodes.NONE, resourceName: 'orders' })
-  const [config] = answer.results[0]?.configs ?? []
+  expect(response.results[0]).toMatchObject({ errorCode: errorCodes.NONE, resourceName: 'orders' })
+  const [config] = response.results[0]?.configs ?? []
   expect(config).toMatchObject({
     name: 'retention.ms',
     value: '5000',
@@ -216,7 +216,7 @@ test('DescribeConfigs tells value, source and synonyms of a topic', async () => 
 
 test('DescribeConfigs lists every key when none is named, without synonyms unless asked', async () => {
   await cluster.addTopic('orders', [[1]])
-  const answer = await client.call(apis.describeConfigs, 1, {
+  const response = await client.call(apis.describeConfigs, 1, {
     resources: [
       { resourceType: topicResource, resourceName: 'orders', configurationKeys: null },
       { resourceType: brokerResource, resourceName: '2', configurationKeys: null },
@@ -224,19 +224,19 @@ test('DescribeConfigs lists every key when none is named, without synonyms unles
     ],
     includeSynonyms: false,
   })
-  expect(answer.results).toHaveLength(2)
-  expect(answer.results[0]?.configs).toHaveLength(33)
-  expect(answer.results[1]?.configs.length).toBeGreaterThan(200)
-  expect(answer.results[1]?.configs.every(config => config.synonyms.length === 0)).toBe(true)
+  expect(response.results).toHaveLength(2)
+  expect(response.results[0]?.configs).toHaveLength(33)
+  expect(response.results[1]?.configs.length).toBeGreaterThan(200)
+  expect(response.results[1]?.configs.every(config => config.synonyms.length === 0)).toBe(true)
 })
 
 test('a broker describes itself alone', async () => {
   const describe = async (resourceType: number, resourceName: string) => {
-    const answer = await client.call(apis.describeConfigs, 4, {
+    const response = await client.call(apis.describeConfigs, 4, {
       resources: [{ resourceType, resourceName, configurationKeys: null }],
       includeSynonyms: false,
     })
-    return answer.results[0]?.errorCode
+    return response.results[0]?.errorCode
   }
   expect(await describe(brokerResource, '2')).toBe(0)
   expect(await describe(brokerResource, '')).toBe(0)
@@ -249,7 +249,7 @@ test('a broker describes itself alone', async () => {
 
 test('single configurations are altered by operation', async () => {
   await cluster.addTopic('orders', [[1]])
-  const answer = await client.call(apis.incrementalAlterConfigs, 1, {
+  const response = await client.call(apis.incrementalAlterConfigs, 1, {
     resources: [
       {
         resourceType: topicResource,
@@ -263,7 +263,7 @@ test('single configurations are altered by operation', async () => {
     ],
     validateOnly: false,
   })
-  expect(answer.responses).toEqual([
+  expect(response.responses).toEqual([
     {
       errorCode: errorCodes.NONE,
       errorMessage: null,
@@ -302,7 +302,7 @@ test('invalid alterations are refused, each resource separately', async () => {
     resourceName,
     configs,
   })
-  const answer = await client.call(apis.incrementalAlterConfigs, 1, {
+  const response = await client.call(apis.incrementalAlterConfigs, 1, {
     resources: [
       resource('fine', [set('retention.ms')]),
       resource('key-twice', [set('retention.ms'), set('retention.ms', '2')]),
@@ -314,7 +314,7 @@ test('invalid alterations are refused, each resource separately', async () => {
     ],
     validateOnly: true,
   })
-  expect(new Map(answer.responses.map(r => [r.resourceName, r.errorCode]))).toEqual(
+  expect(new Map(response.responses.map(r => [r.resourceName, r.errorCode]))).toEqual(
     new Map([
       ['key-twice', errorCodes.INVALID_REQUEST],
       ['no-value', errorCodes.INVALID_REQUEST],
@@ -350,10 +350,10 @@ test('elections are asked of the controller and grouped by topic', async () => {
     electionType: number,
     topicPartitions: { topic: string; partitions: number[] }[] | null,
   ) => client.call(apis.electLeaders, 2, { electionType, topicPartitions, timeoutMs: 1000 })
-  const answer = await elect(0, [{ topic: 'a', partitions: [0, 1, 1] }])
-  expect(answer.replicaElectionResults).toHaveLength(1)
+  const response = await elect(0, [{ topic: 'a', partitions: [0, 1, 1] }])
+  expect(response.replicaElectionResults).toHaveLength(1)
   expect(
-    answer.replicaElectionResults[0]?.partitionResult.map(p => [p.partitionId, p.errorCode]),
+    response.replicaElectionResults[0]?.partitionResult.map(p => [p.partitionId, p.errorCode]),
   ).toEqual([
     [0, errorCodes.ELECTION_NOT_NEEDED],
     [1, errorCodes.ELECTION_NOT_NEEDED],
@@ -387,8 +387,8 @@ const reassign = (
 
 test('a reassignment is asked of the controller, and listed by this broker when it is answered', async () => {
   await cluster.addTopic('a', [[1], [2]])
-  const answer = await reassign([['a', 1, [1]]], false)
-  expect(answer).toMatchObject({
+  const response = await reassign([['a', 1, [1]]], false)
+  expect(response).toMatchObject({
     errorCode: errorCodes.NONE,
     allowReplicationFactorChange: false,
     responses: [{ name: 'a', partitions: [{ partitionIndex: 1, errorCode: errorCodes.NONE }] }],
@@ -414,13 +414,13 @@ test('a reassignment is asked of the controller, and listed by this broker when 
 
 test('a reassignment that names a partition twice refuses that one and moves the others', async () => {
   await cluster.addTopic('a', [[1], [2]])
-  const answer = await reassign([
+  const response = await reassign([
     ['a', 0, [2]],
     ['a', 0, [1]],
     ['a', 1, [1]],
     ['b', 0, [1]],
   ])
-  const told = answer.responses.map(({ name, partitions }) => [
+  const told = response.responses.map(({ name, partitions }) => [
     name,
     ...partitions.map(each => `${each.partitionIndex} ${each.errorCode}`),
   ])
@@ -449,11 +449,11 @@ test('a large reassignment is sent in parts, and the loss of the controller in b
     replicas: [1],
   }))
   const asked = { timeoutMs: 1000, topics: [{ name: 'wide', partitions }] }
-  const answer = await client.call(apis.alterPartitionReassignments, 0, asked)
+  const response = await client.call(apis.alterPartitionReassignments, 0, asked)
   expect(sizes).toEqual([partitionsPerForwardMax, 1])
-  expect(answer.errorCode).toBe(errorCodes.NONE)
+  expect(response.errorCode).toBe(errorCodes.NONE)
   expect(
-    answer.responses[0]?.partitions.filter(each => each.errorCode !== errorCodes.NONE),
+    response.responses[0]?.partitions.filter(each => each.errorCode !== errorCodes.NONE),
   ).toEqual([
     {
       partitionIndex: partitionsPerForwardMax,

@@ -1,6 +1,6 @@
 import { apiByKey, apis, errorCodes, versionRange, type Api } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { readAnswer, requestFrame } from './support/client.ts'
+import { readResponse, requestFrame } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
 import { settled, TestCluster } from './support/test-cluster.ts'
 
@@ -88,9 +88,9 @@ for (const [apiKey, [advertisedMin, max]] of kafka) {
         const answered = cluster.client().raw(requestFrame(api, version, request as never, 9))
         await settled()
         await cluster.clock.run(1000)
-        const answer = await answered
-        expect(answer).not.toBeNull()
-        expect(readAnswer(api, version, answer ?? [], 9)).toBeDefined()
+        const response = await answered
+        expect(response).not.toBeNull()
+        expect(readResponse(api, version, response ?? [], 9)).toBeDefined()
       })
     }
   }
@@ -115,11 +115,11 @@ test('ApiVersions v3 keeps the name of the client and refuses a malformed one', 
 test('the voters are in the log from the start: kraft.version has no level 0', async () => {
   const client = cluster.client()
   for (const version of [3, 4]) {
-    const answer = await client.call(apis.apiVersions, version, {
+    const response = await client.call(apis.apiVersions, version, {
       clientSoftwareName: 'x',
       clientSoftwareVersion: '1',
     })
-    expect(answer.supportedFeatures).toContainEqual({
+    expect(response.supportedFeatures).toContainEqual({
       name: 'kraft.version',
       minVersion: 1,
       maxVersion: 1,

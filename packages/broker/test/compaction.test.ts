@@ -11,8 +11,8 @@ async function produced(
 ): Promise<void> {
   for (const value of values) {
     const records = batchOf([value.padEnd(400, '.')], { key })
-    const answer = await cluster.client(1).produce('latest', records)
-    expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
+    const response = await cluster.client(1).produce('latest', records)
+    expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
   }
 }
 
@@ -23,7 +23,7 @@ async function fetched(
   { maxWaitMs = 0, maxBytes = 10_000_000 } = {},
 ): Promise<Uint8Array> {
   const partition = { partition: 0, fetchOffset, partitionMaxBytes: maxBytes }
-  const answer = await cluster.client(1).call(apis.fetch, 13, {
+  const response = await cluster.client(1).call(apis.fetch, 13, {
     maxWaitMs,
     minBytes: 1,
     maxBytes,
@@ -31,7 +31,7 @@ async function fetched(
     topics: [{ topicId: cluster.topic('latest').id, partitions: [partition] }],
     rackId: '',
   })
-  return answer.responses[0]?.partitions[0]?.records ?? new Uint8Array()
+  return response.responses[0]?.partitions[0]?.records ?? new Uint8Array()
 }
 
 /** Key, offset and value of everything that a consumer from the beginning sees. */
@@ -85,8 +85,8 @@ async function emptied(last: string | null): Promise<TestCluster> {
   cluster.setTopicConfig('latest', 'segment.ms', '50')
   for (const key of last === null ? [null] : ['a', 'a', last]) {
     const records = batchOf(['x'.repeat(600_000)], key === null ? {} : { key })
-    const answer = await cluster.client(1).produce('latest', records)
-    expect(answer.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
+    const response = await cluster.client(1).produce('latest', records)
+    expect(response.responses[0]?.partitionResponses[0]?.errorCode).toBe(errorCodes.NONE)
     await cluster.clock.run(600_000)
   }
   cluster.setTopicConfig('latest', 'cleanup.policy', 'compact')

@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from 'vitest'
 import { apiByKey, apis, errorCodes, type Api } from '@trimaran/protocol'
 import { BrokerMetrics, ControllerEndpoint } from '../src/index.ts'
-import { readAnswer, requestFrame, TestClient } from './support/client.ts'
+import { readResponse, requestFrame, TestClient } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { TestCluster } from './support/test-cluster.ts'
@@ -58,7 +58,7 @@ test('the controller listener advertises what a controller of Kafka does, and an
         const answered = tool.raw(requestFrame(api, version, request as never, 9))
         await settled()
         await cluster.clock.run(1000)
-        expect(readAnswer(api, version, (await answered) ?? [], 9)).toBeDefined()
+        expect(readResponse(api, version, (await answered) ?? [], 9)).toBeDefined()
       }
     }
   }

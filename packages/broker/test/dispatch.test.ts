@@ -2,7 +2,7 @@ import { concatBytes } from '@trimaran/common'
 import { Reader, apis, errorCodes, responseReader, decodeResponse } from '@trimaran/protocol'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { CloseConnection } from '../src/index.ts'
-import { readAnswer, requestFrame, type TestClient } from './support/client.ts'
+import { readResponse, requestFrame, type TestClient } from './support/client.ts'
 import { TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
@@ -69,31 +69,31 @@ test('a frame cut off anywhere closes the connection or is answered, and nothing
 
 test('bytes after the body are ignored, as Kafka does', async () => {
   const frame = requestFrame(apis.metadata, 9, { topics: [], allowAutoTopicCreation: false })
-  const answer = await client.raw(concatBytes([frame, Uint8Array.from([1, 2, 3])]))
-  expect(answer).not.toBeNull()
+  const response = await client.raw(concatBytes([frame, Uint8Array.from([1, 2, 3])]))
+  expect(response).not.toBeNull()
 })
 
 test('a negative correlation id is echoed', async () => {
-  const answer = await client.raw(requestFrame(apis.metadata, 1, { topics: [] }, -5))
-  expect(readAnswer(apis.metadata, 1, answer ?? [], -5).brokers).toHaveLength(1)
+  const response = await client.raw(requestFrame(apis.metadata, 1, { topics: [] }, -5))
+  expect(readResponse(apis.metadata, 1, response ?? [], -5).brokers).toHaveLength(1)
 })
 
 test('an unknown version of ApiVersions gets the served versions in the oldest encoding (KIP-511)', async () => {
-  const answer = await client.raw(header(18, 99, ...noClientId, 0))
-  const body = readAnswer(apis.apiVersions, 0, answer ?? [], 77)
+  const response = await client.raw(header(18, 99, ...noClientId, 0))
+  const body = readResponse(apis.apiVersions, 0, response ?? [], 77)
   expect(body.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   expect(body.apiKeys).toContainEqual({ apiKey: 18, minVersion: 0, maxVersion: 4 })
 })
 
 test('the answer to ApiVersions has a header without tagged fields in every version', async () => {
   for (let version = 0; version <= 4; version++) {
-    const answer = await client.raw(
+    const response = await client.raw(
       requestFrame(apis.apiVersions, version, {
         clientSoftwareName: 'x',
         clientSoftwareVersion: '1',
       }),
     )
-    const reader = new Reader(concatBytes(answer ?? []), 8)
+    const reader = new Reader(concatBytes(response ?? []), 8)
     expect(reader.int16()).toBe(errorCodes.NONE)
   }
 })
@@ -113,13 +113,13 @@ test('a refused request is counted, and so is an error in an answer', async () =
 })
 
 test('answers carry the size of their frame', async () => {
-  const answer = concatBytes(
+  const response = concatBytes(
     (await client.raw(
       requestFrame(apis.metadata, 12, { topics: null, allowAutoTopicCreation: true }),
     )) ?? [],
   )
-  expect(new Reader(answer).int32()).toBe(answer.length - 4)
-  expect(decodeResponse(apis.metadata, 12, responseReader(answer.subarray(4))).body.clusterId).toBe(
-    'cluster-of-the-test',
-  )
+  expect(new Reader(response).int32()).toBe(response.length - 4)
+  expect(
+    decodeResponse(apis.metadata, 12, responseReader(response.subarray(4))).body.clusterId,
+  ).toBe('cluster-of-the-test')
 })

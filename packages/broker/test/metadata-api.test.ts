@@ -49,9 +49,9 @@ test('a leader without the listener of the client is LISTENER_NOT_FOUND from v6'
 
 test('the controller is a live broker, and fenced ones are not shown', async () => {
   cluster.fence(1)
-  const answer = await cluster.client(1).call(apis.metadata, 12, everything)
-  expect(answer.brokers.map(b => b.nodeId)).toEqual([2, 3])
-  expect(answer.controllerId).toBe(2)
+  const response = await cluster.client(1).call(apis.metadata, 12, everything)
+  expect(response.brokers.map(b => b.nodeId)).toEqual([2, 3])
+  expect(response.controllerId).toBe(2)
   const healthy = await cluster.client(3).call(apis.metadata, 12, everything)
   expect(healthy.controllerId).toBe(3)
 })
@@ -87,8 +87,8 @@ test('a topic is found by its id from v12 on, and refused by it before', async (
 test('partitions show leader, epoch, replicas, ISR and offline replicas', async () => {
   await cluster.addTopic('orders', [[1, 2, 3]])
   cluster.fence(3)
-  const answer = await cluster.client().call(apis.metadata, 12, everything)
-  expect(answer.topics[0]?.partitions).toEqual([
+  const response = await cluster.client().call(apis.metadata, 12, everything)
+  expect(response.topics[0]?.partitions).toEqual([
     {
       errorCode: errorCodes.NONE,
       partitionIndex: 0,
@@ -104,8 +104,8 @@ test('partitions show leader, epoch, replicas, ISR and offline replicas', async 
 test('v0 hides replicas that are down, since it cannot mark them', async () => {
   await cluster.addTopic('orders', [[1, 2, 3]])
   cluster.fence(3)
-  const answer = await cluster.client().call(apis.metadata, 0, { topics: [] })
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({
+  const response = await cluster.client().call(apis.metadata, 0, { topics: [] })
+  expect(response.topics[0]?.partitions[0]).toMatchObject({
     errorCode: errorCodes.REPLICA_NOT_AVAILABLE,
     replicaNodes: [1, 2],
     isrNodes: [1, 2],
@@ -115,8 +115,8 @@ test('v0 hides replicas that are down, since it cannot mark them', async () => {
 test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
   const topic = await cluster.addTopic('orders', [[1, 2]])
   cluster.changePartition(topic, 0, { leader: -1 })
-  const answer = await cluster.client().call(apis.metadata, 12, everything)
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({
+  const response = await cluster.client().call(apis.metadata, 12, everything)
+  expect(response.topics[0]?.partitions[0]).toMatchObject({
     errorCode: errorCodes.LEADER_NOT_AVAILABLE,
     leaderId: -1,
   })
@@ -127,7 +127,7 @@ test('an unknown topic is created once however many clients ask, and exists at t
   const first = await Promise.all(
     [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 12, ask)),
   )
-  expect(first.map(answer => answer.topics[0]?.errorCode)).toEqual(
+  expect(first.map(response => response.topics[0]?.errorCode)).toEqual(
     Array.from({ length: 3 }, () => errorCodes.UNKNOWN_TOPIC_OR_PARTITION),
   )
   await cluster.clock.run(10)
@@ -160,18 +160,20 @@ test('nothing is created when the client or the broker says no, or the name is i
   await using closed = await TestCluster.start({
     properties: { 'auto.create.topics.enable': 'false' },
   })
-  const answer = await closed
+  const response = await closed
     .client()
     .call(apis.metadata, 1, { topics: [{ name: 'fresh', topicId: zeroUuid }] })
-  expect(answer.topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect(response.topics[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   await closed.clock.run(10)
   expect(closed.controller.count('createTopics') + cluster.controller.count('createTopics')).toBe(0)
 })
 
 test('the log of the quorum is not created as a topic', async () => {
   const topics = [{ name: '__cluster_metadata' }]
-  const answer = await cluster.client().call(apis.metadata, 1, { topics })
-  expect(answer.topics.map(topic => topic.errorCode)).toEqual([errorCodes.INVALID_TOPIC_EXCEPTION])
+  const response = await cluster.client().call(apis.metadata, 1, { topics })
+  expect(response.topics.map(topic => topic.errorCode)).toEqual([
+    errorCodes.INVALID_TOPIC_EXCEPTION,
+  ])
   await cluster.clock.run(10)
   expect(cluster.controller.count('createTopics')).toBe(0)
 })
@@ -184,10 +186,10 @@ test('the offsets topic is created with its own settings', async () => {
   expect(
     cluster.controller.image.configs.get('topic:__consumer_offsets')?.get('cleanup.policy'),
   ).toBe('compact')
-  const answer = await cluster
+  const response = await cluster
     .client()
     .call(apis.metadata, 12, { topics, allowAutoTopicCreation: true })
-  expect(answer.topics[0]?.isInternal).toBe(true)
+  expect(response.topics[0]?.isInternal).toBe(true)
 })
 
 test('authorized operations are reported on request', async () => {
@@ -209,10 +211,10 @@ test('authorized operations are reported on request', async () => {
 test('a topic named many times is answered once', async () => {
   await cluster.addTopic('orders')
   const topics = Array.from({ length: 1000 }, () => ({ name: 'orders', topicId: zeroUuid }))
-  const answer = await cluster
+  const response = await cluster
     .client()
     .call(apis.metadata, 12, { topics, allowAutoTopicCreation: false })
-  expect(answer.topics).toHaveLength(1)
+  expect(response.topics).toHaveLength(1)
 })
 
 test('DescribeCluster shows brokers, and fenced ones on request', async () => {
@@ -265,8 +267,8 @@ test('DescribeTopicPartitions pages through sorted topics with a cursor', async 
 test('DescribeTopicPartitions shows the replicas that are eligible to lead without being in sync (KIP-966)', async () => {
   const topic = await cluster.addTopic('orders', [[1, 2, 3]])
   cluster.changePartition(topic, 0, { isr: [1], elr: [2] })
-  const answer = await describePartitions([{ name: 'orders' }])
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({
+  const response = await describePartitions([{ name: 'orders' }])
+  expect(response.topics[0]?.partitions[0]).toMatchObject({
     isrNodes: [1],
     eligibleLeaderReplicas: [2],
     lastKnownElr: [],
@@ -276,8 +278,8 @@ test('DescribeTopicPartitions shows the replicas that are eligible to lead witho
 test('DescribeTopicPartitions reports unknown topics, and refuses a cursor outside the request', async () => {
   await cluster.addTopic('a', [[1]])
   const topics = [{ name: 'nope' }, { name: 'a/b' }, { name: 'a' }, { name: 'a' }]
-  const answer = await describePartitions(topics)
-  expect(answer.topics.map(t => [t.name, t.errorCode])).toEqual([
+  const response = await describePartitions(topics)
+  expect(response.topics.map(t => [t.name, t.errorCode])).toEqual([
     ['a', errorCodes.NONE],
     ['a/b', errorCodes.INVALID_TOPIC_EXCEPTION],
     ['nope', errorCodes.UNKNOWN_TOPIC_OR_PARTITION],

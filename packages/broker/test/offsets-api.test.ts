@@ -19,11 +19,11 @@ beforeEach(async () => {
 afterEach(() => cluster.stop())
 
 async function offsetAt(version: number, timestamp: number, partitionIndex = 0, name = 'orders') {
-  const answer = await client.call(apis.listOffsets, version, {
+  const response = await client.call(apis.listOffsets, version, {
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex, timestamp }] }],
   })
-  return answer.topics[0]?.partitions[0]
+  return response.topics[0]?.partitions[0]
 }
 
 test('latest and earliest are the ends of the log in every version', async () => {
@@ -77,10 +77,10 @@ test('the end of a leader epoch is reported, after a check of the epoch that the
   cluster.changePartition(topic, 0, { leader: -1 })
   cluster.changePartition(topic, 0, { leader: 1 })
   const ask = async (leaderEpoch: number, currentLeaderEpoch = -1, partition = 0) => {
-    const answer = await client.call(apis.offsetForLeaderEpoch, 4, {
+    const response = await client.call(apis.offsetForLeaderEpoch, 4, {
       topics: [{ topic: 'orders', partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }],
     })
-    return answer.topics[0]?.partitions[0]
+    return response.topics[0]?.partitions[0]
   }
   expect(await ask(0)).toMatchObject({ errorCode: errorCodes.NONE, leaderEpoch: 0, endOffset: 3 })
   expect(await ask(2_147_483_647)).toMatchObject({

@@ -24,8 +24,8 @@ const produceOf = (...batches: Uint8Array[]): OutgoingRequestOf<typeof apis.prod
 })
 
 async function outcomes(cluster: TestCluster, ...batches: Uint8Array[]): Promise<number[]> {
-  const answer = await cluster.client(1).call(apis.produce, 9, produceOf(...batches))
-  const partitions = answer.responses.flatMap(topic => topic.partitionResponses)
+  const response = await cluster.client(1).call(apis.produce, 9, produceOf(...batches))
+  const partitions = response.responses.flatMap(topic => topic.partitionResponses)
   return partitions.map(partition => partition.errorCode)
 }
 

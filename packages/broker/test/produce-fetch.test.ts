@@ -1,4 +1,4 @@
-import { concatBytes, passOn, zeroUuid } from '@trimaran/common'
+import { concatBytes, markOwned, zeroUuid } from '@trimaran/common'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import type { TopicImage } from '@trimaran/metadata'
 import {
@@ -88,14 +88,14 @@ const produce = (...request: Parameters<typeof produceOf>) =>
 const consume = (options?: Parameters<typeof fetchOf>[0]) =>
   client.call(apis.fetch, 12, fetchOf(options))
 
-async function calledInTime<T>(answer: Promise<T>): Promise<T> {
+async function calledInTime<T>(response: Promise<T>): Promise<T> {
   await cluster.clock.run(50)
-  return answer
+  return response
 }
-const firstProduced = (answer: IncomingResponseOf<typeof apis.produce>) =>
-  answer.responses[0]?.partitionResponses[0]
-const firstFetched = (answer: IncomingResponseOf<typeof apis.fetch>) =>
-  answer.responses[0]?.partitions[0]
+const firstProduced = (response: IncomingResponseOf<typeof apis.produce>) =>
+  response.responses[0]?.partitionResponses[0]
+const firstFetched = (response: IncomingResponseOf<typeof apis.fetch>) =>
+  response.responses[0]?.partitions[0]
 
 function valuesIn(records: Uint8Array | null | undefined): string[] {
   const bytes = records ?? new Uint8Array(0)
@@ -127,12 +127,12 @@ test('a request can be garbage-collected while its answer waits for the follower
 
 test('a request is given back when its records are in the log, before its answer', async () => {
   const value = 'x'.repeat(200_000)
-  const frame = passOn(
+  const frame = markOwned(
     Uint8Array.from(requestFrame(apis.produce, 9, produceOf(batchOf([value]), { acks: -1 }), 1)),
   )
-  const answer = client.raw(frame)
+  const response = client.raw(frame)
   expect(frame.length).toBe(0)
-  expect(await calledInTime(answer)).not.toBeNull()
+  expect(await calledInTime(response)).not.toBeNull()
   await cluster.clock.run(1000)
   const fetched = await consume()
   const records = firstFetched(fetched)?.records as Uint8Array
@@ -141,10 +141,10 @@ test('a request is given back when its records are in the log, before its answer
 
 for (const version of [3, 5, 7, 8, 9, 12, 13]) {
   test(`what Produce v${version} stored with acks=all, every Fetch reads`, async () => {
-    const answer = await calledInTime(
+    const response = await calledInTime(
       client.call(apis.produce, version, produceOf(batchOf(['a', 'b']), { acks: -1 })),
     )
-    expect(firstProduced(answer)).toMatchObject({ errorCode: errorCodes.NONE, baseOffset: 0 })
+    expect(firstProduced(response)).toMatchObject({ errorCode: errorCodes.NONE, baseOffset: 0 })
     await cluster.clock.run(1000)
     for (const fetchVersion of [4, 6, 7, 11, 12, 13, 16, 18]) {
       const read = await calledInTime(client.call(apis.fetch, fetchVersion, fetchOf()))
@@ -160,9 +160,9 @@ for (const version of [3, 5, 7, 8, 9, 12, 13]) {
 }
 
 test('requests of one connection are appended in their order although none waits for the one before', async () => {
-  const answers = ['a', 'b', 'c', 'd'].map(value => produce(batchOf([value]), { acks: -1 }))
-  const offsets = (await calledInTime(Promise.all(answers))).map(
-    answer => firstProduced(answer)?.baseOffset,
+  const responses = ['a', 'b', 'c', 'd'].map(value => produce(batchOf([value]), { acks: -1 }))
+  const offsets = (await calledInTime(Promise.all(responses))).map(
+    response => firstProduced(response)?.baseOffset,
   )
   expect(offsets).toEqual([0, 1, 2, 3])
 })
@@ -175,8 +175,8 @@ test('acks 0 has no answer, and an error closes the connection', async () => {
 
 test('other acks than 0, 1 and all are refused', async () => {
   for (const acks of [2, -2]) {
-    const answer = await produce(batchOf(['a']), { acks })
-    expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_REQUIRED_ACKS)
+    const response = await produce(batchOf(['a']), { acks })
+    expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_REQUIRED_ACKS)
   }
 })
 
@@ -235,8 +235,8 @@ const refusals: readonly (readonly [string, () => ProduceRequest, number])[] = [
 ]
 for (const [what, request, errorCode] of refusals) {
   test(`${what} is refused and nothing is appended`, async () => {
-    const answer = await client.call(apis.produce, 9, request())
-    expect(firstProduced(answer)).toMatchObject({ errorCode, baseOffset: -1 })
+    const response = await client.call(apis.produce, 9, request())
+    expect(firstProduced(response)).toMatchObject({ errorCode, baseOffset: -1 })
     const read = await calledInTime(consume())
     expect(firstFetched(read)?.highWatermark).toBe(0)
     const text = cluster.broker(1).metrics.registry.prometheusText()
@@ -245,12 +245,12 @@ for (const [what, request, errorCode] of refusals) {
 }
 
 test('v13 finds topics by id and refuses unknown ones as such', async () => {
-  const answer = await client.call(
+  const response = await client.call(
     apis.produce,
     13,
     produceOf(batchOf(['a']), { topicId: 'nosuchtopicAAAAAAAAAAA' }),
   )
-  expect(firstProduced(answer)?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
+  expect(firstProduced(response)?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
   const zero = await client.call(apis.fetch, 13, {
     ...fetchOf(),
     topics: [
@@ -262,15 +262,15 @@ test('v13 finds topics by id and refuses unknown ones as such', async () => {
 
 test('internal topics are written by brokers alone', async () => {
   await cluster.addTopic('__consumer_offsets', [[1]])
-  const answer = await produce(batchOf(['a'], { key: 'k' }), { name: '__consumer_offsets' })
-  expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
+  const response = await produce(batchOf(['a'], { key: 'k' }), { name: '__consumer_offsets' })
+  expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_TOPIC_EXCEPTION)
 })
 
 test('records of a compacted topic need keys, and the faulty ones are listed from v8', async () => {
   cluster.setTopicConfig('orders', 'cleanup.policy', 'compact')
-  const answer = await client.call(apis.produce, 8, produceOf(batchOf(['a', 'b'])))
-  expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_RECORD)
-  expect(firstProduced(answer)?.recordErrors.map(error => error.batchIndex)).toEqual([0, 1])
+  const response = await client.call(apis.produce, 8, produceOf(batchOf(['a', 'b'])))
+  expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_RECORD)
+  expect(firstProduced(response)?.recordErrors.map(error => error.batchIndex)).toEqual([0, 1])
   const keyed = await client.call(apis.produce, 8, produceOf(batchOf(['a'], { key: 'k' })))
   expect(firstProduced(keyed)?.errorCode).toBe(errorCodes.NONE)
 })
@@ -278,14 +278,14 @@ test('records of a compacted topic need keys, and the faulty ones are listed fro
 test('timestamps out of bounds are refused', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.before.max.ms', '1000')
   await cluster.clock.run(10_000)
-  const answer = await produce(batchOf(['a']))
-  expect(firstProduced(answer)?.errorCode).toBe(errorCodes.INVALID_TIMESTAMP)
+  const response = await produce(batchOf(['a']))
+  expect(firstProduced(response)?.errorCode).toBe(errorCodes.INVALID_TIMESTAMP)
 })
 
 test('a topic of LogAppendTime tells the time of the append', async () => {
   cluster.setTopicConfig('orders', 'message.timestamp.type', 'LogAppendTime')
-  const answer = await produce(batchOf(['a']))
-  expect(firstProduced(answer)?.logAppendTimeMs).toBe(cluster.clock.wallMs())
+  const response = await produce(batchOf(['a']))
+  expect(firstProduced(response)?.logAppendTimeMs).toBe(cluster.clock.wallMs())
 })
 
 test('compression.type of the topic decides what is stored', async () => {
@@ -351,12 +351,12 @@ test('a client that asks a follower is told the leader and where it is (KIP-951)
 
 test('a broker without a replica sends clients to the leader', async () => {
   const elsewhere = await cluster.addTopic('elsewhere', [[2]])
-  const answer = await client.call(
+  const response = await client.call(
     apis.produce,
     12,
     produceOf(batchOf(['a']), { name: 'elsewhere', topicId: elsewhere.id }),
   )
-  expect(firstProduced(answer)).toMatchObject({
+  expect(firstProduced(response)).toMatchObject({
     errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER,
     currentLeader: { leaderId: 2, leaderEpoch: 0 },
   })
@@ -365,15 +365,15 @@ test('a broker without a replica sends clients to the leader', async () => {
 test('acks=all is refused while too few replicas are in sync', async () => {
   cluster.setTopicConfig('orders', 'min.insync.replicas', '2')
   cluster.changePartition(topic, 0, { isr: [1] })
-  const answer = await produce(batchOf(['a']), { acks: -1 })
-  expect(firstProduced(answer)?.errorCode).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
+  const response = await produce(batchOf(['a']), { acks: -1 })
+  expect(firstProduced(response)?.errorCode).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
 })
 
 test('a fetch waits for data and is answered as soon as there is some', async () => {
   let done = false
-  const waiting = consume({ maxWaitMs: 30_000 }).then(answer => {
+  const waiting = consume({ maxWaitMs: 30_000 }).then(response => {
     done = true
-    return answer
+    return response
   })
   await cluster.clock.run(5000)
   expect(done).toBe(false)
@@ -405,8 +405,8 @@ test('a connection that closes lets go of its parked fetch', async () => {
 
 test('offsets outside the log are out of range, and leader epochs are checked', async () => {
   for (const fetchOffset of [-1, 1, 1_000_000]) {
-    const answer = await consume({ fetchOffset })
-    expect(firstFetched(answer)?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
+    const response = await consume({ fetchOffset })
+    expect(firstFetched(response)?.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
   }
   const unknown = await consume({ leaderEpoch: 5 })
   expect(firstFetched(unknown)?.errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
@@ -415,8 +415,8 @@ test('offsets outside the log are out of range, and leader epochs are checked', 
 test('the first batch is whole however little was asked for', async () => {
   await calledInTime(produce(batchOf(['x'.repeat(1000)]), { acks: -1 }))
   await cluster.clock.run(1000)
-  const answer = await calledInTime(consume({ maxBytes: 1, partitionMaxBytes: 1 }))
-  expect(valuesIn(firstFetched(answer)?.records)).toHaveLength(1)
+  const response = await calledInTime(consume({ maxBytes: 1, partitionMaxBytes: 1 }))
+  expect(valuesIn(firstFetched(response)?.records)).toHaveLength(1)
   const nothing = await calledInTime(consume({ maxBytes: -1, minBytes: -5, maxWaitMs: -7 }))
   expect(firstFetched(nothing)?.errorCode).toBe(errorCodes.NONE)
 })
@@ -428,9 +428,9 @@ test('fetch.max.bytes caps what one answer holds', async () => {
   for (let at = 0; at < 10; at++) {
     await asking.call(apis.produce, 9, produceOf(batchOf(['x'.repeat(1000)])))
   }
-  const answer = await asking.call(apis.fetch, 12, fetchOf({ maxBytes: 1 << 30 }))
+  const response = await asking.call(apis.fetch, 12, fetchOf({ maxBytes: 1 << 30 }))
   expect(bulk.name).toBe('orders')
-  expect(valuesIn(firstFetched(answer)?.records).length).toBeLessThan(5)
+  expect(valuesIn(firstFetched(response)?.records).length).toBeLessThan(5)
 })
 
 test('no answer is so large that reading it keeps everybody else waiting', async () => {
@@ -466,8 +466,8 @@ test('a fetch in a session that was never made is told so', async () => {
     [0, 1],
     [77, 3],
   ] as const) {
-    const answer = await consume({ sessionId, sessionEpoch })
-    expect(answer.errorCode).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
+    const response = await consume({ sessionId, sessionEpoch })
+    expect(response.errorCode).toBe(errorCodes.FETCH_SESSION_ID_NOT_FOUND)
   }
   const fresh = await consume({ sessionId: 77, sessionEpoch: 0 })
   expect(fresh.errorCode).toBe(errorCodes.NONE)
@@ -517,11 +517,11 @@ test('histograms tell how large batches and answers are, and how long replicatio
   cluster.unreachable.add(1)
   await cluster.clock.run(1000)
   const request = { ...produceOf(batch, { acks: -1 }), timeoutMs: 10_000 }
-  const answer = client.call(apis.produce, 9, request)
+  const response = client.call(apis.produce, 9, request)
   await cluster.clock.run(400)
   cluster.unreachable.clear()
   await cluster.clock.run(5000)
-  await answer
+  await response
   await produce(batchOf(['d']), { acks: 1 })
   await cluster.clock.run(1000)
   const fetched = await calledInTime(consume())
@@ -545,9 +545,9 @@ test('histograms tell how large batches and answers are, and how long replicatio
 
 test('a produce that was not replicated in time is no measurement of replication', async () => {
   cluster.unreachable.add(1)
-  const answer = produce(batchOf(['a']), { acks: -1 })
+  const response = produce(batchOf(['a']), { acks: -1 })
   await cluster.clock.run(1500)
-  expect(firstProduced(await answer)?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
+  expect(firstProduced(await response)?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
   expect(cluster.broker(1).metrics.replication.replicationTime.count).toBe(0)
 })
 

@@ -13,7 +13,7 @@ beforeEach(async () => {
 afterEach(() => cluster.stop())
 
 test('the quorum is described by its leader', async () => {
-  const answer = await client.call(apis.describeQuorum, 2, {
+  const response = await client.call(apis.describeQuorum, 2, {
     topics: [
       {
         topicName: '__cluster_metadata',
@@ -22,14 +22,14 @@ test('the quorum is described by its leader', async () => {
       { topicName: 'orders', partitions: [{ partitionIndex: 0 }] },
     ],
   })
-  expect(answer.topics[0]?.partitions[0]).toMatchObject({
+  expect(response.topics[0]?.partitions[0]).toMatchObject({
     errorCode: errorCodes.NONE,
     leaderId: 1,
     leaderEpoch: 7,
   })
-  expect(answer.topics[0]?.partitions[1]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  expect(answer.topics[1]?.partitions[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
-  expect(answer.nodes).toEqual([
+  expect(response.topics[0]?.partitions[1]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect(response.topics[1]?.partitions[0]?.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+  expect(response.nodes).toEqual([
     { nodeId: 4, listeners: [{ name: 'CONTROLLER', host: 'node4', port: 9093 }] },
     { nodeId: 1, listeners: [{ name: 'CONTROLLER', host: 'node1', port: 9093 }] },
   ])
@@ -74,9 +74,9 @@ test.each([
     const notYet = { errorCode: errorCodes.REQUEST_TIMED_OUT, errorMessage: 'start it first' }
     return Promise.resolve(notYet as never)
   }
-  const answer = addVoter([{ name: 'CONTROLLER', host: 'b', port: 2 }])
+  const response = addVoter([{ name: 'CONTROLLER', host: 'b', port: 2 }])
   await cluster.clock.run(600)
-  expect((await answer).errorCode).toBe(outcome)
+  expect((await response).errorCode).toBe(outcome)
   expect(asked).toBe(Math.min(at, 6))
 })
 

@@ -1,4 +1,4 @@
-import { must, passOn } from '@trimaran/common'
+import { must, markOwned } from '@trimaran/common'
 import type { AddPartitionsRequest } from '@trimaran/coordinator'
 import {
   apis,
@@ -12,7 +12,7 @@ import { transactionStateTopic } from '../src/topics.ts'
 import { firstSequenceCountMax, FirstSequences } from '../src/transactions/first-sequences.ts'
 import { requestFrame } from './support/client.ts'
 import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
-import { answerOf, producerOn } from './support/transaction-cluster.ts'
+import { responseOf, producerOn } from './support/transaction-cluster.ts'
 
 const { NONE, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } =
   errorCodes
@@ -121,7 +121,7 @@ test('later produces of the connection wait behind a verification, and those of 
 test('the bytes of a request are given back after its append, and acks 0 is verified like the others', async () => {
   const { client, answer, hosted } = await leader()
   const request = { ...requestOf(inTransaction({}, 'x'.repeat(10_000))), acks: 0 }
-  const frame = passOn(Uint8Array.from(requestFrame(apis.produce, 9, request)))
+  const frame = markOwned(Uint8Array.from(requestFrame(apis.produce, 9, request)))
   const sent = client.raw(frame)
   await settled()
   expect([frame.length > 0, hosted.logEndOffset]).toEqual([true, 0])
@@ -277,15 +277,15 @@ test('a coordinator that is older than a marker in the partition verifies nothin
   const transaction = { ...identity, transactionalId: 't', transactionVersion: 0 }
   const partitions = [{ topic: 'orders', partition: 0 }]
   const { coordinator } = cluster.broker(1).transactions
-  await answerOf(
+  await responseOf(
     cluster,
     coordinator.addPartitions({ ...transaction, verifyOnly: false, partitions }),
   )
   cluster.unreachable.add(3)
   const ofSuccessor = { ...transaction, coordinatorEpoch: 1, isCommit: false }
   await cluster.broker(2).replicas.markers.append(orders.id, 0, ofSuccessor)
-  expect(await answerOf(cluster, send(0, 9), 10_000)).toBe(NOT_ENOUGH_REPLICAS)
+  expect(await responseOf(cluster, send(0, 9), 10_000)).toBe(NOT_ENOUGH_REPLICAS)
   cluster.unreachable.clear()
   await cluster.clock.run(5000)
-  expect(await answerOf(cluster, send(0, 9))).toBe(NONE)
+  expect(await responseOf(cluster, send(0, 9))).toBe(NONE)
 })

@@ -3,7 +3,7 @@ import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { consumerOffsetsTopic } from '../src/topics.ts'
 import { topicOffsets } from './support/group-client.ts'
-import { answerOf, producerOn, transactionCluster } from './support/transaction-cluster.ts'
+import { responseOf, producerOn, transactionCluster } from './support/transaction-cluster.ts'
 
 const { NONE, INVALID_PRODUCER_EPOCH, INVALID_TXN_STATE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 type Change = Partial<OutgoingRequestOf<typeof apis.txnOffsetCommit>>
@@ -20,8 +20,8 @@ async function started(properties: Record<string, string> = {}) {
   const send = async (version: number, offset: number, change: Change = {}) => {
     const topics = [topicOffsets(cluster, 'orders', offset)]
     const request = { ...named(), memberId: '', groupInstanceId: null, topics, ...change }
-    const answer = await client.call(apis.txnOffsetCommit, version, request)
-    return answer.topics.flatMap(topic => topic.partitions.map(each => each.errorCode))
+    const response = await client.call(apis.txnOffsetCommit, version, request)
+    return response.topics.flatMap(topic => topic.partitions.map(each => each.errorCode))
   }
   const groups = () => cluster.broker(leader).groups
   return {
@@ -29,19 +29,23 @@ async function started(properties: Record<string, string> = {}) {
     identity,
     groups,
     send,
-    stage: (...request: Parameters<typeof send>) => answerOf(cluster, send(...request)),
-    add: () => answerOf(cluster, cluster.client(1).call(apis.addOffsetsToTxn, 3, named())),
+    stage: (...request: Parameters<typeof send>) => responseOf(cluster, send(...request)),
+    add: () => responseOf(cluster, cluster.client(1).call(apis.addOffsetsToTxn, 3, named())),
     hosted: () => must(cluster.broker(leader).replicas.partition(topicId, 0), 'the partition'),
     async end(version: number, committed: boolean): Promise<void> {
       const request = { ...named(), committed }
-      const ended = await answerOf(cluster, cluster.client(1).call(apis.endTxn, version, request))
+      const ended = await responseOf(cluster, cluster.client(1).call(apis.endTxn, version, request))
       expect(ended.errorCode).toBe(NONE)
       if (version >= 5) identity.producerEpoch = ended.producerEpoch
     },
     async fetched(partition = 0, requireStable = true) {
       const topics = [{ name: 'orders', partitionIndexes: [partition] }]
-      const answer = await client.call(apis.offsetFetch, 7, { groupId: 'g', topics, requireStable })
-      const { errorCode, committedOffset } = must(answer.topics[0]?.partitions[0], 'an answer')
+      const response = await client.call(apis.offsetFetch, 7, {
+        groupId: 'g',
+        topics,
+        requireStable,
+      })
+      const { errorCode, committedOffset } = must(response.topics[0]?.partitions[0], 'an answer')
       return errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT ? 'unstable' : committedOffset
     },
     async failOver(afterMs = 1000): Promise<void> {
@@ -112,7 +116,7 @@ test('a marker that overtakes the verification keeps the offsets out (KAFKA-1488
   await add()
   const late = send(3, 7)
   void groups().writeMarker(0, { ...identity, ...abort })
-  expect(await answerOf(cluster, late)).toEqual([INVALID_TXN_STATE])
+  expect(await responseOf(cluster, late)).toEqual([INVALID_TXN_STATE])
   expect(await fetched()).toBe(-1)
 })
 
@@ -120,7 +124,7 @@ test('a commit that needs no verification waits behind one of its connection tha
   const { cluster, stage, send, end, fetched } = await started()
   const other = await producerOn(cluster, 'other')
   await stage(5, 6)
-  await answerOf(
+  await responseOf(
     cluster,
     Promise.all([send(5, 7, { transactionalId: 'other', ...other.identity }), send(5, 8)]),
   )
@@ -134,7 +138,7 @@ test('a refused marker tells what the partition has, and leaves the offsets pend
   await end(5, false)
   await stage(5, 7)
   const stale = groups().writeMarker(0, { ...identity, ...abort, producerEpoch: 0 })
-  expect(await answerOf(cluster, stale)).toMatchObject({
+  expect(await responseOf(cluster, stale)).toMatchObject({
     errorCode: INVALID_PRODUCER_EPOCH,
     producer: { producerEpoch: 1, hasOpenTransaction: true },
   })
@@ -150,7 +154,7 @@ test('a coordinator that loads says so only to clients that know the code', asyn
     [errorCodes.COORDINATOR_LOAD_IN_PROGRESS],
   ])
   await loaded
-  expect(await answerOf(cluster, send(2, 8))).toEqual([NONE])
+  expect(await responseOf(cluster, send(2, 8))).toEqual([NONE])
 })
 
 test('offsets that the partition aborts for a newer epoch are gone, before and after a load', async () => {
@@ -194,8 +198,8 @@ test.each([1, 2, 3])(
       const roll = random.between(0, 9)
       if (roll < 4) stagedCodes.push(...(await stage(5, 0, { topics })))
       else if (roll < 7) await end(5, random.chance(2, 3))
-      else if (roll < 8) await answerOf(cluster, groups().deleteGroup('g'))
-      else await answerOf(cluster, client.call(apis.offsetCommit, 2, plain))
+      else if (roll < 8) await responseOf(cluster, groups().deleteGroup('g'))
+      else await responseOf(cluster, client.call(apis.offsetCommit, 2, plain))
       const live = await offsets()
       const { sizeBytes } = hosted()
       await cluster.clock.run(500)

@@ -1,18 +1,18 @@
 /** The package `trimaran` exports a real cluster that runs in the caller's process, and its types. */
 export { Cluster } from '@trimaran/cluster'
 export type {
-  ClusterAccount,
+  ClusterReport,
   ConfigValues,
-  FailingAccount,
+  FailingReport,
   FailNextOptions,
   Failure,
   NewTopicOptions,
-  NodeAccount,
+  NodeReport,
   OneWayCut,
-  OpenTransactionAccount,
-  PartitionAccount,
+  OpenTransactionReport,
+  PartitionReport,
   StartClusterOptions,
-  TransactionAccount,
+  TransactionReport,
 } from '@trimaran/cluster'
 export type { Connect } from '@trimaran/cluster/testkit/clients'
 export { LocalCluster, startCluster } from '@trimaran/cluster/testkit/local-cluster'
@@ -29,7 +29,7 @@ export { ClusterNode } from '@trimaran/server'
 export type {
   BrokerStateName,
   ClusterNodeOptions,
-  LeaderlessAccount,
+  LeaderlessReport,
   LeaderlessState,
   NodeConfig,
   NodeStatus,
@@ -38,3 +38,4 @@ export type {
   PeerLinks,
   PeerReceiver,
 } from '@trimaran/server'
+export type * from './exports/former-names.ts'

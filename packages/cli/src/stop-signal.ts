@@ -13,11 +13,11 @@ const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const
 export function stopSignal(): StopSignal {
   const state = { exitCode: 0, isStopped: false }
   /** Ends the current wait. `Promise.race` with one promise that lives for days would keep every race in memory. */
-  let tellStopped = (): void => {}
+  let resolveStopped = (): void => {}
   const stop = (exitCode: number): void => {
     if (state.isStopped) return
     Object.assign(state, { exitCode, isStopped: true })
-    tellStopped()
+    resolveStopped()
   }
   for (const [signal, code] of Object.entries(exitCodes)) {
     process.once(signal, () => stop(code))
@@ -33,9 +33,9 @@ export function stopSignal(): StopSignal {
     },
     orDone: work =>
       new Promise((settle, fail) => {
-        tellStopped = () => settle('stopped')
+        resolveStopped = () => settle('stopped')
         work.then(settle, fail)
-        if (state.isStopped) tellStopped()
+        if (state.isStopped) resolveStopped()
       }),
   }
 }

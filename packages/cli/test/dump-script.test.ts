@@ -27,8 +27,8 @@ afterAll(() => process.chdir(home))
 
 test.each(readAnswers())(
   'the output equals that of Kafka: $command',
-  async ({ command, ...answer }) => {
-    expect(await dump(optionsOf(command))).toEqual(answer)
+  async ({ command, ...response }) => {
+    expect(await dump(optionsOf(command))).toEqual(response)
   },
 )
 

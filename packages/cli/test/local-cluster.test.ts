@@ -103,6 +103,6 @@ test("the shell's settings of some other Kafka reach no node, and that is said",
   expect(stderr.trimEnd().split('\n')).toEqual([expect.stringContaining('KAFKA_NODE_ID')])
   expect(stderr).toContain('KAFKA_CFG_LOG_DIRS')
   expect(stderr).not.toContain('KAFKA_HOME')
-  const answer = await fetch('http://127.0.0.1:25600/status')
-  expect(await answer.json()).toMatchObject({ nodeId: 1 })
+  const response = await fetch('http://127.0.0.1:25600/status')
+  expect(await response.json()).toMatchObject({ nodeId: 1 })
 })

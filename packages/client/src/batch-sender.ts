@@ -99,7 +99,7 @@ export class BatchSender {
     const deadlineMs = performance.now() + (this.#options.deliveryTimeoutMs ?? deliveryTimeoutMs)
     let error = 'no leader was found'
     let failedId = -1
-    let tellMs = performance.now() + firstDelayToldMs
+    let reportMs = performance.now() + firstDelayToldMs
     for (;;) {
       try {
         const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
@@ -111,9 +111,9 @@ export class BatchSender {
         error = caught.message
       }
       if (performance.now() > deadlineMs || this.#client.isClosed) break
-      if (performance.now() > tellMs) {
-        tellMs = performance.now() + delayToldEveryMs
-        this.#tellDelay(partition, error)
+      if (performance.now() > reportMs) {
+        reportMs = performance.now() + delayToldEveryMs
+        this.#notifyDelay(partition, error)
       }
       await sleep(retryPauseMs)
       // A broker that failed twice and still counts as the leader is asked last for metadata.
@@ -125,7 +125,7 @@ export class BatchSender {
     return { baseOffset: -1, error }
   }
 
-  #tellDelay(partition: number, error: string): void {
+  #notifyDelay(partition: number, error: string): void {
     const known = this.#topic?.partitions.find(one => one.partitionIndex === partition)
     this.#options.onDelay?.({
       partition,
@@ -138,8 +138,8 @@ export class BatchSender {
 
   async #refresh(): Promise<void> {
     try {
-      const answer = await this.#client.metadata([this.#options.topic])
-      if (answer.topics[0]?.errorCode === errorCodes.NONE) this.#topic = answer.topics[0]
+      const response = await this.#client.metadata([this.#options.topic])
+      if (response.topics[0]?.errorCode === errorCodes.NONE) this.#topic = response.topics[0]
     } catch {
       // The next attempt asks again; the deadline bounds it.
     }
@@ -177,13 +177,13 @@ export class BatchSender {
       await connection.sendUnanswered(apis.produce, body)
       return { errorCode: errorCodes.NONE, errorMessage: null, baseOffset: -1 }
     }
-    const answer = await connection.requestUpTo(
+    const response = await connection.requestUpTo(
       apis.produce,
       transactional?.produceVersionMax ?? Infinity,
       body,
       Math.ceil((this.#requestTimeoutMs * 4) / 3),
     )
-    const outcome = answer.responses[0]?.partitionResponses[0]
+    const outcome = response.responses[0]?.partitionResponses[0]
     if (outcome === undefined)
       throw new ConnectionError('the broker answered a produce request without its partition')
     return outcome

@@ -174,7 +174,7 @@ export class ClusterClient {
     if (this.#options.onSilence === undefined) {
       return this.#requestAnybody(definition, body, timeoutMs)
     }
-    const silence = setTimeout(() => this.#tellSilence(definition.name), silenceMs).unref()
+    const silence = setTimeout(() => this.#notifySilence(definition.name), silenceMs).unref()
     try {
       return await this.#requestAnybody(definition, body, timeoutMs)
     } finally {
@@ -182,7 +182,7 @@ export class ClusterClient {
     }
   }
 
-  #tellSilence(request: string): void {
+  #notifySilence(request: string): void {
     if (!this.#hasToldSilence) this.#options.onSilence?.(request)
     this.#hasToldSilence = true
   }
@@ -194,13 +194,13 @@ export class ClusterClient {
   async administer<Q extends Struct, R extends Struct>(
     definition: Api<Q, R>,
     body: Encodable<Q>,
-    errorCodesOf: (answer: Decoded<R>) => readonly number[],
+    errorCodesOf: (response: Decoded<R>) => readonly number[],
     timeoutMs?: number,
   ): Promise<Decoded<R>> {
-    const isElsewhere = (answer: Decoded<R>): boolean =>
-      errorCodesOf(answer).includes(errorCodes.NOT_CONTROLLER)
-    const answer = await this.request(definition, body, timeoutMs)
-    if (!isElsewhere(answer)) return answer
+    const isElsewhere = (response: Decoded<R>): boolean =>
+      errorCodesOf(response).includes(errorCodes.NOT_CONTROLLER)
+    const response = await this.request(definition, body, timeoutMs)
+    if (!isElsewhere(response)) return response
     return this.retry(async () => {
       const { controllerId } = await this.metadata([])
       const controller = await this.broker(controllerId)
@@ -219,9 +219,9 @@ export class ClusterClient {
       const broker = await this.anyBroker()
       const address = `${broker.host}:${broker.port}`
       try {
-        const answer = await broker.request(definition, body, timeoutMs)
+        const response = await broker.request(definition, body, timeoutMs)
         this.#suspects.delete(address)
-        return answer
+        return response
       } catch (error) {
         if (error instanceof ConnectionError) this.#suspect(address)
         throw error
@@ -238,7 +238,7 @@ export class ClusterClient {
     topics: readonly string[] | null,
     allowAutoTopicCreation = false,
   ): Promise<Metadata> {
-    const answer = await this.retry(async () => {
+    const response = await this.retry(async () => {
       const isOfControllers = (await this.anyBroker()).versionOf(apis.metadata) === null
       const told = isOfControllers
         ? await this.#controllers(topics)
@@ -255,31 +255,31 @@ export class ClusterClient {
       return told
     })
     this.#addresses.clear()
-    for (const broker of answer.brokers)
+    for (const broker of response.brokers)
       this.#addresses.set(broker.nodeId, { host: broker.host, port: broker.port })
-    return answer
+    return response
   }
 
   /** Kafka's controllers do not serve Metadata. They tell their addresses by DescribeCluster, and nothing of topics. */
   async #controllers(topics: readonly string[] | null): Promise<Metadata> {
     if (topics?.length !== 0)
       throw new ClientError('Controllers do not describe topics.', { kind: 'notABroker' })
-    const answer = await this.request(
+    const response = await this.request(
       apis.describeCluster,
       { includeClusterAuthorizedOperations: false, endpointType: 2, includeFencedBrokers: false },
       this.#queryTimeoutMs,
     )
     return {
-      ...answer,
-      brokers: answer.brokers.map(({ brokerId, ...place }) => ({ ...place, nodeId: brokerId })),
+      ...response,
+      brokers: response.brokers.map(({ brokerId, ...place }) => ({ ...place, nodeId: brokerId })),
       topics: [],
     }
   }
 
   async topic(name: string, allowAutoTopicCreation = false): Promise<TopicMetadata> {
     return this.retry(async () => {
-      const answer = await this.metadata([name], allowAutoTopicCreation)
-      const topic = answer.topics[0]
+      const response = await this.metadata([name], allowAutoTopicCreation)
+      const topic = response.topics[0]
       const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
       if (topic === undefined || errorCode !== errorCodes.NONE) {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
@@ -297,12 +297,12 @@ export class ClusterClient {
 
   /** Returns the id of the broker that coordinates a group or a transactional id. It is meant for use within `retry`. */
   async findCoordinator(kind: 'group' | 'transaction', key: string): Promise<number> {
-    const answer = await this.request(
+    const response = await this.request(
       apis.findCoordinator,
       { key, keyType: kind === 'group' ? 0 : 1, coordinatorKeys: [key] },
       this.#queryTimeoutMs,
     )
-    const found = answer.coordinators[0] ?? answer
+    const found = response.coordinators[0] ?? response
     if (found.errorCode !== errorCodes.NONE) {
       throw new RetriableError(
         outcomeText(found.errorCode, found.errorMessage),

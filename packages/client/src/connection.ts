@@ -109,11 +109,11 @@ export class KafkaConnection {
 
   async #negotiate(timeoutMs: number): Promise<void> {
     const software = softwareOf('trimaran')
-    let answer = await this.requestVersion(apis.apiVersions, 3, software, timeoutMs)
+    let response = await this.requestVersion(apis.apiVersions, 3, software, timeoutMs)
     // A broker that does not know the version answers in version 0 (KIP-511).
-    if (answer.errorCode === errorCodes.UNSUPPORTED_VERSION)
-      answer = await this.requestVersion(apis.apiVersions, 0, software, timeoutMs)
-    for (const api of answer.apiKeys)
+    if (response.errorCode === errorCodes.UNSUPPORTED_VERSION)
+      response = await this.requestVersion(apis.apiVersions, 0, software, timeoutMs)
+    for (const api of response.apiKeys)
       this.#versions.set(api.apiKey, { min: api.minVersion, max: api.maxVersion })
   }
 

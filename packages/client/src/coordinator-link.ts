@@ -32,9 +32,9 @@ export class CoordinatorLink {
       this.#nodeId ??= await client.findCoordinator('transaction', this.#transactionalId)
       const nodeId = this.#nodeId
       try {
-        const answer = await request(await client.broker(nodeId), nodeId)
-        if (answer.errorCode !== errorCodes.NONE) throw this.#refusal(answer.errorCode)
-        return answer
+        const response = await request(await client.broker(nodeId), nodeId)
+        if (response.errorCode !== errorCodes.NONE) throw this.#refusal(response.errorCode)
+        return response
       } catch (error) {
         // A coordinator that is cut off would go on naming itself.
         client.doubt(nodeId)

@@ -16,7 +16,7 @@ export async function deleteTopics(
       topicNames: names,
       timeoutMs: requestTimeoutMs,
     },
-    answer => answer.responses.map(({ errorCode }) => errorCode),
+    response => response.responses.map(({ errorCode }) => errorCode),
   )
   return responses
 }

@@ -87,7 +87,7 @@ export class GroupMember {
       userData: null,
       ownedPartitions: [],
     })
-    const answer = await coordinator.request(
+    const response = await coordinator.request(
       apis.joinGroup,
       {
         groupId: this.#groupId,
@@ -99,13 +99,13 @@ export class GroupMember {
       },
       rebalanceTimeoutMs + 5000,
     )
-    if (answer.errorCode === errorCodes.MEMBER_ID_REQUIRED) {
-      this.#memberId = answer.memberId
+    if (response.errorCode === errorCodes.MEMBER_ID_REQUIRED) {
+      this.#memberId = response.memberId
       throw new RetriableError('the coordinator has given a member id', true)
     }
-    this.#check(answer.errorCode)
-    this.#memberId = answer.memberId
-    return answer
+    this.#check(response.errorCode)
+    this.#memberId = response.memberId
+    return response
   }
 
   /** Assigns by range: members get contiguous shares of each topic's partitions, in the order of their ids. */
@@ -175,12 +175,12 @@ export class GroupMember {
   async #beat(): Promise<void> {
     if (this.#needsRejoin) return
     const coordinator = await this.#client.coordinator(this.#groupId)
-    const answer = await coordinator.request(apis.heartbeat, {
+    const response = await coordinator.request(apis.heartbeat, {
       groupId: this.#groupId,
       generationId: this.#generationId,
       memberId: this.#memberId,
     })
-    if (answer.errorCode !== errorCodes.NONE) this.#check(answer.errorCode)
+    if (response.errorCode !== errorCodes.NONE) this.#check(response.errorCode)
   }
 
   /** Returns the committed offsets of partitions; those without one are missing. */
@@ -260,13 +260,13 @@ export async function fetchCommittedOffsets(
   return client.retry(async () => {
     const coordinator = await client.coordinator(groupId)
     const topics = wanted?.map(each => ({ ...each, topicId: idOf.get(each.name) ?? '' })) ?? null
-    const answer = await coordinator.request(apis.offsetFetch, {
+    const response = await coordinator.request(apis.offsetFetch, {
       groupId,
       topics,
       groups: [{ groupId, memberId: null, memberEpoch: -1, topics }],
       requireStable: false,
     })
-    const group = answer.groups[0] ?? answer
+    const group = response.groups[0] ?? response
     if (group.errorCode !== errorCodes.NONE)
       throw new RetriableError(outcomeText(group.errorCode), errorInfo(group.errorCode).retriable)
     return group.topics.flatMap(topic => {
@@ -295,7 +295,7 @@ export async function commitOffsets(
   const idOf = new Map(metadata.topics.map(topic => [topic.name, topic.topicId]))
   await client.retry(async () => {
     const coordinator = await client.coordinator(groupId)
-    const answer = await coordinator.request(apis.offsetCommit, {
+    const response = await coordinator.request(apis.offsetCommit, {
       groupId,
       generationIdOrMemberEpoch: member.generationId,
       memberId: member.memberId,
@@ -309,7 +309,7 @@ export async function commitOffsets(
         })),
       })),
     })
-    for (const partition of answer.topics.flatMap(topic => topic.partitions)) {
+    for (const partition of response.topics.flatMap(topic => topic.partitions)) {
       if (partition.errorCode === errorCodes.NONE) continue
       const retriable =
         errorInfo(partition.errorCode).retriable &&

@@ -84,14 +84,14 @@ export class Producer {
     await this.#sender.open()
     if (this.#options.acks !== -1) return
     await this.#client.retry(async () => {
-      const answer = await this.#client.request(apis.initProducerId, {
+      const response = await this.#client.request(apis.initProducerId, {
         transactionalId: null,
         transactionTimeoutMs: 60_000,
       })
-      if (answer.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(answer.errorCode))
-      this.#producerId = answer.producerId
-      this.#producerEpoch = answer.producerEpoch
+      if (response.errorCode !== errorCodes.NONE)
+        throw new ConnectionError(outcomeText(response.errorCode))
+      this.#producerId = response.producerId
+      this.#producerEpoch = response.producerEpoch
     })
   }
 

@@ -50,7 +50,7 @@ export async function listOffsets(
       partitions.filter(partition => !found.has(partition)),
     )) {
       const connection = await client.broker(leaderId)
-      const answer = await connection.request(apis.listOffsets, {
+      const response = await connection.request(apis.listOffsets, {
         replicaId: -1,
         isolationLevel: readCommitted ? 1 : 0,
         topics: [
@@ -58,7 +58,7 @@ export async function listOffsets(
         ],
         timeoutMs: 10_000,
       })
-      for (const partition of answer.topics[0]?.partitions ?? []) {
+      for (const partition of response.topics[0]?.partitions ?? []) {
         if (partition.errorCode === errorCodes.NONE)
           found.set(partition.partitionIndex, partition.offset)
         else if (!errorInfo(partition.errorCode).retriable)
@@ -188,7 +188,7 @@ export class PartitionReader {
           })),
         }),
       )
-      const answer = await connection.request(apis.fetch, {
+      const response = await connection.request(apis.fetch, {
         maxWaitMs: waitMs,
         minBytes: 1,
         maxBytes,
@@ -196,9 +196,9 @@ export class PartitionReader {
         topics,
         rackId: '',
       })
-      if (answer.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(answer.errorCode))
-      return this.#take(positions, answer.responses)
+      if (response.errorCode !== errorCodes.NONE)
+        throw new ConnectionError(outcomeText(response.errorCode))
+      return this.#take(positions, response.responses)
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       for (const topic of this.#topics.keys()) this.#stale.add(topic)

@@ -23,7 +23,7 @@ export interface SubscriptionOptions {
   readonly startAt: typeof earliest | typeof latest
   /** With null, offsets are committed only when `commit` is called, and at a rebalance. */
   readonly autoCommitMs: number | null
-  readonly tellGone: NonNullable<ReaderOptions['whenGone']>['tell']
+  readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
   readonly onAssigned?: (partitions: readonly AssignedPartition[]) => void
   readonly onRevoked?: (partitions: readonly AssignedPartition[]) => void
 }
@@ -57,9 +57,9 @@ export class Subscription {
   constructor(client: ClusterClient, options: SubscriptionOptions) {
     this.#client = client
     this.#options = options
-    const { groupId, readCommitted, startAt, tellGone } = options
+    const { groupId, readCommitted, startAt, onGone } = options
     this.#member = groupId === null ? null : new GroupMember(client, groupId, this.#names)
-    const whenGone = { to: startAt, tell: tellGone }
+    const whenGone = { to: startAt, tell: onGone }
     this.#reader = new PartitionReader(client, { readCommitted, whenGone })
   }
 

@@ -128,12 +128,12 @@ export class TransactionalProducer {
       v3AndBelowTopics: [{ name: topic, partitions: [partition] }],
     }
     await this.#coordinator.ask(async coordinator => {
-      const answer = await coordinator.requestUpTo(
+      const response = await coordinator.requestUpTo(
         apis.addPartitionsToTxn,
         addPartitionsVersionMax,
         request,
       )
-      const result = answer.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
+      const result = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
       return { errorCode: result?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR }
     })
   }

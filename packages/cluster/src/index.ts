@@ -1,10 +1,10 @@
 /** A whole cluster of real nodes in this process, with the faults that a test may want. */
 export { Cluster, startCluster } from './in-process/cluster.ts'
 export type {
-  ClusterAccount,
-  FailingAccount,
-  NodeAccount,
-  PartitionAccount,
+  ClusterReport,
+  FailingReport,
+  NodeReport,
+  PartitionReport,
 } from './in-process/explain.ts'
 export type { FailNextOptions } from './in-process/failing-rule.ts'
 export type {
@@ -14,4 +14,4 @@ export type {
   StartClusterOptions,
 } from './in-process/options.ts'
 export type { Failure } from './in-process/request-faults.ts'
-export type { OpenTransactionAccount, TransactionAccount } from './in-process/transactions.ts'
+export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'

@@ -106,7 +106,7 @@ test('a topic that exists already says so by a code of its own', async () => {
 test('a controller answers a program that asks for nonsense, and lives on', async () => {
   const cluster = await start({ nodes: 1 })
   const topic = { name: 'orders', partitionCount: 1, replicationFactor: 1, assignments: [] }
-  const answer = await cluster.node(1).controllerChannel.request(
+  const response = await cluster.node(1).controllerChannel.request(
     'createTopics',
     {
       validateOnly: false,
@@ -117,7 +117,7 @@ test('a controller answers a program that asks for nonsense, and lives on', asyn
     },
     1_000,
   )
-  expect(answer.topics.map(({ errorMessage }) => errorMessage)).toEqual([
+  expect(response.topics.map(({ errorMessage }) => errorMessage)).toEqual([
     'Topic name is invalid: undefined is not a string',
     'Invalid value 1000 for configuration retention.ms: Expected value to be text',
   ])

@@ -28,8 +28,8 @@ test('what is produced to the leader with acks=all is consumed from it', async (
   await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
   const values = Array.from({ length: 50 }, (_, index) => `order ${index}`)
   const client = leaderClient(cluster, 'orders', 1)
-  const answers = await Promise.all(values.map(value => client.produce('orders', 1, value)))
-  expect(answers.map(({ baseOffset }) => baseOffset)).toEqual(values.map((_, index) => index))
+  const responses = await Promise.all(values.map(value => client.produce('orders', 1, value)))
+  expect(responses.map(({ baseOffset }) => baseOffset)).toEqual(values.map((_, index) => index))
   expect(await client.consume('orders', 1)).toEqual({
     errorCode: errorCodes.NONE,
     values,

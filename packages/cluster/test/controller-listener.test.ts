@@ -20,11 +20,11 @@ test('every node tells tools where the controllers are, and which is active, on 
   expect([...ports.keys()].toSorted()).toEqual([1, 2, 3])
   for (const port of ports.values()) {
     const client = new KafkaClient(port)
-    const answer = await client.request(apis.describeCluster, 1, controllers)
-    expect(answer).toMatchObject({ errorCode: errorCodes.NONE, endpointType: 2 })
-    const told = answer.brokers.map(({ brokerId, port: at }) => [brokerId, at] as const)
+    const response = await client.request(apis.describeCluster, 1, controllers)
+    expect(response).toMatchObject({ errorCode: errorCodes.NONE, endpointType: 2 })
+    const told = response.brokers.map(({ brokerId, port: at }) => [brokerId, at] as const)
     expect(new Map(told)).toEqual(ports)
-    expect(ports.has(answer.controllerId)).toBe(true)
+    expect(ports.has(response.controllerId)).toBe(true)
     client.close()
   }
 })

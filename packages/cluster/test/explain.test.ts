@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { NodeId } from '@trimaran/common'
-import type { PartitionAccount } from '../src/index.ts'
+import type { PartitionReport } from '../src/index.ts'
 import { leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
 
 test('explain shows leaders, ISRs and high watermarks', async () => {
@@ -71,7 +71,7 @@ test('a deposed leader that does not know it is named', async () => {
 test('a partition without a leader says which node it waits for, and what an unclean election would lose', async () => {
   const cluster = await start()
   await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
-  const partition = (): PartitionAccount | undefined => cluster.explain().partitions[0]
+  const partition = (): PartitionReport | undefined => cluster.explain().partitions[0]
   const leader = cluster.leaderOf('orders', 0) as NodeId
   const follower = partition()?.replicas.find(nodeId => nodeId !== leader) as NodeId
   await leaderClient(cluster, 'orders', 0).produce('orders', 0, 'both have it')

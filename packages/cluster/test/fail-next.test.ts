@@ -92,10 +92,10 @@ test('only the named node fails, and only until the failure is cancelled', async
     times: 100,
   })
   const codes = async (): Promise<number[]> => {
-    const answers = []
+    const responses = []
     for (const at of [0, 1, 2])
-      answers.push(await clientOf(cluster, leaders[at] as NodeId).produce('orders', at, 'x'))
-    return answers.map(({ errorCode }) => errorCode)
+      responses.push(await clientOf(cluster, leaders[at] as NodeId).produce('orders', at, 'x'))
+    return responses.map(({ errorCode }) => errorCode)
   }
   expect(await codes()).toEqual([0, errorCodes.KAFKA_STORAGE_ERROR, 0])
   expect(failure.left).toBe(99)
@@ -143,13 +143,13 @@ test('a produce that wants no answer ends its connection, as with Kafka', async 
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
   cluster.failNext({ api: apis.produce.key, error: 'NOT_LEADER_OR_FOLLOWER' })
-  const noAnswer = client.request(apis.produce, 9, {
+  const noResponse = client.request(apis.produce, 9, {
     transactionalId: null,
     acks: 0,
     timeoutMs: 5_000,
     topicData: [{ name: 'orders', partitionData: [{ index: 0, records: oneRecord }] }],
   })
-  await expect(noAnswer).rejects.toThrow('connection closed')
+  await expect(noResponse).rejects.toThrow('connection closed')
 })
 
 test('a stored record whose answer is lost is there, and its client cannot know', async () => {
@@ -170,14 +170,14 @@ test('an answer comes as late as it is told to, by the clock of the cluster', as
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const client = clientOf(cluster, 1)
   const late = cluster.failNext({ api: 'produce', delayMs: 3_000 })
-  const answer = client.produce('orders', 0, 'one')
-  expect(await within(answer, 50)).toBe('waiting')
+  const response = client.produce('orders', 0, 'one')
+  expect(await within(response, 50)).toBe('waiting')
   // The response is late, but the record is stored.
   expect((await clientOf(cluster, 1).consume('orders', 0)).values).toEqual(['one'])
   expect(late.left).toBe(0)
   expect(await within(late.happened, 10)).toBe('waiting')
   await cluster.clock.advance(3_000)
-  expect((await answer).errorCode).toBe(errorCodes.NONE)
+  expect((await response).errorCode).toBe(errorCodes.NONE)
   await late.happened
 })
 
@@ -253,8 +253,8 @@ test.for(Object.values(apis).map(api => [api.name, api] as const))(
       const frame = writer.finishOne()
       const request = codec.decode(new Reader(frame))
       const body = failing?.errorResponse(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
-      const answer = Buffer.concat(encodeResponse(api as never, version, 7, body as never))
-      const decoded = decodeResponse(api as never, version, responseReader(answer.subarray(4)))
+      const response = Buffer.concat(encodeResponse(api as never, version, 7, body as never))
+      const decoded = decodeResponse(api as never, version, responseReader(response.subarray(4)))
       expect(decoded.correlationId).toBe(7)
       const codes = codesIn(api.response, decoded.body as Record<string, unknown>, version)
       const failed = codes.filter(code => code === UNKNOWN_TOPIC_OR_PARTITION)

@@ -7,11 +7,11 @@ import { Kafka } from 'kafkajs'
 import { ClusterError } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hostVariable, startHost } from '../src/testkit/host-process.ts'
-import { HostLender } from '../src/testkit/lender.ts'
+import { HostProvider } from '../src/testkit/cluster-provider.ts'
 
 let endHost: () => Promise<void>
 /** Two workers of a test runner. */
-const [one, other] = [new HostLender(), new HostLender()]
+const [one, other] = [new HostProvider(), new HostProvider()]
 beforeAll(async () => {
   endHost = await startHost({ nodes: 1 })
 })
@@ -24,21 +24,21 @@ const options = { nodes: 1 }
 const waitMs = 10_000
 
 test('workers have clusters of their own, and names that do not collide', async () => {
-  const loans = await Promise.all([one.lend(options, waitMs), other.lend(options, waitMs)])
-  const [a, b] = loans.map(({ cluster }) => cluster)
+  const leases = await Promise.all([one.acquire(options, waitMs), other.acquire(options, waitMs)])
+  const [a, b] = leases.map(({ cluster }) => cluster)
   expect(a?.clusterId).not.toBe(b?.clusterId)
   await a?.createTopic({ name: 'orders', partitions: 1, records: [{ key: 'a' }] })
   await b?.createTopic({ name: 'orders', partitions: 2 })
   await b?.kill(1)
   expect(await a?.records('orders')).toMatchObject([{ key: 'a' }])
-  await Promise.all(loans.map(loan => loan.end()))
-  await using next = (await one.lend(options, waitMs)).cluster
+  await Promise.all(leases.map(lease => lease.end()))
+  await using next = (await one.acquire(options, waitMs)).cluster
   expect(next.topicNames()).toEqual([])
   expect(next.leaderOf('orders', 0)).toBe(null)
 })
 
 test('a cluster in another process answers synchronously where a local one does', async () => {
-  await using cluster = (await one.lend(options, waitMs)).cluster
+  await using cluster = (await one.acquire(options, waitMs)).cluster
   await cluster.createTopic({
     name: 'orders',
     partitions: 1,
@@ -59,7 +59,7 @@ test('a cluster in another process answers synchronously where a local one does'
 })
 
 test('waits end before their test does, one after the other', async () => {
-  await using cluster = (await one.lend(options, 300)).cluster
+  await using cluster = (await one.acquire(options, 300)).cluster
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited (300|[12]\d\d) ms/)
   await expect(cluster.until.leader('orders', 0)).rejects.toThrow(/^waited 100 ms/)
   cluster.waitMs = 10
@@ -67,7 +67,7 @@ test('waits end before their test does, one after the other', async () => {
 })
 
 test('a failure on command is followed from another process', async () => {
-  await using cluster = (await one.lend(options, waitMs)).cluster
+  await using cluster = (await one.acquire(options, waitMs)).cluster
   await cluster.createTopic({ name: 'orders', partitions: 1 })
   const producer = cluster.connect(Kafka).producer()
   await producer.connect()
@@ -82,7 +82,7 @@ test('a failure on command is followed from another process', async () => {
 })
 
 test('errors keep their class and code on the way, and lead to the line that asked', async () => {
-  await using cluster = (await one.lend(options, waitMs)).cluster
+  await using cluster = (await one.acquire(options, waitMs)).cluster
   const later = await cluster.kill(7).catch((error: unknown) => error)
   expect(later).toBeInstanceOf(ClusterError)
   expect(later).toMatchObject({
@@ -107,7 +107,7 @@ test('a host that cannot start says why', async () => {
 })
 
 test('a cluster that was given back refuses further calls', async () => {
-  const { cluster, end } = await one.lend(options, waitMs)
+  const { cluster, end } = await one.acquire(options, waitMs)
   await end()
   expect(() => cluster.controller()).toThrow('the test has ended')
 })
@@ -137,11 +137,11 @@ test('one cluster for all: tests wait for each other; it ends with a runner that
   const [address] = (await once(createInterface(child.stdout), 'line')) as [string]
   const own = process.env[hostVariable]
   process.env[hostVariable] = address
-  const [first, second] = [new HostLender(), new HostLender()]
+  const [first, second] = [new HostProvider(), new HostProvider()]
   await Promise.all([first.load(), second.load()])
   process.env[hostVariable] = own
-  const { cluster } = await first.lend(options, waitMs)
-  const waiting = second.lend(options, waitMs)
+  const { cluster } = await first.acquire(options, waitMs)
+  const waiting = second.acquire(options, waitMs)
   expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)
   // The host takes the cluster back when the worker's connection ends, as it does when the worker dies.
   await first.close()

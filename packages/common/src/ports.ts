@@ -20,7 +20,7 @@ export interface Random {
 
 /**
  * Files. Changes are synchronous, so that nothing can interleave; a node that serves has a disk that shows them at once
- * and makes them off the event loop. It reads only with the calls that end in `Later`. Paths use `/`; relative ones are
+ * and makes them off the event loop. It reads only with the calls that end in `Async`. Paths use `/`; relative ones are
  * under the disk's root. Failures are ClusterError DISK_FULL or DISK_FAILED.
  */
 export interface Disk {
@@ -35,7 +35,7 @@ export interface Disk {
   removeDirectory(directory: string): Promise<void>
   readFile(path: string): Uint8Array
   /** Reads the file as it is at the call, off the event loop. Absent if `readFile` never waits. */
-  readFileLater?(path: string): Promise<Uint8Array>
+  readFileAsync?(path: string): Promise<Uint8Array>
   /**
    * Writes the file as a whole or not at all. It is durable when this returns: temporary file, fsync, rename, fsync of
    * the directory.
@@ -44,7 +44,7 @@ export interface Disk {
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(directory: string): void
   /** Works like `syncDirectory`, off the event loop. It covers every change that was made before the call. */
-  syncDirectoryLater(directory: string): Promise<void>
+  syncDirectoryAsync(directory: string): Promise<void>
   /**
    * Identifies a file together with the page cache that holds what was written to it. While the id is the same, nothing
    * that was written is lost, synced or not; a copy of the file has another id. Null or absent if it cannot be told.
@@ -52,7 +52,7 @@ export interface Disk {
   pageCacheId?(path: string): string | null
   /** When the file was last written to, by the wall clock. Null or absent if it cannot be told. */
   modifiedAtMs?(path: string): number | null
-  modifiedAtMsLater?(path: string): Promise<number | null>
+  modifiedAtMsAsync?(path: string): Promise<number | null>
   /** How large the volume of this disk is, and how full. Null or absent if it cannot be told. */
   volume?(): Promise<VolumeSize | null>
   /**
@@ -71,19 +71,19 @@ export interface OpenOptions {
 }
 
 /** A disk that can work off the event loop. Its caller makes calls that touch the same names one after the other. */
-export interface LaterDisk extends Disk {
-  open(path: string, options?: OpenOptions): LaterFile
-  openLater(path: string, options?: OpenOptions): Promise<LaterFile>
-  makeDirectoryLater(directory: string): Promise<void>
-  renameLater(from: string, to: string): Promise<void>
-  removeFileLater(path: string): Promise<void>
-  writeFileAtomicLater(path: string, content: Uint8Array): Promise<void>
+export interface AsyncDisk extends Disk {
+  open(path: string, options?: OpenOptions): AsyncFile
+  openAsync(path: string, options?: OpenOptions): Promise<AsyncFile>
+  makeDirectoryAsync(directory: string): Promise<void>
+  renameAsync(from: string, to: string): Promise<void>
+  removeFileAsync(path: string): Promise<void>
+  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void>
 }
 
-export interface LaterFile extends DiskFile {
+export interface AsyncFile extends DiskFile {
   /** Works like `append`. The parts must not change before it resolves. */
-  appendLater(parts: readonly Uint8Array[]): Promise<void>
-  truncateLater(sizeBytes: number): Promise<void>
+  appendAsync(parts: readonly Uint8Array[]): Promise<void>
+  truncateAsync(sizeBytes: number): Promise<void>
 }
 
 export interface VolumeSize {
@@ -108,7 +108,7 @@ export interface DiskFile {
   /** Returns up to `lengthBytes` from `position`, fewer at the end of the file; the caller owns the result. */
   read(position: number, lengthBytes: number): Uint8Array
   /** Works like `read`, off the event loop. */
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array>
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
   truncate(sizeBytes: number): void
   /** Everything appended before the call is durable when it resolves. */
   sync(): Promise<void>

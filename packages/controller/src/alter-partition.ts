@@ -20,7 +20,7 @@ import { changePartition, type PartitionTarget, targetIn } from './partition-cha
 
 type AlterPartition = ControllerRequests['alterPartition']
 type Item = AlterPartition['request']['partitions'][number]
-type Answer = AlterPartition['response']['partitions'][number]
+type PartitionResponse = AlterPartition['response']['partitions'][number]
 
 /** A leader sends this broker epoch for a member that has not fetched from it. It is then not checked (KIP-903). */
 const unknownEpoch = -1
@@ -81,11 +81,11 @@ function decideItem(
   cluster: Cluster,
   brokerId: BrokerId,
   item: Item,
-): { readonly record: MetadataRecord | null; readonly answer: Answer } {
+): { readonly record: MetadataRecord | null; readonly response: PartitionResponse } {
   const name = { topicId: item.topicId, partition: item.partition }
   const failed = (error: keyof typeof errorCodes) => ({
     record: null,
-    answer: {
+    response: {
       ...name,
       errorCode: errorCodes[error],
       leader: -1,
@@ -116,7 +116,7 @@ function decideItem(
   const leader = record?.leader ?? partition.leader
   // A leader that did not give up can lose leadership here only because its request completed a reassignment.
   const isMoved = leader !== brokerId && !givesUp(brokerId, item)
-  const answer = {
+  const response = {
     ...name,
     errorCode: isMoved ? errorCodes.NEW_LEADER_ELECTED : errorCodes.NONE,
     leader,
@@ -124,7 +124,7 @@ function decideItem(
     isr: record?.isr ?? partition.isr,
     partitionEpoch: partition.partitionEpoch + (record === null ? 0 : 1),
   }
-  return { record, answer }
+  return { record, response }
 }
 
 /** A leader asks for other ISRs, or a replica asks for an ISR without itself. Each partition is decided by itself. */
@@ -135,15 +135,15 @@ export function alterPartition(
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   if (isFailure(epoch)) return { records: [], response: { ...epoch, partitions: [] } }
   const records: MetadataRecord[] = []
-  const partitions: Answer[] = []
+  const partitions: PartitionResponse[] = []
   const seen = new Set<string>()
   for (const item of request.partitions) {
     const key = `${item.topicId}/${item.partition}`
-    const { record, answer } = decideItem(cluster, request.brokerId, item)
+    const { record, response } = decideItem(cluster, request.brokerId, item)
     const isRepeated = seen.has(key)
     seen.add(key)
     if (record !== null && !isRepeated) records.push(record)
-    partitions.push(isRepeated ? { ...answer, errorCode: errorCodes.INVALID_REQUEST } : answer)
+    partitions.push(isRepeated ? { ...response, errorCode: errorCodes.INVALID_REQUEST } : response)
   }
   return { records, response: { ...success, partitions } }
 }

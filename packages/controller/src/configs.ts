@@ -253,7 +253,7 @@ export function alterConfigs(
   { resources, validateOnly }: AlterConfigs['request'],
 ): Decision<AlterConfigs['response']> {
   const records: MetadataRecord[] = []
-  const answers: AlterConfigs['response']['resources'][number][] = []
+  const responses: AlterConfigs['response']['resources'][number][] = []
   const keyOf = (each: Resource): string => configKey(each.resourceType, each.resourceName)
   const twice = repeated(resources.map(keyOf))
   for (const resource of resources) {
@@ -267,8 +267,9 @@ export function alterConfigs(
         : isTooMuch
           ? tooManyRecords
           : decided.outcome
-    answers.push({ ...outcome, resourceType, resourceName })
+    responses.push({ ...outcome, resourceType, resourceName })
   }
-  if (validateOnly || records.length === 0) return { records: [], response: { resources: answers } }
-  return { records: withConsequences(cluster, records), response: { resources: answers } }
+  if (validateOnly || records.length === 0)
+    return { records: [], response: { resources: responses } }
+  return { records: withConsequences(cluster, records), response: { resources: responses } }
 }

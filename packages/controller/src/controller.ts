@@ -75,7 +75,7 @@ type RequestOf<K extends Kind> = ControllerRequests[K]['request']
 type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
 type Command = { [K in Kind]: { readonly kind: K; readonly request: RequestOf<K> } }[Kind]
 
-interface ParkedAnswer {
+interface ParkedResponse {
   readonly response: ResponseOf<Kind>
   readonly resolve: (response: ResponseOf<Kind>) => void
   readonly reject: (error: ClusterError) => void
@@ -98,7 +98,7 @@ interface Term {
   cancelTakeOverTimer: (() => void) | null
   /** Brokers whose session is over, and that are being fenced. */
   readonly expired: Set<BrokerId>
-  readonly waiters: OffsetWaiters<ParkedAnswer>
+  readonly waiters: OffsetWaiters<ParkedResponse>
   /** The entries below this offset are committed, so responses that rely only on them need not wait. */
   committedEnd: Offset
   /** The end of the last entry that this controller has appended. `view` includes all entries below it. */
@@ -109,7 +109,7 @@ interface Term {
 }
 
 /** At most this many responses, of about 1 kB each, wait for the quorum. With more, the quorum is stuck. */
-const parkedAnswersMax = 10_000
+const parkedResponsesMax = 10_000
 
 /**
  * A wake-up that is late by this part of a session means that this process stood still. Heartbeats of brokers wait
@@ -207,9 +207,9 @@ export class Controller {
       hasTakenOver: false,
       takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
       cancelTakeOverTimer: null,
-      waiters: new OffsetWaiters<ParkedAnswer>((answer, outcome) => {
-        if (outcome === 'passed') answer.resolve(answer.response)
-        else answer.reject(leadershipLost())
+      waiters: new OffsetWaiters<ParkedResponse>((response, outcome) => {
+        if (outcome === 'passed') response.resolve(response.response)
+        else response.reject(leadershipLost())
       }),
       committedEnd: image.endOffset,
       pendingEnd: image.endOffset,
@@ -262,7 +262,7 @@ export class Controller {
   request<K extends Kind>(kind: K, request: RequestOf<K>): Promise<ResponseOf<K>> {
     const term = this.#term
     if (term === null) return Promise.reject(notController())
-    if (term.waiters.count >= parkedAnswersMax) {
+    if (term.waiters.count >= parkedResponsesMax) {
       const error = new ClusterError('RPC_UNAVAILABLE', 'too many requests wait for the quorum')
       return Promise.reject(error)
     }
@@ -275,7 +275,7 @@ export class Controller {
       return Promise.resolve(decision.response as ResponseOf<K>)
     }
     return new Promise((resolve, reject) => {
-      const parked = { response: decision.response, resolve, reject } as unknown as ParkedAnswer
+      const parked = { response: decision.response, resolve, reject } as unknown as ParkedResponse
       term.waiters.park(end, parked)
     })
   }

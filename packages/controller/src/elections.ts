@@ -56,11 +56,11 @@ export function electLeaders(
   { kind, partitions }: ElectLeaders['request'],
 ): Decision<ElectLeaders['response']> {
   const records: MetadataRecord[] = []
-  const answers: ElectLeaders['response']['partitions'][number][] = []
+  const responses: ElectLeaders['response']['partitions'][number][] = []
   const decide = (named: NamedPartition): void => {
     const { record, outcome } = elect(cluster, kind, named)
     if (record !== null) records.push(record)
-    answers.push({ ...outcome, topic: named.topicName, partition: named.partition.partition })
+    responses.push({ ...outcome, topic: named.topicName, partition: named.partition.partition })
   }
   if (partitions === null) {
     const { imbalanced, leaderless } = cluster.index
@@ -68,7 +68,7 @@ export function electLeaders(
       if (records.length === recordsPerOperationMax) break
       decide(named)
     }
-    return { records, response: { ...success, partitions: answers } }
+    return { records, response: { ...success, partitions: responses } }
   }
   const seen = new Set<string>()
   for (const { topic, partition } of partitions) {
@@ -80,15 +80,15 @@ export function electLeaders(
         image === undefined
           ? `No such topic as ${topic}`
           : `No such partition as ${topic}-${partition}`
-      answers.push({ ...failure('UNKNOWN_TOPIC_OR_PARTITION', message), topic, partition })
+      responses.push({ ...failure('UNKNOWN_TOPIC_OR_PARTITION', message), topic, partition })
     } else if (records.length === recordsPerOperationMax) {
-      answers.push({ ...tooManyRecords, topic, partition })
+      responses.push({ ...tooManyRecords, topic, partition })
     } else if (!seen.has(key)) {
       seen.add(key)
       decide({ topicId: image.id, topicName: topic, partition: found })
     }
   }
-  return { records, response: { ...success, partitions: answers } }
+  return { records, response: { ...success, partitions: responses } }
 }
 
 /**

@@ -16,7 +16,7 @@ export interface ControllerMetrics {
   readonly topicsToDeleteCount: number
   readonly replicasToDeleteCount: number
   readonly replicasIneligibleToDeleteCount: number
-  readonly pendingAnswerCount: number
+  readonly pendingResponseCount: number
 }
 
 export const metricsWhenInactive: ControllerMetrics = Object.freeze({
@@ -30,14 +30,14 @@ export const metricsWhenInactive: ControllerMetrics = Object.freeze({
   topicsToDeleteCount: 0,
   replicasToDeleteCount: 0,
   replicasIneligibleToDeleteCount: 0,
-  pendingAnswerCount: 0,
+  pendingResponseCount: 0,
 })
 
 /** The cost grows with the number of brokers and deletions, but not with that of partitions. */
 export function metricsOf(
   image: Image,
   index: ClusterIndex,
-  pendingAnswerCount: number,
+  pendingResponseCount: number,
 ): ControllerMetrics {
   let fencedBrokerCount = 0
   for (const broker of image.brokers.values()) if (broker.fenced) fencedBrokerCount++
@@ -58,6 +58,6 @@ export function metricsOf(
     topicsToDeleteCount: index.deletingTopicCount,
     replicasToDeleteCount,
     replicasIneligibleToDeleteCount,
-    pendingAnswerCount,
+    pendingResponseCount,
   }
 }

@@ -120,7 +120,7 @@ export function alterPartitionReassignments(
 ): Decision<Alter['response']> {
   const records: MetadataRecord[] = []
   const twice = repeated(partitions.map(keyOf))
-  const answers = partitions.map(item => {
+  const responses = partitions.map(item => {
     const { topic, partition } = item
     const answer = (outcome: Outcome) => ({ ...outcome, topic, partition })
     if (twice.has(keyOf(item))) {
@@ -131,5 +131,5 @@ export function alterPartitionReassignments(
     if (record !== null) records.push(record)
     return answer(outcome)
   })
-  return { records, response: { ...success, partitions: answers } }
+  return { records, response: { ...success, partitions: responses } }
 }

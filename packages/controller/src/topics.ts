@@ -137,7 +137,7 @@ export function createTopics(
   { topics, validateOnly }: CreateTopics['request'],
 ): Decision<CreateTopics['response']> {
   const records: MetadataRecord[] = []
-  const answers: CreateTopics['response']['topics'][number][] = []
+  const responses: CreateTopics['response']['topics'][number][] = []
   const twice = repeated(topics.map(topic => topic.name))
   const answered = new Set<string>()
   const created = new Map<string, string>()
@@ -151,18 +151,18 @@ export function createTopics(
     if (twice.has(topic.name)) {
       if (answered.has(topic.name)) continue
       answered.add(topic.name)
-      answers.push({ ...failure('INVALID_REQUEST', 'Duplicate topic name.'), ...failed })
+      responses.push({ ...failure('INVALID_REQUEST', 'Duplicate topic name.'), ...failed })
       continue
     }
     const decided = createTopic(cluster, topic, recordsPerOperationMax - records.length, created)
     const [first] = decided.records
     if (first?.kind !== 'topic') {
-      answers.push({ ...decided.outcome, ...failed })
+      responses.push({ ...decided.outcome, ...failed })
       continue
     }
     created.set(collisionKey(topic.name), topic.name)
     records.push(...decided.records)
-    answers.push({
+    responses.push({
       ...success,
       name: topic.name,
       topicId: validateOnly ? zeroUuid : first.topicId,
@@ -170,7 +170,7 @@ export function createTopics(
       replicationFactor: decided.planned?.assignments?.[0]?.length ?? -1,
     })
   }
-  return { records: validateOnly ? [] : records, response: { topics: answers } }
+  return { records: validateOnly ? [] : records, response: { topics: responses } }
 }
 
 type MorePartitions = CreatePartitions['request']['topics'][number]
@@ -231,8 +231,8 @@ export function createPartitions(
       }
     }
   }
-  const answers = [...outcomes].map(([name, outcome]) => ({ ...outcome, name }))
-  return { records: validateOnly ? [] : records, response: { topics: answers } }
+  const responses = [...outcomes].map(([name, outcome]) => ({ ...outcome, name }))
+  return { records: validateOnly ? [] : records, response: { topics: responses } }
 }
 
 function findTopic(
@@ -261,7 +261,7 @@ export function deleteTopics(
   const disabled = failure('TOPIC_DELETION_DISABLED', 'Topic deletion is disabled.')
   const found = topics.map(request => ({ request, topic: findTopic(cluster, request) }))
   const twice = repeated(found.flatMap(({ topic }) => ('id' in topic ? [topic.id] : [])))
-  const answers = found.map(({ request, topic }) => {
+  const responses = found.map(({ request, topic }) => {
     const name = request.name ?? ('id' in topic ? topic.name : null)
     const topicId = request.topicId ?? ('id' in topic ? topic.id : zeroUuid)
     const answer = (outcome: Outcome) => ({ ...outcome, name, topicId })
@@ -274,5 +274,5 @@ export function deleteTopics(
     records.push(...removeTopic(cluster, topic))
     return answer(success)
   })
-  return { records, response: { topics: answers } }
+  return { records, response: { topics: responses } }
 }

@@ -63,8 +63,8 @@ test.each([
 test('a former incarnation of a leader changes nothing', async () => {
   const cluster = await orders()
   const request = { brokerId: 1, brokerEpoch: cluster.epoch(1) - 1, partitions: [] }
-  const answer = await cluster.ask('alterPartition', request)
-  expect(nameOf(answer.errorCode)).toBe('STALE_BROKER_EPOCH')
+  const response = await cluster.ask('alterPartition', request)
+  expect(nameOf(response.errorCode)).toBe('STALE_BROKER_EPOCH')
 })
 
 test('a partition named twice in a request is changed once', async () => {

@@ -4,16 +4,16 @@ import { nameOf, TestCluster } from './harness.ts'
 test('a broker registers fenced, its epoch being the offset of its registration', async () => {
   const cluster = await TestCluster.of([])
   const offset = cluster.log.nextOffset
-  const answer = await cluster.register(1)
-  expect(answer).toMatchObject({ errorCode: 0, brokerEpoch: offset })
+  const response = await cluster.register(1)
+  expect(response).toMatchObject({ errorCode: 0, brokerEpoch: offset })
   expect(cluster.image.brokers.get(1)).toMatchObject({ epoch: offset, fenced: true })
 })
 
 test('a broker of another cluster is refused', async () => {
   const cluster = await TestCluster.of([])
   const request = cluster.registration(1, { clusterId: 'other' })
-  const answer = await cluster.ask('registerBroker', request)
-  expect(nameOf(answer.errorCode)).toBe('INCONSISTENT_CLUSTER_ID')
+  const response = await cluster.ask('registerBroker', request)
+  expect(nameOf(response.errorCode)).toBe('INCONSISTENT_CLUSTER_ID')
   expect(cluster.image.brokers.size).toBe(0)
 })
 
@@ -98,14 +98,14 @@ test.each([
   ['STALE_BROKER_EPOCH', 1, 0],
 ] as const)('a heartbeat is answered %s', async (error, brokerId, brokerEpoch) => {
   const cluster = await TestCluster.of([1])
-  const answer = await cluster.ask('heartbeat', {
+  const response = await cluster.ask('heartbeat', {
     brokerId,
     brokerEpoch,
     metadataOffset: 100,
     wantFence: false,
     wantShutDown: false,
   })
-  expect(nameOf(answer.errorCode)).toBe(error)
+  expect(nameOf(response.errorCode)).toBe(error)
 })
 
 test('heartbeats leave nothing in the log', async () => {
@@ -256,8 +256,8 @@ test('producer ids are given out in blocks, once', async () => {
   expect(await ask()).toMatchObject({ errorCode: 0, firstProducerId: 0, count: 1000 })
   expect(await ask()).toMatchObject({ firstProducerId: 1000, count: 1000 })
   const next = cluster.successor()
-  const answer = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
-  expect(answer.firstProducerId).toBe(2000)
+  const response = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch })
+  expect(response.firstProducerId).toBe(2000)
   const stale = await next.ask('allocateProducerIds', { brokerId: 1, brokerEpoch: brokerEpoch - 1 })
   expect(nameOf(stale.errorCode)).toBe('STALE_BROKER_EPOCH')
 })

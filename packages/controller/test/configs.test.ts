@@ -24,8 +24,8 @@ async function alter(
   resources: readonly Resource[],
   validateOnly = false,
 ): Promise<readonly string[]> {
-  const answer = await cluster.ask('alterConfigs', { resources, validateOnly })
-  return answer.resources.map(each => nameOf(each.errorCode))
+  const response = await cluster.ask('alterConfigs', { resources, validateOnly })
+  return response.resources.map(each => nameOf(each.errorCode))
 }
 
 const quorumOf = (nodeId: number): ControllerRequests['describeQuorum']['response'] => {

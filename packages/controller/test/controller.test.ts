@@ -13,9 +13,9 @@ const createOrders = {
 } as const
 const create = ({ controller }: TestCluster) => controller.request('createTopics', createOrders)
 
-const codeOf = async (answer: Promise<unknown>): Promise<string> => {
+const codeOf = async (response: Promise<unknown>): Promise<string> => {
   try {
-    await answer
+    await response
     return 'answered'
   } catch (error) {
     return error instanceof ClusterError ? error.code : String(error)
@@ -23,9 +23,9 @@ const codeOf = async (answer: Promise<unknown>): Promise<string> => {
 }
 
 /** True if the answer is there, without waiting for it. */
-async function isSettled(answer: Promise<unknown>): Promise<boolean> {
+async function isSettled(response: Promise<unknown>): Promise<boolean> {
   const pending = Symbol('pending')
-  return (await Promise.race([answer, Promise.resolve(pending)])) !== pending
+  return (await Promise.race([response, Promise.resolve(pending)])) !== pending
 }
 
 test('a controller that is not active answers nothing', async () => {
@@ -37,11 +37,11 @@ test('a controller that is not active answers nothing', async () => {
 
 test('an answer waits until what it says is committed', async () => {
   const cluster = await TestCluster.of([1])
-  const answer = create(cluster)
-  expect(await isSettled(answer)).toBe(false)
-  expect(cluster.controller.metrics.pendingAnswerCount).toBe(1)
+  const response = create(cluster)
+  expect(await isSettled(response)).toBe(false)
+  expect(cluster.controller.metrics.pendingResponseCount).toBe(1)
   cluster.commit()
-  expect(await answer).toMatchObject({ topics: [{ errorCode: 0 }] })
+  expect(await response).toMatchObject({ topics: [{ errorCode: 0 }] })
 })
 
 test('an answer that is based on what is not committed yet waits, too', async () => {
@@ -56,16 +56,16 @@ test('an answer that is based on what is not committed yet waits, too', async ()
 
 test('an answer without records is given at once when all is committed', async () => {
   const cluster = await TestCluster.of([1])
-  const answer = cluster.controller.request('createTopics', { ...createOrders, topics: [] })
-  expect(await isSettled(answer)).toBe(true)
+  const response = cluster.controller.request('createTopics', { ...createOrders, topics: [] })
+  expect(await isSettled(response)).toBe(true)
 })
 
 test('losing leadership fails what is parked and forgets what was pending', async () => {
   const cluster = await TestCluster.of([1])
   const { endOffset } = cluster.image
-  const answer = create(cluster)
+  const response = create(cluster)
   cluster.controller.resign()
-  expect(await codeOf(answer), 'whether it took effect is unknown').toBe('RPC_UNAVAILABLE')
+  expect(await codeOf(response), 'whether it took effect is unknown').toBe('RPC_UNAVAILABLE')
   expect(await codeOf(create(cluster))).toBe('NOT_CONTROLLER')
   // The entry was lost with the leadership: the next leader's log ends before it.
   cluster.log.entries.pop()
@@ -290,9 +290,9 @@ test('a change of voters whose leader is deposed has an unknown outcome', async 
   const cluster: TestCluster = await TestCluster.of([], {
     config: { changeVoters: () => ({ endOffset: cluster.log.nextOffset + 1 }) },
   })
-  const answer = cluster.controller.request('addRaftVoter', adding)
+  const response = cluster.controller.request('addRaftVoter', adding)
   cluster.controller.resign()
-  await expect(answer).rejects.toMatchObject({ code: 'RPC_UNAVAILABLE' })
+  await expect(response).rejects.toMatchObject({ code: 'RPC_UNAVAILABLE' })
 })
 
 test('a change of voters that cannot begin says why in the words of Kafka, at once', async () => {
@@ -308,8 +308,8 @@ test('a change of voters that cannot begin says why in the words of Kafka, at on
   ])
   for (const [refusal, errorCode] of codes) {
     const cluster = await TestCluster.of([], { config: { changeVoters: () => refusal } })
-    const answer = await cluster.controller.request('addRaftVoter', adding)
-    expect(answer).toEqual({ errorCode, errorMessage: expect.stringMatching(/\.$/) as unknown })
+    const response = await cluster.controller.request('addRaftVoter', adding)
+    expect(response).toEqual({ errorCode, errorMessage: expect.stringMatching(/\.$/) as unknown })
   }
 })
 
@@ -351,6 +351,6 @@ test('metrics count brokers, topics and partitions', async () => {
     topicsToDeleteCount: 1,
     replicasToDeleteCount: 2,
     replicasIneligibleToDeleteCount: 1,
-    pendingAnswerCount: 0,
+    pendingResponseCount: 0,
   })
 })

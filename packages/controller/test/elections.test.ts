@@ -8,8 +8,10 @@ async function elect(
   kind: 'preferred' | 'unclean',
   partitions: Asked,
 ): Promise<readonly string[]> {
-  const answer = await cluster.ask('electLeaders', { kind, partitions })
-  return answer.partitions.map(each => `${each.topic}-${each.partition} ${nameOf(each.errorCode)}`)
+  const response = await cluster.ask('electLeaders', { kind, partitions })
+  return response.partitions.map(
+    each => `${each.topic}-${each.partition} ${nameOf(each.errorCode)}`,
+  )
 }
 
 const asked = (topic: string, partition = 0): Asked => [{ topic, partition }]

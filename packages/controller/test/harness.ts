@@ -141,9 +141,9 @@ export class TestCluster {
     kind: K,
     request: Requests[K]['request'],
   ): Promise<Requests[K]['response']> {
-    const answer = this.controller.request(kind, request)
+    const response = this.controller.request(kind, request)
     this.commit()
-    return await answer
+    return await response
   }
 
   /** Another process that says it is this broker, on a data directory of its own. */
@@ -246,9 +246,9 @@ export class TestCluster {
         },
       ],
     })
-    const [answer] = topics
-    assert(answer?.errorCode === errorCodes.NONE, `topic ${name}: ${answer?.errorMessage}`)
-    return answer.topicId
+    const [response] = topics
+    assert(response?.errorCode === errorCodes.NONE, `topic ${name}: ${response?.errorMessage}`)
+    return response.topicId
   }
 
   partition(name: string, number: number): PartitionImage {

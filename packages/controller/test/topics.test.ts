@@ -22,8 +22,8 @@ async function create(
   topics: readonly NewTopic[],
   validateOnly = false,
 ): Promise<readonly string[]> {
-  const answer = await cluster.ask('createTopics', { topics, validateOnly })
-  return answer.topics.map(each => nameOf(each.errorCode))
+  const response = await cluster.ask('createTopics', { topics, validateOnly })
+  return response.topics.map(each => nameOf(each.errorCode))
 }
 
 test('a topic is created in one entry: the topic, its partitions, its configs', async () => {
@@ -183,8 +183,8 @@ test.each<[string, More]>([
 ])('adding partitions is answered %s: %j', async (error, request) => {
   const cluster = await TestCluster.of([1, 2, 3])
   await cluster.topic('orders', [[1, 2]])
-  const answer = await cluster.ask('createPartitions', { validateOnly: false, topics: [request] })
-  expect(answer.topics.map(each => nameOf(each.errorCode))).toEqual([error])
+  const response = await cluster.ask('createPartitions', { validateOnly: false, topics: [request] })
+  expect(response.topics.map(each => nameOf(each.errorCode))).toEqual([error])
   const partitions = cluster.image.topicsByName.get('orders')?.partitions ?? []
   expect(partitions).toHaveLength(error === 'NONE' ? request.count : 1)
   expect(partitions.every(each => each.replicas.length === 2)).toBe(true)

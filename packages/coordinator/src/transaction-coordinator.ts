@@ -77,7 +77,7 @@ export class TransactionCoordinator {
       return identityError(errorCodes.COORDINATOR_NOT_AVAILABLE)
     return shard.serve(
       request,
-      (current, circumstances) => decideInit(current, request, circumstances),
+      (current, context) => decideInit(current, request, context),
       identityError,
     )
   }
@@ -98,7 +98,7 @@ export class TransactionCoordinator {
       return forAll(errorCodes.NONE)
     return shard.serve(
       request,
-      (current, circumstances) => decideAdd(current, request, circumstances, mayBeDeposed),
+      (current, context) => decideAdd(current, request, context, mayBeDeposed),
       forAll,
     )
   }
@@ -109,7 +109,7 @@ export class TransactionCoordinator {
     if (typeof shard === 'number') return identityError(shard)
     return shard.serve(
       request,
-      (current, circumstances) => decideEnd(current, request, circumstances),
+      (current, context) => decideEnd(current, request, context),
       identityError,
     )
   }

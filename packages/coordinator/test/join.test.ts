@@ -199,8 +199,8 @@ test('a client that vanishes between JoinGroup and SyncGroup does not hold the o
 
 test('a JoinGroup that is repeated because its answer got lost changes nothing', async () => {
   const { memberId, joined } = await joinWithId(world)
-  const answer = await world.wait(joined)
-  expect(await world.join({ memberId })).toEqual(answer)
+  const response = await world.wait(joined)
+  expect(await world.join({ memberId })).toEqual(response)
   expect(world.groupState).toBe('CompletingRebalance')
 })
 

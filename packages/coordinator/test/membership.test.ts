@@ -25,9 +25,9 @@ test("the table of states is Kafka's, and no other step is taken", () => {
 test('the assignment of the leader reaches every member, and only after it is stored', async () => {
   const { world, leader, follower, generationId } = await joinedPair()
   world.log.faults.delayMs = () => null
-  const answers: string[] = []
+  const responses: string[] = []
   const note = (who: string) => (response: { errorCode: number; assignment: Uint8Array }) =>
-    void answers.push(
+    void responses.push(
       `${who} ${response.errorCode} ${new TextDecoder().decode(response.assignment)}`,
     )
   void world.sendSync({ generationId, memberId: follower.memberId }).then(note('follower'))
@@ -38,10 +38,10 @@ test('the assignment of the leader reaches every member, and only after it is st
   ]
   void world.sendSync({ generationId, memberId: leader.memberId, assignments }).then(note('leader'))
   await world.clock.run(1000)
-  expect(answers).toEqual([])
+  expect(responses).toEqual([])
   world.log.replicate()
   await world.clock.run(1)
-  expect(answers.sort()).toEqual(['follower 0 right', 'leader 0 left'])
+  expect(responses.sort()).toEqual(['follower 0 right', 'leader 0 left'])
   const stored = world.log.records().at(-1)
   expect(stored?.kind === 'group' && stored.value?.members.map(member => member.memberId)).toEqual([
     leader.memberId,

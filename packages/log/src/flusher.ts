@@ -158,7 +158,7 @@ export class Flusher {
   async #namesSynced(): Promise<void> {
     while (this.#namesUnderWay !== null || this.#isNew || this.#isDirectoryDirty) {
       if (this.#isAbandoned) return
-      this.#namesUnderWay ??= this.#syncNamesLater().finally(() => {
+      this.#namesUnderWay ??= this.#syncNamesAsync().finally(() => {
         this.#namesUnderWay = null
       })
       await this.#namesUnderWay
@@ -166,7 +166,7 @@ export class Flusher {
   }
 
   /** This works off the event loop, which the first flushes of thousands of new logs would stop for seconds. */
-  async #syncNamesLater(): Promise<void> {
+  async #syncNamesAsync(): Promise<void> {
     const isNew = this.#isNew
     this.#isNew = false
     this.#isDirectoryDirty = false
@@ -180,7 +180,7 @@ export class Flusher {
     if (this.#isAbandoned) return
     const { directory } = this.#segments
     // Both files are opened before the first wait, because the directory may be renamed meanwhile.
-    const names = this.#context.disk.syncDirectoryLater(directory)
+    const names = this.#context.disk.syncDirectoryAsync(directory)
     await Promise.all([names, isNew && this.#syncIdentity(directory)])
   }
 

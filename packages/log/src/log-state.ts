@@ -122,7 +122,7 @@ export function guarded<T>(state: LogState, work: () => T): T {
  */
 export function prepare(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
   if (state.log.isClosed || state.context.failed !== null) return null
-  const result = guarded(state, () => state.segments.readLater(begin))
+  const result = guarded(state, () => state.segments.readAsync(begin))
   if (!(result instanceof Promise)) return null
   return result.then(
     () => undefined,

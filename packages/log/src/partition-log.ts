@@ -361,11 +361,11 @@ export class PartitionLog {
   }
 
   /** Works like `fetch`. The result holds only while `version` is the same as before the call. */
-  async fetchLater(offset: Offset, limits: FetchLimits): Promise<Fetched> {
+  async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched> {
     const state = this.#state
     if (state.segments === null) return nothingFetched(limits)
     const { version } = this
-    return state.segments.readLater(function* () {
+    return state.segments.readAsync(function* () {
       const isThere = offset >= state.logStartOffset && state.segments.version === version
       return isThere ? yield* readFetch(state, offset, limits) : nothingFetched(limits)
     })
@@ -434,8 +434,8 @@ export class PartitionLog {
     return readNow(this.#find('largest'))
   }
 
-  async offsetForTimestampLater(timestampMs: number | 'largest'): Promise<RecordPosition | null> {
-    return this.#state.segments?.readLater(() => this.#find(timestampMs)) ?? null
+  async offsetForTimestampAsync(timestampMs: number | 'largest'): Promise<RecordPosition | null> {
+    return this.#state.segments?.readAsync(() => this.#find(timestampMs)) ?? null
   }
 
   *#find(timestampMs: number | 'largest'): Reading<RecordPosition | null> {

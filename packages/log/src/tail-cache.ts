@@ -1,4 +1,4 @@
-import { emptyBytes, lend, letGo, passOn, share, type Offset } from '@trimaran/common'
+import { emptyBytes, lend, release, markOwned, share, type Offset } from '@trimaran/common'
 import type { ReadLimits } from './segment/segment.ts'
 
 /** Bytes of recent batches that a log keeps: twice what a producer has under way on one partition. */
@@ -163,7 +163,7 @@ export class TailCache {
       joined.set(part, to)
       to += part.length
     }
-    return passOn(joined)
+    return markOwned(joined)
   }
 
   clear(): void {
@@ -211,7 +211,7 @@ export class TailCache {
     this.#batches[this.#first++] = goneBatch
     if (this.#batches[this.#first]?.block !== block) {
       this.#sizeBytes -= block.bytes.length
-      letGo(block.bytes)
+      release(block.bytes)
     }
     // The list is cut seldom, because shifting a long one for every batch would cost more than the batch.
     if (this.#first * 2 < this.#batches.length) return

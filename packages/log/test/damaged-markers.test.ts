@@ -7,7 +7,7 @@ function problemOf(bytes: Uint8Array, visit: (batch: ScannedBatch) => boolean): 
   const file = {
     path: 'log',
     read: (at: number, length: number) => bytes.subarray(at, at + length),
-    readLater: () => Promise.reject(new Error('the scan reads at once')),
+    readAsync: () => Promise.reject(new Error('the scan reads at once')),
   }
   const range = { from: 0, to: bytes.length, minOffset: 0, verify: false }
   return readNow(scanBatches(file, range, visit)).problem

@@ -322,8 +322,8 @@ class Fuzz {
     const { model } = this
     for (const epoch of new Set(model.batches.map(one => one.partitionLeaderEpoch))) {
       const later = model.batches.find(one => one.partitionLeaderEpoch > epoch)
-      const answer = this.bench.log.endOffsetForEpoch(epoch)
-      expect(answer).toEqual({ epoch, endOffset: later?.baseOffset ?? model.endOffset })
+      const response = this.bench.log.endOffsetForEpoch(epoch)
+      expect(response).toEqual({ epoch, endOffset: later?.baseOffset ?? model.endOffset })
     }
   }
 

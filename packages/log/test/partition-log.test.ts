@@ -1,4 +1,4 @@
-import { giveBack } from '@trimaran/common'
+import { free } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, renewCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -158,11 +158,11 @@ test('a block that has left the tail is freed as soon as its last reader is done
   const read = () => bench.read(0, { minOneBatch: true })
   const [first, second] = [read(), read()]
   const before = Buffer.from(second)
-  giveBack(first)
+  free(first)
   for (let number = 0; number < 5; number++) bench.append({ valueBytes: 300_000 })
   expect(second.length).toBeGreaterThan(300_000)
   expect(before.equals(second)).toBe(true)
-  giveBack(second)
+  free(second)
   expect(second.buffer.byteLength).toBe(0)
 })
 
@@ -184,13 +184,13 @@ test('a sequential reader needs one read of the file for each answer', () => {
   bench.read(0, { maxBytes: 2000 })
   const reads = bench.count('read')
   let offset = 0
-  let answers = 0
+  let responses = 0
   while (offset < 150) {
     const bytes = bench.read(offset, { maxBytes: 2000 })
     offset = (offsetsIn(bytes).at(-1) as number) + 1
-    answers++
+    responses++
   }
-  expect(reads()).toBe(answers)
+  expect(reads()).toBe(responses)
 })
 
 test('a segment is rolled before it would grow too large', () => {

@@ -32,7 +32,7 @@ class WatchedDisk extends SimDisk {
     return super.readFile(path)
   }
 
-  async readFileLater(path: string): Promise<Uint8Array> {
+  async readFileAsync(path: string): Promise<Uint8Array> {
     return this.content(path)
   }
 }
@@ -59,7 +59,7 @@ async function prepared(prepare: () => Promise<void> | null): Promise<void> {
 test('the first fetch from an old segment loads its indexes and its records off the loop', async () => {
   const { log, disk } = await filled()
   expect(log.isInMemory(5, 'replica')).toBe(false)
-  expect(offsetsOf((await log.fetchLater(5, limits)).records)).toEqual([5, 6, 7])
+  expect(offsetsOf((await log.fetchAsync(5, limits)).records)).toEqual([5, 6, 7])
   expect(disk.waits).toEqual([])
 })
 
@@ -67,7 +67,7 @@ test('a lost index is rebuilt off the loop, once for all who wait for it', async
   const { bench, log, disk } = await filled()
   disk.removeFile(bench.path(4, 'timeindex'))
   disk.removeFile(bench.path(8, 'snapshot'))
-  const fetched = await Promise.all([5, 6, 7].map(offset => log.fetchLater(offset, limits)))
+  const fetched = await Promise.all([5, 6, 7].map(offset => log.fetchAsync(offset, limits)))
   expect(fetched.map(({ records }) => offsetsOf(records))).toEqual([[5, 6, 7], [6, 7], [7]])
   expect(bench.events.filter(({ phrase }) => phrase === 'segment indexes rebuilt')).toHaveLength(1)
   expect(disk.waits).toEqual([])
@@ -75,8 +75,8 @@ test('a lost index is rebuilt off the loop, once for all who wait for it', async
 
 test('lookups by time read off the loop', async () => {
   const { log, disk } = await filled()
-  expect(await log.offsetForTimestampLater(firstMs + 22)).toMatchObject({ offset: 22 })
-  expect(await log.offsetForTimestampLater('largest')).toMatchObject({ offset: 49 })
+  expect(await log.offsetForTimestampAsync(firstMs + 22)).toMatchObject({ offset: 22 })
+  expect(await log.offsetForTimestampAsync('largest')).toMatchObject({ offset: 49 })
   expect(disk.waits).toEqual([])
 })
 
@@ -88,7 +88,7 @@ test('aborted transactions are looked up off the loop, with the records that the
   bench.log.roll()
   await bench.restart()
   disk.waits = []
-  const fetched = await bench.log.fetchLater(50, { ...limits, reader: 'readCommitted' })
+  const fetched = await bench.log.fetchAsync(50, { ...limits, reader: 'readCommitted' })
   expect(fetched.abortedTransactions).toEqual([{ producerId: 2, firstOffset: 50 }])
   expect(disk.waits).toEqual([])
 })
@@ -133,7 +133,7 @@ test('compaction is planned and done off the loop', async () => {
   const { log, disk } = await filled({ config })
   await prepared(() => log.prepareCompaction(50, firstMs + 5000))
   const pass = must(log.startCompaction(50, firstMs + 5000), 'the whole log is dirty')
-  while (await pass.stepLater());
+  while (await pass.stepAsync());
   expect(log.firstDirtyOffset).toBe(48)
   expect(disk.waits).toEqual([])
 })
@@ -144,7 +144,7 @@ test('a step of compaction ends only when the disk has done what it asked for', 
   Object.assign(disk, { settled: () => writing })
   const pass = must(log.startCompaction(50, firstMs), 'the whole log is dirty')
   let hasEnded = false
-  const step = pass.stepLater().then(() => (hasEnded = true))
+  const step = pass.stepAsync().then(() => (hasEnded = true))
   await new Promise(resolve => setImmediate(resolve))
   expect(hasEnded).toBe(false)
   endWrite()
@@ -159,8 +159,8 @@ test('a pass that is overtaken does not remove the file of the next one', async 
   const second = must(log.startCompaction(50, firstMs), 'it still is')
   expect(isCopying()).toBe(false)
   while (!isCopying()) second.step()
-  expect(await first.stepLater()).toBe(false)
-  while (await second.stepLater());
+  expect(await first.stepAsync()).toBe(false)
+  while (await second.stepAsync());
   expect(log.firstDirtyOffset).toBe(48)
 })
 
@@ -171,7 +171,7 @@ test.each<[string, (log: PartitionLog) => void]>([
 ])('a fetch gives nothing if the log is %s during its read', async (_, change) => {
   const { log } = await filled()
   log.read(5, limits)
-  const fetching = log.fetchLater(5, limits)
+  const fetching = log.fetchAsync(5, limits)
   change(log)
   if (log.logEndOffset === 5) log.appendAsFollower(batch({ baseOffset: 5, leaderEpoch: 1 }))
   expect((await fetching).records).toHaveLength(0)
@@ -179,14 +179,14 @@ test.each<[string, (log: PartitionLog) => void]>([
 
 test('a lookup by time begins anew if retention takes the segment that it reads', async () => {
   const { log } = await filled({ config: { retentionMs: 100 } })
-  const looking = log.offsetForTimestampLater(firstMs)
+  const looking = log.offsetForTimestampAsync(firstMs)
   log.enforceRetention(50, firstMs + 120)
   expect(await looking).toMatchObject({ offset: 20 })
 })
 
 test('a read of a log that is closed meanwhile ends with an error', async () => {
   const { log } = await filled()
-  const fetching = log.fetchLater(5, limits)
+  const fetching = log.fetchAsync(5, limits)
   log.abandon()
   await expect(fetching).rejects.toEqual(errorWith('STOPPING'))
 })
@@ -231,7 +231,7 @@ test('only offsets far from the end count as cold', async () => {
 
 test('batches that were read for more room are cut to whole ones', async () => {
   const { log } = await filled()
-  const { records } = await log.fetchLater(4, limits)
+  const { records } = await log.fetchAsync(4, limits)
   const within = (maxBytes: number, minOneBatch = false): number[] =>
     offsetsOf(batchesWithin(records, { maxBytes, minOneBatch }))
   expect([within(1000), within(300), within(10), within(10, true)]).toEqual([

@@ -47,10 +47,10 @@ type ReplicaName = {
 /** Expands the changes of a record into legal hops and reports each. Throws AssertionError if no way is legal. */
 export class StateChangeLog {
   /** The listener is null if the hops are checked but not reported. */
-  readonly #tell: TransitionListener | null
+  readonly #notify: TransitionListener | null
 
   constructor(listener: TransitionListener | null = null) {
-    this.#tell = listener
+    this.#notify = listener
   }
 
   broker(
@@ -60,7 +60,7 @@ export class StateChangeLog {
   ): void {
     const from = isBrokerActive(before) ? 'online' : 'offline'
     const to = isBrokerActive(after) ? 'online' : 'offline'
-    if (from !== to) this.#tell?.({ kind: 'replicasOfBroker', brokerId, from, to })
+    if (from !== to) this.#notify?.({ kind: 'replicasOfBroker', brokerId, from, to })
   }
 
   partition(
@@ -76,7 +76,7 @@ export class StateChangeLog {
       const from = derivedReplicaState(before, brokerId, broker)
       const to = derivedReplicaState(after, brokerId, broker)
       const path = replicaPath(from, to)
-      if (path.length === 0 || this.#tell === null) continue
+      if (path.length === 0 || this.#notify === null) continue
       const { partition } = after
       const name = { topicId: topic.id, topicName: topic.name, partition, brokerId }
       this.#replicaHops(name, from, path)
@@ -98,7 +98,7 @@ export class StateChangeLog {
       }
       let from = partitionStateOf(partition)
       for (const to of partitionPath(from, 'nonExistent')) {
-        this.#tellPartition(topic, partition, from, to)
+        this.#notifyPartition(topic, partition, from, to)
         from = to
       }
     }
@@ -125,23 +125,23 @@ export class StateChangeLog {
     const target = partitionStateOf(after)
     if (from === target && before?.leaderEpoch !== after.leaderEpoch) {
       assert(isLegalPartitionTransition(from, target), `no election in state ${from}`)
-      this.#tellPartition(topic, after, from, target)
+      this.#notifyPartition(topic, after, from, target)
     }
     for (const to of partitionPath(from, target)) {
-      this.#tellPartition(topic, after, from, to)
+      this.#notifyPartition(topic, after, from, to)
       from = to
     }
   }
 
-  #tellPartition(
+  #notifyPartition(
     topic: TopicImage,
     { partition, leader, leaderEpoch, isr }: PartitionImage,
     from: PartitionState,
     to: PartitionState,
   ): void {
-    if (this.#tell === null) return
+    if (this.#notify === null) return
     const { id: topicId, name: topicName } = topic
-    this.#tell({
+    this.#notify({
       kind: 'partition',
       topicId,
       topicName,
@@ -157,7 +157,7 @@ export class StateChangeLog {
   #replicaHops(name: ReplicaName, start: ReplicaState, path: readonly ReplicaState[]): void {
     let from = start
     for (const to of path) {
-      this.#tell?.({ kind: 'replica', ...name, from, to })
+      this.#notify?.({ kind: 'replica', ...name, from, to })
       from = to
     }
   }

@@ -19,7 +19,7 @@ export class ConsumeWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedConsume
   readonly #share: Share
-  readonly #tell: (membership: Membership) => void
+  readonly #notify: (membership: Membership) => void
   readonly #tally = new Tally()
   readonly #cluster: LoadCluster
   readonly #settle: PromiseWithResolvers<void>
@@ -33,7 +33,7 @@ export class ConsumeWork implements Work {
   constructor(options: CheckedConsume, share: Share, tell: (membership: Membership) => void) {
     this.#options = options
     this.#share = share
-    this.#tell = tell
+    this.#notify = tell
     this.#cluster = new LoadCluster(options)
     this.#settle = Promise.withResolvers<void>()
     this.done = this.#settle.promise
@@ -111,7 +111,7 @@ export class ConsumeWork implements Work {
       group,
       topics,
       onJoined: (generationId, partitions) =>
-        this.#tell({
+        this.#notify({
           member: index,
           generationId,
           partitions,

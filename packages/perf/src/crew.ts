@@ -104,7 +104,7 @@ export class Crew {
         thread.isDone = true
         this.#beat(thread, message.beat)
         thread.done.resolve()
-        if (this.#endsTogether) this.#tellAll('stop')
+        if (this.#endsTogether) this.#notifyAll('stop')
     }
   }
 
@@ -123,23 +123,23 @@ export class Crew {
     const all = [...this.#memberships.values()]
     if (all.some(each => each.generationId !== membership.generationId)) return
     this.#groupFormedMs = Math.max(...all.map(each => each.atMs)) - this.#startedMs
-    this.#tellAll('formed')
+    this.#notifyAll('formed')
   }
 
-  #tellAll(command: WorkCommand): void {
+  #notifyAll(command: WorkCommand): void {
     for (const { worker } of this.#threads) worker.postMessage(command)
   }
 
   async run(): Promise<CrewResult> {
     const { signal } = this.#options
-    const abort = (): void => this.#tellAll('abort')
+    const abort = (): void => this.#notifyAll('abort')
     signal?.addEventListener('abort', abort)
     let progress: NodeJS.Timeout | null = null
     try {
       if (signal?.aborted === true) abort()
       await Promise.all(this.#threads.map(({ ready }) => ready.promise))
       this.#startedMs = performance.timeOrigin + performance.now()
-      this.#tellAll('start')
+      this.#notifyAll('start')
       progress = this.#report()
       await Promise.all(this.#threads.map(({ done }) => done.promise))
       return {
@@ -181,7 +181,7 @@ export class Crew {
   }
 
   async #dismiss(): Promise<void> {
-    this.#tellAll('abort')
+    this.#notifyAll('abort')
     const late = setTimeout(() => {
       for (const { worker } of this.#threads) void worker.terminate()
     }, farewellMs)

@@ -140,7 +140,7 @@ const cutOff = new Error('cut off')
 export class FetchParser {
   readonly #version: number
   readonly #events: FetchEvents
-  #step: () => void = this.#beginAnswer
+  #step: () => void = this.#beginResponse
   #bytes: Buffer = Buffer.alloc(0)
   #at = 0
   #end = 0
@@ -258,7 +258,7 @@ export class FetchParser {
     }
   }
 
-  #beginAnswer(): void {
+  #beginResponse(): void {
     this.#int32()
     const correlationId = this.#int32()
     this.#tags()
@@ -270,7 +270,7 @@ export class FetchParser {
     this.#throttleMs = throttleMs
     this.#errorCode = errorCode
     this.#topicsLeft = Math.max(0, topics)
-    this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endAnswer
+    this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endResponse
   }
 
   #beginTopic(): void {
@@ -344,12 +344,12 @@ export class FetchParser {
   #endTopic(): void {
     this.#tags()
     this.#topicsLeft--
-    this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endAnswer
+    this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endResponse
   }
 
-  #endAnswer(): void {
+  #endResponse(): void {
     this.#tags()
-    this.#step = this.#beginAnswer
+    this.#step = this.#beginResponse
     this.#events.onEnd(this.#correlationId, this.#errorCode, this.#throttleMs)
   }
 }

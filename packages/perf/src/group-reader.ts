@@ -74,7 +74,7 @@ export class GroupReader {
 
   async #step(): Promise<void> {
     if (this.#member.needsRejoin) {
-      await this.#letGo()
+      await this.#release()
       const assigned = await this.#member.join()
       const committed = await this.#member.committed(assigned)
       this.#owned = assigned.map(({ topic, partition }) =>
@@ -89,7 +89,7 @@ export class GroupReader {
     consumer.start()
   }
 
-  async #letGo(): Promise<void> {
+  async #release(): Promise<void> {
     const consumer = this.#consumer
     if (consumer === null) return
     consumer.close()
@@ -107,7 +107,7 @@ export class GroupReader {
     this.#isClosed = true
     if (this.#check !== null) clearTimeout(this.#check)
     await this.#working
-    await this.#letGo()
+    await this.#release()
     await this.#member.leave()
     await this.#client.close()
   }

@@ -61,11 +61,11 @@ export class LoadCluster {
   }
 
   async #ask(): Promise<void> {
-    const answer = await this.client.metadata([...this.#topics.keys()])
+    const response = await this.client.metadata([...this.#topics.keys()])
     const addresses = new Map(
-      answer.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),
+      response.brokers.map(({ nodeId, host, port }) => [nodeId, { host, port }] as const),
     )
-    for (const topic of answer.topics) {
+    for (const topic of response.topics) {
       if (topic.name === null || topic.errorCode !== errorCodes.NONE) continue
       const leaders = new Map(
         topic.partitions.map(({ partitionIndex, leaderId }) => [partitionIndex, leaderId] as const),
@@ -89,13 +89,13 @@ export class LoadCluster {
   async identity(isIdempotent: boolean): Promise<ProducerIdentity> {
     if (!isIdempotent) return notIdempotent
     return this.client.retry(async () => {
-      const answer = await this.client.request(apis.initProducerId, {
+      const response = await this.client.request(apis.initProducerId, {
         transactionalId: null,
         transactionTimeoutMs: 60_000,
       })
-      if (answer.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(answer.errorCode))
-      return { producerId: answer.producerId, producerEpoch: answer.producerEpoch }
+      if (response.errorCode !== errorCodes.NONE)
+        throw new ConnectionError(outcomeText(response.errorCode))
+      return { producerId: response.producerId, producerEpoch: response.producerEpoch }
     })
   }
 }

@@ -41,7 +41,7 @@ interface Link {
 
 const retryBackoffMs = 100
 /** How much longer than its `maxWaitMs` a broker may take to answer. */
-const answerTimeoutMs = 30_000
+const responseTimeoutMs = 30_000
 
 /** Reads partitions from their leaders: one connection and one fetch under way per broker, as Kafka's consumer. */
 export class LoadConsumer {
@@ -99,14 +99,14 @@ export class LoadConsumer {
     this.#search.close()
     for (const link of this.#links.values()) {
       link.socket?.close()
-      this.#tell(link)
+      this.#notify(link)
     }
   }
 
   checkTimeouts(nowMs: number): void {
     for (const link of this.#links.values()) {
       const { sentMs } = link
-      if (sentMs !== null && nowMs - sentMs > answerTimeoutMs + this.#settings.maxWaitMs)
+      if (sentMs !== null && nowMs - sentMs > responseTimeoutMs + this.#settings.maxWaitMs)
         this.#broken(link)
     }
   }
@@ -201,14 +201,14 @@ export class LoadConsumer {
         link.sentMs = null
         if (throttleMs > 0) this.#host.onThrottled(throttleMs)
         if (errorCode !== errorCodes.NONE) this.#onError(undefined, errorCode)
-        this.#tell(link)
+        this.#notify(link)
         if (errorCode === errorCodes.NONE && !this.#search.isPausing) this.#fetch(link)
       },
     }
   }
 
   /** Counts what was read. Positions have moved past it, even if the rest of the answer never comes. */
-  #tell(link: Link): void {
+  #notify(link: Link): void {
     const { records, bytes } = link
     link.records = 0
     link.bytes = 0
@@ -246,7 +246,7 @@ export class LoadConsumer {
     link.socket?.close()
     link.socket = null
     link.sentMs = null
-    this.#tell(link)
+    this.#notify(link)
     this.#host.onTrouble('disconnected')
     this.#search.request()
   }

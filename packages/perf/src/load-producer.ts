@@ -299,7 +299,7 @@ export class LoadProducer {
     const { sendings } = slot
     const nowMs = performance.now()
     let told = 0
-    const throttleMs = this.#options.format.readAnswer(
+    const throttleMs = this.#options.format.readResponse(
       bytes,
       at,
       end,

@@ -75,7 +75,7 @@ export class ProduceFormat {
   }
 
   /** Tells each partition's error code, and returns the throttle time. Only plain answers are read in place. */
-  readAnswer(
+  readResponse(
     bytes: Buffer,
     at: number,
     end: number,

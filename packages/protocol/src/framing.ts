@@ -1,4 +1,4 @@
-import { passOn } from '@trimaran/common'
+import { markOwned } from '@trimaran/common'
 
 const sizeBytes = 4
 /** No response is larger: a fetch asks for 50 MiB at most, and may get one batch more. */
@@ -86,7 +86,7 @@ export class FrameReader {
     const whole = this.#chunks.splice(0, used)
     const frame = Buffer.concat(parts, count)
     for (const chunk of whole) release(chunk)
-    return passOn(frame)
+    return markOwned(frame)
   }
 
   #describe(head: Buffer, size: number): string {

@@ -70,8 +70,8 @@ describe('headers', () => {
   test('a response of a flexible version has header 1', () => {
     const frame = plain('0000000c | 00000009 | 00 || 00000000 | 001b | 00')
     expect(toHex(encodeResponse(apis.heartbeat, 4, 9, { errorCode: 27 }))).toBe(frame)
-    const answer = decodeResponse(apis.heartbeat, 4, responseReader(hex(frame).subarray(4)))
-    expect(answer).toEqual({ correlationId: 9, body: { throttleTimeMs: 0, errorCode: 27 } })
+    const response = decodeResponse(apis.heartbeat, 4, responseReader(hex(frame).subarray(4)))
+    expect(response).toEqual({ correlationId: 9, body: { throttleTimeMs: 0, errorCode: 27 } })
   })
 
   test('the answer to ApiVersions has header 0 in every version, though its body is flexible', () => {

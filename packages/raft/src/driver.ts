@@ -230,7 +230,7 @@ export class RaftDriver {
     try {
       for (let next = this.#notices.shift(); next !== undefined; next = this.#notices.shift()) {
         if (this.#stopped) return
-        this.#tell(next.kind === 'committed' ? this.#partForThisTurn(next) : next)
+        this.#deliver(next.kind === 'committed' ? this.#partForThisTurn(next) : next)
         if (this.#bytesLeft > 0) continue
         this.#notifyInNextTurn()
         return
@@ -265,7 +265,7 @@ export class RaftDriver {
     })
   }
 
-  #tell(notice: Notice): void {
+  #deliver(notice: Notice): void {
     const { listener } = this.#options
     switch (notice.kind) {
       case 'committed':

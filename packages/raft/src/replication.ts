@@ -190,14 +190,14 @@ function respondEntries(q: Quorum, to: NodeId, fetchId: number, fetchOffset: Off
 function respond(
   q: Quorum,
   to: NodeId,
-  answer: {
+  response: {
     readonly fetchId: number
     readonly fetchOffset: Offset
     readonly outcome: 'entries' | 'diverging' | 'snapshot'
     readonly hint: SnapshotId | null
   },
 ): void {
-  const { fetchId, fetchOffset, outcome, hint } = answer
+  const { fetchId, fetchOffset, outcome, hint } = response
   const replica = q.role.kind === 'leader' ? q.role.replicas.get(to) : undefined
   const end = visibleEndFor(q, to, replica)
   const entries =

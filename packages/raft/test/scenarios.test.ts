@@ -237,14 +237,14 @@ test('logs that diverge over several epochs become the leader’s', () => {
 })
 
 /** Node 2 has committed entries a and b, and then gets a response that tells it to cut them. */
-function deliverDivergence(answers: 'an old fetch' | 'the awaited fetch'): Lab {
+function deliverDivergence(responses: 'an old fetch' | 'the awaited fetch'): Lab {
   const lab = quietCluster()
   lab.propose(1, 'a', 'b')
   lab.settle()
   const { fetchId } = lab.state(2).role as Follower
   const late: FetchResponse = {
     kind: 'fetchResponse',
-    fetchId: answers === 'an old fetch' ? 1 : fetchId,
+    fetchId: responses === 'an old fetch' ? 1 : fetchId,
     epoch: 1,
     leaderId: 1,
     leaderAddress: null,

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Http2Session, ServerHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
-import { assert, emptyBytes, giveBack, passOn } from '@trimaran/common'
+import { assert, emptyBytes, free, markOwned } from '@trimaran/common'
 import type { HostPort, LogEvent } from '@trimaran/common'
 import { noteDeadBuffers } from './heap-memory.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
@@ -178,14 +178,14 @@ class Gathered {
     }
     // grpc-js copies a message once, and keeps that copy in case it has to send it again.
     assert(at === targetStart + this.length, 'a piece of a message was freed before it was sent')
-    for (const piece of this.#pieces) giveBack(piece)
+    for (const piece of this.#pieces) free(piece)
     this.#framed = target
     return this.length
   }
 
   /** The connection has taken every byte. */
   sent(): void {
-    giveBack(passOn(this.#framed))
+    free(markOwned(this.#framed))
   }
 }
 
@@ -263,7 +263,7 @@ function linkStream(
         call.on('data', (message: Buffer) => {
           // grpc-js has copied the message out of the buffers that HTTP/2 has read.
           noteDeadBuffers(message.length)
-          if (!finished) receive?.(passOn(message))
+          if (!finished) receive?.(markOwned(message))
         })
       }
       receive = listener

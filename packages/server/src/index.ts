@@ -1,6 +1,6 @@
 export { ClusterError } from '@trimaran/common'
 export type { ClusterErrorCode, NodeId } from '@trimaran/common'
-export type { LeaderlessAccount, LeaderlessState } from './leaderless.ts'
+export type { LeaderlessReport, LeaderlessState } from './leaderless.ts'
 export { ClusterNode } from './node.ts'
 export type { ClusterNodeOptions, NodeConfig } from './node/node-options.ts'
 export type { BrokerStateName, NodeStatus, PartitionStatus } from './node/node-status.ts'

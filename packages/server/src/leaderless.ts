@@ -45,7 +45,7 @@ export type LeaderlessState =
   | 'needsChoice'
 
 /** The description of a partition without a leader. */
-export interface LeaderlessAccount {
+export interface LeaderlessReport {
   readonly topic: string
   readonly partition: number
   readonly state: LeaderlessState
@@ -62,7 +62,7 @@ export interface LeaderlessAccount {
 export function explainLeaderless(
   partition: LeaderlessPartition,
   bootstrapServers: string | null,
-): LeaderlessAccount {
+): LeaderlessReport {
   const { topic, partition: number } = partition
   const { state, why, loss } = diagnose(partition)
   const means = loss === null ? null : meansOf(partition, loss)
@@ -83,7 +83,7 @@ export function explainStatus(options: {
   readonly hasController: boolean
   readonly copies: readonly KnownCopy[]
   readonly bootstrapServers: string
-}): LeaderlessAccount | null {
+}): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
   if (partition.leader >= 0) return null
   const up = brokers.filter(({ fenced, inControlledShutdown }) => !fenced && !inControlledShutdown)
@@ -95,29 +95,29 @@ const explainedMax = 3
 
 /** Returns the lines that stand below a table; empty if there is nothing to say. */
 export function leaderlessLines(
-  accounts: readonly LeaderlessAccount[],
+  reports: readonly LeaderlessReport[],
   bootstrapServers: string | null,
 ): string[] {
-  if (accounts.length <= explainedMax) {
-    return accounts.flatMap(({ why, choice }) =>
+  if (reports.length <= explainedMax) {
+    return reports.flatMap(({ why, choice }) =>
       choice === null ? [why] : [why, `  ${choice.means}: ${choice.command}`],
     )
   }
   // Partitions that need an operator come first.
-  const explained = accounts.toSorted((a, b) => rank(a) - rank(b)).slice(0, explainedMax)
-  const more = accounts.length - explainedMax
+  const explained = reports.toSorted((a, b) => rank(a) - rank(b)).slice(0, explainedMax)
+  const more = reports.length - explainedMax
   return [
     ...explained.map(({ why }) => why),
     `${more} more ${more === 1 ? 'partition has' : 'partitions have'} no leader.`,
-    ...commandsByTopic(accounts, bootstrapServers),
+    ...commandsByTopic(reports, bootstrapServers),
   ]
 }
 
 function commandsByTopic(
-  accounts: readonly LeaderlessAccount[],
+  reports: readonly LeaderlessReport[],
   bootstrapServers: string | null,
 ): string[] {
-  const choosable = accounts.filter(({ choice }) => choice !== null)
+  const choosable = reports.filter(({ choice }) => choice !== null)
   const topics = [...new Set(choosable.map(({ topic }) => topic))]
   if (topics.length === 0) return []
   const more = topics.length - explainedMax
@@ -130,7 +130,7 @@ function commandsByTopic(
   ]
 }
 
-const rank = ({ state }: LeaderlessAccount): number => (state === 'needsChoice' ? 0 : 1)
+const rank = ({ state }: LeaderlessReport): number => (state === 'needsChoice' ? 0 : 1)
 
 /** Returns the command for an unclean election of one partition, or of all leaderless ones of a topic. */
 function electCommand(

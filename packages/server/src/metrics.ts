@@ -115,10 +115,10 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
   )
   const inFlight = server('BytesInFlight', 'Bytes held for clients, looked at every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
-  const answers = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })
+  const responses = registry.histogram(inFlight, sizeBounds, { of: 'unreadResponses' })
   return loopDelay.watch(() => {
     requests.record(listener.requestBytes)
-    answers.record(listener.unreadBytes)
+    responses.record(listener.unreadBytes)
   })
 }
 

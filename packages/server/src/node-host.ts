@@ -30,14 +30,14 @@ export interface NodeStorage {
 export interface PortFaults {
   readonly clock: Clock
   links(links: PeerLinks): PeerLinks
-  handle(connection: ConnectionContext, frame: Uint8Array, node: HandlesRequests): Answer
+  handle(connection: ConnectionContext, frame: Uint8Array, node: HandlesRequests): PendingResponse
 }
 
 /** The frame of a response, or null if the request wants none; see Broker.handle. */
-export type Answer = Promise<readonly Uint8Array[] | null>
+export type PendingResponse = Promise<readonly Uint8Array[] | null>
 
 export interface HandlesRequests {
-  handle(connection: ConnectionContext, frame: Uint8Array): Answer
+  handle(connection: ConnectionContext, frame: Uint8Array): PendingResponse
 }
 
 export interface NodeHostOptions {

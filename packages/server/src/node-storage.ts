@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { ClusterError, LaterDisk, NodeId, Random } from '@trimaran/common'
+import type { ClusterError, AsyncDisk, NodeId, Random } from '@trimaran/common'
 import { claimDirectory, type DirectoryIdentity } from './config/data-directory.ts'
 import type { NodeStorage } from './node-host.ts'
 import { LevelQuorumStore } from './quorum-store/level-quorum-store.ts'
@@ -9,7 +9,7 @@ import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
 import { NodeDisk } from './ports/node-disk.ts'
 
 export interface StorageOnDisk extends NodeStorage {
-  readonly disk: LaterDisk
+  readonly disk: AsyncDisk
 }
 
 export interface DiskStorageOptions {

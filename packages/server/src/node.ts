@@ -14,8 +14,9 @@ import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
 import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
+import { presentDisk } from './node/former-disk.ts'
 import { GuardedDisk } from './node/guarded-disk.ts'
-import { type LateDisk, lateDiskFor } from './late-disk/late-disk.ts'
+import { type WriteBehindDisk, writeBehindDiskFor } from './write-behind/write-behind-disk.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
 import { describeQuorum, nodeStatus, type NodeStatus } from './node/node-status.ts'
@@ -54,7 +55,7 @@ export class ClusterNode {
   /** The ports that the parts get. They fall silent when the node halts. */
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'>
   readonly #disk: GuardedDisk
-  readonly #lateDisk: LateDisk | null
+  readonly #writeBehindDisk: WriteBehindDisk | null
   readonly #loader: MetadataLoader
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
@@ -75,14 +76,15 @@ export class ClusterNode {
     this.#failStop = new FailStop(options, () => this.#haltParts())
     const { clock, logEvent } = this.#failStop
     this.#ports = { clock, random, logEvent }
-    this.#lateDisk = lateDiskFor(options.disk, {
+    const disk = presentDisk(options.disk)
+    this.#writeBehindDisk = writeBehindDiskFor(disk, {
       clock,
       logEvent,
       metrics: this.metrics,
       root: config.logDirectory,
       failed: this.#diskFailed,
     })
-    this.#disk = new GuardedDisk(this.#lateDisk ?? options.disk, this.#diskFailed)
+    this.#disk = new GuardedDisk(this.#writeBehindDisk ?? disk, this.#diskFailed)
     const settings = new Settings(config.properties)
     this.#addresses = new AddressBook(config, options.links)
     this.raft = this.#makeRaft(settings)
@@ -108,7 +110,7 @@ export class ClusterNode {
     const own = config.roles.broker ? brokerConfig(config.properties, config) : null
     const metrics = new BrokerMetrics()
     this.#logs = own === null ? null : this.#openLogs(own, metrics)
-    this.#lateDisk?.beLate()
+    this.#writeBehindDisk?.startWriteBehind()
     this.broker =
       own === null || this.#logs === null
         ? null
@@ -159,10 +161,10 @@ export class ClusterNode {
     const part = isAtController ? this.#endpoint : this.broker
     if (this.#failStop.isHalted || part === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
-    return part.handle(connection, frame).then(answer => {
+    return part.handle(connection, frame).then(response => {
       // The response may be wrong for the same reason for which the node has halted.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
-      return answer
+      return response
     })
   }
 
@@ -188,7 +190,13 @@ export class ClusterNode {
   status(): NodeStatus {
     const { config } = this.#options
     const { raft, image, broker } = this
-    return nodeStatus({ config, raft, image, broker, diskWaitMs: this.#lateDisk?.waitMs ?? 0 })
+    return nodeStatus({
+      config,
+      raft,
+      image,
+      broker,
+      diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
+    })
   }
 
   #haltParts(): void {

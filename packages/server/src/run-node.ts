@@ -290,13 +290,13 @@ async function createInitialTopics(
   await node.whenImage(
     image => [...image.brokers.values()].filter(broker => !broker.fenced).length >= wanted,
   )
-  const answer = await node.controllerChannel
+  const response = await node.controllerChannel
     .request('createTopics', {
       validateOnly: false,
       topics: initialTopics.map(topic => ({ ...topic, assignments: [] })),
     })
     .catch((err: unknown) => logEvent('error', 'initial topics not created', { err }))
-  for (const { name, errorCode, errorMessage } of answer?.topics ?? []) {
+  for (const { name, errorCode, errorMessage } of response?.topics ?? []) {
     if (errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue
     if (errorCode === errorCodes.NONE) logEvent('info', 'initial topic created', { topic: name })
     else logEvent('error', 'initial topic not created', { topic: name, errorCode, errorMessage })

@@ -4,24 +4,24 @@ import { describe, expect, test } from 'vitest'
 import { ClusterError, type Disk } from '@trimaran/common'
 import { diskSuite } from '@trimaran/log/testing'
 import { GuardedDisk } from '../src/node/guarded-disk.ts'
-import { LateDisk } from '../src/late-disk/late-disk.ts'
+import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/ports/memory-disk.ts'
 import { NodeDisk } from '../src/ports/node-disk.ts'
 import { errorWith } from './support/errors.ts'
 import { scratchDirectory } from './support/scratch.ts'
 
-const lateDisks: LateDisk[] = []
+const writeBehindDisks: WriteBehindDisk[] = []
 
-function lateDisk(disk: NodeDisk): LateDisk {
-  const late = new LateDisk({
+function writeBehindDisk(disk: NodeDisk): WriteBehindDisk {
+  const late = new WriteBehindDisk({
     disk,
     root: '',
     failed: error => {
       throw error
     },
   })
-  late.beLate()
-  lateDisks.push(late)
+  late.startWriteBehind()
+  writeBehindDisks.push(late)
   return late
 }
 
@@ -32,12 +32,12 @@ const kinds: readonly (readonly [name: string, make: () => Disk])[] = [
   ['the file system', () => new NodeDisk(newRoot())],
   ['the disk in memory', () => new MemoryDisk()],
   ['a guarded disk', () => new GuardedDisk(new MemoryDisk(), () => {})],
-  ['a late disk', () => lateDisk(new NodeDisk(newRoot()))],
+  ['a late disk', () => writeBehindDisk(new NodeDisk(newRoot()))],
 ]
 describe.each(kinds)('%s', (_name, make) => {
   test.each(diskSuite(make))('$name', async ({ run }) => {
     await expect(run()).resolves.toBeUndefined()
-    await Promise.all(lateDisks.map(disk => disk.settled()))
+    await Promise.all(writeBehindDisks.map(disk => disk.settled()))
   })
 })
 

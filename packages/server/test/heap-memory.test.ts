@@ -70,7 +70,7 @@ test('a process that is busy from its start on is not held up by a collection', 
 /** Prints how many full collections it has while it receives a gigabyte over a link. */
 const receivingProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
-  import { giveBack } from '${import.meta.resolve('@trimaran/common')}'
+  import { free } from '${import.meta.resolve('@trimaran/common')}'
   import { GrpcTransport } from '${new URL('../src/grpc-transport.ts', import.meta.url).href}'
   import { letHeapGrow } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
   const transport = await GrpcTransport.load()
@@ -85,7 +85,7 @@ const receivingProcess = `
   const link = transport.dial('127.0.0.1', port)
   let left = 1024
   link.onMessage(message => {
-    giveBack(message)
+    free(message)
     if (--left > 0) return link.write([Buffer.of(1)])
     console.log(String(count))
     transport.close()

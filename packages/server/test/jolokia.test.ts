@@ -40,9 +40,9 @@ test('a bean is read whole, by one attribute, and by several', async () => {
 })
 
 test('a pattern reads all that it covers, under names that can be read again', async () => {
-  const answer = await get('/read/kafka.log:type=Log,name=LogEndOffset,*/Value')
+  const response = await get('/read/kafka.log:type=Log,name=LogEndOffset,*/Value')
   const name = 'kafka.log:name=LogEndOffset,partition=0,topic=orders,type=Log'
-  expect(answer).toMatchObject({ value: { [name]: { Value: 1 } } })
+  expect(response).toMatchObject({ value: { [name]: { Value: 1 } } })
   expect(await get(`/read/${name}/Value`)).toMatchObject({ value: 1 })
   expect(await get('/search/kafka.controller:*,name=Active*')).toMatchObject({
     value: [
@@ -54,7 +54,7 @@ test('a pattern reads all that it covers, under names that can be read again', a
 })
 
 test('several requests are answered in their order, each with its own status', async () => {
-  const answers = (await post([
+  const responses = (await post([
     { type: 'version' },
     { type: 'read', mbean: 'java.lang:type=Memory', attribute: 'HeapMemoryUsage', path: 'used' },
     { type: 'read', mbean: 'kafka.server:type=None' },
@@ -64,7 +64,9 @@ test('several requests are answered in their order, each with its own status', a
     { type: 'write', mbean: 'java.lang:type=Memory', attribute: 'Verbose', value: true },
     'no request',
   ])) as { status: number; value?: unknown; error_type?: string }[]
-  expect(answers.map(({ status, error_type }) => [status, error_type?.split('.').at(-1)])).toEqual([
+  expect(
+    responses.map(({ status, error_type }) => [status, error_type?.split('.').at(-1)]),
+  ).toEqual([
     [200, undefined],
     [200, undefined],
     [404, 'InstanceNotFoundException'],
@@ -74,8 +76,8 @@ test('several requests are answered in their order, each with its own status', a
     [403, 'Exception'],
     [400, 'IllegalArgumentException'],
   ])
-  expect(answers[0]?.value).toMatchObject({ protocol: '7.2' })
-  expect(answers[1]?.value).toBeGreaterThan(1_000_000)
+  expect(responses[0]?.value).toMatchObject({ protocol: '7.2' })
+  expect(responses[1]?.value).toBeGreaterThan(1_000_000)
 })
 
 test('the list leads from domains to attributes', async () => {
@@ -101,10 +103,10 @@ test('the beans that CMAK reads are there', async () => {
     'kafka.log:type=Log,name=Size,topic=orders,partition=1',
     'java.lang:type=OperatingSystem',
   ]
-  const answers = (await post(beans.map(mbean => ({ type: 'read', mbean })))) as {
+  const responses = (await post(beans.map(mbean => ({ type: 'read', mbean })))) as {
     status: number
   }[]
-  expect(answers.map(({ status }) => status)).toEqual(beans.map(() => 200))
+  expect(responses.map(({ status }) => status)).toEqual(beans.map(() => 200))
 })
 
 test('oversized and malformed requests are refused, and the node lives on', async () => {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test, vi } from 'vitest'
-import { AssertionError, passOn, Prng } from '@trimaran/common'
+import { AssertionError, markOwned, Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/broker'
@@ -88,27 +88,27 @@ test('random cuts of random frames are the same frames', async () => {
 })
 
 test('answers are written in the order of the requests, whatever the order in which they are ready', async () => {
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const { dial } = await listening(
-    (_connection, frame) => new Promise(resolve => answers.push(() => resolve([framed(frame)]))),
+    (_connection, frame) => new Promise(resolve => responses.push(() => resolve([framed(frame)]))),
   )
   const client = dial()
   client.send(Buffer.concat([text('one'), text('two'), text('six')]))
-  while (answers.length < 3) await nextTurn()
-  answers[2]?.()
-  answers[1]?.()
+  while (responses.length < 3) await nextTurn()
+  responses[2]?.()
+  responses[1]?.()
   await nextTurn()
   expect(client.received).toHaveLength(0)
-  answers[0]?.()
+  responses[0]?.()
   expect((await client.receive(21)).toString('latin1').replaceAll(/[^a-z]/g, '')).toBe('onetwosix')
 })
 
 test('metrics show the bytes that clients make a node hold, and how long requests wait', async () => {
   const waitedMs: number[] = []
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const { listener, dial } = await listening((connection, frame) => {
     waitedMs.push(performance.now() - (connection.requestSinceMs ?? Number.NaN))
-    return new Promise(resolve => answers.push(() => resolve([framed(frame)])))
+    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
   })
   const registry = new MetricsRegistry()
   const unwatch = watchNode(registry, listener)
@@ -120,16 +120,16 @@ test('metrics show the bytes that clients make a node hold, and how long request
   // These are two requests of one api, so the second waits for the first.
   const request = framed(Buffer.concat([Buffer.from([0, 1]), Buffer.alloc(998)]))
   client.send(Buffer.concat([request, request]))
-  while (answers.length < 1) await nextTurn()
+  while (responses.length < 1) await nextTurn()
   expect(read('kafka_server_socket_server_metrics_connection_count')).toBe(1)
   expect(read('kafka_network_socketserver_connections_total')).toBe(1)
   expect(read('kafka_network_socketserver_memorypoolused')).toBe(2008)
   await new Promise(resolve => setTimeout(resolve, 250))
   expect(read('kafka_network_socketserver_bytesinflight')).toBeGreaterThan(0)
   expect(read('kafka_network_socketserver_bytesinflight', 'unreadResponses')).toBeGreaterThan(0)
-  answers[0]?.()
-  while (answers.length < 2) await nextTurn()
-  answers[1]?.()
+  responses[0]?.()
+  while (responses.length < 2) await nextTurn()
+  responses[1]?.()
   await client.receive(2008)
   expect(waitedMs[0]).toBeLessThan(100)
   expect(waitedMs[1]).toBeGreaterThan(245)
@@ -161,19 +161,19 @@ test('the delay of the event loop is measured while a node runs, even between sc
 
 test('a request waits for the answer to an earlier one of its kind, and others go on meanwhile', async () => {
   const handled: string[] = []
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const { dial } = await listening((_connection, frame) => {
     handled.push(Buffer.from(frame).toString())
-    return new Promise(resolve => answers.push(() => resolve([framed(frame)])))
+    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
   })
   const client = dial()
   client.send(Buffer.concat(['fetch 1', 'metadata', 'fetch 2'].map(text)))
   while (handled.length < 2) await nextTurn()
   expect(handled).toEqual(['fetch 1', 'metadata'])
-  answers[0]?.()
+  responses[0]?.()
   while (handled.length < 3) await nextTurn()
-  answers[1]?.()
-  answers[2]?.()
+  responses[1]?.()
+  responses[2]?.()
   await client.receive(11 + 12 + 11)
 })
 
@@ -261,8 +261,8 @@ test('a client that half-closes and is gone does not keep its connection for as 
 
 test('a client that half-closes and reads its answers slowly gets all of them', async () => {
   const quarter = 16 * 1024 * 1024
-  const answer = framed(Buffer.alloc(quarter, 'x'))
-  const { dial } = await listening(() => Promise.resolve([answer]), { halfClosedMaxMs: 2_000 })
+  const response = framed(Buffer.alloc(quarter, 'x'))
+  const { dial } = await listening(() => Promise.resolve([response]), { halfClosedMaxMs: 2_000 })
   const client = dial()
   let received = 0
   let wanted = 0
@@ -277,12 +277,12 @@ test('a client that half-closes and reads its answers slowly gets all of them', 
     client.socket.resume()
   }
   await client.ended
-  expect(received).toBe(4 * answer.length)
+  expect(received).toBe(4 * response.length)
 })
 
 test('a client that half-closes and reads nothing is not waited for', async () => {
-  const answer = framed(Buffer.alloc(16 * 1024 * 1024, 'x'))
-  const { dial, listener } = await listening(() => Promise.resolve([answer]), {
+  const response = framed(Buffer.alloc(16 * 1024 * 1024, 'x'))
+  const { dial, listener } = await listening(() => Promise.resolve([response]), {
     halfClosedMaxMs: 10,
   })
   const client = dial()
@@ -351,25 +351,25 @@ test('a client that does not read stops being served until it does', async () =>
 })
 
 test('records that an answer alone holds are given back when the socket has taken them, not before', async () => {
-  const answers: Uint8Array[] = []
+  const responses: Uint8Array[] = []
   const shared = Buffer.alloc(3 * 1024 * 1024, 7)
   const { dial } = await listening(() => {
-    const records = passOn(Buffer.alloc(shared.length, 9))
-    answers.push(records)
+    const records = markOwned(Buffer.alloc(shared.length, 9))
+    responses.push(records)
     return Promise.resolve([Buffer.from('head'), records, shared])
   })
   const slow = dial()
   slow.socket.pause()
   const count = 3
   slow.send(Buffer.concat(Array.from({ length: count }, () => text('fetch'))))
-  await vi.waitFor(() => expect(answers.length).toBeGreaterThan(0))
+  await vi.waitFor(() => expect(responses.length).toBeGreaterThan(0))
   await new Promise(resolve => setTimeout(resolve, 50))
-  expect(answers[0]).toHaveLength(shared.length)
+  expect(responses[0]).toHaveLength(shared.length)
   slow.socket.resume()
   const received = await slow.receive(count * (4 + 2 * shared.length))
   expect(received.subarray(4, 4 + shared.length).every(byte => byte === 9)).toBe(true)
   expect(received.subarray(-shared.length).every(byte => byte === 7)).toBe(true)
-  await vi.waitFor(() => expect(answers.map(({ length }) => length)).toEqual([0, 0, 0]))
+  await vi.waitFor(() => expect(responses.map(({ length }) => length)).toEqual([0, 0, 0]))
   expect(shared).toHaveLength(3 * 1024 * 1024)
 })
 
@@ -386,12 +386,12 @@ test('connections above the limits are refused (K27)', async () => {
 })
 
 test('a connection that says nothing is closed after connections.max.idle.ms, one that waits for an answer is not (K6)', async () => {
-  const answer = Promise.withResolvers<readonly Uint8Array[]>()
-  const { dial } = await listening(() => answer.promise, { connectionsMaxIdleMs: 10 })
+  const response = Promise.withResolvers<readonly Uint8Array[]>()
+  const { dial } = await listening(() => response.promise, { connectionsMaxIdleMs: 10 })
   const [idle, waiting] = [dial(), dial()]
   waiting.send(text('long poll'))
   await idle.ended
-  answer.resolve([text('late')])
+  response.resolve([text('late')])
   expect((await waiting.receive(8)).subarray(4).toString()).toBe('late')
 })
 

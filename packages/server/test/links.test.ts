@@ -9,7 +9,7 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
-import { giveBack, isPassing, type NodeId, passOn, uuidFromBytes } from '@trimaran/common'
+import { free, isOwned, type NodeId, markOwned, uuidFromBytes } from '@trimaran/common'
 import { GrpcLinks } from '../src/grpc-links.ts'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 import { systemClock } from '../src/ports/clock.ts'
@@ -138,7 +138,7 @@ test('frames larger than a message and than the kernel’s buffers cross each ot
   // Records that were read from a file are passed on, and must outlive the first chunk.
   const arrived = [b.next('frame 1'), a.next('frame 2')]
   expect(a.links.send(2, [large.subarray(0, 70_000), large.subarray(70_000)])).toBe(true)
-  expect(b.links.send(1, [passOn(Buffer.from(large))])).toBe(true)
+  expect(b.links.send(1, [markOwned(Buffer.from(large))])).toBe(true)
   await Promise.all(arrived)
   for (const { frames } of [a, b]) expect(Buffer.compare(frames[0] as Uint8Array, large)).toBe(0)
 })
@@ -151,7 +151,7 @@ test('a link gives back the buffers that it has sent, and passes on those that i
   ] as const) {
     const count = 40
     const sent = Array.from({ length: count }, (_, index) => {
-      const bytes = passOn(Buffer.alloc(900_000, index))
+      const bytes = markOwned(Buffer.alloc(900_000, index))
       bytes[0] = 0x12
       return bytes
     })
@@ -160,8 +160,8 @@ test('a link gives back the buffers that it has sent, and passes on those that i
     while (to.frames.length < before + count) await to.next(`frame ${fromId}`)
     for (const [index, frame] of to.frames.slice(before).entries()) {
       expect([frame.length, frame[1], frame[899_999]]).toEqual([900_000, index, index])
-      expect(isPassing(frame)).toBe(true)
-      giveBack(frame)
+      expect(isOwned(frame)).toBe(true)
+      free(frame)
     }
     expect(sent.filter(({ length }) => length > 0)).toHaveLength(0)
   }

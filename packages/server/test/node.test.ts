@@ -176,9 +176,9 @@ test('a node that halts while it answers tells its clients nothing any more', as
   })
   const frame = concatBytes(request).subarray(4)
   await expect(world.node.handle(context, frame)).resolves.not.toBeNull()
-  const answer = world.node.handle(context, frame)
+  const response = world.node.handle(context, frame)
   world.node.halt()
-  await expect(answer).rejects.toThrow('the node is stopping')
+  await expect(response).rejects.toThrow('the node is stopping')
 })
 
 test('a halted node leaves no timer behind, so that its process can exit', async () => {

@@ -8,11 +8,11 @@ const produce = framed(Buffer.from([0, 0]))
 test('produce requests are handled without waiting for earlier answers, at most 21 at a time (K18)', async () => {
   let inFlight = 0
   let most = 0
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const handle: Handle = (_connection, frame) => {
     most = Math.max(most, ++inFlight)
     return new Promise(resolve =>
-      answers.push(() => {
+      responses.push(() => {
         inFlight--
         resolve([framed(frame)])
       }),
@@ -24,8 +24,8 @@ test('produce requests are handled without waiting for earlier answers, at most 
   client.send(Buffer.concat(Array.from({ length: count }, () => produce)))
   let answered = 0
   while (answered < count) {
-    while (answers.length > 0) {
-      answers.shift()?.()
+    while (responses.length > 0) {
+      responses.shift()?.()
       answered++
     }
     await nextTurn()
@@ -35,11 +35,11 @@ test('produce requests are handled without waiting for earlier answers, at most 
 })
 
 test('many pipelines together have few requests under way beyond five each, and come to their end', async () => {
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const handled = new Map<number, number>()
   const { dial } = await listening((connection, frame) => {
     handled.set(connection.id, (handled.get(connection.id) ?? 0) + 1)
-    return new Promise(resolve => answers.push(() => resolve([framed(frame)])))
+    return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
   })
   const clients = Array.from({ length: 10 }, () => dial())
   const count = 100
@@ -47,34 +47,34 @@ test('many pipelines together have few requests under way beyond five each, and 
     client.send(Buffer.concat(Array.from({ length: count }, () => produce)))
   await expect.poll(() => handled.size).toBe(10)
   await new Promise(resolve => setTimeout(resolve, 50))
-  expect(answers).toHaveLength(10 * 5 + 16)
+  expect(responses).toHaveLength(10 * 5 + 16)
   // A client that waits for each response is served as soon as if it was alone.
   const modest = dial()
   modest.send(produce)
-  await expect.poll(() => answers.length).toBe(10 * 5 + 16 + 1)
-  answers.pop()?.()
+  await expect.poll(() => responses.length).toBe(10 * 5 + 16 + 1)
+  responses.pop()?.()
   await modest.receive(6)
   const pump = setInterval(() => {
-    for (const answer of answers.splice(0)) answer()
+    for (const answer of responses.splice(0)) answer()
   }, 1)
   await Promise.all(clients.map(client => client.receive(count * 6)))
   clearInterval(pump)
 })
 
 test('a pipeline that is broken off releases its share of the requests in flight', async () => {
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const { dial } = await listening(
-    (_connection, frame) => new Promise(resolve => answers.push(() => resolve([framed(frame)]))),
+    (_connection, frame) => new Promise(resolve => responses.push(() => resolve([framed(frame)]))),
   )
   const run = Buffer.concat(Array.from({ length: 100 }, () => produce))
   const first = dial()
   first.send(run)
-  await expect.poll(() => answers.length).toBe(21)
+  await expect.poll(() => responses.length).toBe(21)
   first.socket.resetAndDestroy()
   await new Promise(resolve => setTimeout(resolve, 50))
-  for (const answer of answers.splice(0)) answer()
+  for (const answer of responses.splice(0)) answer()
   dial().send(run)
-  await expect.poll(() => answers.length).toBe(21)
+  await expect.poll(() => responses.length).toBe(21)
 })
 
 describe('a client that always has more requests waiting', () => {
@@ -86,12 +86,12 @@ describe('a client that always has more requests waiting', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
     let nowMs = 0
-    const answers: (() => void)[] = []
+    const responses: (() => void)[] = []
     let handled = 0
     const { listener, dial } = await listening(
       (_connection, frame) => {
         handled++
-        return new Promise(resolve => answers.push(() => resolve([framed(frame)])))
+        return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
       },
       {},
       { clock: { monotonicMs: () => nowMs }, busyShare: () => busyShare },
@@ -104,7 +104,7 @@ describe('a client that always has more requests waiting', () => {
     client.send(Buffer.concat(Array.from({ length: 100 * atOnce }, () => produce)))
     while (handled < atOnce) await settle()
     const answerAll = (): Promise<number> => {
-      for (const answer of answers.splice(0)) answer()
+      for (const answer of responses.splice(0)) answer()
       return settle()
     }
     return { listener, dial, client, settle, answerAll, pass: (ms: number) => (nowMs += ms) }

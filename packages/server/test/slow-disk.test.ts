@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { LaterDisk } from '@trimaran/common'
+import type { AsyncDisk } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
@@ -27,17 +27,17 @@ function slowed<T extends object>(target: T, isSlow: () => boolean): T {
       if (typeof value !== 'function') return value
       return (...args: unknown[]): unknown => {
         const wrap = (result: unknown): unknown =>
-          typeof result === 'object' && result !== null && 'appendLater' in result
+          typeof result === 'object' && result !== null && 'appendAsync' in result
             ? slowed(result, isSlow)
             : result
-        const answer: unknown = value.apply(target, args)
-        if (!(answer instanceof Promise)) {
+        const response: unknown = value.apply(target, args)
+        if (!(response instanceof Promise)) {
           // A file is closed in the background.
           if (isSlow() && name !== 'close')
             Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs)
-          return wrap(answer)
+          return wrap(response)
         }
-        return answer.then(async result => {
+        return response.then(async result => {
           if (isSlow()) await sleep(delayMs)
           return wrap(result)
         })
@@ -98,12 +98,12 @@ async function useTopic(client: KafkaClient, name: string): Promise<void> {
     timeoutMs: 10_000,
     validateOnly: false,
   })
-  const answers = []
+  const responses = []
   for (let at = 0; at < 36; at++) {
-    answers.push(client.produce(name, at % 3, 'x'.repeat(200_000)))
+    responses.push(client.produce(name, at % 3, 'x'.repeat(200_000)))
     await sleep(5)
   }
-  for (const { errorCode } of await Promise.all(answers)) expect(errorCode).toBe(errorCodes.NONE)
+  for (const { errorCode } of await Promise.all(responses)) expect(errorCode).toBe(errorCodes.NONE)
   // The second segment is the oldest that retention leaves, and the log's tail does not reach its start.
   expect((await client.consume(name, 0, 5)).values).toHaveLength(5)
   const { topics } = await client.request(apis.listOffsets, 7, {
@@ -148,7 +148,7 @@ test('a disk that takes half a second for everything never keeps the event loop 
       })
       // The wrapper of `test.faults` must not block either.
       const faulty = new FaultyDisk(storage.disk, directory, new DiskTrouble(random))
-      const disk: LaterDisk = slowed(faulty, () => isSlow)
+      const disk: AsyncDisk = slowed(faulty, () => isSlow)
       return { ...storage, disk }
     },
     onFatal: error => failures.push(error),

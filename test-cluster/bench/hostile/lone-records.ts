@@ -22,7 +22,7 @@ interface Lane {
 export const loneRecords: Start = async target => {
   const batch = prepareBatch(1, recordBytes)
   let received = 0
-  let answerBytes = 0
+  let responseBytes = 0
   let sent = 0
   let withheld = 0
   const lanes: Lane[] = []
@@ -37,7 +37,7 @@ export const loneRecords: Start = async target => {
       })
       const socket = await open(address)
       socket.on('data', chunk => {
-        if (answerBytes === 0) answerBytes = 4 + chunk.readInt32BE(0)
+        if (responseBytes === 0) responseBytes = 4 + chunk.readInt32BE(0)
         received += chunk.length
       })
       const run = Buffer.concat(Array.from({ length: runLength }, () => request))
@@ -61,7 +61,7 @@ export const loneRecords: Start = async target => {
     tell: () => ({
       sent,
       withheld,
-      answered: answerBytes === 0 ? 0 : Math.floor(received / answerBytes),
+      answered: responseBytes === 0 ? 0 : Math.floor(received / responseBytes),
     }),
     async stop() {
       end()

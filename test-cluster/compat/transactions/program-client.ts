@@ -1,7 +1,7 @@
 import { Running, until } from '../../support/run.ts'
 import type { TransactionalClient } from './client.ts'
 
-const answerTimeoutMs = 90_000
+const responseTimeoutMs = 90_000
 
 /** Drives a client of another language: its program answers each line of JSON with one. */
 export function programClient(program: string, args: readonly string[]): TransactionalClient {
@@ -16,7 +16,7 @@ export function programClient(program: string, args: readonly string[]): Transac
         running.assertAlive()
         return running.stdout.split('\n').slice(0, -1)[at]
       }
-      const line = await until(`${program} answers "${verb}"`, answer, answerTimeoutMs)
+      const line = await until(`${program} answers "${verb}"`, answer, responseTimeoutMs)
       const { values, error } = JSON.parse(line) as { values: string[] | null; error?: string }
       if (error !== undefined) throw new Error(error)
       return values ?? []

@@ -89,16 +89,16 @@ export class RawClient {
       timeoutMs: 5_000,
       topicData: [{ name: place.topic, partitionData: [{ index: place.partition, records }] }],
     })
-    const answer = responses[0]?.partitionResponses[0]
-    if (answer === undefined) throw new Error('the produce response lacks its partition')
-    return answer
+    const response = responses[0]?.partitionResponses[0]
+    if (response === undefined) throw new Error('the produce response lacks its partition')
+    return response
   }
 
   async fetch(topic: string, options: FetchOptions) {
     const { responses } = await this.request(apis.fetch, 12, fetchRequest(topic, options))
-    const answer = responses[0]?.partitions[0]
-    if (answer === undefined) throw new Error('the fetch response lacks its partition')
-    return answer
+    const response = responses[0]?.partitions[0]
+    if (response === undefined) throw new Error('the fetch response lacks its partition')
+    return response
   }
 
   destroy(): void {

@@ -15,7 +15,7 @@ import { RawClient } from './raw-client.ts'
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 })
 
 /** An idle node answers within a few milliseconds. This limit is for a loaded machine with two cores. */
-const answerMsMax = 100
+const responseMsMax = 100
 /** A garbage collection or the scheduler may delay a single response, so the best of a few counts. */
 const attempts = 5
 
@@ -53,8 +53,8 @@ export class Scene {
   async expectHealthy(nodes: readonly NodeProcess[] = this.cluster.nodes): Promise<void> {
     await this.cluster.whenHealed(nodes)
     for (const { nodeId, ports } of nodes) {
-      const tookMs = await answerTimeMs(ports.client)
-      if (tookMs > answerMsMax) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
+      const tookMs = await responseTimeMs(ports.client)
+      if (tookMs > responseMsMax) throw new Error(`node ${nodeId} answers after ${tookMs} ms`)
     }
     await this.bystander.madeProgress()
   }
@@ -102,10 +102,10 @@ async function createTopic(
 }
 
 /** Returns how long an ApiVersions request takes on an open connection. */
-export async function answerTimeMs(port: number): Promise<number> {
+export async function responseTimeMs(port: number): Promise<number> {
   const client = await RawClient.connect(port)
   let bestMs = Infinity
-  for (let attempt = 0; attempt < attempts && bestMs > answerMsMax; attempt++) {
+  for (let attempt = 0; attempt < attempts && bestMs > responseMsMax; attempt++) {
     if (attempt > 0) await sleep(50)
     const startMs = performance.now()
     await client.request(apis.apiVersions, 0, {})

@@ -25,7 +25,7 @@ const seedsToFind: Readonly<Record<RaftBug, number>> = {
   noCheckQuorum: 40,
   snapshotEndOffByOne: 10,
   // This bug needs a late, repeated response about divergence. Raft's scenarios.test.ts spells the case out.
-  acceptOldAnswers: 400,
+  acceptOldResponses: 400,
   forgetVote: 60,
   countLostDisks: 60,
   manyChangesAtOnce: 60,

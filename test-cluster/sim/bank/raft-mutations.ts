@@ -91,7 +91,7 @@ export const raftMutations = {
       ),
     ],
   },
-  acceptOldAnswers: {
+  acceptOldResponses: {
     row: 'B56',
     rule: 'a follower takes the response to an old fetch for the awaited one',
     edits: [following('!== role.fetchId', "!== role.fetchId && response.outcome === 'notLeader'")],

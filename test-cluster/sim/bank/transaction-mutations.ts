@@ -54,7 +54,7 @@ export const transactionMutations = {
     row: 'KAFKA-21181',
     rule: 'a coordinator refuses from its memory, although it may be deposed',
     edits: [
-      decisions("({ kind: 'write', next: current, answer })", "({ kind: 'answer', answer })"),
+      decisions("({ kind: 'write', next: current, response })", "({ kind: 'answer', response })"),
     ],
   },
   lateCommitIsFatal: {
@@ -87,8 +87,8 @@ export const transactionMutations = {
     rule: 'the abort after a time-out leaves the epoch as it is, so the producer goes on (KAFKA-6119)',
     edits: [
       decisions(
-        "kind: 'write', next, answer: undefined,",
-        "kind: 'write', next: { ...current, state: 'PrepareAbort', transactionVersion: 0 }, answer: undefined,",
+        "kind: 'write', next, response: undefined,",
+        "kind: 'write', next: { ...current, state: 'PrepareAbort', transactionVersion: 0 }, response: undefined,",
       ),
     ],
   },
@@ -218,7 +218,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'if (round.mustWrite || start !== stored) {',
-        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#answer({ remarks: [], answers: round.answers.splice(0) })",
+        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#answer({ remarks: [], responses: round.responses.splice(0) })",
       ),
     ],
   },

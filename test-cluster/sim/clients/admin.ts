@@ -1,5 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import { type KafkaClient, NoAnswer } from './kafka-client.ts'
+import { type KafkaClient, NoResponse } from './kafka-client.ts'
 
 export interface TopicSpec {
   readonly name: string
@@ -36,7 +36,7 @@ export class Admin {
   async create({ name, partitionCount, replicationFactor, configs }: TopicSpec): Promise<void> {
     for (;;) {
       try {
-        const answer = await this.#client.call(
+        const response = await this.#client.call(
           this.#client.anyNode(),
           apis.createTopics,
           {
@@ -48,11 +48,11 @@ export class Admin {
           },
           { timeoutMs: 3_000 },
         )
-        const errorCode = answer.topics[0]?.errorCode
+        const errorCode = response.topics[0]?.errorCode
         if (errorCode === errorCodes.NONE) this.counts.created++
         if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
       } catch (error) {
-        if (!(error instanceof NoAnswer)) throw error
+        if (!(error instanceof NoResponse)) throw error
       }
       if (this.#client.shared.isDraining) return
       await this.#client.sleep(this.#client.random.between(50, 200))
@@ -69,14 +69,14 @@ export class Admin {
       deleted.add(`${topic.topicId}/${partition}`)
     }
     this.#client.topics.delete(name)
-    const answer = await this.#ask(
+    const response = await this.#ask(
       this.#client.call(this.#client.anyNode(), apis.deleteTopics, {
         topics: [{ name, topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }],
         topicNames: [name],
         timeoutMs: 2_000,
       }),
     )
-    if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.counts.deleted++
+    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.counts.deleted++
   }
 
   async addPartition(name: string): Promise<void> {
@@ -84,25 +84,25 @@ export class Admin {
     const topic = this.#client.topics.get(name)
     if (topic === undefined || topic.partitions.length >= partitionsMax) return
     const count = topic.partitions.length + 1
-    const answer = await this.#ask(
+    const response = await this.#ask(
       this.#client.call(this.#client.anyNode(), apis.createPartitions, {
         topics: [{ name, count, assignments: null }],
         timeoutMs: 2_000,
         validateOnly: false,
       }),
     )
-    if (answer?.results[0]?.errorCode === errorCodes.NONE) this.counts.partitionsAdded++
+    if (response?.results[0]?.errorCode === errorCodes.NONE) this.counts.partitionsAdded++
   }
 
   async electPreferred(): Promise<void> {
-    const answer = await this.#ask(
+    const response = await this.#ask(
       this.#client.call(this.#client.anyNode(), apis.electLeaders, {
         electionType: 0,
         topicPartitions: null,
         timeoutMs: 2_000,
       }),
     )
-    if (answer?.errorCode === errorCodes.NONE) this.counts.elections++
+    if (response?.errorCode === errorCodes.NONE) this.counts.elections++
   }
 
   async setRetention(name: string): Promise<void> {
@@ -116,13 +116,13 @@ export class Admin {
     config: { readonly name: string; readonly value: string },
   ): Promise<void> {
     const configs = [{ ...config, configOperation: 0 }]
-    const answer = await this.#ask(
+    const response = await this.#ask(
       client.call(client.anyNode(), apis.incrementalAlterConfigs, {
         resources: [{ resourceType: 2, resourceName: topic, configs }],
         validateOnly: false,
       }),
     )
-    if (answer?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
+    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
   }
 
   /** Cancels the reassignment that is under way if `replicas` is null. */
@@ -132,13 +132,13 @@ export class Admin {
     replicas: readonly number[] | null,
   ): Promise<void> {
     const partitions = [{ partitionIndex: partition, replicas }]
-    const answer = await this.#ask(
+    const response = await this.#ask(
       client.call(client.anyNode(), apis.alterPartitionReassignments, {
         timeoutMs: 2_000,
         topics: [{ name, partitions }],
       }),
     )
-    if (answer?.responses[0]?.partitions[0]?.errorCode !== errorCodes.NONE) return
+    if (response?.responses[0]?.partitions[0]?.errorCode !== errorCodes.NONE) return
     if (replicas === null) this.counts.reassignmentsCancelled++
     else this.counts.reassigned++
   }
@@ -156,20 +156,20 @@ export class Admin {
     const isMeant = ({ replicaId }: { readonly replicaId: number }): boolean => replicaId === nodeId
     const voter = quorum.currentVoters.find(isMeant)
     if (voter !== undefined) {
-      const answer = await this.#ask(
+      const response = await this.#ask(
         client.call(client.anyNode(), apis.removeRaftVoter, {
           clusterId: null,
           voterId: nodeId,
           voterDirectoryId: voter.replicaDirectoryId ?? '',
         }),
       )
-      if (answer?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
+      if (response?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
       return
     }
     const observer = quorum.observers.find(isMeant)
     if (observer === undefined) return
     asksToAdd(nodeId)
-    const answer = await this.#ask(
+    const response = await this.#ask(
       client.call(client.anyNode(), apis.addRaftVoter, {
         clusterId: null,
         timeoutMs: 2_000,
@@ -179,14 +179,14 @@ export class Admin {
         ackWhenCommitted: client.random.chance(3, 4),
       }),
     )
-    if (answer?.errorCode === errorCodes.NONE) this.counts.votersAdded++
+    if (response?.errorCode === errorCodes.NONE) this.counts.votersAdded++
   }
 
-  async #ask<T>(answer: Promise<T>): Promise<T | null> {
+  async #ask<T>(response: Promise<T>): Promise<T | null> {
     try {
-      return await answer
+      return await response
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return null
     }
   }

@@ -1,7 +1,7 @@
 import { apis, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { Send } from 'trimaran/history'
 import { violated } from '../../checkers/violation.ts'
-import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import type { Values } from './values.ts'
 
 /**
@@ -81,15 +81,15 @@ export class GiantProducer {
   ): Promise<{ readonly errorCode: number; readonly baseOffset: number } | null> {
     const partitionData = [{ index: address.partition, records }]
     try {
-      const answer = await this.#client.call(address.leader, apis.produce, {
+      const response = await this.#client.call(address.leader, apis.produce, {
         transactionalId: null,
         acks: -1,
         timeoutMs: 1_500,
         topicData: [{ name: this.#topic, topicId: address.topicId, partitionData }],
       })
-      return answer.responses[0]?.partitionResponses[0] ?? null
+      return response.responses[0]?.partitionResponses[0] ?? null
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return null
     }
   }

@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { OffsetCommit } from 'trimaran/history'
-import { type KafkaClient, NoAnswer } from './kafka-client.ts'
+import { type KafkaClient, NoResponse } from './kafka-client.ts'
 import { type Position, Reader, type ReaderOptions } from './reader.ts'
 import type { Offsets } from './transactions/requests.ts'
 
@@ -209,7 +209,7 @@ export class GroupMember {
     const { oracle, history } = this.#client.shared
     // As in Kafka, a deposed coordinator tells old offsets until it learns of its successor. G4 does not cover them.
     const isDeposed = this.#coordinator !== null && oracle.isDeposedCoordinator(this.#coordinator)
-    const answer = await this.#ask(apis.offsetFetch, {
+    const response = await this.#ask(apis.offsetFetch, {
       groupId: group,
       topics: [{ name: topic, partitionIndexes: partitions }],
       groups: [
@@ -222,8 +222,8 @@ export class GroupMember {
       ],
       requireStable: false,
     } as never)
-    if (answer === null) return null
-    const told = answer.groups[0] ?? { errorCode: answer.errorCode, topics: answer.topics }
+    if (response === null) return null
+    const told = response.groups[0] ?? { errorCode: response.errorCode, topics: response.topics }
     if (this.#failed(told.errorCode)) return null
     const positions: Position[] = []
     for (const { partitions: all } of told.topics) {
@@ -260,13 +260,13 @@ export class GroupMember {
     }
     await this.#commit()
     if (!this.isStable) return
-    const answer = await this.#ask(apis.heartbeat, {
+    const response = await this.#ask(apis.heartbeat, {
       groupId: group,
       generationId: this.#generation,
       memberId: this.#memberId,
       groupInstanceId: null,
     })
-    if (answer !== null) this.#failed(answer.errorCode)
+    if (response !== null) this.#failed(response.errorCode)
   }
 
   async #commit(): Promise<void> {
@@ -293,7 +293,7 @@ export class GroupMember {
       status: 'open',
     }))
     this.#client.shared.history.commits.push(...commits)
-    const answer = await this.#ask(apis.offsetCommit, {
+    const response = await this.#ask(apis.offsetCommit, {
       groupId: group,
       generationIdOrMemberEpoch: this.#generation,
       memberId: this.#memberId,
@@ -312,11 +312,11 @@ export class GroupMember {
       ],
     } as never)
     for (const commit of commits) commit.endedAt = this.#client.nowUs
-    if (answer === null) {
+    if (response === null) {
       for (const commit of commits) commit.status = 'unknown'
       return
     }
-    for (const { partitions } of answer.topics) {
+    for (const { partitions } of response.topics) {
       for (const { partitionIndex, errorCode } of partitions) {
         const commit = commits.find(({ partition }) => partition.endsWith(`/${partitionIndex}`))
         if (commit === undefined) continue
@@ -355,15 +355,15 @@ export class GroupMember {
   async #find(): Promise<void> {
     const { group } = this.#profile
     try {
-      const answer = await this.#client.call(this.#client.anyNode(), apis.findCoordinator, {
+      const response = await this.#client.call(this.#client.anyNode(), apis.findCoordinator, {
         key: group,
         keyType: 0,
         coordinatorKeys: [group],
       })
-      const told = answer.coordinators[0] ?? answer
+      const told = response.coordinators[0] ?? response
       if (told.errorCode === errorCodes.NONE) this.#coordinator = told.nodeId
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
     }
   }
 
@@ -378,7 +378,7 @@ export class GroupMember {
     try {
       return await this.#client.call(this.#coordinator, definition, body, { timeoutMs })
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       this.#coordinator = null
       return null
     }

@@ -16,8 +16,8 @@ import type { SimNode } from '../node-host.ts'
 import type { World } from '../world.ts'
 
 /** A request got no response, so its outcome is unknown. */
-export class NoAnswer extends Error {
-  override readonly name = 'NoAnswer'
+export class NoResponse extends Error {
+  override readonly name = 'NoResponse'
 }
 
 export interface ClientWorld {
@@ -146,7 +146,7 @@ export class KafkaClient {
     return version
   }
 
-  /** Rejects with NoAnswer if no response arrives. */
+  /** Rejects with NoResponse if no response arrives. */
   call<Q extends Struct, R extends Struct>(
     nodeId: NodeId,
     definition: Api<Q, R>,
@@ -169,7 +169,7 @@ export class KafkaClient {
       })
       if (connection === null) {
         cancelTimeout()
-        world.after(1_000, world.outside, () => reject(new NoAnswer(`node ${nodeId} refuses`)))
+        world.after(1_000, world.outside, () => reject(new NoResponse(`node ${nodeId} refuses`)))
         return
       }
       const header = { correlationId, clientId: this.name }
@@ -197,7 +197,7 @@ export class KafkaClient {
   async refresh(names: readonly string[]): Promise<boolean> {
     const version = this.random.between(12, 13)
     try {
-      const answer = await this.call(
+      const response = await this.call(
         this.anyNode(),
         apis.metadata,
         {
@@ -208,7 +208,7 @@ export class KafkaClient {
         { version },
       )
       let isComplete = true
-      for (const { errorCode, name, topicId, partitions } of answer.topics) {
+      for (const { errorCode, name, topicId, partitions } of response.topics) {
         if (name === null) continue
         if (errorCode !== errorCodes.NONE) {
           isComplete = false
@@ -233,7 +233,7 @@ export class KafkaClient {
       }
       return isComplete
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return false
     }
   }
@@ -286,7 +286,7 @@ export class KafkaClient {
     connection.port.close()
     for (const { reject, cancelTimeout } of connection.pending.values()) {
       cancelTimeout()
-      reject(new NoAnswer(`node ${nodeId}: ${why}`))
+      reject(new NoResponse(`node ${nodeId}: ${why}`))
     }
     connection.pending.clear()
   }

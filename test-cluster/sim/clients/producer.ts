@@ -1,7 +1,7 @@
 import { apis, type Compression, encodeBatch, errorCodes } from '@trimaran/protocol'
 import type { Send } from 'trimaran/history'
 import { violated } from '../../checkers/violation.ts'
-import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import type { Values } from './values.ts'
 
 export interface ProducerProfile {
@@ -301,11 +301,11 @@ export class Producer {
     try {
       const request = this.#request(address, batch)
       const version = this.#version()
-      const answer = await this.#client.call(address.leader, apis.produce, request, { version })
-      const partition = answer.responses[0]?.partitionResponses[0]
+      const response = await this.#client.call(address.leader, apis.produce, request, { version })
+      const partition = response.responses[0]?.partitionResponses[0]
       return partition ?? null
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return null
     }
   }
@@ -362,17 +362,17 @@ export class Producer {
   /** Returns false if the producer has no id yet. */
   async #init(): Promise<boolean> {
     try {
-      const answer = await this.#client.call(this.#client.anyNode(), apis.initProducerId, {
+      const response = await this.#client.call(this.#client.anyNode(), apis.initProducerId, {
         transactionalId: null,
         transactionTimeoutMs: 60_000,
       } as never)
-      if (answer.errorCode !== errorCodes.NONE) return false
-      this.#producerId = answer.producerId
-      this.#producerEpoch = answer.producerEpoch
-      this.#client.shared.oracle.producerId(answer.producerId)
+      if (response.errorCode !== errorCodes.NONE) return false
+      this.#producerId = response.producerId
+      this.#producerEpoch = response.producerEpoch
+      this.#client.shared.oracle.producerId(response.producerId)
       return true
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return false
     }
   }

@@ -2,7 +2,7 @@ import { apis, batchSizeBytes, decodeBatch, errorCodes } from '@trimaran/protoco
 import type { NodeId } from '@trimaran/common'
 import type { Original } from '../../checkers/transactions/copies.ts'
 import { violated } from '../../checkers/violation.ts'
-import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import { AbortedFilter } from './transactions/aborted-filter.ts'
 import { numberOf } from './values.ts'
 
@@ -118,7 +118,7 @@ export class Reader {
     const asked = new Map(positions.map(position => [position, position.offset]))
     const isolationLevel = this.#options.shown ? 1 : client.random.between(0, 1)
     try {
-      const answer = await client.call(node, apis.fetch, {
+      const response = await client.call(node, apis.fetch, {
         maxWaitMs,
         minBytes: 1,
         maxBytes,
@@ -138,9 +138,9 @@ export class Reader {
         })),
         rackId: '',
       } as never)
-      let isStale = answer.errorCode !== errorCodes.NONE
+      let isStale = response.errorCode !== errorCodes.NONE
       let hasRecords = false
-      for (const { topic, topicId, partitions } of answer.responses) {
+      for (const { topic, topicId, partitions } of response.responses) {
         for (const told of partitions) {
           const position = positions.find(
             one =>
@@ -174,7 +174,7 @@ export class Reader {
       if (isStale) await this.#moveOn(positions)
       return hasRecords
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       await this.#moveOn(positions)
       return false
     }
@@ -299,7 +299,7 @@ export async function endOffset(
 ): Promise<{ readonly offset: number; readonly leaderEpoch: number } | null> {
   const invokedAt = client.nowUs
   try {
-    const answer = await client.call(
+    const response = await client.call(
       address.leader,
       apis.listOffsets,
       {
@@ -319,7 +319,7 @@ export async function endOffset(
       } as never,
       { version: 7 },
     )
-    const told = answer.topics[0]?.partitions[0]
+    const told = response.topics[0]?.partitions[0]
     client.shared.marks.told('listOffsets', told?.errorCode ?? 0)
     if (told === undefined || told.errorCode !== errorCodes.NONE) return null
     if (timestamp === -1) {
@@ -346,7 +346,7 @@ export async function endOffset(
     }
     return { offset: told.offset, leaderEpoch: told.leaderEpoch }
   } catch (error) {
-    if (!(error instanceof NoAnswer)) throw error
+    if (!(error instanceof NoResponse)) throw error
     return null
   }
 }

@@ -1,7 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { Deletion } from 'trimaran/history'
 import { isRefusal } from '../../checkers/log-starts.ts'
-import { type KafkaClient, NoAnswer, type PartitionAddress } from './kafka-client.ts'
+import { type KafkaClient, NoResponse, type PartitionAddress } from './kafka-client.ts'
 import { endOffset } from './reader.ts'
 
 /** Deletes records from the front of partitions while others write and read there. */
@@ -78,13 +78,13 @@ export class RecordDeleter {
     offset: number,
   ): Promise<{ readonly errorCode: number; readonly lowWatermark: number } | null> {
     try {
-      const answer = await this.#client.call(leader, apis.deleteRecords, {
+      const response = await this.#client.call(leader, apis.deleteRecords, {
         topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }],
         timeoutMs: this.#client.random.pick([0, 500, 1_500]),
       })
-      return answer.topics[0]?.partitions[0] ?? null
+      return response.topics[0]?.partitions[0] ?? null
     } catch (error) {
-      if (!(error instanceof NoAnswer)) throw error
+      if (!(error instanceof NoResponse)) throw error
       return null
     }
   }

@@ -15,7 +15,7 @@
  *   Before it opens a transaction, the coordinator verifies the partition, or from v12 on adds it (KIP-890). Later
  *   produces of the connection wait behind it.
  */
-import { giveBack, type TopicId } from '@trimaran/common'
+import { free, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import {
   apis,
@@ -29,7 +29,7 @@ import { recompress } from '../recompress.ts'
 import type { Acks, AppendPartition, AppendResult } from '../replication/types.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { internalTopics, LeaderHints, partitionOf } from '../topics.ts'
-import { type Appended, throughGate } from '../transactions/produce-gate.ts'
+import { type Appended, inConnectionOrder } from '../transactions/connection-order.ts'
 import { withVerifiedBatches } from '../transactions/verified-batches.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
@@ -37,9 +37,9 @@ type Request = RequestOf<typeof apis.produce>
 type TopicRequest = Request['topicData'][number]
 type PartitionRequest = TopicRequest['partitionData'][number]
 type Response = ResponseOf<typeof apis.produce>
-type TopicAnswer = Response['responses'][number]
-type PartitionAnswer = TopicAnswer['partitionResponses'][number]
-type RecordErrors = NonNullable<PartitionAnswer['recordErrors']>
+type TopicResponse = Response['responses'][number]
+type PartitionResponse = TopicResponse['partitionResponses'][number]
+type RecordErrors = NonNullable<PartitionResponse['recordErrors']>
 
 /** A client waits no longer than this for its acknowledgement, whatever it asks for. */
 const timeoutMaxMs = 15 * 60_000
@@ -56,7 +56,7 @@ interface CheckedPartition {
   readonly sizeBytes: number
   readonly recordCount: number
   /** The answer if the check has refused the batch, or else the batch's index among those that are appended. */
-  readonly outcome: PartitionAnswer | number
+  readonly outcome: PartitionResponse | number
 }
 
 /**
@@ -73,8 +73,8 @@ export const produce = handler({
   api: apis.produce,
   versions: { min: 3, max: 13 },
   handle: (request, context) => {
-    if (request.transactionalId !== null || context.connection.produceGate !== undefined) {
-      return throughGate(context.connection, () => verifyAndAppend(request, context))
+    if (request.transactionalId !== null || context.connection.pendingProduce !== undefined) {
+      return inConnectionOrder(context.connection, () => verifyAndAppend(request, context))
     }
     const { topics, batches } = checkRequest(request, context)
     return append(request, topics, batches, context)
@@ -95,12 +95,12 @@ function verifyAndAppend(
 ): Appended<Response | null> | Promise<Appended<Response | null>> {
   const { topics, batches } = checkRequest(request, context)
   const { transactionalId } = request
-  if (transactionalId === null) return { answer: append(request, topics, batches, context) }
+  if (transactionalId === null) return { response: append(request, topics, batches, context) }
   const { verification, connection, header } = context
   return withVerifiedBatches(
     verification,
     { transactionalId, apiVersion: header.apiVersion, connection, batches },
-    verified => ({ answer: append(request, topics, verified, context) }),
+    verified => ({ response: append(request, topics, verified, context) }),
   )
 }
 
@@ -117,14 +117,14 @@ function append(
     partitions: batches,
   })
   // The log has the records by now, so the request's memory is freed while the answer waits.
-  giveBackRecords(request)
-  const finish = request.acks === 0 ? closeOnError : answer
+  freeRecords(request)
+  const finish = request.acks === 0 ? closeOnError : responseOf
   return acknowledged.then(results => finish(topics, results, context))
 }
 
-function giveBackRecords({ topicData }: Request): void {
+function freeRecords({ topicData }: Request): void {
   for (const { partitionData } of topicData) {
-    for (const { records } of partitionData) if (records !== null) giveBack(records)
+    for (const { records } of partitionData) if (records !== null) free(records)
   }
 }
 
@@ -160,7 +160,7 @@ function checkPartition(
   partition: PartitionRequest,
   unpacking: Unpacking,
   context: HandlerContext,
-): AppendPartition | PartitionAnswer {
+): AppendPartition | PartitionResponse {
   const { index } = partition
   if (request.acks !== 0 && request.acks !== 1 && request.acks !== -1) {
     return failed(index, errorCodes.INVALID_REQUIRED_ACKS)
@@ -187,7 +187,7 @@ function checkBatch(
   { index, records }: PartitionRequest,
   unpacking: Unpacking,
   context: HandlerContext,
-): AppendPartition | PartitionAnswer {
+): AppendPartition | PartitionResponse {
   const config = topicConfig(context.image(), context.config, context.nodeId, topic.name)
   const nowMs = context.clock.wallMs()
   const checked = validateProduceBatch(records, {
@@ -218,7 +218,7 @@ const failed = (
   errorCode: number,
   errorMessage: string | null = null,
   recordErrors: RecordErrors = [],
-): PartitionAnswer => ({
+): PartitionResponse => ({
   index,
   errorCode,
   errorMessage,
@@ -228,28 +228,28 @@ const failed = (
   logStartOffset: -1,
 })
 
-function answer(
+function responseOf(
   topics: readonly CheckedTopic[],
   results: readonly AppendResult[],
   context: HandlerContext,
 ): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
-  const responses = topics.map(({ name, topicId, partitions }): TopicAnswer => ({
+  const responses = topics.map(({ name, topicId, partitions }): TopicResponse => ({
     name,
     topicId,
     partitionResponses: partitions.map(checked =>
-      answerPartition(checked, results, hints, context),
+      partitionResponseOf(checked, results, hints, context),
     ),
   }))
   return { responses, throttleTimeMs: 0, nodeEndpoints: hints.nodes }
 }
 
-function answerPartition(
+function partitionResponseOf(
   checked: CheckedPartition,
   results: readonly AppendResult[],
   hints: LeaderHints,
   context: HandlerContext,
-): PartitionAnswer {
+): PartitionResponse {
   const { topic, index, outcome } = checked
   if (typeof outcome !== 'number') {
     count(checked, outcome.errorCode, context)
@@ -257,7 +257,7 @@ function answerPartition(
   }
   const result = results[outcome] as AppendResult
   count(checked, result.errorCode, context)
-  const partition: PartitionAnswer = {
+  const partition: PartitionResponse = {
     index,
     errorCode: result.errorCode,
     errorMessage: result.errorMessage,
@@ -282,7 +282,7 @@ function closeOnError(
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   for (const { partitions } of topics) {
     for (const checked of partitions) {
-      const { errorCode } = answerPartition(checked, results, hints, context)
+      const { errorCode } = partitionResponseOf(checked, results, hints, context)
       if (errorCode !== errorCodes.NONE)
         throw new CloseConnection(`produce with acks 0 failed: ${errorCode}`)
     }

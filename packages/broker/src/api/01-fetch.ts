@@ -24,7 +24,7 @@ import { handler, type HandlerContext } from './handler.ts'
 type Request = RequestOf<typeof apis.fetch>
 type TopicRequest = Request['topics'][number]
 type Response = ResponseOf<typeof apis.fetch>
-type PartitionAnswer = Response['responses'][number]['partitions'][number]
+type PartitionResponse = Response['responses'][number]['partitions'][number]
 
 /** Longer waits end after this time, because a connection that is silent for ten minutes is closed. */
 const waitMaxMs = 5 * 60_000
@@ -32,7 +32,7 @@ const waitMaxMs = 5 * 60_000
  * Bytes of records in one answer, whatever the client asks for. Reading 55 MiB (`fetch.max.bytes`) in one go would
  * block the event loop. The next fetch goes on where this answer ends.
  */
-const answerMaxBytes = 4 * 1024 * 1024
+const responseMaxBytes = 4 * 1024 * 1024
 
 interface Slot {
   readonly partitionIndex: number
@@ -68,7 +68,7 @@ export const fetch = handler({
     const maxBytes = Math.min(
       Math.max(request.maxBytes, 0),
       context.config.fetchMaxBytes,
-      answerMaxBytes,
+      responseMaxBytes,
     )
     const results = await context.replicas.reads.fetch(
       {
@@ -158,7 +158,7 @@ function answer(plan: Plan, results: readonly FetchResult[], context: HandlerCon
     topic: request.topic,
     topicId: request.topicId,
     partitions: slots.map(slot => {
-      const partition = partitionAnswer(slot, plan, results, hints)
+      const partition = partitionResponse(slot, plan, results, hints)
       count(slot.topicName, partition, context)
       return partition
     }),
@@ -172,12 +172,12 @@ function answer(plan: Plan, results: readonly FetchResult[], context: HandlerCon
   }
 }
 
-function partitionAnswer(
+function partitionResponse(
   { partitionIndex, outcome }: Slot,
   { reads }: Plan,
   results: readonly FetchResult[],
   hints: LeaderHints,
-): PartitionAnswer {
+): PartitionResponse {
   switch (outcome.kind) {
     case 'refused':
       return failed(partitionIndex, outcome.errorCode)
@@ -210,7 +210,7 @@ const failedSession = (errorCode: number): Response => ({
   responses: [],
 })
 
-const failed = (partitionIndex: number, errorCode: number): PartitionAnswer => ({
+const failed = (partitionIndex: number, errorCode: number): PartitionResponse => ({
   partitionIndex,
   errorCode,
   highWatermark: -1,
@@ -225,8 +225,12 @@ const failed = (partitionIndex: number, errorCode: number): PartitionAnswer => (
 const isUnknown = (errorCode: number): boolean =>
   errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION || errorCode === errorCodes.UNKNOWN_TOPIC_ID
 
-function describe(read: FetchPartition, result: FetchResult, hints: LeaderHints): PartitionAnswer {
-  const partition: PartitionAnswer = {
+function describe(
+  read: FetchPartition,
+  result: FetchResult,
+  hints: LeaderHints,
+): PartitionResponse {
+  const partition: PartitionResponse = {
     partitionIndex: read.partition,
     errorCode: result.errorCode,
     highWatermark: result.highWatermark,
@@ -250,7 +254,7 @@ function describe(read: FetchPartition, result: FetchResult, hints: LeaderHints)
 
 function count(
   topicName: string | null,
-  partition: PartitionAnswer,
+  partition: PartitionResponse,
   { metrics }: HandlerContext,
 ): void {
   const ofTopic = topicName === null ? undefined : metrics.ofTopic(topicName)

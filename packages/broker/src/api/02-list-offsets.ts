@@ -18,7 +18,7 @@ import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
-type PartitionAnswer = ResponseOf<typeof apis.listOffsets>['topics'][number]['partitions'][number]
+type PartitionResponse = ResponseOf<typeof apis.listOffsets>['topics'][number]['partitions'][number]
 
 /** The first request version that knows each special timestamp. */
 const sinceVersion: ReadonlyMap<number, number> = new Map([
@@ -44,15 +44,15 @@ export const listOffsets = handler({
     const topics = []
     // One lookup by time follows the other, so that a request for many partitions reads one file at a time.
     for (const { name, partitions } of request.topics) {
-      const answers: PartitionAnswer[] = []
+      const responses: PartitionResponse[] = []
       for (const partition of partitions) {
-        answers.push(
+        responses.push(
           duplicates.has(`${name}-${partition.partitionIndex}`)
             ? failed(partition.partitionIndex, errorCodes.INVALID_REQUEST)
             : await lookUp(name, partition, request, context),
         )
       }
-      topics.push({ name, partitions: answers })
+      topics.push({ name, partitions: responses })
     }
     return { throttleTimeMs: 0, topics }
   },
@@ -69,7 +69,7 @@ async function lookUp(
   { partitionIndex, timestamp, currentLeaderEpoch }: PartitionRequest,
   request: Request,
   context: HandlerContext,
-): Promise<PartitionAnswer> {
+): Promise<PartitionResponse> {
   const topic = context.image().topicsByName.get(topicName)
   if (topic === undefined || partitionOf(topic, partitionIndex) === undefined) {
     return failed(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
@@ -80,7 +80,7 @@ async function lookUp(
   ) {
     return failed(partitionIndex, errorCodes.UNSUPPORTED_VERSION)
   }
-  const found = await context.replicas.reads.listOffsetLater({
+  const found = await context.replicas.reads.listOffsetAsync({
     topicId: topic.id,
     partition: partitionIndex,
     timestamp: timestamp === earliestPendingUpload ? latestTiered : timestamp,
@@ -96,7 +96,7 @@ async function lookUp(
   }
 }
 
-const failed = (partitionIndex: number, errorCode: number): PartitionAnswer => ({
+const failed = (partitionIndex: number, errorCode: number): PartitionResponse => ({
   partitionIndex,
   errorCode,
   timestamp: -1,

@@ -25,7 +25,7 @@ import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>
-type TopicAnswer = Response['topics'][number]
+type TopicResponse = Response['topics'][number]
 
 export const metadata = handler({
   api: apis.metadata,
@@ -38,7 +38,7 @@ export const metadata = handler({
       brokers,
       clusterId: context.clusterId,
       controllerId,
-      topics: topicAnswers(request, context),
+      topics: topicResponses(request, context),
       clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
       errorCode: errorCodes.NONE,
     }
@@ -52,32 +52,32 @@ export const metadata = handler({
   }),
 })
 
-function topicAnswers(request: Request, context: HandlerContext): TopicAnswer[] {
+function topicResponses(request: Request, context: HandlerContext): TopicResponse[] {
   const image = context.image()
   const operations = request.includeTopicAuthorizedOperations ? topicOperations : notAsked
   const views = new PartitionViews(image, context.connection.listenerName)
-  const describe = (topic: TopicImage): TopicAnswer =>
+  const describe = (topic: TopicImage): TopicResponse =>
     describeTopic(topic, views, operations, context.header.apiVersion)
   const { topics } = request
   if (topics === null || (context.header.apiVersion === 0 && topics.length === 0)) {
     return [...image.topicsByName.values()].map(describe)
   }
-  const answers: TopicAnswer[] = []
+  const responses: TopicResponse[] = []
   const seen = new Set<string>()
   for (const { name, topicId } of topics) {
     const asked = name ?? topicId
     if (seen.has(asked)) continue
     seen.add(asked)
     if (context.header.apiVersion < 12 && (name === null || topicId !== zeroUuid)) {
-      answers.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? '', topicId))
+      responses.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? '', topicId))
       continue
     }
     const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-    if (topic !== undefined) answers.push(describe(topic))
-    else if (name === null) answers.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId))
-    else answers.push(failedTopic(missing(name, request, context), name, zeroUuid))
+    if (topic !== undefined) responses.push(describe(topic))
+    else if (name === null) responses.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId))
+    else responses.push(failedTopic(missing(name, request, context), name, zeroUuid))
   }
-  return answers
+  return responses
 }
 
 function missing(name: string, request: Request, context: HandlerContext): number {
@@ -93,7 +93,7 @@ function describeTopic(
   views: PartitionViews,
   operations: number,
   apiVersion: number,
-): TopicAnswer {
+): TopicResponse {
   return {
     errorCode: errorCodes.NONE,
     name: topic.name,
@@ -104,23 +104,25 @@ function describeTopic(
   }
 }
 
-function forVersion(answer: PartitionView, apiVersion: number): PartitionView {
-  if (apiVersion === 0) return withoutOffline(answer)
-  return apiVersion < 6 && answer.errorCode === errorCodes.LISTENER_NOT_FOUND
-    ? { ...answer, errorCode: errorCodes.LEADER_NOT_AVAILABLE }
-    : answer
+function forVersion(response: PartitionView, apiVersion: number): PartitionView {
+  if (apiVersion === 0) return withoutOffline(response)
+  return apiVersion < 6 && response.errorCode === errorCodes.LISTENER_NOT_FOUND
+    ? { ...response, errorCode: errorCodes.LEADER_NOT_AVAILABLE }
+    : response
 }
 
 /** Clients of v0 take every broker of the answer for a live one. */
-function withoutOffline(answer: PartitionView): PartitionView {
-  const offline = new Set(answer.offlineReplicas)
-  if (offline.size === 0) return answer
+function withoutOffline(response: PartitionView): PartitionView {
+  const offline = new Set(response.offlineReplicas)
+  if (offline.size === 0) return response
   const online = (id: number): boolean => !offline.has(id)
   return {
-    ...answer,
+    ...response,
     errorCode:
-      answer.errorCode === errorCodes.NONE ? errorCodes.REPLICA_NOT_AVAILABLE : answer.errorCode,
-    replicaNodes: answer.replicaNodes.filter(online),
-    isrNodes: answer.isrNodes.filter(online),
+      response.errorCode === errorCodes.NONE
+        ? errorCodes.REPLICA_NOT_AVAILABLE
+        : response.errorCode,
+    replicaNodes: response.replicaNodes.filter(online),
+    isrNodes: response.isrNodes.filter(online),
   }
 }

@@ -46,7 +46,7 @@ export const offsetFetch = handler({
         ? spread(request.topics ?? [], errorCode)
         : topics.map(topic => ({
             name: topic.name,
-            partitions: topic.partitions.map(partitionAnswer),
+            partitions: topic.partitions.map(partitionResponse),
           })),
     }
   },
@@ -81,7 +81,7 @@ function fetchGroup(group: RequestGroup, requireStable: boolean, context: Handle
     topics: [
       ...(byId ? withTopicIds(topics, image) : topics).map(topic => ({
         ...topic,
-        partitions: topic.partitions.map(partitionAnswer),
+        partitions: topic.partitions.map(partitionResponse),
       })),
       ...unknown.map(({ topicId, partitionIndexes }) => ({
         name: '',
@@ -102,7 +102,7 @@ function withTopicIds(topics: FetchOffsetsResponse['topics'], image: Image) {
 
 type FetchedPartition = FetchOffsetsResponse['topics'][number]['partitions'][number]
 
-const partitionAnswer = (fetched: FetchedPartition) => ({
+const partitionResponse = (fetched: FetchedPartition) => ({
   partitionIndex: fetched.partition,
   committedOffset: fetched.offset,
   committedLeaderEpoch: fetched.leaderEpoch,

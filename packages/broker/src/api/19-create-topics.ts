@@ -20,28 +20,28 @@ type Request = RequestOf<typeof apis.createTopics>
 type TopicRequest = Request['topics'][number]
 type Failure = Extract<Forwarded<'createTopics'>, { kind: 'failed' }>
 type Answered = Extract<Forwarded<'createTopics'>, { kind: 'answered' }>
-type TopicAnswer = ResponseOf<typeof apis.createTopics>['topics'][number]
+type TopicResponse = ResponseOf<typeof apis.createTopics>['topics'][number]
 
 export const createTopics = handler({
   api: apis.createTopics,
   versions: { min: 2, max: 7 },
   handle: async (request, context: AdminContext) => {
     const duplicates = duplicatesOf(request.topics.map(topic => topic.name))
-    const answers = new Map<string, TopicAnswer>()
+    const responses = new Map<string, TopicResponse>()
     const wanted: TopicRequest[] = []
     for (const topic of request.topics) {
       if (duplicates.has(topic.name)) {
-        answers.set(
+        responses.set(
           topic.name,
           failed(topic.name, errorCodes.INVALID_REQUEST, 'Duplicate topic name.'),
         )
       } else if (topic.name === clusterMetadataTopic) {
         const message = `Creation of internal topic ${clusterMetadataTopic} is prohibited.`
-        answers.set(topic.name, failed(topic.name, errorCodes.INVALID_REQUEST, message))
+        responses.set(topic.name, failed(topic.name, errorCodes.INVALID_REQUEST, message))
       } else wanted.push(topic)
     }
-    if (wanted.length > 0) await create(wanted, request, answers, context)
-    return { throttleTimeMs: 0, topics: [...answers.values()] }
+    if (wanted.length > 0) await create(wanted, request, responses, context)
+    return { throttleTimeMs: 0, topics: [...responses.values()] }
   },
   errorResponse: ({ topics }, errorCode) => ({
     throttleTimeMs: 0,
@@ -52,7 +52,7 @@ export const createTopics = handler({
 async function create(
   wanted: readonly TopicRequest[],
   request: Request,
-  answers: Map<string, TopicAnswer>,
+  responses: Map<string, TopicResponse>,
   context: AdminContext,
 ): Promise<void> {
   const deadlineMs = context.clock.monotonicMs() + request.timeoutMs
@@ -63,13 +63,13 @@ async function create(
     const forwarded: Forwarded<'createTopics'> =
       failure ?? (await forwardPart(part, request, deadlineMs, context))
     if (forwarded.kind === 'answered') {
-      take(forwarded.response.topics, part, created, answers, context)
+      take(forwarded.response.topics, part, created, responses, context)
       continue
     }
     // The controller does not answer. The other parts fail at once, instead of waiting as long.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
-    for (const { name } of part) answers.set(name, failed(name, errorCode, errorMessage))
+    for (const { name } of part) responses.set(name, failed(name, errorCode, errorMessage))
   }
   if (request.validateOnly) return
   logChange(context, 'topics created', created)
@@ -104,17 +104,17 @@ function take(
   topics: Answered['response']['topics'],
   part: readonly TopicRequest[],
   created: string[],
-  answers: Map<string, TopicAnswer>,
+  responses: Map<string, TopicResponse>,
   context: AdminContext,
 ): void {
   const configsByName = new Map(part.map(topic => [topic.name, topic.configs]))
   for (const topic of topics) {
     if (topic.errorCode !== errorCodes.NONE) {
-      answers.set(topic.name, failed(topic.name, topic.errorCode, topic.errorMessage))
+      responses.set(topic.name, failed(topic.name, topic.errorCode, topic.errorMessage))
       continue
     }
     created.push(topic.name)
-    answers.set(topic.name, {
+    responses.set(topic.name, {
       name: topic.name,
       topicId: topic.topicId,
       errorCode: errorCodes.NONE,
@@ -126,7 +126,7 @@ function take(
   }
 }
 
-const failed = (name: string, errorCode: number, errorMessage: string | null): TopicAnswer => ({
+const failed = (name: string, errorCode: number, errorMessage: string | null): TopicResponse => ({
   name,
   errorCode,
   errorMessage,
@@ -137,7 +137,7 @@ const failed = (name: string, errorCode: number, errorMessage: string | null): T
 function configsOfNew(
   overrides: TopicRequest['configs'],
   context: AdminContext,
-): NonNullable<TopicAnswer['configs']> {
+): NonNullable<TopicResponse['configs']> {
   const own = new Map(overrides.map(({ name, value }) => [name, value]))
   const { config, nodeId } = context
   return describeTopicConfigs(context.image(), config.properties, '', nodeId).map(

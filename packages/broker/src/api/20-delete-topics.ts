@@ -15,7 +15,7 @@ import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.deleteTopics>
-type Answer = ResponseOf<typeof apis.deleteTopics>['responses'][number]
+type TopicResponse = ResponseOf<typeof apis.deleteTopics>['responses'][number]
 type Failure = Extract<Forwarded<'deleteTopics'>, { kind: 'failed' }>
 interface Asked {
   readonly name: string | null
@@ -28,7 +28,7 @@ export const deleteTopics = handler({
   handle: async (request, context: AdminContext) => {
     const asked = context.header.apiVersion >= 6 ? request.topics : request.topicNames.map(byName)
     const duplicates = duplicatesOf(asked.map(topic => resolvedId(topic, context)))
-    const responses: Answer[] = []
+    const responses: TopicResponse[] = []
     const wanted: Asked[] = []
     const refused = new Set<string>()
     for (const topic of asked) {
@@ -67,10 +67,10 @@ async function remove(
   wanted: readonly Asked[],
   { timeoutMs }: Request,
   context: AdminContext,
-): Promise<Answer[]> {
+): Promise<TopicResponse[]> {
   const { clock, controller } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
-  const answers: Answer[] = []
+  const responses: TopicResponse[] = []
   let failure: Failure | null = null
   for (const part of inParts(wanted, topic => partitionCountOf(topic, context))) {
     const topics = part.map(({ name, topicId }) => ({
@@ -82,24 +82,24 @@ async function remove(
       (await forward(controller, 'deleteTopics', { topics }, deadlineMs - clock.monotonicMs()))
     if (forwarded.kind === 'answered') {
       for (const { name, topicId, errorCode, errorMessage } of forwarded.response.topics)
-        answers.push({ name, topicId, errorCode: codeFor(errorCode, context), errorMessage })
+        responses.push({ name, topicId, errorCode: codeFor(errorCode, context), errorMessage })
       continue
     }
     // The controller does not answer. The other parts fail at once, instead of waiting as long.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
-    for (const topic of part) answers.push(failed(topic, errorCode, errorMessage))
+    for (const topic of part) responses.push(failed(topic, errorCode, errorMessage))
   }
   logChange(
     context,
     'topics deleted',
-    doneOf(answers).map(({ name, topicId }) => name ?? topicId ?? ''),
+    doneOf(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
   )
-  const gone = answers.flatMap(({ errorCode, topicId }) =>
+  const gone = responses.flatMap(({ errorCode, topicId }) =>
     errorCode === errorCodes.NONE && topicId !== undefined ? [topicId] : [],
   )
   await context.imageWaiters.until(image => gone.every(id => !image.topicsById.has(id)))
-  return answers
+  return responses
 }
 
 /** TOPIC_DELETION_DISABLED came with version 3. */
@@ -118,7 +118,7 @@ const failed = (
   { name, topicId }: Asked,
   errorCode: number,
   errorMessage: string | null,
-): Answer => ({
+): TopicResponse => ({
   name,
   topicId,
   errorCode,

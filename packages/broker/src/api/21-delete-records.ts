@@ -13,7 +13,9 @@ import { handler, type HandlerContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
 
 type PartitionRequest = RequestOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
-type PartitionAnswer = ResponseOf<typeof apis.deleteRecords>['topics'][number]['partitions'][number]
+type PartitionResponse = ResponseOf<
+  typeof apis.deleteRecords
+>['topics'][number]['partitions'][number]
 
 const timeoutMaxMs = 5 * 60_000
 
@@ -64,7 +66,7 @@ async function deleteBelow(
   partition: PartitionRequest,
   timeoutMs: number,
   context: HandlerContext,
-): Promise<PartitionAnswer> {
+): Promise<PartitionResponse> {
   const { partitionIndex, offset } = partition
   const topic = context.image().topicsByName.get(topicName)
   if (topic === undefined || partitionOf(topic, partitionIndex) === undefined) {
@@ -82,7 +84,7 @@ async function deleteBelow(
   return { partitionIndex, lowWatermark: result.lowWatermark, errorCode: result.errorCode }
 }
 
-const failed = ({ partitionIndex }: PartitionRequest, errorCode: number): PartitionAnswer => ({
+const failed = ({ partitionIndex }: PartitionRequest, errorCode: number): PartitionResponse => ({
   partitionIndex,
   lowWatermark: -1,
   errorCode,

@@ -8,7 +8,7 @@ import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { partitionOf } from '../topics.ts'
 import { handler } from './handler.ts'
 
-type PartitionAnswer = ResponseOf<
+type PartitionResponse = ResponseOf<
   typeof apis.offsetForLeaderEpoch
 >['topics'][number]['partitions'][number]
 
@@ -22,7 +22,7 @@ export const offsetForLeaderEpoch = handler({
       return {
         topic: name,
         partitions: partitions.map(
-          ({ partition, currentLeaderEpoch, leaderEpoch }): PartitionAnswer => {
+          ({ partition, currentLeaderEpoch, leaderEpoch }): PartitionResponse => {
             if (topic === undefined || partitionOf(topic, partition) === undefined) {
               return failed(partition, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
             }
@@ -43,7 +43,7 @@ export const offsetForLeaderEpoch = handler({
   }),
 })
 
-const failed = (partition: number, errorCode: number): PartitionAnswer => ({
+const failed = (partition: number, errorCode: number): PartitionResponse => ({
   partition,
   errorCode,
   leaderEpoch: -1,

@@ -11,7 +11,7 @@
 import { coordinatorError } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
-import { throughGate } from '../transactions/produce-gate.ts'
+import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { Verdict } from '../transactions/verification.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { existingOffsets, partitionErrors } from './offset-commits.ts'
@@ -26,7 +26,7 @@ export const txnOffsetCommit = handler({
   api: apis.txnOffsetCommit,
   versions: { min: 0, max: 5 },
   handle: (request, context) =>
-    throughGate(context.connection, () => verifyAndCommit(request, context)),
+    inConnectionOrder(context.connection, () => verifyAndCommit(request, context)),
   errorResponse: ({ topics }, errorCode) => ({
     throttleTimeMs: 0,
     topics: topics.map(({ name, partitions }) => ({
@@ -42,7 +42,7 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
   // A request that its client has given up must not begin a transaction.
   if (errorCode !== errorCodes.NONE || topicId === undefined || context.connection.closed) {
     const refusal = refused(request, errorCode || errorCodes.NOT_COORDINATOR, context)
-    return { answer: Promise.resolve(refusal) }
+    return { response: Promise.resolve(refusal) }
   }
   const { transactionalId, producerId, producerEpoch, groupId } = request
   const verdicts = context.verification.verify({
@@ -54,7 +54,7 @@ function verifyAndCommit(request: Request, context: HandlerContext) {
     partitions: [{ topicId, partition: context.groups.partitionFor(groupId) }],
   })
   const finish = ([verdict]: readonly Verdict[]) => ({
-    answer: commit(request, verdict as Verdict, context),
+    response: commit(request, verdict as Verdict, context),
   })
   return verdicts instanceof Promise ? verdicts.then(finish) : finish(verdicts)
 }

@@ -20,8 +20,8 @@ import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeConfigs>
 type Resource = Request['resources'][number]
-type Answer = ResponseOf<typeof apis.describeConfigs>['results'][number]
-type ConfigAnswer = Answer['configs'][number]
+type ResourceResponse = ResponseOf<typeof apis.describeConfigs>['results'][number]
+type ConfigResponse = ResourceResponse['configs'][number]
 
 export const describeConfigs = handler({
   api: apis.describeConfigs,
@@ -42,7 +42,7 @@ export const describeConfigs = handler({
   }),
 })
 
-function describe(resource: Resource, request: Request, context: AdminContext): Answer {
+function describe(resource: Resource, request: Request, context: AdminContext): ResourceResponse {
   const { resourceType, resourceName, configurationKeys } = resource
   const found = configsOf(resource, context)
   if (found.kind === 'refused') return failed(resource, found.errorCode, found.errorMessage)
@@ -50,7 +50,7 @@ function describe(resource: Resource, request: Request, context: AdminContext): 
     configurationKeys === null || configurationKeys.length === 0 ? null : new Set(configurationKeys)
   const configs = found.configs
     .filter(config => keys === null || keys.has(config.name))
-    .map(config => answerOf(config, request))
+    .map(config => responseOf(config, request))
   return { errorCode: errorCodes.NONE, errorMessage: null, resourceType, resourceName, configs }
 }
 
@@ -58,7 +58,7 @@ const failed = (
   { resourceType, resourceName }: Resource,
   errorCode: number,
   errorMessage: string | null,
-): Answer => ({ errorCode, errorMessage, resourceType, resourceName, configs: [] })
+): ResourceResponse => ({ errorCode, errorMessage, resourceType, resourceName, configs: [] })
 
 type Found =
   | { readonly kind: 'found'; readonly configs: readonly DescribedConfig[] }
@@ -101,7 +101,7 @@ function configsOf({ resourceType, resourceName }: Resource, context: AdminConte
   return { kind: 'found', configs: describeBrokerConfigs(image, properties, brokerId) }
 }
 
-const answerOf = (config: DescribedConfig, request: Request): ConfigAnswer => ({
+const responseOf = (config: DescribedConfig, request: Request): ConfigResponse => ({
   name: config.name,
   value: config.value,
   readOnly: config.readOnly,

@@ -14,7 +14,7 @@ import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.createPartitions>
 type TopicRequest = Request['topics'][number]
-type Answer = ResponseOf<typeof apis.createPartitions>['results'][number]
+type TopicResponse = ResponseOf<typeof apis.createPartitions>['results'][number]
 
 export const createPartitions = handler({
   api: apis.createPartitions,
@@ -40,7 +40,7 @@ async function grow(
   wanted: readonly TopicRequest[],
   { timeoutMs, validateOnly }: Request,
   context: AdminContext,
-): Promise<readonly Answer[]> {
+): Promise<readonly TopicResponse[]> {
   const topics = wanted.map(({ name, count, assignments }) => ({
     name,
     count,

@@ -17,7 +17,7 @@ import { handler, type AdminContext } from './handler.ts'
 import { doneOf, logChange } from './audit-log.ts'
 
 type Request = RequestOf<typeof apis.alterPartitionReassignments>
-type TopicAnswer = ResponseOf<typeof apis.alterPartitionReassignments>['responses'][number]
+type TopicResponse = ResponseOf<typeof apis.alterPartitionReassignments>['responses'][number]
 type Failure = Extract<Forwarded<'alterPartitionReassignments'>, { kind: 'failed' }>
 
 interface Asked {
@@ -25,7 +25,7 @@ interface Asked {
   readonly partition: number
   readonly replicas: readonly number[] | null
 }
-interface Answer {
+interface PartitionResponse {
   readonly topic: string
   readonly partition: number
   readonly errorCode: number
@@ -40,18 +40,18 @@ export const alterPartitionReassignments = handler({
     const asked = askedOf(request)
     const duplicates = duplicatesOf(asked.map(keyOf))
     const wanted = asked.filter(each => !duplicates.has(keyOf(each)))
-    const { answers, failure } = await reassign(wanted, request, context)
+    const { responses, failure } = await reassign(wanted, request, context)
     for (const each of asked) {
       const errorMessage = `${each.topic}-${each.partition} is named more than once.`
       if (duplicates.has(keyOf(each)))
-        answers.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
+        responses.push({ ...each, errorCode: errorCodes.INVALID_REQUEST, errorMessage })
     }
     return {
       throttleTimeMs: 0,
       allowReplicationFactorChange,
       errorCode: failure?.errorCode ?? errorCodes.NONE,
       errorMessage: failure?.errorMessage ?? null,
-      responses: failure === null ? byTopic(request, answers) : [],
+      responses: failure === null ? byTopic(request, responses) : [],
     }
   },
   errorResponse: (request, errorCode) => ({
@@ -83,10 +83,10 @@ async function reassign(
   wanted: readonly Asked[],
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
-): Promise<{ answers: Answer[]; failure: Failure | null }> {
+): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
   const { clock, controller, imageWaiters } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
-  const answers: Answer[] = []
+  const responses: PartitionResponse[] = []
   let failure: Failure | null = null
   for (const partitions of inParts(wanted, () => 1)) {
     const forwarded: Forwarded<'alterPartitionReassignments'> =
@@ -98,16 +98,16 @@ async function reassign(
         deadlineMs - clock.monotonicMs(),
       ))
     if (forwarded.kind === 'answered') {
-      answers.push(...forwarded.response.partitions)
+      responses.push(...forwarded.response.partitions)
       continue
     }
-    if (answers.length === 0) return { answers, failure: forwarded }
+    if (responses.length === 0) return { responses, failure: forwarded }
     // The controller does not answer. The other parts fail at once, instead of waiting as long.
     failure = forwarded
     const { errorCode, errorMessage } = forwarded
-    for (const each of partitions) answers.push({ ...each, errorCode, errorMessage })
+    for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
   }
-  const done = new Set(doneOf(answers).map(keyOf))
+  const done = new Set(doneOf(responses).map(keyOf))
   const begun = wanted.filter(each => done.has(keyOf(each)))
   logChange(
     context,
@@ -119,7 +119,7 @@ async function reassign(
     ),
   )
   await imageWaiters.until(image => begun.every(each => isShown(image, each)))
-  return { answers, failure: null }
+  return { responses, failure: null }
 }
 
 function isShown(image: Image, { topic, partition, replicas }: Asked): boolean {
@@ -138,10 +138,10 @@ function isTarget(
   return staying.join() === target.join()
 }
 
-function byTopic(request: Request, answers: readonly Answer[]): TopicAnswer[] {
-  const topics = new Map<string, TopicAnswer['partitions'][number][]>()
+function byTopic(request: Request, responses: readonly PartitionResponse[]): TopicResponse[] {
+  const topics = new Map<string, TopicResponse['partitions'][number][]>()
   for (const { name } of request.topics) topics.set(name, [])
-  for (const { topic, partition, errorCode, errorMessage } of answers)
+  for (const { topic, partition, errorCode, errorMessage } of responses)
     topics.get(topic)?.push({ partitionIndex: partition, errorCode, errorMessage })
   return [...topics].map(([name, partitions]) => ({ name, partitions }))
 }

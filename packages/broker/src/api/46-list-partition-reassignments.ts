@@ -10,14 +10,14 @@ import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
-type TopicAnswer = ResponseOf<typeof apis.listPartitionReassignments>['topics'][number]
+type TopicResponse = ResponseOf<typeof apis.listPartitionReassignments>['topics'][number]
 
 export const listPartitionReassignments = handler({
   api: apis.listPartitionReassignments,
   versions: { min: 0, max: 0 },
   handle: (request, context: AdminContext) => {
     const image = context.image()
-    const topics: TopicAnswer[] = []
+    const topics: TopicResponse[] = []
     if (request.topics === null) {
       for (const topic of image.topicsByName.values()) push(topics, topic, () => true)
     } else {
@@ -38,7 +38,7 @@ export const listPartitionReassignments = handler({
 })
 
 function push(
-  topics: TopicAnswer[],
+  topics: TopicResponse[],
   topic: TopicImage | undefined,
   isAsked: (partition: number) => boolean,
 ): void {

@@ -12,8 +12,8 @@ import { partitionsByTopic } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Response = ResponseOf<typeof apis.describeQuorum>
-type TopicAnswer = Response['topics'][number]
-type PartitionAnswer = TopicAnswer['partitions'][number]
+type TopicResponse = Response['topics'][number]
+type PartitionResponse = TopicResponse['partitions'][number]
 
 /** The name that Kafka's own files give to the quorum's listener. */
 export const controllerListener = 'CONTROLLER'
@@ -31,7 +31,7 @@ export const describeQuorum = handler({
     if (forwarded.kind === 'failed') return failed(forwarded.errorCode, forwarded.errorMessage)
     const quorum = forwarded.response
     if (quorum.errorCode !== errorCodes.NONE) return failed(quorum.errorCode, quorum.errorMessage)
-    const described: PartitionAnswer = {
+    const described: PartitionResponse = {
       partitionIndex: 0,
       errorCode: errorCodes.NONE,
       errorMessage: null,
@@ -48,7 +48,7 @@ export const describeQuorum = handler({
         partitions.map(({ partitionIndex }) => partitionIndex),
       ]),
     )
-    const topics = [...asked].map(([topicName, partitions]): TopicAnswer => ({
+    const topics = [...asked].map(([topicName, partitions]): TopicResponse => ({
       topicName,
       partitions: [...partitions].map(partition =>
         topicName === clusterMetadataTopic && partition === 0 ? described : unknown(partition),
@@ -74,7 +74,7 @@ const failed = (errorCode: number, errorMessage: string | null): Response => ({
   nodes: [],
 })
 
-const replicaState = (replica: QuorumReplica): PartitionAnswer['currentVoters'][number] => ({
+const replicaState = (replica: QuorumReplica): PartitionResponse['currentVoters'][number] => ({
   replicaId: replica.nodeId,
   replicaDirectoryId: replica.directoryId,
   logEndOffset: replica.logEndOffset,
@@ -82,7 +82,7 @@ const replicaState = (replica: QuorumReplica): PartitionAnswer['currentVoters'][
   lastCaughtUpTimestamp: replica.lastCaughtUpTimestampMs,
 })
 
-const unknown = (partitionIndex: number): PartitionAnswer => ({
+const unknown = (partitionIndex: number): PartitionResponse => ({
   partitionIndex,
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: null,

@@ -17,7 +17,7 @@ import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeTopicPartitions>
 type Response = ResponseOf<typeof apis.describeTopicPartitions>
-type TopicAnswer = Response['topics'][number]
+type TopicResponse = Response['topics'][number]
 
 export const describeTopicPartitions = handler({
   api: apis.describeTopicPartitions,
@@ -55,7 +55,7 @@ function page(
     Math.min(responsePartitionLimit, context.config.maxRequestPartitionSizeLimit),
   )
   const views = new PartitionViews(image, context.connection.listenerName)
-  const topics: TopicAnswer[] = []
+  const topics: TopicResponse[] = []
   const upTo = (nextCursor: Response['nextCursor']): Response => ({
     throttleTimeMs: 0,
     topics,
@@ -85,7 +85,7 @@ function describe(
   topic: TopicImage,
   partitions: readonly PartitionImage[],
   views: PartitionViews,
-): TopicAnswer {
+): TopicResponse {
   return {
     errorCode: errorCodes.NONE,
     name: topic.name,

@@ -24,7 +24,7 @@ export interface AskedResource {
     | { readonly kind: 'changes'; readonly changes: readonly ConfigChange[] }
     | { readonly kind: 'refused'; readonly errorCode: number; readonly errorMessage: string }
 }
-export interface ResourceAnswer {
+export interface ResourceResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly resourceType: number
@@ -50,9 +50,9 @@ export async function alterResources(
   asked: readonly AskedResource[],
   validateOnly: boolean,
   context: AdminContext,
-): Promise<ResourceAnswer[]> {
+): Promise<ResourceResponse[]> {
   const duplicates = duplicatesOf(asked.map(keyOf))
-  const answers = new Map<string, ResourceAnswer>()
+  const responses = new Map<string, ResourceResponse>()
   const resources: ResourceChange[] = []
   for (const resource of asked) {
     const { resourceType, resourceName } = resource
@@ -61,10 +61,10 @@ export async function alterResources(
       : resource.plan
     const kind = kindOf(resourceType)
     if (plan.kind === 'refused')
-      answers.set(keyOf(resource), { ...plan, resourceType, resourceName })
+      responses.set(keyOf(resource), { ...plan, resourceType, resourceName })
     else if (kind === null) {
       const errorMessage = `Configurations of resource type ${resourceType} are not supported.`
-      answers.set(keyOf(resource), {
+      responses.set(keyOf(resource), {
         errorCode: errorCodes.INVALID_REQUEST,
         errorMessage,
         resourceType,
@@ -73,17 +73,17 @@ export async function alterResources(
     } else resources.push({ resourceType: kind, resourceName, changes: plan.changes })
   }
   if (resources.length > 0) {
-    for (const answer of await send(resources, validateOnly, context))
-      answers.set(keyOf(answer), answer)
+    for (const response of await send(resources, validateOnly, context))
+      responses.set(keyOf(response), response)
   }
-  return [...answers.values()]
+  return [...responses.values()]
 }
 
 async function send(
   resources: readonly ResourceChange[],
   validateOnly: boolean,
   context: AdminContext,
-): Promise<ResourceAnswer[]> {
+): Promise<ResourceResponse[]> {
   const { requestTimeoutMs } = context.config
   const before = context.image()
   const forwarded = await forward(
@@ -121,7 +121,7 @@ function kindOf(resourceType: number): 'topic' | 'broker' | null {
 export const failedResources = (
   { resources }: { readonly resources: readonly Omit<AskedResource, 'plan'>[] },
   errorCode: number,
-): { readonly throttleTimeMs: number; readonly responses: readonly ResourceAnswer[] } => ({
+): { readonly throttleTimeMs: number; readonly responses: readonly ResourceResponse[] } => ({
   throttleTimeMs: 0,
   responses: resources.map(({ resourceType, resourceName }) => ({
     errorCode,

@@ -32,8 +32,8 @@ export function logChange(
 }
 
 /** Returns the answers without an error, since a request for several things may be done only in part. */
-export const doneOf = <T extends { readonly errorCode: number }>(answers: readonly T[]): T[] =>
-  answers.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+export const doneOf = <T extends { readonly errorCode: number }>(responses: readonly T[]): T[] =>
+  responses.filter(({ errorCode }) => errorCode === errorCodes.NONE)
 
 type ResourceChange = ControllerRequests['alterConfigs']['request']['resources'][number]
 

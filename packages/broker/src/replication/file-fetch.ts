@@ -21,7 +21,7 @@ export class FileFetch {
     this.#log = log
     this.#version = log.version
     this.#limits = limits
-    this.loaded = log.fetchLater(offset, limits).then(
+    this.loaded = log.fetchAsync(offset, limits).then(
       fetched => {
         this.#outcome = fetched
       },

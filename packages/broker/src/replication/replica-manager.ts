@@ -44,9 +44,9 @@ import type {
   ReplicaManagerOptions,
   ReplicationStatus,
 } from './types.ts'
-import { DeletedTopics } from './upkeep/deleted-topics.ts'
-import { Housekeeping } from './upkeep/housekeeping.ts'
-import { compactNow, expiredBelow } from './upkeep/upkeep-now.ts'
+import { DeletedTopics } from './maintenance/deleted-topics.ts'
+import { Housekeeping } from './maintenance/housekeeping.ts'
+import { compactNow, expiredBelow } from './maintenance/on-demand.ts'
 
 export interface ReplicaDelta {
   readonly changedBrokers: ReadonlySet<BrokerId>

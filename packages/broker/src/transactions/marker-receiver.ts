@@ -3,7 +3,7 @@ import { errorCodes, type MarkerResult } from '@trimaran/protocol'
 import type { MarkerWrite, WriteMarkersRequest, WriteMarkersResponse } from '../channels.ts'
 
 /** A call is answered after this time at the latest, so that a stuck partition does not hide the others' results. */
-const answerWaitMs = 200
+const responseWaitMs = 200
 
 /** Appends at once, and resolves when the marker is below the high watermark or has failed. */
 type Append = (write: MarkerWrite) => Promise<MarkerResult>
@@ -40,7 +40,7 @@ export class MarkerReceiver {
       this.#timers.cancel(deadline)
       resolve({ results: [...results] })
     }
-    const deadline = this.#timers.at(this.#clock.monotonicMs() + answerWaitMs, answer)
+    const deadline = this.#timers.at(this.#clock.monotonicMs() + responseWaitMs, answer)
     let openCount = writes.length
     for (const [at, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`

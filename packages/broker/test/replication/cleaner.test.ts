@@ -2,14 +2,14 @@ import { TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import type { ReplicationContext } from '../../src/replication/context.ts'
-import { Cleaner } from '../../src/replication/upkeep/cleaner.ts'
+import { Cleaner } from '../../src/replication/maintenance/cleaner.ts'
 
 test('the cleaner takes its next step, and begins its next pass, only when the disk has done the last', async () => {
   const clock = new SimClock()
   let stepCount = 0
   let endWrite = (): void => {}
   const pass = {
-    stepLater: () => {
+    stepAsync: () => {
       const hasMore = ++stepCount % 2 === 1
       return new Promise<boolean>(resolve => (endWrite = () => resolve(hasMore)))
     },

@@ -7,10 +7,10 @@ import { type Cluster, startedCluster, topicId, watch } from '../support/replica
 
 /** Takes the offsets below one out of a log's memory. Each read of them from the file ends when the test says so. */
 function moveToFile(log: PartitionLog, below: number, ends: (() => void)[] = []): (() => void)[] {
-  const fetchLater = log.fetchLater.bind(log)
+  const fetchAsync = log.fetchAsync.bind(log)
   log.isInMemory = offset => offset >= below
-  log.fetchLater = async (offset, limits) => {
-    const fetched = await fetchLater(offset, limits)
+  log.fetchAsync = async (offset, limits) => {
+    const fetched = await fetchAsync(offset, limits)
     await new Promise<void>(resolve => ends.push(resolve))
     return fetched
   }
@@ -56,7 +56,7 @@ test('two fetches from far behind read at a time, while others are answered', as
 test('a read that fails is answered with a storage error', async () => {
   const cluster = await withRecords(1)
   moveToFile(cluster.log(1), 5)
-  cluster.log(1).fetchLater = () => Promise.reject(new ClusterError('DISK_FAILED', 'for once'))
+  cluster.log(1).fetchAsync = () => Promise.reject(new ClusterError('DISK_FAILED', 'for once'))
   const read = watch(cluster.read(1, 0))
   await cluster.clock.run(0)
   expect(read.value?.errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
@@ -94,14 +94,14 @@ test.each([
     const cluster = await startedCluster()
     await cluster.appendWithin(10, 1, { records: how.records })
     const log = cluster.log(1)
-    const fetchLater = log.fetchLater.bind(log)
+    const fetchAsync = log.fetchAsync.bind(log)
     let readCount = 0
     log.isInMemory = () => false
-    log.fetchLater = (...args) => {
+    log.fetchAsync = (...args) => {
       readCount++
       return how.fails
         ? Promise.reject(new ClusterError('CORRUPT', 'damaged'))
-        : fetchLater(...args)
+        : fetchAsync(...args)
     }
     const part = { topicId, partition: 0, currentLeaderEpoch: -1, lastFetchedEpoch: -1 }
     const partitions = Array.from({ length: 5000 }, () => ({
@@ -171,10 +171,10 @@ test('reads for partitions that a follower follows no more make room for its oth
 test('a lookup by time is not answered by a broker that has lost the lead while it read', async () => {
   const cluster = await withRecords(3)
   const { promise: reading, resolve: end } = Promise.withResolvers<null>()
-  cluster.log(1).offsetForTimestampLater = () => reading
+  cluster.log(1).offsetForTimestampAsync = () => reading
   const asked = { topicId, partition: 0, currentLeaderEpoch: 0, timestamp: 1 }
   const { reads } = cluster.node(1).manager
-  const found = reads.listOffsetLater({ ...asked, isolation: 'readUncommitted' })
+  const found = reads.listOffsetAsync({ ...asked, isolation: 'readUncommitted' })
   cluster.elect(2)
   await cluster.clock.run(10)
   cluster.elect(1)

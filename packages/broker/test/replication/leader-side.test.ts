@@ -13,13 +13,13 @@ test('a produce to two partitions is answered only when both are committed', asy
     return { topicId, partition, batch, header: readBatchHeader(batch, 0) }
   })
   const { produces } = cluster.node(1).manager
-  const answer = watch(produces.append({ acks: -1, timeoutMs: 1_000, partitions }))
+  const response = watch(produces.append({ acks: -1, timeoutMs: 1_000, partitions }))
   await cluster.clock.run(100)
   expect(cluster.replica(1, 0)?.highWatermark).toBe(1)
-  expect(answer.value).toBeUndefined()
+  expect(response.value).toBeUndefined()
   endWrites()
   await cluster.clock.run(1)
-  expect(answer.value?.map(each => each.errorCode)).toEqual([errorCodes.NONE, errorCodes.NONE])
+  expect(response.value?.map(each => each.errorCode)).toEqual([errorCodes.NONE, errorCodes.NONE])
 })
 
 test('the fetch offset of a follower whose log diverges commits nothing', async () => {
@@ -40,9 +40,9 @@ test('a late first fetch of an earlier incarnation does not replace the session 
   const cluster = await startedCluster()
   const { request } = cluster.fetches[0]!
   const late = { ...request, brokerEpoch: request.brokerEpoch - 1 }
-  const answer = watch(cluster.node(1).manager.replicaFetches.fetch(late))
+  const response = watch(cluster.node(1).manager.replicaFetches.fetch(late))
   await cluster.clock.run(1)
-  expect(answer.value?.sessionUnknown).toBe(true)
+  expect(response.value?.sessionUnknown).toBe(true)
 })
 
 test('a refused ISR change stays pending while an attempt without an answer may still be granted', async () => {
@@ -66,9 +66,9 @@ test('DeleteRecords times out while an unfenced follower still has the records',
   await cluster.clock.run(100)
   await cluster.cutOff(3)
   const request = { topicId, partition: 0, offset: 1, timeoutMs: 500 }
-  const answer = watch(cluster.node(1).manager.recordDeletions.delete(request))
+  const response = watch(cluster.node(1).manager.recordDeletions.delete(request))
   await cluster.clock.run(500)
-  expect(answer.value?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
+  expect(response.value?.errorCode).toBe(errorCodes.REQUEST_TIMED_OUT)
 })
 
 test('a checkpointed high watermark beyond the end of the log is lowered to that end', async () => {
@@ -83,27 +83,27 @@ test('a parked DeleteRecords fails when the leadership ends', async () => {
   void cluster.append(1)
   await cluster.clock.run(100)
   const request = { topicId, partition: 0, offset: 1, timeoutMs: 500 }
-  const answer = watch(cluster.node(1).manager.recordDeletions.delete(request))
+  const response = watch(cluster.node(1).manager.recordDeletions.delete(request))
   cluster.elect(2)
   await cluster.clock.run(0)
-  expect(answer.value?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
+  expect(response.value?.errorCode).toBe(errorCodes.NOT_LEADER_OR_FOLLOWER)
 })
 
 test('a fetch that skips a session epoch is refused, because the lost one may have named positions', async () => {
   const cluster = await startedCluster()
   const { request } = cluster.fetches.at(-1)!
   const skipping = { ...request, sessionEpoch: request.sessionEpoch + 2 }
-  const answer = watch(cluster.node(1).manager.replicaFetches.fetch(skipping))
+  const response = watch(cluster.node(1).manager.replicaFetches.fetch(skipping))
   await cluster.clock.run(1)
-  expect(answer.value?.sessionUnknown).toBe(true)
+  expect(response.value?.sessionUnknown).toBe(true)
 })
 
 test('a produce with acks=1 that waits for the disk does not fail when the ISR becomes too small', async () => {
   const cluster = await startedCluster()
   const endWrites = cluster.node(1).disk.hold('writes')
-  const answer = watch(cluster.append(1, { acks: 1 }))
+  const response = watch(cluster.append(1, { acks: 1 }))
   for (const follower of [2, 3]) cluster.controller.fence(follower)
   endWrites()
   await cluster.clock.run(1)
-  expect(answer.value?.errorCode).toBe(errorCodes.NONE)
+  expect(response.value?.errorCode).toBe(errorCodes.NONE)
 })

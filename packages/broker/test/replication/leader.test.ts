@@ -152,7 +152,7 @@ test('a replica that was silent for the lag time leaves, and counts until the co
     ],
   })
   expect(leader.takeProposal()).toBeNull()
-  expect(leader.onAnswer(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
+  expect(leader.onResponse(proposal!, answer([1, 2]), true, 200 + lagTimeMaxMs)).toBe('committed')
   expect(leader.highWatermark).toBe(20)
   expect(leader.partitionEpoch).toBe(11)
 })
@@ -208,7 +208,7 @@ test('a replica that catches up joins the ISR only after the controller agrees, 
   fetched(leader, 2, 12, 1)
   expect(leader.highWatermark).toBe(10)
   const proposal = leader.takeProposal()!
-  expect(leader.onAnswer(proposal, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onResponse(proposal, answer([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
   fetched(leader, 3, 12, 3)
   expect(leader.highWatermark).toBe(12)
@@ -218,7 +218,7 @@ test('a replica that loses its log on its way into the ISR leaves it again at on
   const leader = caughtUp({ image: { isr: [1, 2] } })
   const joining = leader.takeProposal()!
   fetched(leader, 3, 0, 1)
-  expect(leader.onAnswer(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
+  expect(leader.onResponse(joining, answer([1, 2, 3]), true, 2)).toBe('committed')
   expect(leader.takeProposal()?.newIsr.map(({ brokerId }) => brokerId)).toEqual([1, 2])
 })
 
@@ -255,7 +255,7 @@ test('a replica whose time in the ELR the leader never saw joins only with a lat
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
   const granted = { errorCode: errorCodes.NONE, leaderEpoch: 0, partitionEpoch: 11, isr: [1] }
-  leader.onAnswer(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
+  leader.onResponse(proposal, { ...granted, leaderEpoch: leader.leaderEpoch }, true, 0)
   // Replica 2 knows that it is in the ELR, and the leader does not. It is fenced for a moment, then its log is damaged.
   fenced.add(2)
   fetched(leader, 2, 10, 1, 11)
@@ -330,7 +330,7 @@ test('a rejected change rolls back to the committed ISR', () => {
   leader.onAppend(12, 12, 1)
   fetched(leader, 2, 12, 1)
   const proposal = leader.takeProposal()!
-  expect(leader.onAnswer(proposal, rejected, true, 2 + lagTimeMaxMs)).toBe('rejected')
+  expect(leader.onResponse(proposal, rejected, true, 2 + lagTimeMaxMs)).toBe('rejected')
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2]) })
   expect(leader.highWatermark).toBe(12)
 })
@@ -339,7 +339,7 @@ test('a refusal settles nothing while an earlier attempt may still be accepted',
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('retry')
+  expect(leader.onResponse(proposal, rejected, false, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
@@ -350,7 +350,7 @@ test('a refusal settles a proposal when the incarnation that was to join is over
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
   epoch++
-  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
+  expect(leader.onResponse(proposal, rejected, false, 1)).toBe('rejected')
 })
 
 test('a refused shrink rolls back at once: a smaller ISR that comes true later is harmless', () => {
@@ -358,7 +358,7 @@ test('a refused shrink rolls back at once: a smaller ISR that comes true later i
   fetched(leader, 2, 10)
   leader.tick(lagTimeMaxMs + 1)
   const proposal = leader.takeProposal()!
-  expect(leader.onAnswer(proposal, rejected, false, 1)).toBe('rejected')
+  expect(leader.onResponse(proposal, rejected, false, 1)).toBe('rejected')
 })
 
 test.each([
@@ -371,7 +371,7 @@ test.each([
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
   const proposal = leader.takeProposal()!
-  expect(leader.onAnswer(proposal, answer([], -1, errorCodes[name]), true, 1)).toBe('retry')
+  expect(leader.onResponse(proposal, answer([], -1, errorCodes[name]), true, 1)).toBe('retry')
   expect(leader.isrState.kind).toBe('pendingExpand')
 })
 
@@ -381,14 +381,14 @@ test('metadata before the answer settles the change, and the answer is stale (B1
   const proposal = leader.takeProposal()!
   leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 1)
   expect(leader.isrState).toEqual({ kind: 'committed', isr: new Set([1, 2, 3]) })
-  expect(leader.onAnswer(proposal, answer([1, 2]), true, 2)).toBe('stale')
+  expect(leader.onResponse(proposal, answer([1, 2]), true, 2)).toBe('stale')
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
 })
 
 test('the answer before the metadata settles the change, and the same metadata changes nothing (B11)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   fetched(leader, 3, 10)
-  leader.onAnswer(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
+  leader.onResponse(leader.takeProposal()!, answer([1, 2, 3]), true, 1)
   leader.onMetadata(image({ isr: [1, 2], partitionEpoch: 10 }), 2)
   expect(leader.isrState.isr).toEqual(new Set([1, 2, 3]))
   leader.onMetadata(image({ isr: [1, 2, 3], partitionEpoch: 11 }), 3)

@@ -65,9 +65,9 @@ export class TestClient {
   ): Promise<IncomingResponseOf<A> | null> {
     const correlationId = ++this.#correlationId
     const frame = requestFrame(api, version, request, correlationId)
-    const answer = await this.#broker.handle(this.connection, frame)
-    if (answer === null) return null
-    return readAnswer(api, version, answer, correlationId)
+    const response = await this.#broker.handle(this.connection, frame)
+    if (response === null) return null
+    return readResponse(api, version, response, correlationId)
   }
 
   async call<A extends Api>(
@@ -75,9 +75,9 @@ export class TestClient {
     version: number,
     request: OutgoingRequestOf<A>,
   ): Promise<IncomingResponseOf<A>> {
-    const answer = await this.ask(api, version, request)
-    if (answer === null) throw new Error(`${api.name} was not answered`)
-    return answer
+    const response = await this.ask(api, version, request)
+    if (response === null) throw new Error(`${api.name} was not answered`)
+    return response
   }
 
   raw(frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
@@ -99,13 +99,13 @@ export function requestFrame<A extends Api>(
 }
 
 /** Checks size and correlation id, and that nothing follows the body. */
-export function readAnswer<A extends Api>(
+export function readResponse<A extends Api>(
   api: A,
   version: number,
-  answer: readonly Uint8Array[],
+  response: readonly Uint8Array[],
   correlationId: number,
 ): IncomingResponseOf<A> {
-  const bytes = concatBytes(answer)
+  const bytes = concatBytes(response)
   const sizeBytes = new DataView(bytes.buffer, bytes.byteOffset).getInt32(0)
   if (sizeBytes !== bytes.length - frameSizeBytes) throw new Error('the size of the frame is wrong')
   const reader = responseReader(bytes.subarray(frameSizeBytes))

@@ -1,4 +1,4 @@
-import type { LaterFile } from '@trimaran/common'
+import type { AsyncFile } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 
 /** A simulated disk whose writes or fsyncs take as long as a test wants. */
@@ -15,7 +15,7 @@ export class SlowDisk extends SimDisk {
     }
   }
 
-  override open(...args: Parameters<SimDisk['open']>): LaterFile {
+  override open(...args: Parameters<SimDisk['open']>): AsyncFile {
     const get = () => this.#held.get('writes') ?? null
     return Object.defineProperty(super.open(...args), 'written', { get })
   }

@@ -19,14 +19,14 @@ export async function transactionCluster(properties: Record<string, string> = {}
 }
 
 /** Fails unless the answer comes within `withinMs`. By default no time passes, so it must not depend on a timer. */
-export async function answerOf<T>(
+export async function responseOf<T>(
   cluster: TestCluster,
-  answer: Promise<T>,
+  response: Promise<T>,
   withinMs = 0,
 ): Promise<T> {
   await cluster.clock.run(withinMs)
   return must(
-    await Promise.race([answer, Promise.resolve(undefined)]),
+    await Promise.race([response, Promise.resolve(undefined)]),
     `an answer within ${withinMs} ms`,
   )
 }
@@ -36,7 +36,7 @@ export async function producerOn(cluster: TestCluster, transactionalId: string) 
   const init = cluster
     .client(1)
     .call(apis.initProducerId, 5, { transactionalId, transactionTimeoutMs: 60_000 })
-  const { errorCode, producerId, producerEpoch } = await answerOf(cluster, init)
+  const { errorCode, producerId, producerEpoch } = await responseOf(cluster, init)
   expect(errorCode).toBe(errorCodes.NONE)
   const identity = { producerId, producerEpoch }
   const send = async (index: number, version = 12) => {
@@ -51,11 +51,11 @@ export async function producerOn(cluster: TestCluster, transactionalId: string) 
     send,
     async write(...partitions: number[]): Promise<void> {
       for (const index of partitions)
-        expect(await answerOf(cluster, send(index))).toBe(errorCodes.NONE)
+        expect(await responseOf(cluster, send(index))).toBe(errorCodes.NONE)
     },
     async commit(): Promise<void> {
       const request = { transactionalId, ...identity, committed: true }
-      const ended = await answerOf(cluster, cluster.client(1).call(apis.endTxn, 5, request))
+      const ended = await responseOf(cluster, cluster.client(1).call(apis.endTxn, 5, request))
       expect(ended.errorCode).toBe(errorCodes.NONE)
       identity.producerId = ended.producerId
       identity.producerEpoch = ended.producerEpoch

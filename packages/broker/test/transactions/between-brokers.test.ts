@@ -2,7 +2,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { consumerOffsetsTopic, transactionStateTopic } from '../../src/topics.ts'
 import type { TestCluster } from '../support/test-cluster.ts'
-import { answerOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
+import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 const described = (cluster: TestCluster, id: string, brokerId = 1) =>
   cluster.broker(brokerId).transactions.coordinator.describe(id)
@@ -39,7 +39,7 @@ test('the offsets of a transaction are stable when its marker is acknowledged (K
     ...producer.identity,
     topics: [{ name: 'orders', partitions }],
   }
-  await answerOf(cluster, cluster.client(3).call(apis.txnOffsetCommit, 5, commit))
+  await responseOf(cluster, cluster.client(3).call(apis.txnOffsetCommit, 5, commit))
   const fetch = {
     groupId: 'g',
     requireStable: true,
@@ -62,7 +62,7 @@ test('a partition that cannot commit, and the id that waits for it, hold up nobo
   await other.commit()
   expect(described(cluster, 'other').topics).toEqual([])
   expect(hosted(0).lastStableOffset).toBe(4)
-  expect(await answerOf(cluster, waiting, 200)).toBe(errorCodes.CONCURRENT_TRANSACTIONS)
+  expect(await responseOf(cluster, waiting, 200)).toBe(errorCodes.CONCURRENT_TRANSACTIONS)
   expect(described(cluster, 'stuck').topics).toEqual([{ topic: 'orders', partitions: [1] }])
 })
 
@@ -109,7 +109,7 @@ test('a marker is not appended if its call was overtaken, or was meant for anoth
     const call = cluster
       .broker(2)
       .transactions.writeMarkers({ brokerId: 1, brokerEpoch, sequence, writes })
-    return (await answerOf(cluster, call)).results[0]?.errorCode === errorCodes.NONE
+    return (await responseOf(cluster, call)).results[0]?.errorCode === errorCodes.NONE
   }
   expect(await isWritten(5, 2)).toBe(true)
   expect(await isWritten(5, 1)).toBe(false)
@@ -123,7 +123,7 @@ test('a leader that cannot reach the coordinator appends nothing, and the produc
   const { cluster, hosted } = await transactionCluster()
   const producer = await producerOn(cluster, 'a')
   cluster.unreachable.add(1)
-  expect(await answerOf(cluster, producer.send(0))).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
+  expect(await responseOf(cluster, producer.send(0))).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
   expect(hosted(0).logEndOffset).toBe(0)
   cluster.unreachable.clear()
   await producer.write(0)
@@ -146,7 +146,7 @@ test('a coordinator adds a partition only when its own metadata has it, and wait
   const [late, never] = [add('late'), add('never')]
   await cluster.clock.run(100)
   await cluster.addTopic('late')
-  expect(await answerOf(cluster, late)).toEqual([errorCodes.NONE])
-  expect(await answerOf(cluster, never, 1000)).toEqual([errorCodes.COORDINATOR_NOT_AVAILABLE])
+  expect(await responseOf(cluster, late)).toEqual([errorCodes.NONE])
+  expect(await responseOf(cluster, never, 1000)).toEqual([errorCodes.COORDINATOR_NOT_AVAILABLE])
   expect(described(cluster, 'a').topics).toEqual([{ topic: 'late', partitions: [0] }])
 })

@@ -1,7 +1,7 @@
 import { type Api, apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { consumerOffsetsTopic, transactionStateTopic } from '../../src/topics.ts'
-import { answerOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
+import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 const { NONE, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH } = errorCodes
 const orders = { name: 'orders', partitions: [0] }
@@ -13,7 +13,7 @@ async function start(properties: Record<string, string> = {}) {
   })
   const producer = { transactionalId: 'a', ...(await producerOn(cluster, 'a')).identity }
   const call = <A extends Api>(api: A, version: number, request: OutgoingRequestOf<A>) =>
-    answerOf(cluster, cluster.client(1).call(api, version, request), 1000)
+    responseOf(cluster, cluster.client(1).call(api, version, request), 1000)
   const addRequest = (
     topics: (typeof orders)[],
     { producerEpoch = 0, verifyOnly = false } = {},
@@ -96,7 +96,7 @@ test('a partition is added if the metadata brings it a moment later', async () =
     .call(apis.addPartitionsToTxn, 3, addRequest([{ name: 'new', partitions: [0] }]))
   await cluster.clock.run(100)
   await cluster.addTopic('new', [[2]])
-  await answerOf(cluster, added)
+  await responseOf(cluster, added)
   expect(await described()).toMatchObject({ topics: [{ topic: 'new' }] })
 })
 

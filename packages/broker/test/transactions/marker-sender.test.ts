@@ -61,8 +61,12 @@ test('markers leave at once, in one call per leader, although earlier calls have
 test('a marker is sent again after no answer and after any code but a refusal, known or not', async () => {
   const { clock, send, answer, settled, sender } = await started()
   send(0)
-  const answers = [null, [], ...[-1, 3, 6, 7, 14, 15, 16, 19, 20, 56, 9999, 0].map(code => [code])]
-  for (const [at, codes] of answers.entries()) {
+  const responses = [
+    null,
+    [],
+    ...[-1, 3, 6, 7, 14, 15, 16, 19, 20, 56, 9999, 0].map(code => [code]),
+  ]
+  for (const [at, codes] of responses.entries()) {
     expect(settled).toEqual([])
     await answer(at, codes)
     await clock.run(500)

@@ -2,11 +2,11 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { transactionStateTopic } from '../../src/topics.ts'
 import { TestCluster } from '../support/test-cluster.ts'
-import { answerOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
+import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 async function find(cluster: TestCluster, ...coordinatorKeys: string[]) {
   const call = cluster.client().call(apis.findCoordinator, 6, { keyType: 1, coordinatorKeys })
-  return (await answerOf(cluster, call)).coordinators
+  return (await responseOf(cluster, call)).coordinators
 }
 
 test('the first search for a coordinator creates the state topic, and is answered with the leaders', async () => {
@@ -87,8 +87,8 @@ test.each([
   await using cluster = await TestCluster.start({ properties })
   for (const version of [3, 4]) {
     const software = { clientSoftwareName: 'x', clientSoftwareVersion: '1' }
-    const answer = await cluster.client().call(apis.apiVersions, version, software)
-    expect(answer.finalizedFeatures.find(isTransactionVersion)?.maxVersionLevel).toBe(level)
-    expect(answer.supportedFeatures.some(isTransactionVersion)).toBe(version === 4)
+    const response = await cluster.client().call(apis.apiVersions, version, software)
+    expect(response.finalizedFeatures.find(isTransactionVersion)?.maxVersionLevel).toBe(level)
+    expect(response.supportedFeatures.some(isTransactionVersion)).toBe(version === 4)
   }
 })

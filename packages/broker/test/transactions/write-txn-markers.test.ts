@@ -2,7 +2,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { transactionStateTopic } from '../../src/topics.ts'
 import type { TestCluster } from '../support/test-cluster.ts'
-import { answerOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
+import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 const usual = {
   brokerId: 2,
@@ -18,19 +18,19 @@ async function abort(cluster: TestCluster, change: Partial<typeof usual> = {}) {
   const { brokerId, name, partitionIndexes, withinMs, ...marker } = { ...usual, ...change }
   const markers = [{ ...marker, transactionResult: false, topics: [{ name, partitionIndexes }] }]
   const call = cluster.client(brokerId).call(apis.writeTxnMarkers, 1, { markers })
-  const answer = await answerOf(cluster, call, withinMs)
-  return answer.markers[0]?.topics[0]?.partitions.map(({ errorCode }) => errorCode)
+  const response = await responseOf(cluster, call, withinMs)
+  return response.markers[0]?.topics[0]?.partitions.map(({ errorCode }) => errorCode)
 }
 
 test('without verification a transaction can hang: a gauge shows it, and an abort frees the partition', async () => {
   const { cluster, hosted } = await transactionCluster({ 'transaction.max.timeout.ms': '60000' })
   const producer = await producerOn(cluster, 'a')
-  expect(await answerOf(cluster, producer.send(0, 9))).toBe(errorCodes.INVALID_TXN_STATE)
+  expect(await responseOf(cluster, producer.send(0, 9))).toBe(errorCodes.INVALID_TXN_STATE)
   const key = 'transaction.partition.verification.enable'
   cluster.controller.commit([
     { kind: 'config', resourceType: 'broker', resourceName: '', key, value: 'false' },
   ])
-  expect(await answerOf(cluster, producer.send(0, 9))).toBe(errorCodes.NONE)
+  expect(await responseOf(cluster, producer.send(0, 9))).toBe(errorCodes.NONE)
   const { transactions } = cluster.broker(2)
   await cluster.clock.run(350_000)
   expect(transactions.status().idleMaxMs).toBeGreaterThan(340_000)

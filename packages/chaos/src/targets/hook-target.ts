@@ -100,12 +100,12 @@ export class HookTarget implements Target {
   /** Metadata responses name any broker as the controller. The active controller is the leader of the quorum. */
   async #controllerNow(): Promise<number> {
     try {
-      const answer = await this.#client.request(
+      const response = await this.#client.request(
         apis.describeQuorum,
         { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
         askTimeoutMs,
       )
-      return answer.topics[0]?.partitions[0]?.leaderId ?? -1
+      return response.topics[0]?.partitions[0]?.leaderId ?? -1
     } catch {
       return -1
     }

@@ -68,8 +68,8 @@ export function describeProducers(
     for (const [brokerId, wanted] of await byBroker(client, scope)) {
       const broker = await client.broker(brokerId)
       requireVersion(broker, apis.describeProducers)
-      const answer = await broker.request(apis.describeProducers, { topics: topicsOf(wanted) })
-      const outcomes = answer.topics.flatMap(({ name, partitions }) =>
+      const response = await broker.request(apis.describeProducers, { topics: topicsOf(wanted) })
+      const outcomes = response.topics.flatMap(({ name, partitions }) =>
         partitions.map(each => ({ ...each, topic: name })),
       )
       for (const { topic, partitionIndex: partition, activeProducers, ...status } of outcomes) {

@@ -46,11 +46,13 @@ export async function electLeaders(
   const topicPartitions =
     topics?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const request = { electionType: isUnclean ? 1 : 0, topicPartitions, timeoutMs: adminTimeoutMs }
-  const answer = await client.administer(apis.electLeaders, request, ({ errorCode }) => [errorCode])
-  const outcomes = answer.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
+  const response = await client.administer(apis.electLeaders, request, ({ errorCode }) => [
+    errorCode,
+  ])
+  const outcomes = response.replicaElectionResults.flatMap(({ topic, partitionResult }) =>
     partitionResult.map(each => ({ ...each, topic, partition: each.partitionId })),
   )
-  return { errorCode: answer.errorCode, outcomes }
+  return { errorCode: response.errorCode, outcomes }
 }
 
 type Page = IncomingResponseOf<typeof apis.describeTopicPartitions>

@@ -25,19 +25,19 @@ export interface Quorum {
 
 /** Returns the quorum as its leader describes it, with voters and observers in the order of their ids. */
 export async function describedQuorum(client: ClusterClient): Promise<Quorum> {
-  const answer = await client.request(apis.describeQuorum, {
+  const response = await client.request(apis.describeQuorum, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
   })
-  const quorum = answer.topics[0]?.partitions[0]
+  const quorum = response.topics[0]?.partitions[0]
   const errorCode =
-    answer.errorCode === errorCodes.NONE
+    response.errorCode === errorCodes.NONE
       ? (quorum?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR)
-      : answer.errorCode
+      : response.errorCode
   if (quorum === undefined || errorCode !== errorCodes.NONE)
-    throw new CliError(outcomeText(errorCode, answer.errorMessage))
+    throw new CliError(outcomeText(errorCode, response.errorMessage))
   const member = (replica: (typeof quorum.currentVoters)[number]): QuorumMember => {
     const [place] =
-      answer.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? []
+      response.nodes?.find(({ nodeId }) => nodeId === replica.replicaId)?.listeners ?? []
     return {
       id: replica.replicaId,
       directoryId: replica.replicaDirectoryId,
@@ -68,7 +68,7 @@ export async function addVoter(
   { id, directoryId, address }: Pick<QuorumMember, 'id' | 'directoryId'> & { address: HostPort },
   timeoutMs: number,
 ): Promise<void> {
-  const answer = await client.request(
+  const response = await client.request(
     apis.addRaftVoter,
     {
       clusterId: null,
@@ -80,7 +80,7 @@ export async function addVoter(
     },
     timeoutMs,
   )
-  requireSuccess(answer)
+  requireSuccess(response)
 }
 
 /** Takes the vote from one directory of a node. Throws the reason if the quorum refuses. */

@@ -1,7 +1,7 @@
 import { apis } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
-import { adminTimeoutMs, answerTimeoutMs, retryUnlessSuccess } from './client.ts'
+import { adminTimeoutMs, responseTimeoutMs, retryUnlessSuccess } from './client.ts'
 import { byTopic, type PartitionOutcome } from './partitions.ts'
 
 export interface Moving {
@@ -52,9 +52,13 @@ export async function alterReassignments(
   const request = { timeoutMs: adminTimeoutMs, allowReplicationFactorChange, topics }
   // The request can be repeated, since it does not depend on the current state.
   return client.retry(async () => {
-    const answer = await client.request(apis.alterPartitionReassignments, request, answerTimeoutMs)
-    retryUnlessSuccess(answer)
-    return answer.responses.flatMap(topic =>
+    const response = await client.request(
+      apis.alterPartitionReassignments,
+      request,
+      responseTimeoutMs,
+    )
+    retryUnlessSuccess(response)
+    return response.responses.flatMap(topic =>
       topic.partitions.map(each => ({
         ...each,
         topic: topic.name,

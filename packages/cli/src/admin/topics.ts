@@ -1,7 +1,7 @@
 import { UsageError } from '@trimaran/common/tool'
 import { apis, type OutgoingRequestOf } from '@trimaran/protocol'
 import type { ClusterClient } from '@trimaran/client'
-import { adminTimeoutMs, answerTimeoutMs, type ResponseStatus } from './client.ts'
+import { adminTimeoutMs, responseTimeoutMs, type ResponseStatus } from './client.ts'
 
 interface NewTopic {
   readonly name: string
@@ -23,13 +23,13 @@ export async function createTopics(client: ClusterClient, wanted: readonly NewTo
     configs: topic.configs?.map(([name, value]) => ({ name, value })) ?? [],
   }))
   const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
-  const answer = await client.administer(
+  const response = await client.administer(
     apis.createTopics,
     request,
     each => codesOf(each.topics),
-    answerTimeoutMs,
+    responseTimeoutMs,
   )
-  return answer.topics
+  return response.topics
 }
 
 export async function createPartitions(
@@ -37,10 +37,10 @@ export async function createPartitions(
   topics: OutgoingRequestOf<typeof apis.createPartitions>['topics'],
 ) {
   const request = { topics, timeoutMs: adminTimeoutMs, validateOnly: false }
-  const answer = await client.administer(apis.createPartitions, request, each =>
+  const response = await client.administer(apis.createPartitions, request, each =>
     codesOf(each.results),
   )
-  return answer.results
+  return response.results
 }
 
 /** Parses `1:2,2:3`, which names the brokers of partition 0, of partition 1 and so on. */

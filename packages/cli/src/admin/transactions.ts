@@ -62,14 +62,14 @@ export function listTransactions(
       const broker = await client.broker(coordinator)
       requireVersion(broker, apis.listTransactions, version)
       isComplete &&= await agrees(broker, metadata)
-      const answer = await broker.request(apis.listTransactions, request)
-      retryUnlessSuccess(answer)
+      const response = await broker.request(apis.listTransactions, request)
+      retryUnlessSuccess(response)
       isComplete &&= await agrees(broker, metadata)
       for (const {
         transactionalId,
         transactionState: state,
         producerId,
-      } of answer.transactionStates)
+      } of response.transactionStates)
         transactions.push({ transactionalId, state, producerId, coordinator })
     }
     transactions.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))

@@ -11,7 +11,7 @@ import { CliError } from '@trimaran/common/tool'
 import { printJson, printLine } from '../output.ts'
 import type { LocalVerbOptions } from '../program/options.ts'
 
-const answerTimeoutMs = 3_000
+const responseTimeoutMs = 3_000
 /** How much of the end of a log is packed: hours of a quiet node, minutes of a troubled one. */
 const logBytesMax = 8 * 1024 * 1024
 
@@ -62,7 +62,7 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
     ['/status', 'status.json'],
     ['/metrics', 'metrics.txt'],
   ] as const) {
-    const text = await fetchText(node, path, answerTimeoutMs)
+    const text = await fetchText(node, path, responseTimeoutMs)
     writeFileSync(join(own, name), text ?? 'The node did not answer.\n')
   }
 }

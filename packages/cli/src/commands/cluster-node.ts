@@ -3,7 +3,7 @@ import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { isLed, look, type ClusterView } from '@trimaran/cluster/processes/cluster-view'
 import { requireUsableConfig } from '@trimaran/cluster/processes/node-config'
 import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
-import { tellIgnored } from '@trimaran/cluster/processes/shell-environment'
+import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
 import { waitUntilReady } from '@trimaran/cluster/processes/startup'
 import {
   processState,
@@ -34,7 +34,7 @@ export async function actOnNode(
   const pid = readPid(options.dir, id)
   if (pid === null) throw new CliError(`Node ${id} is not running.`)
   if (action === 'stop') {
-    await tellLoss(options.dir, state, id)
+    await printLoss(options.dir, state, id)
     await stopNodes(options.dir, [id])
   } else signal(pid, signals[action])
   if (action === 'kill') await waitUntilGone(options.dir, id, 5000)
@@ -61,7 +61,7 @@ function printState(id: number, { dir, json }: LocalVerbOptions): void {
 async function restart(directory: string, state: LocalCluster, id: number): Promise<void> {
   // Check the settings before the node is stopped: it could not start again with bad ones.
   await requireUsableConfig(directory, state, id)
-  await tellIgnored()
+  await printIgnored()
   await stopNodes(directory, [id])
   spawnNode(directory, state, id)
   const node = requireNode(state, id)
@@ -91,7 +91,7 @@ async function rollingRestart(options: LocalVerbOptions): Promise<void> {
 }
 
 const lookEveryMs = 200
-const tellEveryMs = 2_000
+const reportEveryMs = 2_000
 
 /** Waits until the node is in sync wherever there is a leader, so that another node can be stopped without loss. */
 async function caughtUp(directory: string, state: LocalCluster, id: number): Promise<void> {
@@ -102,7 +102,7 @@ async function caughtUp(directory: string, state: LocalCluster, id: number): Pro
     if (left === 0) return
     if (processState(directory, id) !== 'running')
       throw new CliError(`Node ${id} has stopped again.`)
-    if (performance.now() - toldMs > tellEveryMs) {
+    if (performance.now() - toldMs > reportEveryMs) {
       toldMs = performance.now()
       process.stderr.write(`Node ${id} runs; it catches up on ${count(left, 'partition')}…\n`)
     }
@@ -117,7 +117,7 @@ const behind = (view: ClusterView, id: number): number =>
     .filter(partition => isLed(partition, view.nodes)).length
 
 /** Warns of what the cluster cannot do any more once this node is stopped. */
-async function tellLoss(directory: string, state: LocalCluster, id: number): Promise<void> {
+async function printLoss(directory: string, state: LocalCluster, id: number): Promise<void> {
   // A cluster of one node stops with it, which needs no warning.
   if (state.nodes.length === 1) return
   const { quorum, topics } = await look(directory, state)

@@ -9,7 +9,7 @@ import {
   withOverrides,
   type Settings,
 } from '@trimaran/cluster/processes/settings'
-import { tellIgnored } from '@trimaran/cluster/processes/shell-environment'
+import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
 import { joinNode, newCluster, startNodes } from '@trimaran/cluster/processes/startup'
 import {
   bootstrapServersOf,
@@ -46,7 +46,7 @@ export async function up(options: UpOptions): Promise<void> {
       `The cluster in ${options.dir} is running already; see: trimaran cluster status --dir ${options.dir}`,
     )
   }
-  await tellIgnored()
+  await printIgnored()
   if (edits.length > 0) {
     process.stderr.write(`Kept from the nodes' server.properties: ${edits.join('; ')}\n`)
   }
@@ -85,7 +85,7 @@ export async function add(
       `No node of the cluster in ${options.dir} runs; start it with: trimaran cluster up --dir ${options.dir}`,
     )
   }
-  await tellIgnored()
+  await printIgnored()
   const settings = Object.fromEntries(parseOverrides(options.override))
   const { id, port } = await joinNode(options.dir, state, settings)
   if (options.json === true) printJson({ id, bootstrapServer: `127.0.0.1:${port}` })

@@ -114,12 +114,12 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
     const isDone = outcomes.every(({ errorCode }) => errorCode === errorCodes.NONE)
     if (!isDone || options.json === true) return
     const after = await configsOf(connection, resource, keys)
-    tellChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)
+    printChanges({ kind, name, ownSource: ownSourceOf(resource) }, before, after)
   })
 }
 
 /** Prints to stderr what each value was and is, and which command restores the old ones. */
-function tellChanges(
+function printChanges(
   {
     kind,
     name,
@@ -130,18 +130,18 @@ function tellChanges(
 ): void {
   const keys = new Set([...before, ...after].map(config => config.name))
   const back: string[] = []
-  const tell = (line: string): boolean => process.stderr.write(`${line}\n`)
+  const printNote = (line: string): boolean => process.stderr.write(`${line}\n`)
   for (const key of keys) {
     const old = before.find(config => config.name === key)
     const now = after.find(config => config.name === key)
     if (old?.value === now?.value && old?.configSource === now?.configSource) continue
     const textOf = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
-    tell(`  ${key}: ${textOf(old)} → ${textOf(now)}`)
+    printNote(`  ${key}: ${textOf(old)} → ${textOf(now)}`)
     if (old?.configSource !== ownSource) back.push(`--delete ${shellWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
     else if (!old.isSensitive) back.push(`--set ${shellWord(`${key}=${old.value ?? ''}`)}`)
   }
   if (back.length > 0)
-    tell(`Back: trimaran configs alter ${kind} ${shellWord(name)} ${back.join(' ')}`)
+    printNote(`Back: trimaran configs alter ${kind} ${shellWord(name)} ${back.join(' ')}`)
 }

@@ -115,10 +115,10 @@ function readerFor(client: ClusterClient, options: ConsumeOptions): PartitionRea
   const readCommitted = options.isolation === 'read_committed'
   if (options.offset !== undefined) return new PartitionReader(client, { readCommitted })
   const to = options.fromBeginning === true ? earliest : latest
-  return new PartitionReader(client, { readCommitted, whenGone: { to, tell: tellGone } })
+  return new PartitionReader(client, { readCommitted, whenGone: { to, tell: printGone } })
 }
 
-function tellGone({ topic, partition, nextOffset }: Position, to: number): void {
+function printGone({ topic, partition, nextOffset }: Position, to: number): void {
   const what =
     to > nextOffset
       ? `offsets ${nextOffset} to ${to - 1} were deleted before they were read`
@@ -156,7 +156,7 @@ function groupSource(
     readCommitted: options.isolation === 'read_committed',
     startAt: options.fromBeginning === true ? earliest : latest,
     autoCommitMs: commitIntervalMs,
-    tellGone,
+    onGone: printGone,
   })
   return {
     poll: () => subscription.poll(),

@@ -31,9 +31,9 @@ export async function elect(options: ElectOptions): Promise<void> {
     if (options.type === 'unclean' && options.yes !== true && !(await mayLose(client, options))) {
       throw new CliError('Nothing was elected.')
     }
-    const answer = await electLeaders(client, options.type === 'unclean', partitions)
-    requireSuccess(answer)
-    const items = answer.outcomes
+    const response = await electLeaders(client, options.type === 'unclean', partitions)
+    requireSuccess(response)
+    const items = response.outcomes
       // A partition that already has the requested leader is not a failure.
       .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
       .map(each => ({ ...each, name: nameOf(each) }))

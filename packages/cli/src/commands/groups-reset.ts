@@ -53,12 +53,12 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
       if (problem !== null) throw new CliError(problem)
       await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })
     }
-    tell(groupId, offsets, options)
+    printResult(groupId, offsets, options)
     if (options.execute !== true && problem !== null) process.stderr.write(`${problem}\n`)
   })
 }
 
-function tell(groupId: string, offsets: readonly NewOffset[], options: ResetOptions): void {
+function printResult(groupId: string, offsets: readonly NewOffset[], options: ResetOptions): void {
   const executed = options.execute === true
   if (options.json === true) {
     printJson({ group: groupId, executed, offsets })
@@ -80,8 +80,8 @@ function tell(groupId: string, offsets: readonly NewOffset[], options: ResetOpti
 
 async function membersOf(client: ClusterClient, groupId: string): Promise<number> {
   const coordinator = await client.coordinator(groupId)
-  const answer = await coordinator.request(apis.describeGroups, { groups: [groupId] })
-  return answer.groups[0]?.members.length ?? 0
+  const response = await coordinator.request(apis.describeGroups, { groups: [groupId] })
+  return response.groups[0]?.members.length ?? 0
 }
 
 type Target =

@@ -21,9 +21,9 @@ export async function list(options: ClientVerbOptions & { readonly lag?: boolean
       coordinator: number
     } & Partial<Lag>)[] = []
     for (const broker of metadata.brokers) {
-      const answer = await (await client.broker(broker.nodeId)).request(apis.listGroups, {})
-      requireSuccess(answer)
-      for (const group of answer.groups) {
+      const response = await (await client.broker(broker.nodeId)).request(apis.listGroups, {})
+      requireSuccess(response)
+      for (const group of response.groups) {
         groups.push({
           group: group.groupId,
           protocol: group.protocolType,
@@ -126,8 +126,8 @@ type DescribedGroup = Awaited<ReturnType<typeof describeGroup>>
 async function describeGroup(client: ClusterClient, groupId: string) {
   return client.retry(async () => {
     const coordinator = await client.coordinator(groupId)
-    const answer = await coordinator.request(apis.describeGroups, { groups: [groupId] })
-    const group = answer.groups[0]
+    const response = await coordinator.request(apis.describeGroups, { groups: [groupId] })
+    const group = response.groups[0]
     if (group === undefined)
       throw new CliError(`The coordinator does not know the group "${groupId}".`)
     if (group.errorCode === errorCodes.GROUP_ID_NOT_FOUND || group.groupState === 'Dead')

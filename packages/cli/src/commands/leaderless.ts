@@ -2,7 +2,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import {
   explainLeaderless,
   type KnownCopy,
-  type LeaderlessAccount,
+  type LeaderlessReport,
 } from '@trimaran/server/leaderless'
 import {
   ConnectionError,
@@ -22,7 +22,7 @@ export async function leaderlessOf(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
-): Promise<LeaderlessAccount[]> {
+): Promise<LeaderlessReport[]> {
   const leaderless = topics.flatMap(({ name, partitions }) =>
     partitions
       // This error means that there is a leader, which lacks the listener that this client uses.

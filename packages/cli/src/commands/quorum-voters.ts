@@ -40,7 +40,7 @@ export async function add(options: AddOptions): Promise<void> {
     }
     await addVoter(client, { ...observer, address: place }, options.timeout)
     const voters = [...quorum.voters.map(({ id }) => id), options.id].toSorted((a, b) => a - b)
-    tell(options, observer.directoryId, voters, `Node ${options.id} is a voter now`)
+    printResult(options, observer.directoryId, voters, `Node ${options.id} is a voter now`)
   })
 }
 
@@ -103,11 +103,11 @@ export async function remove(options: VoterOptions): Promise<void> {
     }
     await removeVoter(client, options.id, directoryId)
     const voters = quorum.voters.map(({ id }) => id).filter(id => id !== options.id)
-    tell(options, directoryId, voters, `Node ${options.id} is no voter any more`)
+    printResult(options, directoryId, voters, `Node ${options.id} is no voter any more`)
   })
 }
 
-function tell(
+function printResult(
   { id, json }: VoterOptions,
   directoryId: string,
   voters: readonly number[],

@@ -179,7 +179,7 @@ async function execute(
       down: [],
       error: errors.get(nameOf(move)) ?? null,
     }))
-  tell([...ended, ...failed], options, options.wait ? [] : ended)
+  printResult([...ended, ...failed], options, options.wait ? [] : ended)
 }
 
 /** Moves partitions for other commands, and waits until all have arrived. Throws the first error. */
@@ -259,7 +259,7 @@ function liveText(moving: readonly Progress[], moves: readonly Move[]): string {
   return `${moved} · ${waitingText(moving) || who}`
 }
 
-function tell(
+function printResult(
   progress: readonly Progress[],
   options: ReassignOptions,
   alsoMoving: readonly Progress[],

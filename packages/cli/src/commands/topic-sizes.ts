@@ -34,7 +34,7 @@ export function sizeText(bytes: number): string {
 }
 
 /** Shows how much room each topic takes, the largest first, and how much is left on each node. */
-export async function tellSizes(
+export async function printSizes(
   client: ClusterClient,
   { brokers, topics: shown }: Pick<Metadata, 'brokers' | 'topics'>,
   options: SizeOptions,
@@ -42,13 +42,13 @@ export async function tellSizes(
   const sizes = new Map(shown.map(({ name }) => [name ?? '', { all: 0, largest: 0 }]))
   const disks: DiskSize[] = []
   for (const { nodeId } of brokers.toSorted((a, b) => a.nodeId - b.nodeId)) {
-    const answer = await (
+    const response = await (
       await client.broker(nodeId)
     ).request(apis.describeLogDirs, {
       topics: null,
     })
     let topicBytes = 0
-    for (const directory of answer.results) {
+    for (const directory of response.results) {
       if (directory.errorCode !== errorCodes.NONE)
         process.stderr.write(`node ${nodeId}: ${outcomeText(directory.errorCode)}\n`)
       for (const { name, partitions } of directory.topics) {
@@ -61,7 +61,7 @@ export async function tellSizes(
         }
       }
     }
-    const [{ usableBytes = -1, totalBytes = -1 } = {}] = answer.results
+    const [{ usableBytes = -1, totalBytes = -1 } = {}] = response.results
     const known = (bytes: number): number | null => (bytes < 0 ? null : bytes)
     disks.push({
       node: nodeId,

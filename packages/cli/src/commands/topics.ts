@@ -32,11 +32,11 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const created = await withClient(options, client => createTopics(client, wanted))
   const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
   reportOutcomes(options.json, 'Created topic', created, tolerated)
-  for (const topic of created) tellFragility(topic)
+  for (const topic of created) printFragility(topic)
 }
 
 /** Warns if a new topic takes no records while one node is down. */
-function tellFragility({
+function printFragility({
   name,
   replicationFactor,
   configs,
@@ -61,8 +61,8 @@ export async function list(
     const { brokers, topics: all } = await client.metadata(null)
     const topics = all.filter(topic => !(options.excludeInternal === true && topic.isInternal))
     if (options.size === true) {
-      const { tellSizes } = await import('./topic-sizes.ts')
-      await tellSizes(client, { brokers, topics }, options)
+      const { printSizes } = await import('./topic-sizes.ts')
+      await printSizes(client, { brokers, topics }, options)
       return
     }
     const names = topics.map(topic => topic.name ?? '').toSorted()
@@ -86,8 +86,8 @@ export async function describe(
     // The commands in the advice repeat the option only if the user had to type it.
     const isTyped = command.getOptionValueSource('bootstrapServer') === 'cli'
     const typedBootstrapServer = isTyped ? options.bootstrapServer : null
-    const accounts = await leaderlessOf(client, topics, typedBootstrapServer)
-    const leaderless = new Map(accounts.map(each => [`${each.topic}/${each.partition}`, each]))
+    const reports = await leaderlessOf(client, topics, typedBootstrapServer)
+    const leaderless = new Map(reports.map(each => [`${each.topic}/${each.partition}`, each]))
     const rows = topics.flatMap(topic =>
       topic.partitions
         .filter(partition => options.unavailablePartitions !== true || partition.leaderId < 0)

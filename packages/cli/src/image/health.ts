@@ -5,7 +5,7 @@ import type { StartedNode } from '@trimaran/server/run-node'
 /** The image's health check reads the node's address here: it is a few lines of shell and knows no settings. */
 const addressFile = '/run/trimaran/health'
 
-export function tellHealthAddress(address: HostPort): void {
+export function writeHealthAddress(address: HostPort): void {
   const host = isEveryInterface(address.host) ? '127.0.0.1' : address.host
   try {
     // An earlier start of the container may have written it as another user.

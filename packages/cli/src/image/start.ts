@@ -5,7 +5,7 @@ import type { ServerConfig } from '@trimaran/server/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { announce } from '../scripts/server/start.ts'
 import { fillIn, type Variables } from './environment.ts'
-import { tellHealthAddress, announceServing } from './health.ts'
+import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
 import { requireRights, stopBeingRoot } from './owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from './places.ts'
@@ -42,7 +42,7 @@ export async function startContainer(args: readonly string[], given: Variables):
   await runConfiguredNode(
     { ...config, notices: [notice, ...config.notices] },
     {
-      onHttp: tellHealthAddress,
+      onHttp: writeHealthAddress,
       onStarted(node) {
         announce(node, null)
         void announceServing(node)

@@ -13,8 +13,8 @@ export interface ApacheAnswer {
 }
 
 /** Writes one block for each command: its arguments, standard output, standard error behind `!`, and the exit code. */
-export function formatAnswers(answers: readonly ApacheAnswer[]): string {
-  return answers
+export function formatAnswers(responses: readonly ApacheAnswer[]): string {
+  return responses
     .map(({ command, stdout, stderr, exitCode }) => {
       const errors = stderr.replaceAll(testdata, '<testdata>').replaceAll(/^/gm, '!')
       return `$ ${command}\n${stdout}${stderr === '' ? '' : errors.slice(0, -1)}= ${exitCode}\n`
@@ -23,13 +23,13 @@ export function formatAnswers(answers: readonly ApacheAnswer[]): string {
 }
 
 export function readAnswers(): ApacheAnswer[] {
-  const answers: ApacheAnswer[] = []
+  const responses: ApacheAnswer[] = []
   const blocks = /^\$ (.*)\n((?:(?![!=]).*\n)*)((?:!.*\n)*)= (\d)$/gm
   for (const [, command, stdout, errors, exitCode] of readFileSync(answersPath, 'utf8').matchAll(
     blocks,
   )) {
     const stderr = errors!.replaceAll(/^!/gm, '').replaceAll('<testdata>', testdata)
-    answers.push({ command: command!, stdout: stdout!, stderr, exitCode: Number(exitCode) })
+    responses.push({ command: command!, stdout: stdout!, stderr, exitCode: Number(exitCode) })
   }
-  return answers
+  return responses
 }

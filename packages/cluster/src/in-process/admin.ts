@@ -25,8 +25,8 @@ export class Admin {
     if (first === undefined) {
       return Promise.reject(this.waits.error('RPC_UNAVAILABLE', 'no node is running'))
     }
-    const answer = first.controllerChannel.request(kind, request, requestTimeoutMs)
-    return this.waits.for(answer, `the controller did not answer ${kind}`)
+    const response = first.controllerChannel.request(kind, request, requestTimeoutMs)
+    return this.waits.for(response, `the controller did not answer ${kind}`)
   }
 
   /** Resolves when the metadata fulfil the condition on every node that is connected to the controller. */

@@ -14,7 +14,7 @@ import {
   supports,
 } from '@trimaran/protocol'
 import type { RequestHeader } from '@trimaran/protocol'
-import type { Answer } from '@trimaran/server/node-host'
+import type { PendingResponse } from '@trimaran/server/node-host'
 import type { FailingRule } from './failing-rule.ts'
 
 type Body = Record<string, unknown>
@@ -77,7 +77,11 @@ function nameOf(item: Body, metadata: Image): unknown {
   return metadata.topicsById.get(item['topicId'] as TopicId)?.name
 }
 
-const answered = ({ failing }: FailingRule, { header }: FailingRequest, body: Body): Answer =>
+const answered = (
+  { failing }: FailingRule,
+  { header }: FailingRequest,
+  body: Body,
+): PendingResponse =>
   Promise.resolve(
     encodeResponse(failing.api, header.apiVersion, header.correlationId, body as never),
   )
@@ -89,9 +93,9 @@ export async function answerOnCommand(options: {
   readonly split: Split
   readonly metadata: Image
   /** Lets the node handle `frame`, or the original request if there is none. */
-  readonly ask: (frame?: Uint8Array) => Answer
+  readonly ask: (frame?: Uint8Array) => PendingResponse
   readonly sleep: (delayMs: number) => Promise<void>
-}): Answer {
+}): PendingResponse {
   const { rule, request, split, metadata, ask, sleep } = options
   const { errorCode, isStored, delayMs } = rule
   const isWhole = isStored || errorCode === null
@@ -102,7 +106,7 @@ export async function answerOnCommand(options: {
     return real
   }
   // A producer with acks=0 gets no response. As with Kafka, it learns of an error when its connection closes.
-  if (wantsNoAnswer(rule, request.body)) throw new CloseConnection('failed on command, acks=0')
+  if (wantsNoResponse(rule, request.body)) throw new CloseConnection('failed on command, acks=0')
   const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
   const { topics } = rule.failing
   if (real === null || topics === null) return answered(rule, request, failed)
@@ -121,8 +125,8 @@ function askForRest(
   { failing }: FailingRule,
   { header }: FailingRequest,
   { rest }: Split,
-  ask: (frame: Uint8Array) => Answer,
-): Answer {
+  ask: (frame: Uint8Array) => PendingResponse,
+): PendingResponse {
   if (rest === null) return Promise.resolve(null)
   const frame = encodeRequest(failing.api, header.apiVersion, header, rest as never)
   return ask(Buffer.concat(frame).subarray(sizeBytes))
@@ -130,5 +134,5 @@ function askForRest(
 
 const sizeBytes = 4
 
-const wantsNoAnswer = ({ failing }: FailingRule, request: Body): boolean =>
+const wantsNoResponse = ({ failing }: FailingRule, request: Body): boolean =>
   failing.api.key === apis.produce.key && request['acks'] === 0

@@ -8,7 +8,7 @@ import { openLogger } from '@trimaran/server/ports/logger'
 import { systemRandom } from '@trimaran/server/ports/random'
 import { Admin } from './admin.ts'
 import { ClusterClock } from './cluster-clock.ts'
-import { type ClusterAccount, explain } from './explain.ts'
+import { type ClusterReport, explain } from './explain.ts'
 import { failingRule, type FailNextOptions } from './failing-rule.ts'
 import { timersMove } from './fake-timers.ts'
 import { watchForgotten } from './forgotten.ts'
@@ -32,7 +32,7 @@ import { type Failure, RequestFaults, testkitClientId } from './request-faults.t
 import { Settings } from './settings.ts'
 import { Topics } from './topics.ts'
 import { endTransactions } from './transactions.ts'
-import { Upkeep } from './upkeep.ts'
+import { Maintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { Waits } from './waits.ts'
 
@@ -70,7 +70,7 @@ export class Cluster implements AsyncDisposable {
   readonly #topics = new Topics(this.#admin)
   readonly #groups = new Groups(this.#members, this.#waits)
   readonly #settings = new Settings(this.#admin)
-  readonly #upkeep = new Upkeep(this.#admin, this.#topics)
+  readonly #maintenance = new Maintenance(this.#admin, this.#topics)
   /** The voters that the quorum began with. */
   readonly #founderIds: readonly NodeId[]
   #endWatch: () => void = () => {}
@@ -333,7 +333,7 @@ export class Cluster implements AsyncDisposable {
      */
     jump: async (to: Date | number): Promise<void> => {
       this.#clock.jump(checkDate('clock.jump', to))
-      this.#upkeep.retainAll()
+      this.#maintenance.retainAll()
     },
     nowMs: (): number => this.#clock.wallMs(),
   }
@@ -358,7 +358,7 @@ export class Cluster implements AsyncDisposable {
    * Describes the cluster: which nodes lead, are down, paused or cut off, which replicas are in sync, and which
    * transactions are open. The result is an object for tests, and a text for people.
    */
-  explain(): ClusterAccount {
+  explain(): ClusterReport {
     return explain({
       clusterId: this.#clusterId,
       controller: this.controller(),
@@ -389,13 +389,13 @@ export class Cluster implements AsyncDisposable {
    */
   async compact(topic: string): Promise<void> {
     checkName('compact', 'topic', topic)
-    await this.#upkeep.compact(topic)
+    await this.#maintenance.compact(topic)
   }
 
   /** Removes every single record that `retention.ms` and `retention.bytes` do not keep, by the cluster's clock. */
   async expire(topic: string): Promise<void> {
     checkName('expire', 'topic', topic)
-    await this.#upkeep.expire(topic)
+    await this.#maintenance.expire(topic)
   }
 
   /** Returns all topics but Kafka's internal ones, in order. */

@@ -1,5 +1,5 @@
 import type { NodeId, Offset } from '@trimaran/common'
-import { explainStatus, leaderlessLines, type LeaderlessAccount } from '@trimaran/server/leaderless'
+import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
 import { textTable } from '@trimaran/common/text-table'
 import { effectOf } from './failing-rule.ts'
@@ -8,27 +8,27 @@ import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, transactionsOf } from './transactions.ts'
-import type { OpenTransactionAccount, TransactionAccount } from './transactions.ts'
+import type { OpenTransactionReport, TransactionReport } from './transactions.ts'
 
 /** The state of a cluster, for assertions; as a string, for people. Ids are −1 where there is none. */
-export interface ClusterAccount {
+export interface ClusterReport {
   readonly clusterId: string
   readonly controller: NodeId | null
-  readonly nodes: readonly NodeAccount[]
+  readonly nodes: readonly NodeReport[]
   /** These are the partitions as the node with the newest metadata knows them. */
-  readonly partitions: readonly PartitionAccount[]
+  readonly partitions: readonly PartitionReport[]
   /** These transactions have begun and are not over, as the running coordinators know them. */
-  readonly transactions: readonly TransactionAccount[]
+  readonly transactions: readonly TransactionReport[]
   readonly cuts: readonly Cut[]
   /** Requests that `failNext` will still fail. */
-  readonly failing: readonly FailingAccount[]
+  readonly failing: readonly FailingReport[]
   /** The wall clock is this far ahead of the machine's. A negative value means that it is behind. */
   readonly clockAheadMs: number
   toString(): string
 }
 
 /** One node in `explain()`: its state, its address and what it says of itself. */
-export interface NodeAccount {
+export interface NodeReport {
   readonly nodeId: NodeId
   readonly state: MemberState
   readonly address: string
@@ -39,7 +39,7 @@ export interface NodeAccount {
 }
 
 /** One partition in `explain()`: its leader, its epoch, and how far each replica is. */
-export interface PartitionAccount {
+export interface PartitionReport {
   readonly topic: string
   readonly partition: number
   readonly leader: NodeId
@@ -51,17 +51,17 @@ export interface PartitionAccount {
   /** Consumers with read_committed get only the records below this offset; null while no leader runs. */
   readonly lastStableOffset: Offset | null
   /** The first of these holds the last stable offset back. */
-  readonly openTransactions: readonly OpenTransactionAccount[]
+  readonly openTransactions: readonly OpenTransactionReport[]
   /** The log end offset of every replica that runs. */
   readonly logEndOffsets: readonly { readonly nodeId: NodeId; readonly logEndOffset: Offset }[]
   /** Nodes that believe they lead this partition. There may be several during a network partition. */
   readonly leading: readonly NodeId[]
   /** Why the partition has no leader, and what can be done; null if it has one. */
-  readonly leaderless: LeaderlessAccount | null
+  readonly leaderless: LeaderlessReport | null
 }
 
 /** Requests that `failNext` will still fail, in `explain()`. */
-export interface FailingAccount {
+export interface FailingReport {
   readonly api: string
   /** Kafka's name of the error, and what else happens to the request. */
   readonly error: string
@@ -77,7 +77,7 @@ export function explain(sources: {
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
   readonly clockAheadMs: number
-}): ClusterAccount {
+}): ClusterReport {
   const { clusterId, controller, members, cuts, requests, clockAheadMs } = sources
   const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
     nodeId,
@@ -87,7 +87,7 @@ export function explain(sources: {
     status: node?.status() ?? null,
   }))
   const transactions = transactionsOf(members)
-  const account = {
+  const report = {
     clusterId,
     controller,
     nodes,
@@ -105,17 +105,17 @@ export function explain(sources: {
     })),
     clockAheadMs,
   }
-  return { ...account, toString: () => textOf(account) }
+  return { ...report, toString: () => textOf(report) }
 }
 
-const bootstrapServersOf = (nodes: readonly NodeAccount[]): string =>
+const bootstrapServersOf = (nodes: readonly NodeReport[]): string =>
   nodes.map(({ address }) => address).join(',')
 
 function partitionsOf(
-  nodes: readonly NodeAccount[],
+  nodes: readonly NodeReport[],
   hasController: boolean,
-  openIn: (partition: PartitionStatus) => OpenTransactionAccount[],
-): PartitionAccount[] {
+  openIn: (partition: PartitionStatus) => OpenTransactionReport[],
+): PartitionReport[] {
   const told = nodes.flatMap(({ nodeId, status }) => (status === null ? [] : [{ nodeId, status }]))
   const [newest] = told.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
   if (newest === undefined) return []
@@ -160,10 +160,10 @@ function partitionsOf(
   })
 }
 
-// The functions below write the account as text.
+// The functions below write the report as text.
 
-function textOf(account: Omit<ClusterAccount, 'toString'>): string {
-  const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = account
+function textOf(report: Omit<ClusterReport, 'toString'>): string {
+  const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = report
   const quorum = nodes.find(({ nodeId }) => nodeId === controller)?.status?.quorum
   const led =
     quorum === undefined
@@ -187,7 +187,7 @@ function textOf(account: Omit<ClusterAccount, 'toString'>): string {
       partitions.map(one => partitionRow(one, states)),
     ),
     ...(leaderless.length === 0 ? [] : ['', ...leaderless]),
-    ...transactionLines(account.transactions, partitions),
+    ...transactionLines(report.transactions, partitions),
     ...(cuts.length + failing.length === 0 && clockAheadMs === 0 ? [] : ['']),
     ...(cuts.length === 0
       ? []
@@ -199,7 +199,7 @@ function textOf(account: Omit<ClusterAccount, 'toString'>): string {
   ].join('\n')
 }
 
-function nodeRow({ nodeId, state, address, clients, status }: NodeAccount): string[] {
+function nodeRow({ nodeId, state, address, clients, status }: NodeReport): string[] {
   if (status === null) return [String(nodeId), state, '-', '-', '-', '-', '-', address]
   const { quorum, broker, metadataOffset } = status
   const isFenced = broker?.fenced === true
@@ -215,7 +215,7 @@ function nodeRow({ nodeId, state, address, clients, status }: NodeAccount): stri
   ]
 }
 
-function partitionRow(one: PartitionAccount, states: ReadonlyMap<NodeId, MemberState>): string[] {
+function partitionRow(one: PartitionReport, states: ReadonlyMap<NodeId, MemberState>): string[] {
   const ends = one.logEndOffsets.map(({ nodeId, logEndOffset }) => `${nodeId}:${logEndOffset}`)
   return [
     one.topic,
@@ -231,7 +231,7 @@ function partitionRow(one: PartitionAccount, states: ReadonlyMap<NodeId, MemberS
 }
 
 function remarks(
-  { leader, replicas, isr, leading }: PartitionAccount,
+  { leader, replicas, isr, leading }: PartitionReport,
   states: ReadonlyMap<NodeId, MemberState>,
 ): string[] {
   const state = states.get(leader)
@@ -245,8 +245,8 @@ function remarks(
 }
 
 function transactionLines(
-  transactions: readonly TransactionAccount[],
-  partitions: readonly PartitionAccount[],
+  transactions: readonly TransactionReport[],
+  partitions: readonly PartitionReport[],
 ): string[] {
   const rows = transactions.map(each => [
     each.transactionalId,
@@ -265,19 +265,19 @@ function transactionLines(
   return lines.length === 0 ? [] : ['', ...lines]
 }
 
-function heldBackText(one: PartitionAccount): string {
+function heldBackText(one: PartitionReport): string {
   const { topic, partition, lastStableOffset, highWatermark, openTransactions } = one
   const holder = openTransactions.find(({ firstOffset }) => firstOffset <= (lastStableOffset ?? 0))
   return `${topic}-${partition} is stable up to offset ${lastStableOffset} of ${highWatermark}: read_committed consumers wait for ${holderText(holder)}.`
 }
 
-function holderText(holder: OpenTransactionAccount | undefined): string {
+function holderText(holder: OpenTransactionReport | undefined): string {
   if (holder === undefined) return 'a marker that is not replicated yet'
   if (holder.transactionalId !== null) return `transaction ${holder.transactionalId}`
   return `a transaction of producer ${holder.producerId} that no running coordinator knows`
 }
 
-function failingText({ api, error, left, nodeId, topic }: FailingAccount): string {
+function failingText({ api, error, left, nodeId, topic }: FailingReport): string {
   const where = `${nodeId === null ? '' : ` to node ${nodeId}`}${topic === null ? '' : ` of topic ${topic}`}`
   return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`
 }

@@ -87,9 +87,9 @@ export function failingRule(options: FailNextOptions): FailingRule {
 
 /** Returns what a rule does to a request: `REQUEST_TIMED_OUT, after it was stored`. */
 export function effectOf({ errorCode, isStored, delayMs }: FailingRule): string {
-  const answer = errorCode === null ? [] : [errorInfo(errorCode).name]
+  const response = errorCode === null ? [] : [errorInfo(errorCode).name]
   const stored = isStored
     ? [errorCode === null ? 'stored, and no answer' : 'after it was stored']
     : []
-  return [...answer, ...stored, ...(delayMs > 0 ? [`${delayMs} ms late`] : [])].join(', ')
+  return [...response, ...stored, ...(delayMs > 0 ? [`${delayMs} ms late`] : [])].join(', ')
 }

@@ -84,7 +84,7 @@ export class Groups {
         }))
       if (members.length > 0) await coordinator.leaveGroup({ groupId, members })
       const outcome = await coordinator.deleteGroup(groupId)
-      return isPassing(outcome.errorCode) ? null : outcome.errorCode
+      return isOwned(outcome.errorCode) ? null : outcome.errorCode
     }, `group ${groupId} was not deleted`)
   }
 
@@ -181,5 +181,5 @@ function skippedFrom(
 }
 
 /** Returns true if a retry helps: a member has joined again, or another node has become the coordinator. */
-const isPassing = (errorCode: number): boolean =>
+const isOwned = (errorCode: number): boolean =>
   errorCode === errorCodes.NON_EMPTY_GROUP || errorInfo(errorCode).retriable

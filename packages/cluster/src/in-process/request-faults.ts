@@ -2,7 +2,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 import { type Clock, ClusterError, type NodeId, pause } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { Reader } from '@trimaran/protocol'
-import type { Answer, HandlesRequests } from '@trimaran/server/node-host'
+import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
 import { answerOnCommand, decode, splitOf } from './answer-on-command.ts'
 import type { FailingRule } from './failing-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
@@ -77,7 +77,7 @@ export class RequestFaults {
     this.#rules = this.#rules.filter(other => other !== rule)
   }
 
-  handle(passing: Passing): Answer {
+  handle(passing: Passing): PendingResponse {
     const { gate } = passing
     if (!gate.isPaused) return gate.passOut(this.#answer(passing))
     return new Promise((resolve, reject) => {
@@ -87,11 +87,11 @@ export class RequestFaults {
     })
   }
 
-  #answer(passing: Passing): Answer {
+  #answer(passing: Passing): PendingResponse {
     return this.#failed(passing) ?? passing.node.handle(passing.connection, passing.frame)
   }
 
-  #failed({ nodeId, connection, frame, node, image }: Passing): Answer | null {
+  #failed({ nodeId, connection, frame, node, image }: Passing): PendingResponse | null {
     if (this.#rules.length === 0 || frame.length < 2) return null
     const apiKey = new Reader(frame).int16()
     const rules = this.#rules.filter(

@@ -28,8 +28,8 @@ export class Settings {
       }))
       .filter(resource => resource.changes.length > 0)
     if (resources.length === 0) return
-    const answer = await this.#admin.ask('alterConfigs', { validateOnly: false, resources })
-    for (const outcome of answer.resources) mustSucceed('settings of the brokers', outcome)
+    const response = await this.#admin.ask('alterConfigs', { validateOnly: false, resources })
+    for (const outcome of response.resources) mustSucceed('settings of the brokers', outcome)
   }
 }
 

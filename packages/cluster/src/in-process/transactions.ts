@@ -6,7 +6,7 @@ import type { Members } from './members.ts'
 import type { Waits } from './waits.ts'
 
 /** A transaction that is not over, as its coordinator knows it, in `explain()`. */
-export interface TransactionAccount {
+export interface TransactionReport {
   readonly transactionalId: string
   /** This is `Ongoing`, or `PrepareCommit` or `PrepareAbort` while the markers are written. */
   readonly state: string
@@ -21,7 +21,7 @@ export interface TransactionAccount {
 }
 
 /** A transaction that has records and no marker in a partition, in `explain()`. */
-export interface OpenTransactionAccount {
+export interface OpenTransactionReport {
   /** This is null if no running coordinator knows the transaction: its coordinator is down, or it hangs. */
   readonly transactionalId: string | null
   readonly producerId: number
@@ -29,9 +29,9 @@ export interface OpenTransactionAccount {
   readonly firstOffset: Offset
 }
 
-export function transactionsOf({ all, image }: Members): TransactionAccount[] {
+export function transactionsOf({ all, image }: Members): TransactionReport[] {
   const partitions = image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
-  const accounts = all.flatMap(({ nodeId, node }) => {
+  const reports = all.flatMap(({ nodeId, node }) => {
     const coordinator = node?.broker?.transactions.coordinator
     if (coordinator === undefined) return []
     // A former coordinator that does not know of its successor may still have transactions that are over.
@@ -53,15 +53,15 @@ export function transactionsOf({ all, image }: Members): TransactionAccount[] {
         ),
       }))
   })
-  return accounts.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
+  return reports.sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1))
 }
 
 /** Returns the transactions that are open in the log of a partition's leader, the earliest first. */
 export function openTransactionsIn(
   members: Members,
   { topic, topicId, partition, leader }: PartitionStatus,
-  transactions: readonly TransactionAccount[],
-): OpenTransactionAccount[] {
+  transactions: readonly TransactionReport[],
+): OpenTransactionReport[] {
   const hosted = members.liveNode(leader)?.broker?.replicas.partition(topicId, partition)
   const known = transactions.filter(({ partitions }) =>
     partitions.some(each => each.topic === topic && each.partition === partition),

@@ -1,5 +1,5 @@
 import type { NodeStatus } from '@trimaran/server'
-import { explainStatus, type LeaderlessAccount } from '@trimaran/server/leaderless'
+import { explainStatus, type LeaderlessReport } from '@trimaran/server/leaderless'
 import { lastWords } from './node-log.ts'
 import { fetchStatus } from './node-status.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'
@@ -42,7 +42,7 @@ export interface PartitionView {
   /** This is true if there is a leader, and the ISR is smaller than `minInSyncReplicas`. */
   readonly refusesWrites: boolean
   /** Says why the partition has no leader, and what can be done. It is null if there is a leader. */
-  readonly leaderless: LeaderlessAccount | null
+  readonly leaderless: LeaderlessReport | null
 }
 export interface ClusterView {
   readonly clusterId: string
@@ -63,7 +63,7 @@ export interface ClusterView {
 }
 
 /** A node on a busy machine may take so long to answer. */
-const slowAnswerMs = 3_000
+const slowResponseMs = 3_000
 
 /** Asks every node. The one with the newest metadata tells the state of the cluster. */
 export async function look(
@@ -75,7 +75,7 @@ export async function look(
     state.nodes.map(async node => {
       // A node that is paused or gone would not answer.
       const runs = processState(directory, node.id) === 'running'
-      return { node, status: runs ? await fetchStatus(node, slowAnswerMs) : null }
+      return { node, status: runs ? await fetchStatus(node, slowResponseMs) : null }
     }),
   )
   const statuses = asked.flatMap(({ status: one }) => (one === null ? [] : [one]))

@@ -2,14 +2,14 @@ import { CliError } from '@trimaran/common/tool'
 import type { LocalNode } from './state.ts'
 
 const { request } = process.getBuiltinModule('node:http')
-const answerTimeoutMs = 5000
+const responseTimeoutMs = 5000
 
 /** Sends a node a request that injects or ends a fault. The node accepts it with `test.faults=true`. */
 export function postToNode(node: LocalNode, path: string): Promise<void> {
   return new Promise((settle, fail) => {
     const where = `Node ${node.id}, POST ${path}`
     const posting = request(
-      { host: '127.0.0.1', port: node.httpPort, path, method: 'POST', timeout: answerTimeoutMs },
+      { host: '127.0.0.1', port: node.httpPort, path, method: 'POST', timeout: responseTimeoutMs },
       response => {
         response.resume()
         if (response.statusCode === 200) settle()

@@ -20,7 +20,7 @@ async function ignoredNames(): Promise<readonly string[]> {
   return names.filter(name => brokerConfigDef(keyOf(name)) !== undefined)
 }
 
-export async function tellIgnored(): Promise<void> {
+export async function printIgnored(): Promise<void> {
   const names = await ignoredNames()
   if (names.length === 0) return
   process.stderr.write(

@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { ClusterError, beside } from '@trimaran/common'
-import { type Answer, pack, unpack, unpackError } from './messages.ts'
+import { type HostResponse, pack, unpack, unpackError } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
 /** The clock is saved when the module loads, since tests may replace the global one by a fake. */
@@ -13,7 +13,7 @@ const blockingMsMax = 30_000
 export type Caller = (...args: never[]) => unknown
 
 interface Asked {
-  readonly settle: (answer: Answer) => void
+  readonly settle: (response: HostResponse) => void
   readonly fail: (error: Error) => void
 }
 
@@ -53,7 +53,7 @@ export class HostLink {
     caller: Caller = this.ask,
   ): Promise<unknown> {
     const calledAt = stackOf(caller)
-    const { promise, resolve, reject } = Promise.withResolvers<Answer>()
+    const { promise, resolve, reject } = Promise.withResolvers<HostResponse>()
     this.#send({ cluster, verb, args }, { settle: resolve, fail: reject })
     this.#port.ref()
     return valueOf(await promise, calledAt)
@@ -67,8 +67,8 @@ export class HostLink {
     caller: Caller = this.askNow,
   ): unknown {
     const calledAt = stackOf(caller)
-    const outcomes: (Answer | Error)[] = []
-    const put = (outcome: Answer | Error): void => void outcomes.push(outcome)
+    const outcomes: (HostResponse | Error)[] = []
+    const put = (outcome: HostResponse | Error): void => void outcomes.push(outcome)
     this.#send({ cluster, verb, args }, { settle: put, fail: put })
     const untilMs = performance.now() + blockingMsMax
     while (outcomes.length === 0) {
@@ -80,7 +80,7 @@ export class HostLink {
     }
     const [outcome] = outcomes
     if (outcome instanceof Error) throw outcome
-    return valueOf(outcome as Answer, calledAt)
+    return valueOf(outcome as HostResponse, calledAt)
   }
 
   /** Ends the connection, which also gives back every cluster that was taken. */
@@ -109,9 +109,9 @@ export class HostLink {
       for (const { fail } of this.#asked.values()) fail(ended())
       this.#asked.clear()
     } else {
-      const answer = unpack<Answer>(message)
-      this.#asked.get(answer.id)?.settle(answer)
-      this.#asked.delete(answer.id)
+      const response = unpack<HostResponse>(message)
+      this.#asked.get(response.id)?.settle(response)
+      this.#asked.delete(response.id)
     }
     if (this.#asked.size === 0) this.#port.unref()
   }
@@ -126,7 +126,7 @@ function stackOf(caller: Caller): Error {
 const ended = (): ClusterError =>
   new ClusterError('RPC_UNAVAILABLE', 'the process that has the clusters of this run has ended')
 
-function valueOf(answer: Answer, calledAt: Error): unknown {
-  if ('error' in answer) throw unpackError(answer.error, calledAt)
-  return answer.value
+function valueOf(response: HostResponse, calledAt: Error): unknown {
+  if ('error' in response) throw unpackError(response.error, calledAt)
+  return response.value
 }

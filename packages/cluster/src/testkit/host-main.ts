@@ -24,7 +24,7 @@ async function main(): Promise<void> {
   const { clusters, ...options } = JSON.parse(process.argv[2] ?? '{}') as HostOptions
   const pool = new ClusterPool(clusters)
   // Start a cluster now, so that the first test need not wait for it.
-  pool.giveBack(await pool.lend(options))
+  pool.release(await pool.acquire(options))
   host = await openHost(pool)
   process.send?.(host.address)
 }

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { StartClusterOptions } from '../index.ts'
 import { framed, FrameReader } from './frames.ts'
 import type { LocalCluster } from './local-cluster.ts'
-import { type Answer, pack, packError, type Question, unpack } from './messages.ts'
+import { type HostResponse, pack, packError, type HostRequest, unpack } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
 import { Verbs } from './verbs.ts'
 
@@ -69,7 +69,7 @@ class Caller {
     })
     socket.on('close', () => {
       this.#isGone = true
-      for (const id of this.#clusters.keys()) this.#giveBack(id)
+      for (const id of this.#clusters.keys()) this.#release(id)
     })
   }
 
@@ -77,7 +77,7 @@ class Caller {
   #hear(): boolean {
     const message = this.#reader.next(this.#isKnown ? undefined : this.#secret.length)
     if (message === null) return false
-    if (this.#isKnown) void this.#answer(unpack<Question>(message))
+    if (this.#isKnown) void this.#answer(unpack<HostRequest>(message))
     else {
       this.#isKnown =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
@@ -86,42 +86,42 @@ class Caller {
     return true
   }
 
-  async #answer({ id, cluster, verb, args }: Question): Promise<void> {
-    let answer: Buffer
+  async #answer({ id, cluster, verb, args }: HostRequest): Promise<void> {
+    let response: Buffer
     try {
-      answer = pack({ id, value: await this.#carryOut(cluster, verb, args) })
+      response = pack({ id, value: await this.#execute(cluster, verb, args) })
     } catch (error) {
-      answer = pack({ id, error: packError(error) } satisfies Answer)
+      response = pack({ id, error: packError(error) } satisfies HostResponse)
     }
     if (this.#isGone) return
     this.#socket.cork()
-    for (const part of framed(answer)) this.#socket.write(part)
+    for (const part of framed(response)) this.#socket.write(part)
     this.#socket.uncork()
   }
 
-  async #carryOut(id: number, verb: string, args: readonly unknown[]): Promise<unknown> {
+  async #execute(id: number, verb: string, args: readonly unknown[]): Promise<unknown> {
     if (verb === 'take') return this.#take(args[0] as StartClusterOptions, args[1] as number)
-    if (verb === 'giveBack') return this.#giveBack(id)
+    if (verb === 'release') return this.#release(id)
     const taken = this.#clusters.get(id)
     if (taken === undefined)
       throw new TypeError(`${verb}: the test has ended, and its cluster was given back`)
-    return taken.verbs.carryOut(verb, args)
+    return taken.verbs.execute(verb, args)
   }
 
   async #take(options: StartClusterOptions, waitMs: number): Promise<object> {
     const startedMs = performance.now()
-    const cluster = await this.#pool.lend(options)
+    const cluster = await this.#pool.acquire(options)
     const id = ++this.#lastCluster
     this.#clusters.set(id, { cluster, verbs: new Verbs(cluster) })
     cluster.endWaitsIn(waitMs - (performance.now() - startedMs))
-    if (this.#isGone) this.#giveBack(id)
+    if (this.#isGone) this.#release(id)
     const { clusterId } = cluster
     return { id, clusterId }
   }
 
-  #giveBack(id: number): void {
+  #release(id: number): void {
     const taken = this.#clusters.get(id)
     this.#clusters.delete(id)
-    if (taken !== undefined) this.#pool.giveBack(taken.cluster)
+    if (taken !== undefined) this.#pool.release(taken.cluster)
   }
 }

@@ -4,16 +4,16 @@
  */
 import type { StartClusterOptions } from '../index.ts'
 import { afterAll, beforeAll, expect, test as jest } from '@jest/globals'
-import { HostLender } from './lender.ts'
-import { type ClusterTest, lendingTests } from './lending-tests.ts'
+import { HostProvider } from './cluster-provider.ts'
+import { type ClusterTest, clusterTests } from './cluster-tests.ts'
 
 export { expect }
-export type { ClusterTest, Fixtures } from './lending-tests.ts'
+export type { ClusterTest, Fixtures } from './cluster-tests.ts'
 export type { TestCluster } from './test-cluster.ts'
 
 // Jest would load the brokers anew for each file, and slowly, through its own module system. So they run in a process
 // of their own.
-const tests = lendingTests({ test: jest, beforeAll, afterAll }, new HostLender())
+const tests = clusterTests({ test: jest, beforeAll, afterAll }, new HostProvider())
 
 /** A test of Jest that has a cluster: `test('…', async ({ cluster }) => …)`. */
 export const test: ClusterTest = tests.test

@@ -3,16 +3,16 @@ import { ClusterError, type ClusterErrorCode } from '@trimaran/common'
 import { CliError, type ExitCode } from '@trimaran/common/tool'
 
 /** A test sends this to the process that has the clusters. */
-export interface Question {
+export interface HostRequest {
   readonly id: number
   /** Names one of the clusters that the caller has taken; it is 0 before the caller has one. */
   readonly cluster: number
-  /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take` or `giveBack`. */
+  /** A method of `TestCluster`, such as `kill` or `clock.advance`; or `take` or `release`. */
   readonly verb: string
   readonly args: readonly unknown[]
 }
 
-export type Answer =
+export type HostResponse =
   | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly error: PackedError }
 
@@ -25,8 +25,8 @@ export interface PackedError {
   readonly kafkaError: unknown
 }
 
-export const pack = (message: Question | Answer): Buffer => serialize(message)
-export const unpack = <Message extends Question | Answer>(bytes: Uint8Array): Message =>
+export const pack = (message: HostRequest | HostResponse): Buffer => serialize(message)
+export const unpack = <Message extends HostRequest | HostResponse>(bytes: Uint8Array): Message =>
   deserialize(bytes) as Message
 
 export function packError(error: unknown): PackedError {

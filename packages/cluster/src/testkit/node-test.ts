@@ -4,8 +4,8 @@
  */
 import { after, before, test as node, type TestContext, type TestOptions } from 'node:test'
 import type { StartClusterOptions } from '../index.ts'
-import { openLender } from './lender.ts'
-import { type Fixtures, runWith } from './lending-tests.ts'
+import { openProvider } from './cluster-provider.ts'
+import { type Fixtures, runWith } from './cluster-tests.ts'
 
 export type { TestCluster } from './test-cluster.ts'
 
@@ -23,18 +23,18 @@ export type NodeTest = (name: string, ...rest: [Body] | [TestOptions, Body]) => 
 /** Node's runner has no limit unless it is given one. */
 const defaultTestMs = 30_000
 
-const lender = openLender(() => import('./pool.ts'))
-before(() => lender.load())
-after(() => lender.close())
+const provider = openProvider(() => import('./pool.ts'))
+before(() => provider.load())
+after(() => provider.close())
 
 /** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export const testWith = (options: StartClusterOptions): NodeTest => {
-  lender.announce(options)
+  provider.announce(options)
   return (name, ...rest) => {
     const [testOptions, body] = rest.length === 1 ? [{}, rest[0]] : rest
     const testMs = Math.min(testOptions.timeout ?? defaultTestMs, defaultTestMs)
     return node(name, testOptions, context =>
-      runWith({ lender, options, testMs }, ({ cluster }) => body({ cluster, context })),
+      runWith({ provider, options, testMs }, ({ cluster }) => body({ cluster, context })),
     )
   }
 }

@@ -28,7 +28,7 @@ export class ClusterPool {
     this.#clustersMax = clustersMax
   }
 
-  async lend(options: StartClusterOptions = {}): Promise<LocalCluster> {
+  async acquire(options: StartClusterOptions = {}): Promise<LocalCluster> {
     let slot = this.#claim(options)
     while (slot === null) {
       await new Promise<void>(resolve => this.#waiting.push(resolve))
@@ -45,7 +45,7 @@ export class ClusterPool {
   }
 
   /** The test that gives a cluster back does not wait for its reset. The next test that takes it does. */
-  giveBack(cluster: LocalCluster): void {
+  release(cluster: LocalCluster): void {
     const slot = this.#slots.find(({ lent }) => lent === cluster)
     if (slot === undefined) return
     slot.ready = renew(cluster, slot.options)

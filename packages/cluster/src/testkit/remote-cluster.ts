@@ -1,4 +1,4 @@
-import type { ClusterAccount, FailNextOptions, Failure, StartClusterOptions } from '../index.ts'
+import type { ClusterReport, FailNextOptions, Failure, StartClusterOptions } from '../index.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { Caller, HostLink } from './host-link.ts'
 import { encodeSeed, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
@@ -38,14 +38,14 @@ export class RemoteCluster implements TestCluster {
     return new RemoteCluster(link, taken)
   }
 
-  /** Ends the loan. Later calls fail. */
-  async giveBack(): Promise<void> {
+  /** Ends the lease. Later calls fail. */
+  async release(): Promise<void> {
     await this.#clients.close()
-    await this.#link.ask(this.#id, 'giveBack', [])
+    await this.#link.ask(this.#id, 'release', [])
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.giveBack()
+    await this.release()
   }
 
   get waitMs(): number {
@@ -83,12 +83,12 @@ export class RemoteCluster implements TestCluster {
   readonly membersOf = this.#now('membersOf')
   readonly lagOf = this.#now('lagOf')
 
-  explain(): ClusterAccount {
-    const { account, text } = this.#askNow('explain') as {
-      readonly account: Omit<ClusterAccount, 'toString'>
+  explain(): ClusterReport {
+    const { report, text } = this.#askNow('explain') as {
+      readonly report: Omit<ClusterReport, 'toString'>
       readonly text: string
     }
-    return { ...account, toString: () => text }
+    return { ...report, toString: () => text }
   }
 
   failNext(options: FailNextOptions): Failure {

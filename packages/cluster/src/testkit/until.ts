@@ -1,5 +1,5 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
-import type { Cluster, TransactionAccount } from '../index.ts'
+import type { Cluster, TransactionReport } from '../index.ts'
 import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
 import type { TopicAccess } from './topic-access.ts'
@@ -96,7 +96,7 @@ export class ClusterWaits implements Until {
   /** Waits until the topic has the markers of the transactions that are decided now. A commit is answered before that. */
   async markers(topic: string): Promise<void> {
     const { cluster, waitMs } = this.#sources
-    const due = (): TransactionAccount[] =>
+    const due = (): TransactionReport[] =>
       cluster
         .explain()
         .transactions.filter(
@@ -104,7 +104,7 @@ export class ClusterWaits implements Until {
             state !== 'Ongoing' && partitions.some(each => each.topic === topic),
         )
     for (const { transactionalId, startedMs, state } of due()) {
-      const isSame = (other: TransactionAccount): boolean =>
+      const isSame = (other: TransactionReport): boolean =>
         other.transactionalId === transactionalId && other.startedMs === startedMs
       await this.#until(waitMs(), {
         look: () => (due().some(isSame) ? null : true),
@@ -131,10 +131,10 @@ export class ClusterWaits implements Until {
   }
 
   #error(timeoutMs: number, wanted: string, seen: string): ClusterError {
-    const account = this.#sources.cluster.explain()
+    const report = this.#sources.cluster.explain()
     return new ClusterError(
       'RPC_TIMEOUT',
-      `waited ${timeoutMs} ms for ${wanted}, but ${seen}.\n\n${String(account)}`,
+      `waited ${timeoutMs} ms for ${wanted}, but ${seen}.\n\n${String(report)}`,
     )
   }
 }

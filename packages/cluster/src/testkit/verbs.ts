@@ -54,14 +54,14 @@ export class Verbs {
     this.#cluster = cluster
   }
 
-  async carryOut(verb: string, args: readonly unknown[]): Promise<unknown> {
+  async execute(verb: string, args: readonly unknown[]): Promise<unknown> {
     if (isOneOf(plainVerbs, verb)) return this.#call(verb, args)
     if (isOneOf(recordVerbs, verb))
       return ((await this.#call(verb, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
     switch (verb) {
       case 'explain': {
-        const { toString: _, ...account } = this.#cluster.explain()
-        return { account, text: String(this.#cluster.explain()) }
+        const { toString: _, ...report } = this.#cluster.explain()
+        return { report, text: String(this.#cluster.explain()) }
       }
       case 'setWaitMs':
         this.#cluster.waitMs = args[0] as number

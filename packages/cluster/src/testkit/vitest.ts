@@ -4,23 +4,23 @@
  */
 import type { StartClusterOptions } from '../index.ts'
 import { beforeAll, expect, test as vitest, type TestAPI } from 'vitest'
-import { type Lender, openLender, waitWithin } from './lender.ts'
-import { type Fixtures, loadMsMax } from './lending-tests.ts'
+import { type ClusterProvider, openProvider, waitWithin } from './cluster-provider.ts'
+import { type Fixtures, loadMsMax } from './cluster-tests.ts'
 
 export { expect }
-export type { Fixtures } from './lending-tests.ts'
+export type { Fixtures } from './cluster-tests.ts'
 export type { TestCluster } from './test-cluster.ts'
 
-const lender = openLender(() => import('./pool.ts'))
+const provider = openProvider(() => import('./pool.ts'))
 // The time of the first test is too short to load brokers and start a cluster in it.
-beforeAll(() => lender.load(), loadMsMax)
+beforeAll(() => provider.load(), loadMsMax)
 
-const lending = vitest.extend<{ lender: Lender }>({
-  lender: [
+const lending = vitest.extend<{ provider: ClusterProvider }>({
+  provider: [
     // oxlint-disable-next-line no-empty-pattern -- vitest reads from it what a fixture needs
     async ({}, use) => {
-      await use(lender)
-      await lender.close()
+      await use(provider)
+      await provider.close()
     },
     { scope: 'worker' },
   ],
@@ -28,14 +28,14 @@ const lending = vitest.extend<{ lender: Lender }>({
 
 /** Returns `test` with clusters of another kind: `const test = testWith({ nodes: 5 })`. */
 export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
-  lender.announce(options)
+  provider.announce(options)
   return lending.extend<Fixtures>({
-    cluster: async ({ lender, task }, use) => {
-      const loan = await lender.lend(options, waitWithin(task.timeout))
+    cluster: async ({ provider, task }, use) => {
+      const lease = await provider.acquire(options, waitWithin(task.timeout))
       try {
-        await use(loan.cluster)
+        await use(lease.cluster)
       } finally {
-        await loan.end()
+        await lease.end()
       }
     },
   })

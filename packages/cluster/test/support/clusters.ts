@@ -54,9 +54,9 @@ export async function produceSomewhere(
     const leader = cluster.leaderOf(topic, partition)
     if (leader !== null) {
       const client = clientOf(cluster, leader)
-      const answer = await client.produce(topic, partition, value).catch(() => null)
+      const response = await client.produce(topic, partition, value).catch(() => null)
       client.close()
-      if (answer?.errorCode === errorCodes.NONE) return answer.baseOffset
+      if (response?.errorCode === errorCodes.NONE) return response.baseOffset
     }
     await sleep(5)
   }

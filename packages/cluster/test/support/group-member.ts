@@ -62,8 +62,11 @@ export async function joinGroup(
 /** Asks again while there is no coordinator yet, as clients do. */
 async function coordinatorClient(cluster: Cluster, key: string): Promise<KafkaClient> {
   for (;;) {
-    const answer = await clientOf(cluster, 1).request(apis.findCoordinator, 3, { key, keyType: 0 })
-    if (answer.errorCode === errorCodes.NONE) return clientOf(cluster, answer.nodeId)
+    const response = await clientOf(cluster, 1).request(apis.findCoordinator, 3, {
+      key,
+      keyType: 0,
+    })
+    if (response.errorCode === errorCodes.NONE) return clientOf(cluster, response.nodeId)
     await sleep(5)
   }
 }

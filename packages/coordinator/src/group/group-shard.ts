@@ -171,7 +171,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Grou
     })
   }
 
-  // Upkeep
+  // Maintenance
 
   protected onLoaded(): void {
     const offsets = this.stored.pendingCount

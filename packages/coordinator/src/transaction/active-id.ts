@@ -128,16 +128,16 @@ export class ActiveId {
     // The end of one transaction and the beginning of the next are one batch, so neither counts without the other.
     const values = start === stored || start === round.next ? [round.next] : [start, round.next]
     if (round.mustWrite || start !== stored) {
-      this.#write(values, round.answers, () => this.#answer(round))
+      this.#write(values, round.responses, () => this.#answer(round))
       return
     }
     this.#answer(round)
     if (round.needsProducerId) this.#fetchProducerId()
   }
 
-  #answer({ remarks, answers }: Round): void {
+  #answer({ remarks, responses }: Round): void {
     for (const [level, phrase] of remarks) this.#logEvent(level, phrase)
-    for (const { request, answer } of answers) request.reply(answer)
+    for (const { request, response } of responses) request.reply(response)
   }
 
   #awaitMarkers(completion: Completion): void {
@@ -164,7 +164,7 @@ export class ActiveId {
   /** If the write fails or stalls, the requests are taken out of `answers` and refused. */
   #write(
     values: readonly (Transaction | null)[],
-    answers: Round['answers'],
+    responses: Round['responses'],
     committed: () => void,
   ): void {
     const before = this.stored
@@ -175,7 +175,7 @@ export class ActiveId {
     }
     let wasStalled = false
     const refuseAll = (errorCode: number) => {
-      for (const { request } of answers.splice(0)) request.refuse(errorCode)
+      for (const { request } of responses.splice(0)) request.refuse(errorCode)
       this.refuseWaiting(errorCode)
     }
     const records = values.map(value => ({ transactionalId: this.#id, value }))
@@ -235,10 +235,10 @@ export class ActiveId {
     this.#shard.timers.arm(this.#timeoutTimer, retryPauseMs)
     this.submit({
       // A request ahead of this one may end the transaction, and another may begin the next.
-      decide: (current, circumstances) =>
+      decide: (current, context) =>
         this.#isTimedOut && current !== null
-          ? decideTimeout(current, circumstances)
-          : { kind: 'answer', answer: undefined },
+          ? decideTimeout(current, context)
+          : { kind: 'answer', response: undefined },
       reply: () => {},
       refuse: () => {},
     })

@@ -19,7 +19,7 @@ import { isResting, type Transaction } from './transaction.ts'
 /** No client gets a higher epoch, so that the highest int16 is left for the markers that fence it. */
 const clientEpochMax = 32_766
 
-export interface Circumstances {
+export interface DecisionContext {
   readonly config: Pick<TransactionConfig, 'transactionVersion' | 'firstEpoch'>
   readonly wallMs: number
   /** A producer id that has never been used, or null if none is at hand. */
@@ -31,12 +31,12 @@ export type Remark = readonly [level: LogLevel, phrase: string]
 
 export type Decision<R> =
   /** The answer needs no record. */
-  | { readonly kind: 'answer'; readonly answer: R }
+  | { readonly kind: 'answer'; readonly response: R }
   /** The answer holds once `next` is committed. Null stands for an id that is not stored. */
   | {
       readonly kind: 'write'
       readonly next: Transaction | null
-      readonly answer: R
+      readonly response: R
       readonly remark?: Remark
     }
   /** The ongoing transaction is aborted, and the request is decided anew when that is complete. */
@@ -62,8 +62,8 @@ const granted = ({ producerId, producerEpoch }: ProducerIdentity): IdentityRespo
  * Writes the unchanged state before the answer is given. A coordinator that has been deposed without knowing it cannot
  * commit that record, so its old state neither ends a client nor reports a commit (KAFKA-21181).
  */
-const confirmed = <R>(current: Transaction | null, answer: R) =>
-  ({ kind: 'write', next: current, answer }) as const
+const confirmed = <R>(current: Transaction | null, response: R) =>
+  ({ kind: 'write', next: current, response }) as const
 
 function identityCode(current: Transaction | null, identity: ProducerIdentity): number {
   if (current?.producerId !== identity.producerId) return errorCodes.INVALID_PRODUCER_ID_MAPPING
@@ -86,9 +86,9 @@ function isOneBehind(current: Transaction, identity: ProducerIdentity): boolean 
 export function decideInit(
   current: Transaction | null,
   request: InitProducerIdRequest,
-  circumstances: Circumstances,
+  context: DecisionContext,
 ): Decision<IdentityResponse> {
-  const { spareProducerId, config, wallMs } = circumstances
+  const { spareProducerId, config, wallMs } = context
   const grant = (producerId: ProducerId, producerEpoch: number, previousProducerId: ProducerId) => {
     const next: Transaction = {
       state: 'Empty',
@@ -103,7 +103,7 @@ export function decideInit(
       updatedMs: wallMs,
       transactionVersion: current?.transactionVersion ?? 0,
     }
-    return { kind: 'write', next, answer: granted(next) } as const
+    return { kind: 'write', next, response: granted(next) } as const
   }
   if (current === null) {
     return spareProducerId === null
@@ -118,7 +118,7 @@ export function decideInit(
     return confirmed(current, identityError(errorCodes.PRODUCER_FENCED))
   }
   if (current.state === 'Ongoing') {
-    const next = aborted(current, circumstances, { mayGoOn: !isNewProducer })
+    const next = aborted(current, context, { mayGoOn: !isNewProducer })
     if (next === null) return needsProducerId
     return { kind: 'abortFirst', next, remark: ['info', 'transaction fenced'] }
   }
@@ -144,13 +144,13 @@ export const hasAllPartitions = (
 export function decideAdd(
   current: Transaction | null,
   request: AddPartitionsRequest,
-  { wallMs }: Circumstances,
+  { wallMs }: DecisionContext,
   mayBeDeposed = false,
 ): Decision<AddPartitionsResponse> {
   const forAll = (errorCode: number) => request.partitions.map(() => errorCode)
   if (request.partitions.length === 0 || hasAllPartitions(current, request)) {
     if (mayBeDeposed) return confirmed(current, forAll(errorCodes.NONE))
-    return { kind: 'answer', answer: forAll(errorCodes.NONE) }
+    return { kind: 'answer', response: forAll(errorCodes.NONE) }
   }
   const errorCode = identityCode(current, request)
   if (current === null || errorCode !== errorCodes.NONE)
@@ -179,13 +179,13 @@ export function decideAdd(
     updatedMs: wallMs,
     transactionVersion: request.transactionVersion,
   }
-  return { kind: 'write', next, answer: forAll(errorCodes.NONE) }
+  return { kind: 'write', next, response: forAll(errorCodes.NONE) }
 }
 
 export function decideEnd(
   current: Transaction | null,
   request: EndTransactionRequest,
-  circumstances: Circumstances,
+  context: DecisionContext,
 ): Decision<IdentityResponse> {
   const raisesEpoch = request.transactionVersion >= 2
   if (current !== null && raisesEpoch && isOneBehind(current, request)) {
@@ -204,10 +204,10 @@ export function decideEnd(
   if (current === null || errorCode !== errorCodes.NONE)
     return confirmed(current, identityError(errorCode))
   if (!raisesEpoch && current.state !== 'Ongoing') return endAgain(current, request)
-  const decided = prepared(current, request, circumstances.wallMs)
-  const next = raisesEpoch ? withRaisedEpoch(decided, circumstances) : decided
+  const decided = prepared(current, request, context.wallMs)
+  const next = raisesEpoch ? withRaisedEpoch(decided, context) : decided
   if (next === null) return needsProducerId
-  const decision = { kind: 'write', next, answer: granted(identityAfter(next)) } as const
+  const decision = { kind: 'write', next, response: granted(identityAfter(next)) } as const
   return current.state === 'Ongoing'
     ? decision
     : { ...decision, remark: ['debug', 'empty transaction ended'] }
@@ -223,12 +223,12 @@ function endAgain(
 }
 
 /** Aborts an ongoing transaction whose time is up. In version 2 its producer may abort as well, and then go on. */
-export function decideTimeout(current: Transaction, circumstances: Circumstances): Decision<void> {
-  const next = aborted(current, circumstances, {
-    mayGoOn: circumstances.config.transactionVersion >= 2,
+export function decideTimeout(current: Transaction, context: DecisionContext): Decision<void> {
+  const next = aborted(current, context, {
+    mayGoOn: context.config.transactionVersion >= 2,
   })
   if (next === null) return needsProducerId
-  return { kind: 'write', next, answer: undefined, remark: ['info', 'transaction timed out'] }
+  return { kind: 'write', next, response: undefined, remark: ['info', 'transaction timed out'] }
 }
 
 function prepared(
@@ -250,7 +250,7 @@ function prepared(
 /** Returns null if the epochs are used up and no producer id is at hand. */
 function withRaisedEpoch(
   decided: Transaction,
-  { spareProducerId }: Circumstances,
+  { spareProducerId }: DecisionContext,
 ): Transaction | null {
   const nextProducerId = decided.producerEpoch < clientEpochMax ? -1 : spareProducerId
   if (nextProducerId === null) return null
@@ -269,12 +269,12 @@ function withRaisedEpoch(
  */
 function aborted(
   current: Transaction,
-  circumstances: Circumstances,
+  context: DecisionContext,
   { mayGoOn }: { readonly mayGoOn: boolean },
 ): Transaction | null {
-  const { transactionVersion } = circumstances.config
-  const decided = prepared(current, { isCommit: false, transactionVersion }, circumstances.wallMs)
-  const next = withRaisedEpoch(decided, circumstances)
+  const { transactionVersion } = context.config
+  const decided = prepared(current, { isCommit: false, transactionVersion }, context.wallMs)
+  const next = withRaisedEpoch(decided, context)
   return next === null || mayGoOn ? next : { ...next, lastProducerEpoch: -1 }
 }
 

@@ -3,13 +3,13 @@
  * that add them at the same moment share one round of replication, and so do the refusals for a zombie.
  */
 import { errorCodes } from '@trimaran/protocol'
-import type { Circumstances, Decision, Remark } from './decisions.ts'
+import type { DecisionContext, Decision, Remark } from './decisions.ts'
 import { isPrepared, type Transaction } from './transaction.ts'
 
 export interface WaitingRequest<R = unknown> {
   readonly connection?: { readonly closed: boolean } | undefined
-  decide(current: Transaction | null, circumstances: Circumstances): Decision<R>
-  reply(answer: R): void
+  decide(current: Transaction | null, context: DecisionContext): Decision<R>
+  reply(response: R): void
   refuse(errorCode: number): void
 }
 
@@ -20,7 +20,7 @@ export interface Round {
   mustWrite: boolean
   /** True if the first request that still waits cannot be decided without a spare producer id. */
   needsProducerId: boolean
-  readonly answers: { readonly request: WaitingRequest; readonly answer: unknown }[]
+  readonly responses: { readonly request: WaitingRequest; readonly response: unknown }[]
   readonly remarks: Remark[]
 }
 
@@ -28,13 +28,13 @@ export interface Round {
 export function decideRound(
   start: Transaction | null,
   waiting: WaitingRequest[],
-  circumstances: Circumstances,
+  context: DecisionContext,
 ): Round {
   const round: Round = {
     next: start,
     mustWrite: false,
     needsProducerId: false,
-    answers: [],
+    responses: [],
     remarks: [],
   }
   for (let request = waiting[0]; request !== undefined; request = waiting[0]) {
@@ -46,7 +46,7 @@ export function decideRound(
     }
     const current = round.next
     if (current !== null && isPrepared(current)) break
-    const decision = request.decide(current, circumstances)
+    const decision = request.decide(current, context)
     if (decision.kind === 'needsProducerId') return { ...round, needsProducerId: true }
     if (decision.kind !== 'answer') {
       const { next } = decision
@@ -59,7 +59,7 @@ export function decideRound(
     }
     if (decision.kind === 'abortFirst') break
     waiting.shift()
-    round.answers.push({ request, answer: decision.answer })
+    round.responses.push({ request, response: decision.response })
   }
   return round
 }

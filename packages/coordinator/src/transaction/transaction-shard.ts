@@ -45,9 +45,9 @@ export class TransactionShard extends Shard<TransactionRecord, ActiveId> {
       return Promise.resolve(refused(errorCodes.COORDINATOR_NOT_AVAILABLE))
     this.#unanswered++
     const { promise, resolve } = Promise.withResolvers<R>()
-    const reply = (answer: R) => {
+    const reply = (response: R) => {
       this.#unanswered--
-      resolve(answer)
+      resolve(response)
     }
     const refuse = (errorCode: number) => reply(refused(errorCode))
     const request: WaitingRequest<R> = { connection, decide, reply, refuse }

@@ -42,11 +42,11 @@ function told(
 ): string {
   if (decision.kind === 'needsProducerId') return decision.kind
   if (decision.kind === 'abortFirst') return `${decision.next.state} ${named(decision.next)} first`
-  const { answer } = decision
-  const codes = 'errorCode' in answer ? [answer.errorCode] : answer
+  const { response } = decision
+  const codes = 'errorCode' in response ? [response.errorCode] : response
   const text =
-    'errorCode' in answer && answer.errorCode === 0
-      ? named(answer)
+    'errorCode' in response && response.errorCode === 0
+      ? named(response)
       : codes.map(code => errorInfo(code).name).join()
   if (decision.kind === 'answer') return `${text} without a write`
   const { next } = decision
@@ -177,16 +177,16 @@ test.each([32_766, 32_767])(
   producerEpoch => {
     const current = stored('Ongoing', { producerEpoch })
     for (const spareProducerId of [8, null]) {
-      const circumstances = { ...now, spareProducerId }
+      const context = { ...now, spareProducerId }
       const expected =
         spareProducerId === null
           ? { kind: 'needsProducerId' }
           : { next: { ...identity(7, 32_767), nextProducerId: 8 } }
-      expect(decideEnd(current, ending(identity(7, producerEpoch)), circumstances)).toMatchObject(
+      expect(decideEnd(current, ending(identity(7, producerEpoch)), context)).toMatchObject(
         expected,
       )
-      expect(decideTimeout(current, circumstances)).toMatchObject(expected)
-      expect(decideInit(current, initializing(), circumstances)).toMatchObject(expected)
+      expect(decideTimeout(current, context)).toMatchObject(expected)
+      expect(decideInit(current, initializing(), context)).toMatchObject(expected)
     }
   },
 )

@@ -8,7 +8,7 @@ import type { IndexEntries } from '../segment/index-entries.ts'
 import {
   type DiskRead,
   type Outcome,
-  outcomeLater,
+  outcomeAsync,
   outcomeNow,
   type Reading,
   resume,
@@ -33,7 +33,7 @@ export interface CompactionPass {
   /** Reads about a megabyte; true while there is more to do. @throws ClusterError as the log's own operations */
   step(): boolean
   /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
-  stepLater(): Promise<boolean>
+  stepAsync(): Promise<boolean>
 }
 
 /** Work that yields its reads, and nothing at the end of each step. */
@@ -135,10 +135,10 @@ export class Compaction implements CompactionPass {
     return next
   }
 
-  async stepLater(): Promise<boolean> {
+  async stepAsync(): Promise<boolean> {
     const { context, segments } = this.#state
     let next = this.#goOn({ value: undefined })
-    while (typeof next !== 'boolean') next = this.#goOn(await outcomeLater(next))
+    while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next))
     // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
     await context.disk.settled?.(segments.directory)
     return next

@@ -94,7 +94,7 @@ export class LogContext {
   /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
   readonly nameSyncs = new Slots(nameSyncsAtOnce)
   /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
-  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryLater(this.#directory))
+  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.#directory))
   readonly #directory: string
   readonly #waiting = new Set<() => void>()
   #trashCount = 0

@@ -140,8 +140,8 @@ export class PooledFile {
     return this.#handle.read(position, lengthBytes)
   }
 
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#underWay(handle => handle.readLater(position, lengthBytes))
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#underWay(handle => handle.readAsync(position, lengthBytes))
   }
 
   /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */

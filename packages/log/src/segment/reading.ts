@@ -10,7 +10,7 @@ export interface DiskRead<T = unknown> {
 
 /**
  * Work that reads files. It yields each read instead of making it, so that it is written once and runs in two ways: with
- * `readNow` while a node starts and in tools, and with `readLater` while it serves. Other work may run at each `yield*`.
+ * `readNow` while a node starts and in tools, and with `readAsync` while it serves. Other work may run at each `yield*`.
  */
 export type Reading<T> = Generator<DiskRead, T, unknown>
 
@@ -18,7 +18,7 @@ export interface ReadableFile {
   readonly path: string
   readonly isClosed?: boolean
   read(position: number, lengthBytes: number): Uint8Array
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array>
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
 }
 
 export function* fromDisk<T>(read: DiskRead<T>): Reading<T> {
@@ -33,7 +33,7 @@ export function readBytes(
   return fromDisk({
     file,
     now: () => file.read(position, lengthBytes),
-    later: () => file.readLater(position, lengthBytes),
+    later: () => file.readAsync(position, lengthBytes),
   })
 }
 
@@ -42,7 +42,7 @@ export function* readWholeFile(disk: Disk, path: string): Reading<Uint8Array | n
   if (!disk.exists(path)) return null
   return yield* fromDisk({
     now: () => disk.readFile(path),
-    later: async () => (await disk.readFileLater?.(path)) ?? disk.readFile(path),
+    later: async () => (await disk.readFileAsync?.(path)) ?? disk.readFile(path),
   })
 }
 
@@ -57,7 +57,7 @@ export function outcomeNow(read: DiskRead): Outcome {
   }
 }
 
-export async function outcomeLater(read: DiskRead): Promise<Outcome> {
+export async function outcomeAsync(read: DiskRead): Promise<Outcome> {
   try {
     return { value: await read.later() }
   } catch (error) {
@@ -84,7 +84,7 @@ export function readNow<T>(work: Reading<T>): T {
  * if `version` changes during a read or the file that it reads leaves the log, so it must change nothing before its
  * last read.
  */
-export function readLater<T>(begin: () => Reading<T>, version: () => number): T | Promise<T> {
+export function readAsync<T>(begin: () => Reading<T>, version: () => number): T | Promise<T> {
   const work = begin()
   const first = work.next()
   if (first.done === true) return first.value
@@ -94,8 +94,8 @@ export function readLater<T>(begin: () => Reading<T>, version: () => number): T 
     while (next.done !== true) {
       const read: DiskRead = next.value
       const isOutdated = (): boolean => version() !== begunIn || read.file?.isClosed === true
-      const outcome = isOutdated() ? null : await outcomeLater(read)
-      if (outcome === null || isOutdated()) return readLater(begin, version)
+      const outcome = isOutdated() ? null : await outcomeAsync(read)
+      if (outcome === null || isOutdated()) return readAsync(begin, version)
       next = resume(work, outcome)
     }
     return next.value

@@ -17,7 +17,7 @@ import {
   writeSnapshot,
 } from '../producers/snapshots.ts'
 import { PooledFile } from './file-pool.ts'
-import { fromDisk, type Reading, readLater, readNow } from './reading.ts'
+import { fromDisk, type Reading, readAsync, readNow } from './reading.ts'
 import {
   contentCrc,
   emptyIndexes,
@@ -53,8 +53,8 @@ export class Segments implements SegmentOwner {
     return this.#version
   }
 
-  /** See `readLater` in reading.ts. @throws ClusterError STOPPING once the log is closed */
-  readLater<T>(begin: () => Reading<T>): T | Promise<T> {
+  /** See `readAsync` in reading.ts. @throws ClusterError STOPPING once the log is closed */
+  readAsync<T>(begin: () => Reading<T>): T | Promise<T> {
     let isFirst = true
     const beginIfOpen = (): Reading<T> => {
       // A change that failed half way may have left closed files in the list, which would outdate the work for ever.
@@ -63,7 +63,7 @@ export class Segments implements SegmentOwner {
       if (this.log.isClosed) throw new ClusterError('STOPPING', `${this.directory} is closed`)
       return begin()
     }
-    return readLater(beginIfOpen, () => this.#version)
+    return readAsync(beginIfOpen, () => this.#version)
   }
 
   get isOnDisk(): boolean {
@@ -191,7 +191,7 @@ export class Segments implements SegmentOwner {
         file: segment.file,
         now: () => readNow(this.#load(segment)),
         later: () =>
-          (segment.loading ??= this.#loadLater(segment).finally(() => {
+          (segment.loading ??= this.#loadAsync(segment).finally(() => {
             segment.loading = null
           })),
       })
@@ -206,9 +206,9 @@ export class Segments implements SegmentOwner {
     return indexes
   }
 
-  async #loadLater(segment: Segment): Promise<void> {
+  async #loadAsync(segment: Segment): Promise<void> {
     const load = (): Reading<void> => this.#load(segment)
-    await this.readLater(function* () {
+    await this.readAsync(function* () {
       if (!segment.file.isClosed) yield* load()
     })
   }
@@ -335,7 +335,7 @@ export class Segments implements SegmentOwner {
     if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs
     const now = (): number | null => disk.modifiedAtMs?.(file.path) ?? null
     const later = async (): Promise<number | null> =>
-      disk.modifiedAtMsLater ? disk.modifiedAtMsLater(file.path) : now()
+      disk.modifiedAtMsAsync ? disk.modifiedAtMsAsync(file.path) : now()
     const modifiedAtMs = yield* fromDisk({ file, now, later })
     segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs
     return segment.writtenAtWallMs

@@ -47,9 +47,9 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
   'a read off the loop gives what a read gives, even of a file that is closed meanwhile'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1, 2, 3)])
-    const all = file.readLater(0, 10)
-    const some = file.readLater(1, 1)
-    const none = file.readLater(3, 4)
+    const all = file.readAsync(0, 10)
+    const some = file.readAsync(1, 1)
+    const none = file.readAsync(3, 4)
     file.close()
     return Promise.all([all, some, none]).then(([whole, part, end]) => {
       expectBytes(whole, bytes(1, 2, 3))

@@ -2,8 +2,8 @@ import {
   assert,
   ClusterError,
   type ClusterErrorCode,
-  type LaterDisk,
-  type LaterFile,
+  type AsyncDisk,
+  type AsyncFile,
   type Random,
 } from '@trimaran/common'
 import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
@@ -47,7 +47,7 @@ interface NameOperation {
 }
 
 /** A disk in memory that forgets like a real one. Everything is decided by its random source. */
-export class SimDisk implements LaterDisk {
+export class SimDisk implements AsyncDisk {
   readonly #random: Random
   readonly #afterSync: (complete: () => void) => void
   readonly #afterWork: (complete: () => void) => void
@@ -78,7 +78,7 @@ export class SimDisk implements LaterDisk {
     return this.#life
   }
 
-  open(path: string, options: { readonly create?: boolean } = {}): LaterFile {
+  open(path: string, options: { readonly create?: boolean } = {}): AsyncFile {
     this.check('open', path)
     const found = this.#find(path)
     if (found instanceof SimInode) return new SimFile(this, path, found)
@@ -89,23 +89,23 @@ export class SimDisk implements LaterDisk {
     return new SimFile(this, path, inode)
   }
 
-  openLater(path: string, options?: { readonly create?: boolean }): Promise<LaterFile> {
+  openAsync(path: string, options?: { readonly create?: boolean }): Promise<AsyncFile> {
     return this.later(() => this.open(path, options))
   }
 
-  makeDirectoryLater(directory: string): Promise<void> {
+  makeDirectoryAsync(directory: string): Promise<void> {
     return this.later(() => this.makeDirectory(directory))
   }
 
-  renameLater(from: string, to: string): Promise<void> {
+  renameAsync(from: string, to: string): Promise<void> {
     return this.later(() => this.rename(from, to))
   }
 
-  removeFileLater(path: string): Promise<void> {
+  removeFileAsync(path: string): Promise<void> {
     return this.later(() => this.removeFile(path))
   }
 
-  writeFileAtomicLater(path: string, content: Uint8Array): Promise<void> {
+  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     return this.later(() => this.writeFileAtomic(path, content))
   }
 
@@ -209,7 +209,7 @@ export class SimDisk implements LaterDisk {
     this.#settle(found)
   }
 
-  async syncDirectoryLater(directory: string): Promise<void> {
+  async syncDirectoryAsync(directory: string): Promise<void> {
     const found = this.#find(directory)
     if (!(found instanceof SimDirectory)) throw failed('syncDirectory', directory, 'no directory')
     const life = this.#life
@@ -386,7 +386,7 @@ export class SimDisk implements LaterDisk {
   }
 }
 
-class SimFile implements LaterFile {
+class SimFile implements AsyncFile {
   readonly path: string
   readonly #disk: SimDisk
   readonly #inode: SimInode
@@ -409,11 +409,11 @@ class SimFile implements LaterFile {
     for (const part of parts) this.#disk.append(this.#inode, this.path, part)
   }
 
-  appendLater(parts: readonly Uint8Array[]): Promise<void> {
+  appendAsync(parts: readonly Uint8Array[]): Promise<void> {
     return this.#disk.later(() => this.append(parts))
   }
 
-  truncateLater(sizeBytes: number): Promise<void> {
+  truncateAsync(sizeBytes: number): Promise<void> {
     return this.#disk.later(() => this.truncate(sizeBytes))
   }
 
@@ -422,7 +422,7 @@ class SimFile implements LaterFile {
     return this.#inode.read(position, lengthBytes)
   }
 
-  async readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
+  async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#alive()
     const bytes = this.#inode.read(position, lengthBytes)
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))

@@ -13,7 +13,7 @@ export function unwritten(disk: Disk): Disk {
         for (const part of parts) sizeBytes += part.length
       },
       read: () => emptyBytes,
-      readLater: () => Promise.resolve(emptyBytes),
+      readAsync: () => Promise.resolve(emptyBytes),
       truncate: toBytes => (sizeBytes = toBytes),
       sync: () => Promise.resolve(),
       syncNow: () => {},
@@ -31,6 +31,6 @@ export function unwritten(disk: Disk): Disk {
     readFile: path => disk.readFile(path),
     writeFileAtomic: (path, content) => disk.writeFileAtomic(path, content),
     syncDirectory: directory => disk.syncDirectory(directory),
-    syncDirectoryLater: directory => disk.syncDirectoryLater(directory),
+    syncDirectoryAsync: directory => disk.syncDirectoryAsync(directory),
   }
 }

@@ -192,7 +192,7 @@ class Simulation {
     this.#up.set(nodeId, driver)
     this.#checker.started(nodeId, driver)
     driver.start()
-    this.#tellOthers(nodeId, 'reachable')
+    this.#notifyOthers(nodeId, 'reachable')
   }
 
   #crash(nodeId: number): void {
@@ -202,7 +202,7 @@ class Simulation {
     this.#pausedUntilMs.delete(nodeId)
     this.#checker.stopped(nodeId)
     this.#stores.get(nodeId)?.crash()
-    this.#tellOthers(nodeId, 'gone')
+    this.#notifyOthers(nodeId, 'gone')
     if (this.#nemesis.chance(this.#swarm.wipePercent, 100) && this.#everyDiskIsKnown(3)) {
       this.#wipes++
       this.#stores.get(nodeId)?.wipe()
@@ -269,7 +269,7 @@ class Simulation {
   }
 
   /** A broken connection is noticed within milliseconds where the network tells at all. */
-  #tellOthers(nodeId: number, what: 'gone' | 'reachable'): void {
+  #notifyOthers(nodeId: number, what: 'gone' | 'reachable'): void {
     if (!this.#swarm.linksTell) return
     for (const other of this.#nodeIds) {
       if (other === nodeId) continue

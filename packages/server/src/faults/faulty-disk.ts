@@ -3,8 +3,8 @@ import { dirname, isAbsolute, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type {
   ClusterError,
-  LaterDisk,
-  LaterFile,
+  AsyncDisk,
+  AsyncFile,
   OpenOptions,
   Random,
   VolumeSize,
@@ -67,66 +67,66 @@ export const noRoom = (doing: string, path: string): ClusterError =>
   diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device, on command' })
 
 /** The disk of a node under test. It is slow or full on command, and knows what a power cut would take. */
-export class FaultyDisk implements LaterDisk {
+export class FaultyDisk implements AsyncDisk {
   readonly unsynced = new UnsyncedWrites()
-  readonly #disk: LaterDisk
+  readonly #disk: AsyncDisk
   readonly #root: string
   readonly #nameChanges = new Set<Promise<void>>()
   readonly #trouble: DiskTrouble
 
-  constructor(disk: LaterDisk, root: string, trouble: DiskTrouble) {
+  constructor(disk: AsyncDisk, root: string, trouble: DiskTrouble) {
     this.#disk = disk
     this.#root = root
     this.#trouble = trouble
   }
 
-  open(path: string, options?: OpenOptions): LaterFile {
+  open(path: string, options?: OpenOptions): AsyncFile {
     const isNew = options?.create === true && !this.#disk.exists(path)
     if (isNew) this.#trouble.requireRoom('open', path)
     return this.#opened(path, isNew, this.#disk.open(path, options))
   }
 
-  async openLater(path: string, options?: OpenOptions): Promise<LaterFile> {
-    const isNew = options?.create === true && !(await this.#existsLater(path))
+  async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
+    const isNew = options?.create === true && !(await this.#existsAsync(path))
     if (isNew) this.#trouble.requireRoom('open', path)
-    return this.#opened(path, isNew, await this.#disk.openLater(path, options))
+    return this.#opened(path, isNew, await this.#disk.openAsync(path, options))
   }
 
-  #existsLater(path: string): Promise<boolean> {
+  #existsAsync(path: string): Promise<boolean> {
     return access(this.#full(path)).then(
       () => true,
       () => false,
     )
   }
 
-  #opened(path: string, isNew: boolean, file: LaterFile): LaterFile {
+  #opened(path: string, isNew: boolean, file: AsyncFile): AsyncFile {
     const state = this.unsynced.opened(this.#full(path), isNew, file.sizeBytes)
     return new FaultyFile(file, this.#trouble, state)
   }
 
-  async makeDirectoryLater(directory: string): Promise<void> {
+  async makeDirectoryAsync(directory: string): Promise<void> {
     await this.#trouble.delay()
     const made: string[] = []
-    for (let at = this.#full(directory); !(await this.#existsLater(at)); at = dirname(at))
+    for (let at = this.#full(directory); !(await this.#existsAsync(at)); at = dirname(at))
       made.unshift(at)
     if (made.length === 0) return
     this.#trouble.requireRoom('make directory', directory)
-    await this.#changeName(this.#disk.makeDirectoryLater(directory), () => {
+    await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
       for (const path of made) this.unsynced.madeDirectory(path)
     })
   }
 
-  async renameLater(from: string, to: string): Promise<void> {
+  async renameAsync(from: string, to: string): Promise<void> {
     await this.#trouble.delay()
-    const replaces = await this.#existsLater(to)
-    await this.#changeName(this.#disk.renameLater(from, to), () =>
+    const replaces = await this.#existsAsync(to)
+    await this.#changeName(this.#disk.renameAsync(from, to), () =>
       this.unsynced.renamed(this.#full(from), this.#full(to), replaces),
     )
   }
 
-  async removeFileLater(path: string): Promise<void> {
+  async removeFileAsync(path: string): Promise<void> {
     await this.#trouble.delay()
-    await this.#changeName(this.#disk.removeFileLater(path), () =>
+    await this.#changeName(this.#disk.removeFileAsync(path), () =>
       this.unsynced.removed(this.#full(path)),
     )
   }
@@ -143,11 +143,11 @@ export class FaultyDisk implements LaterDisk {
     else void Promise.allSettled(this.#nameChanges).then(() => this.betweenNameChanges(use))
   }
 
-  async writeFileAtomicLater(path: string, content: Uint8Array): Promise<void> {
+  async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     this.#trouble.requireRoom('write', path)
     const names = this.unsynced.namesIn(dirname(this.#full(path)))
     await this.#trouble.delay()
-    await this.#disk.writeFileAtomicLater(path, content)
+    await this.#disk.writeFileAtomicAsync(path, content)
     this.unsynced.directorySynced(names)
   }
 
@@ -203,9 +203,9 @@ export class FaultyDisk implements LaterDisk {
     this.unsynced.directorySynced(names)
   }
 
-  async syncDirectoryLater(directory: string): Promise<void> {
+  async syncDirectoryAsync(directory: string): Promise<void> {
     const names = this.unsynced.namesIn(this.#full(directory))
-    await this.#disk.syncDirectoryLater(directory)
+    await this.#disk.syncDirectoryAsync(directory)
     await this.#trouble.delay()
     this.unsynced.directorySynced(names)
   }
@@ -226,8 +226,8 @@ export class FaultyDisk implements LaterDisk {
     return this.#disk.modifiedAtMs?.(path) ?? null
   }
 
-  async modifiedAtMsLater(path: string): Promise<number | null> {
-    return (await this.#disk.modifiedAtMsLater?.(path)) ?? null
+  async modifiedAtMsAsync(path: string): Promise<number | null> {
+    return (await this.#disk.modifiedAtMsAsync?.(path)) ?? null
   }
 
   #full(path: string): string {
@@ -235,13 +235,13 @@ export class FaultyDisk implements LaterDisk {
   }
 }
 
-class FaultyFile implements LaterFile {
+class FaultyFile implements AsyncFile {
   readonly path: string
-  readonly #file: LaterFile
+  readonly #file: AsyncFile
   readonly #trouble: DiskTrouble
   readonly #state: FileState
 
-  constructor(file: LaterFile, trouble: DiskTrouble, state: FileState) {
+  constructor(file: AsyncFile, trouble: DiskTrouble, state: FileState) {
     this.path = file.path
     this.#file = file
     this.#trouble = trouble
@@ -263,14 +263,14 @@ class FaultyFile implements LaterFile {
     this.#file.append(parts)
   }
 
-  async appendLater(parts: readonly Uint8Array[]): Promise<void> {
+  async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
     if (this.#trouble.isFull) this.append(parts)
     await this.#trouble.delayWrite(parts.reduce((sum, { length }) => sum + length, 0))
-    await this.#file.appendLater(parts)
+    await this.#file.appendAsync(parts)
   }
 
-  async truncateLater(sizeBytes: number): Promise<void> {
-    await this.#file.truncateLater(sizeBytes)
+  async truncateAsync(sizeBytes: number): Promise<void> {
+    await this.#file.truncateAsync(sizeBytes)
     this.#state.truncated(sizeBytes)
   }
 
@@ -278,8 +278,8 @@ class FaultyFile implements LaterFile {
     return this.#file.read(position, lengthBytes)
   }
 
-  async readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
-    const bytes = await this.#file.readLater(position, lengthBytes)
+  async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    const bytes = await this.#file.readAsync(position, lengthBytes)
     await this.#trouble.delay()
     return bytes
   }

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
 import type { Random } from '@trimaran/common'
-import { entriesAt, isBelow } from '../late-disk/late-names.ts'
+import { entriesAt, isBelow } from '../write-behind/pending-names.ts'
 
 /** How much of a file is durable. It stays the same object when the file is renamed. */
 export class FileState {

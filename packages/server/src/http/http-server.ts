@@ -81,7 +81,7 @@ function answer(
     return
   }
   if (path === '/healthz') {
-    const ill = node === null ? 'starting' : illness(node)
+    const ill = node === null ? 'starting' : unhealthyReason(node)
     send(ill === null ? 200 : 503, textType, `${ill ?? 'ok'}\n`)
   }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
@@ -95,7 +95,7 @@ function answer(
 }
 
 /** Returns why the node does not serve clients; null if it does. */
-function illness(node: ClusterNode): string | null {
+function unhealthyReason(node: ClusterNode): string | null {
   const { leaderId, role } = node.raft.status
   // A node that stands for election still remembers the leader that it has lost, so its role is checked first.
   if (role === 'prospective' || role === 'candidate') {

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
-import { giveBack, isPassing, type LogEvent } from '@trimaran/common'
+import { free, isOwned, type LogEvent } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
 
@@ -41,7 +41,7 @@ export interface ConnectionHost {
 
 /** The place of a response in the order of the requests. */
 interface Slot extends RequestInFlight {
-  answer: readonly Uint8Array[] | null | undefined
+  response: readonly Uint8Array[] | null | undefined
   closeReason: string | null
 }
 
@@ -158,7 +158,7 @@ export class KafkaConnection {
     } catch (error) {
       if (!(error instanceof FramingError)) throw error
       // The error takes its place in the order, so that the responses to earlier requests are still written.
-      const ended = { heldBytes: 0, isPipelined: false, answer: null, closeReason: error.message }
+      const ended = { heldBytes: 0, isPipelined: false, response: null, closeReason: error.message }
       this.#slots.push({ apiKey: -1, ...ended })
       this.finish()
       return null
@@ -170,7 +170,7 @@ export class KafkaConnection {
       apiKey: apiKeyOf(frame),
       heldBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
-      answer: undefined,
+      response: undefined,
       closeReason: null,
     }
     this.#next = null
@@ -179,12 +179,12 @@ export class KafkaConnection {
     this.#admission.begin(slot, this.#slots.length, this.#lastActiveMs)
     this.#slots.push(slot)
     this.#host.handle(this.context, frame).then(
-      answer => {
-        slot.answer = answer
+      response => {
+        slot.response = response
         this.#settled(slot)
       },
       (error: unknown) => {
-        slot.answer = null
+        slot.response = null
         const wanted = error instanceof CloseConnection
         slot.closeReason = wanted ? error.message : 'internal error'
         if (!wanted) this.#host.failed(error)
@@ -206,8 +206,8 @@ export class KafkaConnection {
     let reason: string | null = null
     while (done < this.#slots.length && reason === null) {
       const slot = this.#slots[done] as Slot
-      if (slot.answer === undefined) break
-      if (slot.answer !== null) this.#write(slot.answer)
+      if (slot.response === undefined) break
+      if (slot.response !== null) this.#write(slot.response)
       reason = slot.closeReason
       done++
     }
@@ -220,10 +220,10 @@ export class KafkaConnection {
     else if (this.#closing && this.#slots.length === 0) this.#end()
   }
 
-  #write(answer: readonly Uint8Array[]): void {
+  #write(response: readonly Uint8Array[]): void {
     if (this.#socket.writableCorked === 0) this.#socket.cork()
-    for (const part of answer) {
-      if (isPassing(part)) this.#socket.write(part, error => givenBack(part, error))
+    for (const part of response) {
+      if (isOwned(part)) this.#socket.write(part, error => givenBack(part, error))
       else this.#socket.write(part)
     }
   }
@@ -297,7 +297,7 @@ export class KafkaConnection {
 
 /** Gives a buffer back after it was written. After a failure the system may still be reading it. */
 function givenBack(part: Uint8Array, error: Error | null | undefined): void {
-  if (error === null || error === undefined) giveBack(part)
+  if (error === null || error === undefined) free(part)
 }
 
 /** Returns the api key, with which the header begins; −1 if the frame is too short for one. */

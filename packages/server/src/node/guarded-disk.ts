@@ -69,8 +69,8 @@ export class GuardedDisk implements Disk {
     return this.#live.readFile(path)
   }
 
-  async readFileLater(path: string): Promise<Uint8Array> {
-    const bytes = (await this.#live.readFileLater?.(path)) ?? this.#live.readFile(path)
+  async readFileAsync(path: string): Promise<Uint8Array> {
+    const bytes = (await this.#live.readFileAsync?.(path)) ?? this.#live.readFile(path)
     this.#check()
     return bytes
   }
@@ -83,9 +83,9 @@ export class GuardedDisk implements Disk {
     this.#write(() => this.#disk.syncDirectory(directory))
   }
 
-  async syncDirectoryLater(directory: string): Promise<void> {
+  async syncDirectoryAsync(directory: string): Promise<void> {
     try {
-      await this.#live.syncDirectoryLater(directory)
+      await this.#live.syncDirectoryAsync(directory)
     } catch (error) {
       this.#failed(error)
       throw error
@@ -112,9 +112,9 @@ export class GuardedDisk implements Disk {
     return this.#live.modifiedAtMs?.(path) ?? null
   }
 
-  async modifiedAtMsLater(path: string): Promise<number | null> {
+  async modifiedAtMsAsync(path: string): Promise<number | null> {
     const disk = this.#live
-    return disk.modifiedAtMsLater ? disk.modifiedAtMsLater(path) : this.modifiedAtMs(path)
+    return disk.modifiedAtMsAsync ? disk.modifiedAtMsAsync(path) : this.modifiedAtMs(path)
   }
 
   get #live(): Disk {
@@ -180,9 +180,9 @@ class GuardedFile implements DiskFile {
     return this.#file.read(position, lengthBytes)
   }
 
-  async readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
+  async readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#guards.check()
-    const bytes = await this.#file.readLater(position, lengthBytes)
+    const bytes = await this.#file.readAsync(position, lengthBytes)
     this.#guards.check()
     return bytes
   }

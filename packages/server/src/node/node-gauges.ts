@@ -21,7 +21,7 @@ const controllerGauges = [
     'replicasIneligibleToDeleteCount',
     'Replicas being deleted on brokers that cannot be reached',
   ],
-  ['PendingAnswerCount', 'pendingAnswerCount', 'Answers that wait for the quorum'],
+  ['PendingAnswerCount', 'pendingResponseCount', 'Answers that wait for the quorum'],
 ] as const
 
 const quorumRoles = [

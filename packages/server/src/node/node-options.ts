@@ -3,6 +3,7 @@ import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+import type { FormerDisk } from './former-disk.ts'
 
 /** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */
 export interface NodeConfig {
@@ -29,7 +30,7 @@ export interface ClusterNodeOptions {
   readonly clock: Clock
   readonly random: Random
   /** The disk of the partition logs; never used without the broker role. */
-  readonly disk: Disk
+  readonly disk: Disk | FormerDisk
   /** What the quorum store held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore

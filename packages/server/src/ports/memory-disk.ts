@@ -78,7 +78,7 @@ export class MemoryDisk implements Disk {
 
   syncDirectory(_directory: string): void {}
 
-  syncDirectoryLater(_directory: string): Promise<void> {
+  syncDirectoryAsync(_directory: string): Promise<void> {
     return Promise.resolve()
   }
 
@@ -196,7 +196,7 @@ class MemoryDiskFile implements DiskFile {
     return this.#content.read(position, lengthBytes)
   }
 
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     return Promise.resolve(this.read(position, lengthBytes))
   }
 

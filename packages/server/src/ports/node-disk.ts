@@ -2,8 +2,8 @@ import * as fs from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
-import { assert, passOn } from '@trimaran/common'
-import type { LaterDisk, LaterFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import { assert, markOwned } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
 import { diskError } from './disk-errors.ts'
 
 /** Linux takes no more parts than this in one writev (IOV_MAX). */
@@ -32,14 +32,14 @@ function currentBootId(): string | null {
   }
 }
 
-export class NodeDisk implements LaterDisk {
+export class NodeDisk implements AsyncDisk {
   readonly #root: string
 
   constructor(root: string) {
     this.#root = root
   }
 
-  open(path: string, options?: OpenOptions): LaterFile {
+  open(path: string, options?: OpenOptions): AsyncFile {
     const full = this.#resolve(path)
     return attempt('open', full, () => {
       const fd = fs.openSync(full, openFlags(options), fileMode)
@@ -47,34 +47,34 @@ export class NodeDisk implements LaterDisk {
     })
   }
 
-  openLater(path: string, options?: OpenOptions): Promise<LaterFile> {
+  openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
     const full = this.#resolve(path)
-    return attemptLater('open', full, async () => {
+    return attemptAsync('open', full, async () => {
       const fd = await later.open(full, openFlags(options), fileMode)
       return new NodeDiskFile(path, full, fd, (await later.fstat(fd)).size)
     })
   }
 
-  makeDirectoryLater(directory: string): Promise<void> {
+  makeDirectoryAsync(directory: string): Promise<void> {
     const full = this.#resolve(directory)
-    return attemptLater('make directory', full, async () => {
+    return attemptAsync('make directory', full, async () => {
       await fs.promises.mkdir(full, { recursive: true })
     })
   }
 
-  renameLater(from: string, to: string): Promise<void> {
+  renameAsync(from: string, to: string): Promise<void> {
     const full = this.#resolve(from)
-    return attemptLater('rename', full, () => fs.promises.rename(full, this.#resolve(to)))
+    return attemptAsync('rename', full, () => fs.promises.rename(full, this.#resolve(to)))
   }
 
-  removeFileLater(path: string): Promise<void> {
+  removeFileAsync(path: string): Promise<void> {
     const full = this.#resolve(path)
-    return attemptLater('remove', full, () => fs.promises.unlink(full))
+    return attemptAsync('remove', full, () => fs.promises.unlink(full))
   }
 
-  writeFileAtomicLater(path: string, content: Uint8Array): Promise<void> {
+  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     const full = this.#resolve(path)
-    return attemptLater('write', full, async () => {
+    return attemptAsync('write', full, async () => {
       const temporary = `${full}.tmp`
       const handle = await fs.promises.open(temporary, 'w', fileMode)
       try {
@@ -84,7 +84,7 @@ export class NodeDisk implements LaterDisk {
         await handle.close()
       }
       await fs.promises.rename(temporary, full)
-      await syncDirectoryLaterAt(dirname(full))
+      await syncDirectoryAsyncAt(dirname(full))
     })
   }
 
@@ -153,9 +153,9 @@ export class NodeDisk implements LaterDisk {
     attempt('sync directory', full, () => syncDirectoryAt(full))
   }
 
-  syncDirectoryLater(directory: string): Promise<void> {
+  syncDirectoryAsync(directory: string): Promise<void> {
     const full = this.#resolve(directory)
-    return attemptLater('sync directory', full, () => syncDirectoryLaterAt(full))
+    return attemptAsync('sync directory', full, () => syncDirectoryAsyncAt(full))
   }
 
   /**
@@ -183,9 +183,9 @@ export class NodeDisk implements LaterDisk {
     return attempt('look at', full, () => fs.statSync(full)).mtimeMs
   }
 
-  async modifiedAtMsLater(path: string): Promise<number> {
+  async modifiedAtMsAsync(path: string): Promise<number> {
     const full = this.#resolve(path)
-    return (await attemptLater('look at', full, () => fs.promises.stat(full))).mtimeMs
+    return (await attemptAsync('look at', full, () => fs.promises.stat(full))).mtimeMs
   }
 
   #resolve(path: string): string {
@@ -193,7 +193,7 @@ export class NodeDisk implements LaterDisk {
   }
 }
 
-class NodeDiskFile implements LaterFile {
+class NodeDiskFile implements AsyncFile {
   readonly path: string
   readonly #full: string
   readonly #fd: number
@@ -236,11 +236,11 @@ class NodeDiskFile implements LaterFile {
         if (count === 0) break
         got += count
       }
-      return passOn(got === wanted ? into : into.subarray(0, got))
+      return markOwned(got === wanted ? into : into.subarray(0, got))
     })
   }
 
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#open()
     const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
     const into = Buffer.allocUnsafeSlow(wanted)
@@ -253,7 +253,7 @@ class NodeDiskFile implements LaterFile {
             return
           }
           this.#idle()
-          if (error === null) resolve(passOn(into.subarray(0, got + count)))
+          if (error === null) resolve(markOwned(into.subarray(0, got + count)))
           else reject(diskError('read', this.#full, error))
         })
       }
@@ -262,7 +262,7 @@ class NodeDiskFile implements LaterFile {
   }
 
   /** Makes a single promise, because it is called thousands of times a second. */
-  appendLater(parts: readonly Uint8Array[]): Promise<void> {
+  appendAsync(parts: readonly Uint8Array[]): Promise<void> {
     this.#open()
     this.#busy++
     return new Promise((resolve, reject) => {
@@ -289,7 +289,7 @@ class NodeDiskFile implements LaterFile {
     })
   }
 
-  truncateLater(sizeBytes: number): Promise<void> {
+  truncateAsync(sizeBytes: number): Promise<void> {
     return this.#underWay('truncate', async () => {
       await later.ftruncate(this.#fd, sizeBytes)
       this.#sizeBytes = sizeBytes
@@ -300,7 +300,7 @@ class NodeDiskFile implements LaterFile {
     this.#open()
     this.#busy++
     try {
-      await attemptLater(doing, this.#full, work)
+      await attemptAsync(doing, this.#full, work)
     } finally {
       this.#idle()
     }
@@ -394,7 +394,7 @@ function syncDirectoryAt(full: string): void {
   }
 }
 
-async function syncDirectoryLaterAt(full: string): Promise<void> {
+async function syncDirectoryAsyncAt(full: string): Promise<void> {
   const handle = await fs.promises.open(full, 'r')
   try {
     await handle.sync()
@@ -403,7 +403,7 @@ async function syncDirectoryLaterAt(full: string): Promise<void> {
   }
 }
 
-async function attemptLater<T>(doing: string, path: string, action: () => Promise<T>): Promise<T> {
+async function attemptAsync<T>(doing: string, path: string, action: () => Promise<T>): Promise<T> {
   try {
     return await action()
   } catch (error) {

@@ -2,7 +2,7 @@ import { backoffMs, type Clock, ClusterError, type NodeId } from '@trimaran/comm
 import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { PeerRpc } from './peer-rpc.ts'
-import { answerOfRepeated } from './repeated-request.ts'
+import { responseOfRepeated } from './repeated-request.ts'
 
 /** The pause between two attempts at the same leader. A new leader is asked at once. */
 const retryBackoffMs = 20
@@ -114,7 +114,7 @@ export class PeerControllerChannel implements ControllerChannel {
       response => {
         if (!this.#calls.has(call) || call.attempt !== attempt) return
         this.#finish(call)
-        const answer = call.asked > 1 ? answerOfRepeated(call.kind, response as never) : response
+        const answer = call.asked > 1 ? responseOfRepeated(call.kind, response as never) : response
         call.settle.resolve(answer as never)
       },
       (error: unknown) => {

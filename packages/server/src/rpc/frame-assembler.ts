@@ -1,4 +1,4 @@
-import { ClusterError, giveBack, lend, passOn } from '@trimaran/common'
+import { ClusterError, free, lend, markOwned } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 import { sizeOf } from './wire.ts'
 
@@ -31,7 +31,7 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
     }
   }
   if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk))
-  for (const piece of frame) giveBack(piece)
+  for (const piece of frame) free(piece)
   return messages
 }
 
@@ -58,8 +58,8 @@ export class FrameAssembler {
     this.#sizeBytes += piece.length
     if (this.#sizeBytes < this.#announcedBytes) return null
     if (this.#sizeBytes > this.#announcedBytes) throw invalid('more chunks than were announced')
-    const frame = passOn(Buffer.concat(this.#pieces))
-    for (const piece of this.#pieces) giveBack(piece)
+    const frame = markOwned(Buffer.concat(this.#pieces))
+    for (const piece of this.#pieces) free(piece)
     this.#pieces = []
     this.#sizeBytes = 0
     return frame

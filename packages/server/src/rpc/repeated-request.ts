@@ -11,7 +11,7 @@ const done: Outcome = { errorCode: errorCodes.NONE, errorMessage: null }
  * Corrects the answer to a request that was sent before, to a leader that never answered. If the request finds its work
  * done, it has most likely done that itself, which is no error.
  */
-export function answerOfRepeated<K extends Kind>(kind: K, response: Response<K>): Response<K> {
+export function responseOfRepeated<K extends Kind>(kind: K, response: Response<K>): Response<K> {
   const { doneIf = [] }: ControllerCall = controllerCalls[kind]
   const correct = <O extends Outcome>(outcome: O): O =>
     doneIf.includes(outcome.errorCode) ? { ...outcome, ...done } : outcome

@@ -65,9 +65,9 @@ export class KafkaClient {
       timeoutMs: 5_000,
       topicData: [{ name: topic, partitionData: [{ index: partition, records }] }],
     })
-    const answer = responses[0]?.partitionResponses[0]
-    if (answer === undefined) throw new Error('no answer for the partition')
-    return answer
+    const response = responses[0]?.partitionResponses[0]
+    if (response === undefined) throw new Error('no answer for the partition')
+    return response
   }
 
   /** Returns every value from `offset` on that a consumer may see now. */
@@ -102,16 +102,16 @@ export class KafkaClient {
       forgottenTopicsData: [],
       rackId: '',
     })
-    const answer = responses[0]?.partitions[0]
-    if (answer === undefined) throw new Error('no answer for the partition')
+    const response = responses[0]?.partitions[0]
+    if (response === undefined) throw new Error('no answer for the partition')
     const values: string[] = []
-    const bytes = answer.records ?? new Uint8Array(0)
+    const bytes = response.records ?? new Uint8Array(0)
     forEachBatch(bytes, (_header, at) => {
       for (const { value, offset: own } of decodeBatch(bytes, at).records) {
         if (own >= offset) values.push(Buffer.from(value ?? []).toString())
       }
     })
-    return { errorCode: answer.errorCode, values, highWatermark: answer.highWatermark }
+    return { errorCode: response.errorCode, values, highWatermark: response.highWatermark }
   }
 
   metadata(): Promise<Decoded<(typeof apis.metadata)['response']>> {

@@ -1,6 +1,6 @@
 import type { NodeId } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { type KafkaClient, NoAnswer } from '../kafka-client.ts'
+import { type KafkaClient, NoResponse } from '../kafka-client.ts'
 
 export interface Told {
   readonly errorCode: number
@@ -10,9 +10,9 @@ export interface Told {
 export type Request<T extends Told = Told> = (client: KafkaClient, nodeId: NodeId) => Promise<T>
 
 /** Returns null if there was no response. */
-export const answered = <T>(answer: Promise<T>): Promise<T | null> =>
-  answer.catch((error: unknown) => {
-    if (error instanceof NoAnswer) return null
+export const answered = <T>(response: Promise<T>): Promise<T | null> =>
+  response.catch((error: unknown) => {
+    if (error instanceof NoResponse) return null
     throw error
   })
 
@@ -63,10 +63,10 @@ export class Coordinator {
     const client = this.#client
     const body = { key: this.key, keyType: this.#keyType, coordinatorKeys: [this.key] }
     const version = client.random.between(1, 6)
-    const answer = await answered(
+    const response = await answered(
       client.call(client.anyNode(), apis.findCoordinator, body, { version }),
     )
-    const told = answer?.coordinators[0] ?? answer
+    const told = response?.coordinators[0] ?? response
     return told?.errorCode === errorCodes.NONE ? told.nodeId : null
   }
 }

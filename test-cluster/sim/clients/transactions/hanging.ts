@@ -68,8 +68,8 @@ export class HangingTransactions {
   async #find(target: Target, producerId: number, offset: number): Promise<Identity> {
     const topics = [{ name: target.topic, partitionIndexes: [target.partition] }]
     const { producerEpoch } = await this.#untilDone(target, async (client, nodeId) => {
-      const answer = await client.call(nodeId, apis.describeProducers, { topics })
-      const open = answer.topics[0]?.partitions[0]?.activeProducers.find(
+      const response = await client.call(nodeId, apis.describeProducers, { topics })
+      const open = response.topics[0]?.partitions[0]?.activeProducers.find(
         one => one.producerId === producerId && one.currentTxnStartOffset === offset,
       )
       return open === undefined
@@ -77,10 +77,10 @@ export class HangingTransactions {
         : { ...open, errorCode: errorCodes.NONE }
     })
     const known = await this.#coordinator.ask(async (client, nodeId) => {
-      const answer = await client.call(nodeId, apis.describeTransactions, {
+      const response = await client.call(nodeId, apis.describeTransactions, {
         transactionalIds: [transactionalId],
       })
-      return answer.transactionStates[0] ?? { ...missing, topics: [] }
+      return response.transactionStates[0] ?? { ...missing, topics: [] }
     })
     if (known.topics.length > 0)
       violated('T6', `${transactionalId} is described with a partition that it never added`)
@@ -110,7 +110,7 @@ function abort(
   const topics = [{ name: topic, partitionIndexes: [partition] }]
   const markers = [{ ...identity, transactionResult: false, topics, coordinatorEpoch }]
   return async (client, nodeId) => {
-    const answer = await client.call(nodeId, apis.writeTxnMarkers, { markers })
-    return answer.markers[0]?.topics[0]?.partitions[0] ?? missing
+    const response = await client.call(nodeId, apis.writeTxnMarkers, { markers })
+    return response.markers[0]?.topics[0]?.partitions[0] ?? missing
   }
 }

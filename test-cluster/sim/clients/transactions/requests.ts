@@ -72,8 +72,8 @@ export class Requests {
     }
     const version = this.#random.between(0, 3)
     return async (client, nodeId) => {
-      const answer = await client.call(nodeId, apis.addPartitionsToTxn, body, { version })
-      const results = answer.resultsByTopicV3AndBelow.flatMap(topic => topic.resultsByPartition)
+      const response = await client.call(nodeId, apis.addPartitionsToTxn, body, { version })
+      const results = response.resultsByTopicV3AndBelow.flatMap(topic => topic.resultsByPartition)
       return firstError(results.map(result => result.partitionErrorCode))
     }
   }

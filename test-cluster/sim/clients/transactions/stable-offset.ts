@@ -20,9 +20,9 @@ export async function fetchStableOffset(
   }
   const { offset } = await group.ask(async (client, nodeId) => {
     const asked = offsets.asking(nodeId, offsetKey(group.key, topic, partition))
-    const answer = await client.call(nodeId, apis.offsetFetch, body, { version: 7 })
-    const told = answer.topics[0]?.partitions[0]
-    const errorCode = answer.errorCode || (told?.errorCode ?? errorCodes.NONE)
+    const response = await client.call(nodeId, apis.offsetFetch, body, { version: 7 })
+    const told = response.topics[0]?.partitions[0]
+    const errorCode = response.errorCode || (told?.errorCode ?? errorCodes.NONE)
     client.shared.marks.told('offsets', errorCode)
     if (errorCode === errorCodes.UNSTABLE_OFFSET_COMMIT) asked.told('unstable')
     if (errorCode !== errorCodes.NONE || told === undefined) return { errorCode, offset: null }

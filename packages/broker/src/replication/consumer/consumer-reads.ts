@@ -2,7 +2,7 @@ import {
   type BrokerId,
   ClusterError,
   emptyBytes,
-  giveBack,
+  free,
   noEpoch,
   type Offset,
   type TopicId,
@@ -97,7 +97,7 @@ export class ConsumerReads {
     return this.#attempt({ request, files: 'wait' }, true) ?? []
   }
 
-  /** A lookup by time waits for the disk here, so requests take `listOffsetLater`. */
+  /** A lookup by time waits for the disk here, so requests take `listOffsetAsync`. */
   listOffset(request: ListOffsetRequest): ListOffsetResult {
     const { partition, errorCode } = this.#find(request)
     if (!partition) return listOffsetError(errorCode)
@@ -112,20 +112,20 @@ export class ConsumerReads {
     }
   }
 
-  async listOffsetLater(request: ListOffsetRequest): Promise<ListOffsetResult> {
+  async listOffsetAsync(request: ListOffsetRequest): Promise<ListOffsetResult> {
     const wanted = wantedTimestamp(request)
     const { partition } = this.#find(request)
     const leading = partition?.leading
     if (wanted === null || !partition || !leading) return this.listOffset(request)
     try {
-      const found = await partition.log.offsetForTimestampLater(wanted)
+      const found = await partition.log.offsetForTimestampAsync(wanted)
       // A log is not cut while it leads, so the record is still there.
       if (partition.leading === leading) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (partition.leading === leading) return listOffsetError(readErrorCode(error))
     }
-    return this.listOffsetLater(request)
+    return this.listOffsetAsync(request)
   }
 
   offsetForLeaderEpoch(request: OffsetForLeaderEpochRequest): OffsetForLeaderEpochResult {
@@ -291,7 +291,7 @@ const wasteFactorMax = 4
 function withoutWaste(view: Uint8Array): Uint8Array {
   if (view.buffer.byteLength <= view.length * wasteFactorMax) return view
   const own = new Uint8Array(view)
-  giveBack(view)
+  free(view)
   return own
 }
 

@@ -3,7 +3,7 @@ import type { PartitionLog } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import { FileFetch } from '../file-fetch.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
-import { ColdPace } from './cold-pace.ts'
+import { ColdReadThrottle } from './cold-read-throttle.ts'
 
 /**
  * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
@@ -11,7 +11,7 @@ import { ColdPace } from './cold-pace.ts'
  */
 const coldFetchesMax = 2
 /** An answer that has something to tell takes no more reads than this. Its consumer gets the rest with the next one. */
-const readsPerAnswerMax = 256
+const readsPerResponseMax = 256
 /** An answer of this size is sent when a read finds no room in it, instead of trying every other partition. */
 const worthSendingBytes = 256 * 1024
 
@@ -33,24 +33,24 @@ export type Loaded = ReadonlyMap<FetchPartition, FileFetch>
 export class FileFetches {
   readonly #inFiles: (request: FetchRequest) => InFile[]
   readonly #coldSlots = new Slots(coldFetchesMax)
-  readonly #coldPace: ColdPace
+  readonly #coldReadThrottle: ColdReadThrottle
 
   /** `inFiles` lists the parts in the order of the request. */
   constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => InFile[]) {
     const { clock, timers, metrics } = context
     this.#inFiles = inFiles
-    this.#coldPace = new ColdPace(clock, timers, () => metrics.batchBytes.sum)
+    this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
 
   /** Calls `answer` in the very turn in which everything is loaded, so that nothing changes in between. */
-  load<T>(asked: Asked, inFiles: readonly InFile[], answer: (loaded: Loaded) => T): Promise<T> {
+  load<T>(asked: Asked, inFiles: readonly InFile[], response: (loaded: Loaded) => T): Promise<T> {
     let coldBytes = 0
     for (const { part, log } of inFiles)
       if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(asked, answer)
+    if (coldBytes === 0) return this.#load(asked, response)
     return this.#coldSlots.run(async () => {
-      await this.#coldPace.turn(Math.min(coldBytes, asked.request.maxBytes))
-      return this.#load(asked, answer)
+      await this.#coldReadThrottle.turn(Math.min(coldBytes, asked.request.maxBytes))
+      return this.#load(asked, response)
     })
   }
 
@@ -89,7 +89,7 @@ async function loadParts(
     const minOneBatch = sizeBytes === 0
     const together = waiting.splice(
       0,
-      minOneBatch ? 1 : Math.min(countWithin(waiting, roomBytes), readsPerAnswerMax),
+      minOneBatch ? 1 : Math.min(countWithin(waiting, roomBytes), readsPerResponseMax),
     )
     const fetches = together.map(({ part, log, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, roomBytes))
@@ -102,8 +102,8 @@ async function loadParts(
     const before = sizeBytes
     for (const fetch of fetches) sizeBytes += fetch.sizeBytes
     hasFailure ||= fetches.some(fetch => fetch.hasFailed)
-    if (hasFailure && loaded.size >= readsPerAnswerMax) return 'enough'
-    if (sizeBytes > 0 && loaded.size >= readsPerAnswerMax) break
+    if (hasFailure && loaded.size >= readsPerResponseMax) return 'enough'
+    if (sizeBytes > 0 && loaded.size >= readsPerResponseMax) break
     if (sizeBytes === before && sizeBytes >= worthSendingBytes) break
   }
   return 'done'

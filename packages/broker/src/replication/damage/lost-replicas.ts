@@ -67,9 +67,9 @@ export class LostReplicas {
     }
     const { brokerId, brokerEpoch } = this.#context
     const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
-    return this.#context.controller.request('alterPartition', request, timeoutMs).then(answer => {
-      let isAccepted = answer.errorCode === errorCodes.NONE
-      for (const { topicId, partition, errorCode } of answer.partitions) {
+    return this.#context.controller.request('alterPartition', request, timeoutMs).then(response => {
+      let isAccepted = response.errorCode === errorCodes.NONE
+      for (const { topicId, partition, errorCode } of response.partitions) {
         if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition))
         else isAccepted = false
       }

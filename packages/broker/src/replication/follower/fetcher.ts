@@ -3,7 +3,7 @@ import {
   type BrokerId,
   ByPartition,
   ClusterError,
-  giveBack,
+  free,
   partitionKey,
   type Timer,
 } from '@trimaran/common'
@@ -244,7 +244,7 @@ export class ReplicaFetcher {
     this.#failures = 0
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has taken the records, or does not want them.
-    for (const { records } of response.partitions) giveBack(records)
+    for (const { records } of response.partitions) free(records)
     this.#sendWhenWritten()
   }
 

@@ -21,7 +21,7 @@ export const highWatermarkLingerMs = 50
  * and join them again, and a large answer keeps the follower's event loop busy. A follower that is behind fetches again
  * at once.
  */
-export const answerBytesMax = 960 * 1024
+export const responseBytesMax = 960 * 1024
 /** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
 const sessionsMax = 2048
 
@@ -267,7 +267,7 @@ export class FetchSessions {
     const queue = session.queue
     session.queue = []
     const found: { readonly position: FollowerPosition; readonly result: ReplicaFetchResult }[] = []
-    const roomBytes = Math.min(request.maxBytes, answerBytesMax)
+    const roomBytes = Math.min(request.maxBytes, responseBytesMax)
     let sizeBytes = 0
     let isUrgent = isDeadline
     for (const position of queue) {

@@ -55,8 +55,8 @@ export interface Room {
  * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many
  * files are being read.
  */
-export type PositionAnswer = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
-export type ReadPosition = (position: FollowerPosition, room: Room) => PositionAnswer
+export type PositionResponse = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
+export type ReadPosition = (position: FollowerPosition, room: Room) => PositionResponse
 
 /** One follower's position in one partition. A fetch names (lists) the partition only if the position has changed. */
 export class FollowerPosition {

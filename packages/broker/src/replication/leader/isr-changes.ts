@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
-import type { AlterPartitionAnswer, IsrProposal, LeaderState } from './leader-state.ts'
+import type { AlterPartitionResponse, IsrProposal, LeaderState } from './leader-state.ts'
 
 interface Item {
   readonly partition: Partition
@@ -125,15 +125,15 @@ export class IsrChanges {
 
   #onResponse(
     items: readonly Item[],
-    answers: readonly (PartitionName & AlterPartitionAnswer)[],
+    responses: readonly (PartitionName & AlterPartitionResponse)[],
   ): NextRequest {
-    const byKey = new Map(answers.map(each => [partitionKey(each.topicId, each.partition), each]))
+    const byKey = new Map(responses.map(each => [partitionKey(each.topicId, each.partition), each]))
     let mustRetry = false
     for (const item of items) {
       const { partition } = item
       if (this.#items.get(partition) !== item) continue
-      const answer = byKey.get(partitionKey(partition.topicId, partition.partition))
-      if (!answer || !this.#settle(item, answer)) mustRetry = true
+      const response = byKey.get(partitionKey(partition.topicId, partition.partition))
+      if (!response || !this.#settle(item, response)) mustRetry = true
       // The answer may have led to the next proposal already, which must stay.
       else if (this.#items.get(partition) === item) this.#items.delete(partition)
     }
@@ -142,15 +142,15 @@ export class IsrChanges {
   }
 
   /** Gives the answer to the partition's leader. Returns false if the proposal has to be sent again. */
-  #settle({ partition, proposal, lostAtMs }: Item, answer: AlterPartitionAnswer): boolean {
+  #settle({ partition, proposal, lostAtMs }: Item, response: AlterPartitionResponse): boolean {
     const leader = partition.leading
     if (leader?.leaderEpoch !== proposal.leaderEpoch) return true
     const { clock, events } = this.#context
-    const { errorCode, partitionEpoch, isr } = answer
+    const { errorCode, partitionEpoch, isr } = response
     const nowMs = clock.monotonicMs()
     const sizeBefore = leader.isrState.isr.size
     const isCertain = nowMs - lostAtMs > lostAttemptMaxMs
-    const outcome = leader.onAnswer(proposal, answer, isCertain, nowMs)
+    const outcome = leader.onResponse(proposal, response, isCertain, nowMs)
     if (outcome === 'committed') {
       events.log('isr change committed', partition, () => ({ partitionEpoch, isr }))
       this.onCommitted(partition, leader, sizeBefore)

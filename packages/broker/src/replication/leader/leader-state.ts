@@ -40,7 +40,7 @@ export interface IsrProposal {
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
 }
 
-export interface AlterPartitionAnswer {
+export interface AlterPartitionResponse {
   readonly errorCode: number
   readonly leaderEpoch: LeaderEpoch
   readonly partitionEpoch: PartitionEpoch
@@ -267,20 +267,20 @@ export class LeaderState {
    * 'retry' means that the outcome is open: the change stays pending, and the caller sends the same proposal again
    * until an answer or the metadata settles it.
    */
-  onAnswer(
+  onResponse(
     proposal: IsrProposal,
-    answer: AlterPartitionAnswer,
+    response: AlterPartitionResponse,
     isCertain: boolean,
     nowMs: number,
   ): 'committed' | 'rejected' | 'retry' | 'stale' {
     // The metadata was faster than this answer and has settled the proposal.
     if (this.#state.kind === 'committed' || proposal.partitionEpoch !== this.#partitionEpoch)
       return 'stale'
-    switch (answer.errorCode) {
+    switch (response.errorCode) {
       case errorCodes.NONE:
-        if (answer.leaderEpoch !== this.leaderEpoch) return 'retry'
-        if (answer.partitionEpoch < this.#partitionEpoch) return 'retry'
-        this.#commit(answer.isr, answer.partitionEpoch)
+        if (response.leaderEpoch !== this.leaderEpoch) return 'retry'
+        if (response.partitionEpoch < this.#partitionEpoch) return 'retry'
+        this.#commit(response.isr, response.partitionEpoch)
         this.#advanceHighWatermark(nowMs)
         return 'committed'
       case errorCodes.INELIGIBLE_REPLICA:

@@ -104,11 +104,11 @@ export class Produces {
   ): ParkedProduce {
     const { clock, timers, metrics } = this.#context
     const parkedMs = clock.monotonicMs()
-    return new ParkedProduce(timers, results, answer => {
+    return new ParkedProduce(timers, results, response => {
       this.parkedCount--
-      if (acks === -1 && answer.every(isAcknowledged))
+      if (acks === -1 && response.every(isAcknowledged))
         metrics.replicationTime.record(clock.monotonicMs() - parkedMs)
-      resolve(answer)
+      resolve(response)
     })
   }
 }
@@ -143,11 +143,11 @@ class ParkedProduce {
   constructor(
     timers: TimerQueue,
     results: AppendResult[],
-    answer: (results: readonly AppendResult[]) => void,
+    response: (results: readonly AppendResult[]) => void,
   ) {
     this.#timers = timers
     this.#results = results
-    this.#answer = answer
+    this.#answer = response
   }
 
   waitFor(index: number): ProducePart {

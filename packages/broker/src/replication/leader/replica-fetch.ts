@@ -12,8 +12,8 @@ import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
-import { answerBytesMax, type FetchSessions } from './fetch-sessions.ts'
-import type { FollowerPosition, PositionAnswer, ReadPosition, Room } from './follower-position.ts'
+import { responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
+import type { FollowerPosition, PositionResponse, ReadPosition, Room } from './follower-position.ts'
 import type { LeaderSide } from './leader-side.ts'
 
 /** So many reads of files are kept for one follower, each of at most one answer's size, or of one batch. */
@@ -80,7 +80,7 @@ export class ReplicaFetches {
     return this.#readRecords(partition, position, room)
   }
 
-  #readRecords(partition: Partition, position: FollowerPosition, room: Room): PositionAnswer {
+  #readRecords(partition: Partition, position: FollowerPosition, room: Room): PositionResponse {
     const { log } = partition
     let records = emptyBytes
     if (position.fetchOffset < log.logEndOffset) {
@@ -117,7 +117,7 @@ export class ReplicaFetches {
     position.dropFromFile()
     if (session.readingFiles.size >= readingFilesMax) return 'noRoom'
     const fromFile = new FileFetch(log, position.fetchOffset, {
-      maxBytes: Math.min(position.maxBytes, answerBytesMax),
+      maxBytes: Math.min(position.maxBytes, responseBytesMax),
       endOffset: log.logEndOffset,
       minOneBatch: true,
       reader: 'replica',

@@ -22,12 +22,12 @@ export async function describeGroups(
       : options.has('state')
         ? stateTable(group, isVerbose)
         : await offsetTable(client, group, isVerbose)
-    tellState(group)
+    printState(group)
     if (rows.length > 0) printLine(`\n${rows.join('\n')}`)
   }
 }
 
-function tellState({ groupId, state }: DescribedGroup): void {
+function printState({ groupId, state }: DescribedGroup): void {
   if (state === 'Empty')
     process.stderr.write(`\nConsumer group '${groupId}' has no active members.\n`)
   else if (state !== 'Stable')

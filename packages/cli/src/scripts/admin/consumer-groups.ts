@@ -68,7 +68,7 @@ export const consumerGroups: Script = {
       await withCluster(
         options,
         context,
-        client => carryOut(action, client, options),
+        client => execute(action, client, options),
         timeoutMs === undefined ? {} : { waitMs: timeoutMs },
       )
     } catch (error) {
@@ -102,7 +102,7 @@ function checked(options: ScriptOptions): Action {
   return action
 }
 
-async function carryOut(
+async function execute(
   action: Action,
   client: ClusterClient,
   options: ScriptOptions,
@@ -211,21 +211,21 @@ async function removeOffsets(
     }
   }
   const coordinator = await client.coordinator(groupId)
-  const answer = await coordinator.request(apis.offsetDelete, {
+  const response = await coordinator.request(apis.offsetDelete, {
     groupId,
     topics: byTopic(partitions, ({ partition }) => ({ partitionIndex: partition })),
   })
   const outcomes = new Map(
-    answer.topics.flatMap(topic =>
+    response.topics.flatMap(topic =>
       topic.partitions.map(each => [`${topic.name}-${each.partitionIndex}`, each.errorCode]),
     ),
   )
   for (const each of partitions) {
-    const code = answer.errorCode || (outcomes.get(`${each.topic}-${each.partition}`) ?? 0)
+    const code = response.errorCode || (outcomes.get(`${each.topic}-${each.partition}`) ?? 0)
     rows.push({ ...each, error: code === errorCodes.NONE ? null : new Refusal(code).asException })
   }
-  if (answer.errorCode !== errorCodes.NONE)
-    printLine(`\nError: ${new Refusal(answer.errorCode).message}`)
+  if (response.errorCode !== errorCodes.NONE)
+    printLine(`\nError: ${new Refusal(response.errorCode).message}`)
   else if ([...outcomes.values()].some(code => code !== errorCodes.NONE))
     printLine('\nError: Encountered some partition-level error, see the follow-up details.')
   else printLine(`Request succeeded for deleting offsets from group ${groupId}.`)

@@ -53,7 +53,7 @@ async function removeFrom(
     const topic = await knownTopic(client, name)
     const partitions = places.map(({ partition }) => partition)
     const groups = [...byLeader(topic, partitions)]
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       groups.map(async ([leaderId, group]) => {
         const leader = await client.broker(leaderId)
         const wanted = places.filter(({ partition }) => group.includes(partition))
@@ -67,7 +67,7 @@ async function removeFrom(
       }),
     )
     const told = new Map(
-      answers
+      responses
         .flatMap(({ topics }) => topics.flatMap(each => each.partitions))
         .map(each => [each.partitionIndex, each]),
     )

@@ -37,16 +37,16 @@ export interface DescribedGroup {
 /** Returns every group of every coordinator, by name. */
 export async function listedGroups(client: ClusterClient): Promise<ListedGroup[]> {
   const { brokers } = await client.metadata([])
-  const answers = await client.retry(() =>
+  const responses = await client.retry(() =>
     Promise.all(
       brokers.map(async ({ nodeId }) => {
-        const answer = await (await client.broker(nodeId)).request(apis.listGroups, {})
-        checkOutcome(answer)
-        return answer.groups
+        const response = await (await client.broker(nodeId)).request(apis.listGroups, {})
+        checkOutcome(response)
+        return response.groups
       }),
     ),
   )
-  return answers
+  return responses
     .flat()
     .map(({ groupId, protocolType, groupState, groupType }) => ({
       groupId,

@@ -36,7 +36,7 @@ export const leaderElection: Script = {
     const partitions = wantedPartitions(options)
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, type, partitions)
-      tell(type, outcomes)
+      printResult(type, outcomes)
       const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode)).length
       if (failed > 0) throw new CliError(`${failed} replica(s) could not be elected`)
     })
@@ -88,12 +88,12 @@ async function elect(
   type: (typeof electionTypes)[number],
   partitions: readonly AssignedPartition[] | null,
 ): Promise<PartitionOutcome[]> {
-  const answer = await electLeaders(client, type === 'UNCLEAN', partitions)
-  throwIfRefused(answer)
-  return answer.outcomes
+  const response = await electLeaders(client, type === 'UNCLEAN', partitions)
+  throwIfRefused(response)
+  return response.outcomes
 }
 
-function tell(type: string, outcomes: readonly PartitionOutcome[]): void {
+function printResult(type: string, outcomes: readonly PartitionOutcome[]): void {
   const namesWith = (code: number): string =>
     outcomes
       .filter(({ errorCode }) => errorCode === code)

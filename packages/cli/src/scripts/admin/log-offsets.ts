@@ -62,13 +62,13 @@ async function askLeader(
   found: Map<string, number>,
 ): Promise<void> {
   const leader = await client.broker(leaderId)
-  const answer = await leader.request(apis.listOffsets, {
+  const response = await leader.request(apis.listOffsets, {
     replicaId: -1,
     isolationLevel: 0,
     topics: byTopic(group, ({ partition }) => ({ partitionIndex: partition, timestamp })),
     timeoutMs: requestTimeoutMs,
   })
-  const refused = answer.topics.flatMap(({ name, partitions }) =>
+  const refused = response.topics.flatMap(({ name, partitions }) =>
     partitions.filter(({ partitionIndex, errorCode, offset }) => {
       if (errorCode === errorCodes.NONE) found.set(partitionName(name, partitionIndex), offset)
       return errorCode !== errorCodes.NONE

@@ -33,8 +33,8 @@ export const metadataQuorum: Script = {
       }
       const quorum = await describedQuorum(client)
       return options.has('status')
-        ? tellStatus(client, quorum)
-        : tellReplication(quorum, options.has('human-readable'))
+        ? printStatus(client, quorum)
+        : printReplication(quorum, options.has('human-readable'))
     })
   },
 }
@@ -51,7 +51,7 @@ function checkDescribe(options: ScriptOptions): void {
     throw new UsageError('The option --human-readable is only supported along with --replication')
 }
 
-async function tellStatus(client: ClusterClient, quorum: Quorum): Promise<void> {
+async function printStatus(client: ClusterClient, quorum: Quorum): Promise<void> {
   const { clusterId } = await client.metadata([])
   const { leaderId, leaderEpoch, highWatermark, observers } = quorum
   const voters = leaderFirst(quorum)
@@ -84,7 +84,7 @@ function memberText({ id, directoryId, address }: QuorumMember): string {
   return `{"id": ${id}${directory}${endpoints}}`
 }
 
-function tellReplication(quorum: Quorum, isHuman: boolean): void {
+function printReplication(quorum: Quorum, isHuman: boolean): void {
   const nowMs = Date.now()
   const timeText = (timestampMs: number): string =>
     isHuman && timestampMs >= 0 ? `${Math.max(0, nowMs - timestampMs)} ms ago` : `${timestampMs}`

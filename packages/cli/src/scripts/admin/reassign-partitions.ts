@@ -60,7 +60,7 @@ export const reassignPartitions: Script = {
     const action = oneActionOf(options, actions)
     for (const name of needed[action]) options.need(name)
     try {
-      await withCluster(options, context, client => carryOut(action, client, options))
+      await withCluster(options, context, client => executeAction(action, client, options))
       return 0
     } catch (error) {
       // Kafka's tool prints errors to stdout, where scripts look for them.
@@ -70,7 +70,11 @@ export const reassignPartitions: Script = {
   },
 }
 
-function carryOut(action: Action, client: ClusterClient, options: ScriptOptions): Promise<void> {
+function executeAction(
+  action: Action,
+  client: ClusterClient,
+  options: ScriptOptions,
+): Promise<void> {
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const plan = readPlan(options.need(planOption)).toSorted(byPartition)

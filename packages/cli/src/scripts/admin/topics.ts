@@ -48,7 +48,7 @@ export const topics: Script = {
     const action = oneActionOf(options, actions)
     if (action !== 'list' && action !== 'describe') options.need('topic')
     try {
-      await withCluster(options, context, client => carryOut(action, client, options))
+      await withCluster(options, context, client => execute(action, client, options))
       return 0
     } catch (error) {
       if (error instanceof UsageError) throw error
@@ -60,7 +60,7 @@ export const topics: Script = {
   },
 }
 
-async function carryOut(
+async function execute(
   action: (typeof actions)[number],
   client: ClusterClient,
   options: ScriptOptions,

@@ -62,7 +62,7 @@ export const consoleProducer: Script = {
     let hasFailed = false
     const sink = new RecordSink(client, topic, settings, delivery => {
       if (delivery.error !== null) hasFailed = true
-      tellFailed(topic, delivery)
+      printFailed(topic, delivery)
     })
     const stop = stopSignal()
     const afterEach = async (): Promise<void> => {
@@ -80,7 +80,7 @@ export const consoleProducer: Script = {
   },
 }
 
-function tellFailed(topic: string, { records, error }: Delivery): void {
+function printFailed(topic: string, { records, error }: Delivery): void {
   if (error === null) return
   const sizeOf = (bytes: Uint8Array | null): string =>
     bytes === null ? 'null' : `${bytes.length} bytes`

@@ -46,7 +46,7 @@ export const consumerPerfTest: Script = {
     const limitMs = options.wholeNumber('timeout') ?? timeoutMs
     let isLate = false
     const report = await untilSignal(stop, controller => {
-      const tellDetails = detailsPrinter(options)
+      const printDetails = detailsPrinter(options)
       let lastMs = 0
       return runConsume({
         bootstrapServers,
@@ -59,7 +59,7 @@ export const consumerPerfTest: Script = {
           if (progress.records > 0) lastMs = progress.elapsedMs
           isLate = progress.elapsedMs - lastMs > limitMs
           if (isLate) controller.abort()
-          tellDetails(progress)
+          printDetails(progress)
         },
       })
     })

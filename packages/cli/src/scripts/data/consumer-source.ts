@@ -62,14 +62,14 @@ export function recordSource(
     autoCommitMs: commits
       ? (wholeSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
       : null,
-    tellGone,
+    onGone: printGone,
   })
   return groupId !== null
     ? subscription
     : withShownGroup(subscription, clientOptions, other => topicsOf(other, options, settings)())
 }
 
-export function tellGone({ topic, partition, nextOffset }: Readonly<Position>, to: number): void {
+export function printGone({ topic, partition, nextOffset }: Readonly<Position>, to: number): void {
   logLine(
     'WARN',
     `Fetch position ${nextOffset} is out of range for partition ${topic}-${partition}, resetting offset to ${to}`,
@@ -150,7 +150,7 @@ class OnePartition implements RecordSource {
     const to = wanted.start === earliest ? earliest : latest
     this.#reader = new PartitionReader(client, {
       readCommitted: wanted.readCommitted,
-      whenGone: { to, tell: tellGone },
+      whenGone: { to, tell: printGone },
     })
   }
 

@@ -9,7 +9,7 @@ const slackMs = 100
 /** Adds up the progress of a load, and passes the sum on at the interval of --reporting-interval. */
 export function everyInterval(
   options: ScriptOptions,
-  tell: (window: Progress) => void,
+  report: (window: Progress) => void,
 ): (progress: Progress) => void {
   const intervalMs = options.wholeNumber('reporting-interval') ?? reportingIntervalMs
   let waiting: Progress[] = []
@@ -21,7 +21,7 @@ export function everyInterval(
     const sum = (pick: (each: Progress) => number): number =>
       waiting.reduce((total, each) => total + pick(each), 0)
     const records = sum(each => each.records)
-    tell({
+    report({
       elapsedMs: progress.elapsedMs,
       records,
       bytes: sum(each => each.bytes),

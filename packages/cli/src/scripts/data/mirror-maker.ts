@@ -4,7 +4,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { tidyHosts, untilReached } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { tellGone } from './consumer-source.ts'
+import { printGone } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import { pollPatiently } from './patience.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
@@ -47,7 +47,7 @@ export const mirrorMaker: Script = {
       readCommitted: isReadCommitted(from.get('isolation.level')),
       startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
       autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
-      tellGone,
+      onGone: printGone,
     })
     try {
       const reached = Promise.all([untilReached(source), untilReached(target)])

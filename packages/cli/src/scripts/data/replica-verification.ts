@@ -127,12 +127,12 @@ function compare(partition: Partition, copies: readonly Copy[]): void {
       const there = copy.batches[at]
       if (there === undefined || there.lastOffset >= copy.highWatermark) return
     }
-    for (const other of others) tellDifference(partition, { first, batch }, other, at)
+    for (const other of others) printDifference(partition, { first, batch }, other, at)
     partition.verifiedOffset = batch.lastOffset + 1
   }
 }
 
-function tellDifference(
+function printDifference(
   { name }: Partition,
   { first, batch }: { readonly first: Copy; readonly batch: BatchHeader },
   other: Copy,
@@ -163,7 +163,7 @@ async function copiesOf(
   const found = new Map<string, Copy>()
   try {
     const connection = await client.broker(replica)
-    const answer = await connection.request(apis.fetch, {
+    const response = await connection.request(apis.fetch, {
       replicaId: debuggingReplicaId,
       replicaState: { replicaId: debuggingReplicaId, replicaEpoch: -1 },
       maxWaitMs: 0,
@@ -181,7 +181,7 @@ async function copiesOf(
         })),
       })),
     })
-    for (const { topic, topicId, partitions: answered } of answer.responses) {
+    for (const { topic, topicId, partitions: answered } of response.responses) {
       for (const { partitionIndex, errorCode, highWatermark, records } of answered) {
         const asked = held.find(
           each =>

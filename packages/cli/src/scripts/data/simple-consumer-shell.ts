@@ -3,7 +3,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { flag, many, one } from '../options.ts'
 import type { Script } from '../script.ts'
-import { tellGone } from './consumer-source.ts'
+import { printGone } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal } from '../../stop-signal.ts'
@@ -45,7 +45,7 @@ export const simpleConsumerShell: Script = {
       const to = start === latest ? latest : earliest
       const reader = new PartitionReader(client, {
         readCommitted: false,
-        whenGone: { to, tell: tellGone },
+        whenGone: { to, tell: printGone },
       })
       reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
       const stop = stopSignal()

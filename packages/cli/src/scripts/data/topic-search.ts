@@ -8,22 +8,22 @@ const isThere = ({ errorCode, partitions }: TopicMetadata): boolean =>
   errorCode === errorCodes.NONE && partitions.length > 0
 
 /** Brokers that create topics have done so by then, so a topic that is still missing is reported. */
-const tellMissingMs = 2000
+const reportMissingMs = 2000
 
 /** Finds existing topics by name. Brokers create the others if they may, as for every consumer of Kafka's. */
 export function namedTopics(
   client: ClusterClient,
   names: readonly string[],
 ): () => Promise<readonly TopicMetadata[]> {
-  let tellAtMs = performance.now() + tellMissingMs
+  let reportAtMs = performance.now() + reportMissingMs
   return async () => {
     const { topics } = await client.metadata(names, true)
     for (const topic of topics) {
       const { name, errorCode } = topic
       if (isThere(topic)) continue
       if (errorCode !== errorCodes.NONE && !errorInfo(errorCode).retriable) throw refusalOf(topic)
-      if (performance.now() < tellAtMs) continue
-      tellAtMs = Infinity
+      if (performance.now() < reportAtMs) continue
+      reportAtMs = Infinity
       logLine(
         'WARN',
         `{${name}=${errorInfo(errorCode).name}}: waiting until there is such a topic.`,

@@ -10,8 +10,8 @@ import { Subscription } from '@trimaran/client/subscription'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
 import { flag, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { tellGone } from './consumer-source.ts'
-import { tellEvent } from './events.ts'
+import { printGone } from './consumer-source.ts'
+import { printEvent } from './events.ts'
 import { pollPatiently } from './patience.ts'
 import { isReadCommitted, settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
@@ -46,8 +46,8 @@ export const verifiableConsumer: Script = {
     })
     const client = new ClusterClient({ bootstrapServers: bootstrapServersFor(options, context) })
     const stop = stopSignal()
-    const tellPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
-      tellEvent(name, {
+    const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
+      printEvent(name, {
         partitions: partitions.map(each => ({ topic: each.topic, partition: each.partition })),
       })
     const subscription = new Subscription(client, {
@@ -56,19 +56,19 @@ export const verifiableConsumer: Script = {
       readCommitted: isReadCommitted(settings.get('isolation.level')),
       startAt: options.one('reset-policy') === 'latest' ? latest : earliest,
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
-      tellGone,
-      onAssigned: tellPartitions('partitions_assigned'),
-      onRevoked: tellPartitions('partitions_revoked'),
+      onGone: printGone,
+      onAssigned: printPartitions('partitions_assigned'),
+      onRevoked: printPartitions('partitions_revoked'),
     })
     try {
-      tellEvent('startup_complete')
+      printEvent('startup_complete')
       await stop.orDone(untilReached(client, Infinity))
       await consume(subscription, options, stop)
     } finally {
       await subscription.close()
       await client.close()
     }
-    tellEvent('shutdown_complete')
+    printEvent('shutdown_complete')
     return stop.exitCode
   },
 }
@@ -85,21 +85,21 @@ async function consume(
     if (polled.length === 0) continue
     const records = polled.slice(0, limit - consumed)
     consumed += records.length
-    if (options.has('verbose')) records.forEach(tellRecord)
-    tellEvent('records_consumed', { count: records.length, partitions: summaryOf(records) })
+    if (options.has('verbose')) records.forEach(printRecord)
+    printEvent('records_consumed', { count: records.length, partitions: summaryOf(records) })
     for (const record of records) subscription.done(record)
     if (options.has('enable-autocommit')) continue
     const offsets = await subscription.commit()
-    tellEvent('offsets_committed', { offsets, success: true })
+    printEvent('offsets_committed', { offsets, success: true })
   }
 }
 
 const textOf = (bytes: Uint8Array | null): string | null =>
   bytes === null ? null : Buffer.from(bytes).toString()
 
-function tellRecord({ key, value, topic, partition, offset }: ConsumedRecord): void {
+function printRecord({ key, value, topic, partition, offset }: ConsumedRecord): void {
   const texts = { key: textOf(key), value: textOf(value) }
-  tellEvent('record_data', { ...texts, topic, partition, offset })
+  printEvent('record_data', { ...texts, topic, partition, offset })
 }
 
 const summaryOf = (records: readonly ConsumedRecord[]): object[] =>

@@ -3,7 +3,7 @@ import { ClusterClient, type Delivery } from '@trimaran/client'
 import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
 import { one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { tellEvent } from './events.ts'
+import { printEvent } from './events.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { settingsOf } from './settings.ts'
 import { stopSignal, type StopSignal } from '../../stop-signal.ts'
@@ -40,13 +40,13 @@ export const verifiableProducer: Script = {
     const counts = { sent: 0, acked: 0 }
     const sink = new RecordSink(client, topic, settings, delivery => {
       if (delivery.error === null) counts.acked += delivery.records.length
-      tellDelivery(topic, delivery)
+      printDelivery(topic, delivery)
     })
     const stop = stopSignal()
     const startMs = performance.now()
     const throughput = options.wholeNumber('throughput') ?? -1
     try {
-      tellEvent('startup_complete')
+      printEvent('startup_complete')
       await sendNumbers(options, { throughput, stop }, async record => {
         counts.sent++
         await stop.orDone(sink.send(record))
@@ -55,9 +55,9 @@ export const verifiableProducer: Script = {
       await sink.flush()
       await client.close()
     }
-    tellEvent('shutdown_complete')
+    printEvent('shutdown_complete')
     const seconds = (performance.now() - startMs) / 1000
-    tellEvent('tool_data', {
+    printEvent('tool_data', {
       ...counts,
       target_throughput: throughput,
       avg_throughput: counts.acked / seconds,
@@ -88,7 +88,7 @@ async function sendNumbers(
   }
 }
 
-function tellDelivery(topic: string, { partition, records, baseOffset, error }: Delivery): void {
+function printDelivery(topic: string, { partition, records, baseOffset, error }: Delivery): void {
   for (const [at, { key, value }] of records.entries()) {
     const texts = {
       key: key === null ? null : Buffer.from(key).toString(),
@@ -96,7 +96,7 @@ function tellDelivery(topic: string, { partition, records, baseOffset, error }: 
     }
     if (error === null) {
       const offset = baseOffset < 0 ? -1 : baseOffset + at
-      tellEvent('producer_send_success', { ...texts, offset, topic, partition })
-    } else tellEvent('producer_send_error', { ...texts, topic, message: error })
+      printEvent('producer_send_success', { ...texts, offset, topic, partition })
+    } else printEvent('producer_send_error', { ...texts, topic, message: error })
   }
 }

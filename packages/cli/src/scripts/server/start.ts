@@ -82,7 +82,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
   while (child.exitCode === null && child.signalCode === null) {
     const node = runningNodes().find(({ pid }) => pid === child.pid)
     if (node !== undefined) {
-      await tellIfWaiting(node)
+      await printIfWaiting(node)
       return 0
     }
     if (performance.now() > deadlineMs) {
@@ -97,7 +97,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
 }
 
 /** Says so if the node waits for others: nothing else would show that one of several was started alone. */
-async function tellIfWaiting({ isBroker, bootstrapServer }: RunningNode): Promise<void> {
+async function printIfWaiting({ isBroker, bootstrapServer }: RunningNode): Promise<void> {
   if (!isBroker) return
   const client = { bootstrapServer, retryTimeoutMs: servesWithinMs }
   await withClient(client, asked => asked.metadata([])).catch((error: unknown) => {
@@ -134,7 +134,7 @@ async function runInForeground({ file, overrides, given, logs }: Foreground): Pr
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),
     onStarted: node => {
-      void tellIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
+      void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
       if (beside['controller.quorum.bootstrap.servers'] !== undefined) void growQuorum(node)
     },
   })

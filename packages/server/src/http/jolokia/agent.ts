@@ -22,25 +22,25 @@ class JolokiaError extends Error {
   }
 }
 
-export type JolokiaAnswer = Readonly<Record<string, unknown>>
+export type JolokiaResponse = Readonly<Record<string, unknown>>
 
 /** Answers one request. As in Jolokia, the answer also carries the errors. */
 export function answerRequest(
   request: JolokiaRequest,
   beans: BeanTable,
   wallMs: number,
-): JolokiaAnswer {
+): JolokiaResponse {
   const echo = request.options.includeRequest ? { request: request.echo } : {}
   try {
     const value = valueOf(request, beans)
     return { ...echo, value, status: 200, timestamp: Math.floor(wallMs / 1000) }
   } catch (error) {
     if (!(error instanceof JolokiaError)) throw error
-    return { ...echo, ...errorAnswer(error.kind, error.message) }
+    return { ...echo, ...errorResponse(error.kind, error.message) }
   }
 }
 
-export function errorAnswer(kind: keyof typeof errors, message: string): JolokiaAnswer {
+export function errorResponse(kind: keyof typeof errors, message: string): JolokiaResponse {
   const [status, type] = errors[kind]
   return { error_type: type, error: `${type} : ${message}`, status }
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { partitionBeans, registryBeans } from '@trimaran/broker'
 import type { ClusterNode } from '../../node.ts'
-import { answerRequest, errorAnswer } from './agent.ts'
+import { answerRequest, errorResponse } from './agent.ts'
 import { type BeanSource, BeanTable } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
 import { requestOfJson, requestOfPath } from './requests.ts'
@@ -26,11 +26,11 @@ export function answerJolokia(
     response.end(JSON.stringify(body))
   }
   const refuse = (status: number, why: string): void =>
-    send(status, { ...errorAnswer('badRequest', why), status })
+    send(status, { ...errorResponse('badRequest', why), status })
   const beans = new BeanTable(sourcesOf(node))
   const answer = (asked: ReturnType<typeof requestOfJson>): unknown =>
     asked === null
-      ? errorAnswer('badRequest', 'a request is an object with a type')
+      ? errorResponse('badRequest', 'a request is an object with a type')
       : answerRequest(asked, beans, Date.now())
   if (request.method !== 'POST') {
     try {

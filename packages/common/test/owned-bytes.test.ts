@@ -1,31 +1,31 @@
 import { expect, test } from 'vitest'
-import { giveBack, isPassing, lend, letGo, passOn, share } from '../src/index.ts'
+import { free, isOwned, lend, release, markOwned, share } from '../src/index.ts'
 
 test('a buffer that was passed on is freed once, through any view on it', () => {
-  const whole = passOn(new Uint8Array(100_000))
+  const whole = markOwned(new Uint8Array(100_000))
   const view = whole.subarray(10, 20)
-  expect(isPassing(view)).toBe(true)
-  giveBack(view)
+  expect(isOwned(view)).toBe(true)
+  free(view)
   expect([whole.length, view.length, whole.buffer.byteLength]).toEqual([0, 0, 0])
-  expect(isPassing(whole)).toBe(false)
-  giveBack(whole)
+  expect(isOwned(whole)).toBe(false)
+  free(whole)
 })
 
 test('a buffer is not freed if it was never passed on, is part of a pool, or is small', () => {
   const shared = new Uint8Array(100_000)
-  const pooled = passOn(new Uint8Array(64 * 1024).subarray(0, 30_000))
-  const small = passOn(new Uint8Array(100))
+  const pooled = markOwned(new Uint8Array(64 * 1024).subarray(0, 30_000))
+  const small = markOwned(new Uint8Array(100))
   for (const bytes of [shared, pooled, small]) {
     const { length } = bytes
-    expect(isPassing(bytes)).toBe(false)
-    giveBack(bytes)
+    expect(isOwned(bytes)).toBe(false)
+    free(bytes)
     expect(bytes.length).toBe(length)
   }
 })
 
 test('five bytes of framing around a message belong to it', () => {
-  const message = passOn(new Uint8Array(50_005).subarray(5))
-  giveBack(message)
+  const message = markOwned(new Uint8Array(50_005).subarray(5))
+  free(message)
   expect(message.length).toBe(0)
 })
 
@@ -33,13 +33,13 @@ test('a shared buffer is freed when its owner and all its readers are done, in a
   for (const isOwnerFirst of [true, false]) {
     const block = share(new Uint8Array(100_000))
     const [first, second] = [lend(block.subarray(0, 10)), lend(block.subarray(5, 25))]
-    if (isOwnerFirst) letGo(block)
-    // A reader ends its own loan only, however often and by whichever view it gives back.
-    for (const view of [first, first, second.subarray(1)]) giveBack(view)
+    if (isOwnerFirst) release(block)
+    // A reader ends its own lease only, however often and by whichever view it gives back.
+    for (const view of [first, first, second.subarray(1)]) free(view)
     expect(second.length).toBe(20)
-    giveBack(second)
+    free(second)
     expect(block.length).toBe(isOwnerFirst ? 0 : 100_000)
-    if (!isOwnerFirst) letGo(block)
+    if (!isOwnerFirst) release(block)
     expect(block.length).toBe(0)
   }
 })

@@ -1,29 +1,29 @@
-import { assert, hold, type LaterFile, letGo } from '@trimaran/common'
+import { assert, retain, type AsyncFile, release } from '@trimaran/common'
 
 /** Bytes that were appended and are perhaps not in the file yet. */
 interface Part {
   readonly at: number
   bytes: Uint8Array
-  readonly write: LateWrite
+  readonly write: PendingWrite
 }
 
 /** Appends that are written together: all that came while the file was busy. */
-export interface LateWrite {
+export interface PendingWrite {
   readonly parts: Uint8Array[]
 }
 
 /** A write that has not begun, so that more can join it. */
-export interface NextWrite extends LateWrite {
+export interface NextWrite extends PendingWrite {
   done: Promise<void> | null
 }
 
 /** A file after all requested changes, done or not. */
-export class LateFile {
+export class WriteBehindFile {
   path: string
   #sizeBytes: number | (() => number)
   /** The number of open handles, and changes under way. */
   useCount = 0
-  real: LaterFile | null = null
+  real: AsyncFile | null = null
   nextWrite: NextWrite | null = null
   /** Resolves when everything that was appended is in the file; null if it is. */
   written: Promise<void> | null = null
@@ -49,10 +49,10 @@ export class LateFile {
   }
 
   /** Keeps the bytes in memory until `landed` is called with the same write. */
-  append(parts: readonly Uint8Array[], write: LateWrite): void {
+  append(parts: readonly Uint8Array[], write: PendingWrite): void {
     for (const bytes of parts) {
       if (bytes.length === 0) continue
-      hold(bytes)
+      retain(bytes)
       write.parts.push(bytes)
       this.#parts.push({ at: this.sizeBytes, bytes, write })
       this.sizeBytes += bytes.length
@@ -63,11 +63,11 @@ export class LateFile {
    * The write is in the file. Writes land in their order, so its parts are the first ones, apart from those that were
    * cut off meanwhile.
    */
-  landed(write: LateWrite): void {
+  landed(write: PendingWrite): void {
     let count = 0
     while (this.#parts[count]?.write === write) count++
     this.#parts.splice(0, count)
-    for (const bytes of write.parts) letGo(bytes)
+    for (const bytes of write.parts) release(bytes)
   }
 
   truncate(sizeBytes: number): void {

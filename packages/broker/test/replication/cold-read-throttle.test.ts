@@ -1,18 +1,18 @@
 import { expect, test } from 'vitest'
-import { ColdPace } from '../../src/replication/consumer/cold-pace.ts'
+import { ColdReadThrottle } from '../../src/replication/consumer/cold-read-throttle.ts'
 import { TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 
 const readBytes = 3_200_000
 
-/** Returns a `ColdPace` beside which producers send this many bytes per millisecond. */
+/** Returns a `ColdReadThrottle` beside which producers send this many bytes per millisecond. */
 async function paceBeside(
   appendedBytesPerMs: number,
-): Promise<{ readonly clock: SimClock; readonly pace: ColdPace }> {
+): Promise<{ readonly clock: SimClock; readonly pace: ColdReadThrottle }> {
   const clock = new SimClock()
   const startMs = clock.monotonicMs()
   const appendedBytes = (): number => (clock.monotonicMs() - startMs) * appendedBytesPerMs
-  const pace = new ColdPace(clock, new TimerQueue(clock), appendedBytes)
+  const pace = new ColdReadThrottle(clock, new TimerQueue(clock), appendedBytes)
   await clock.run(100)
   return { clock, pace }
 }

@@ -26,7 +26,7 @@ interface NameChange {
 }
 
 /** Changes of names that every caller sees already, but the disk perhaps does not. */
-export class LateNames {
+export class PendingNames {
   /** The changes are in the order of the calls. */
   readonly #changes: NameChange[] = []
 

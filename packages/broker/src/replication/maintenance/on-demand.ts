@@ -30,7 +30,7 @@ export async function compactNow(
     const areAllInSync = isr.length === replicas.length
     const pass = log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync, config)
     if (pass === null) return
-    while (await pass.stepLater()) await pause(clock, 0)
+    while (await pass.stepAsync()) await pause(clock, 0)
   }
 }
 
@@ -47,13 +47,13 @@ export async function expiredBelow(
   if (!cleanupDelete) return offset
   if (retentionMs >= 0) {
     const kept =
-      (await log.offsetForTimestampLater(nowWallMs - retentionMs))?.offset ?? highWatermark
+      (await log.offsetForTimestampAsync(nowWallMs - retentionMs))?.offset ?? highWatermark
     offset = Math.min(highWatermark, Math.max(offset, kept))
   }
   if (retentionBytes < 0) return offset
   const batches: { readonly endOffset: Offset; readonly sizeBytes: number }[] = []
   for (let at = offset; at < highWatermark;) {
-    const { records } = await log.fetchLater(at, {
+    const { records } = await log.fetchAsync(at, {
       reader: 'replica',
       maxBytes: readBytesMax,
       endOffset: highWatermark,

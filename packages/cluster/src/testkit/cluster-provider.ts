@@ -6,29 +6,31 @@ import { RemoteCluster } from './remote-cluster.ts'
 import type { TestCluster } from './test-cluster.ts'
 
 /** A cluster that a test has for itself. It is as good as new. */
-export interface Loan {
+export interface Lease {
   readonly cluster: TestCluster
   /** Closes the clients of the test, and makes the cluster ready for the next one. */
   end(): Promise<void>
 }
 
 /** Where the tests of a worker get their clusters. */
-export interface Lender {
+export interface ClusterProvider {
   /** Announces tests that need such clusters. */
   announce(options: StartClusterOptions): void
   /** Makes the first clusters ready. This is slow, so it comes before the first test, whose time is short. */
   load(): Promise<void>
   /** Lends a cluster. Whatever the test then waits for comes within `waitMs`, or is given up. */
-  lend(options: StartClusterOptions, waitMs: number): Promise<Loan>
-  /** Ends what it has started; the next loan starts it again. */
+  acquire(options: StartClusterOptions, waitMs: number): Promise<Lease>
+  /** Ends what it has started; the next lease starts it again. */
   close(): Promise<void>
 }
 
 /** Lends from the host of the run, or else from a pool in this process. */
-export const openLender = (loadPool: () => Promise<typeof import('./pool.ts')>): Lender =>
-  process.env[hostVariable] === undefined ? new PoolLender(loadPool) : new HostLender()
+export const openProvider = (
+  loadPool: () => Promise<typeof import('./pool.ts')>,
+): ClusterProvider =>
+  process.env[hostVariable] === undefined ? new PoolProvider(loadPool) : new HostProvider()
 
-class PoolLender implements Lender {
+class PoolProvider implements ClusterProvider {
   readonly #loadPool: () => Promise<typeof import('./pool.ts')>
   #pool: ClusterPool | null = null
   #announced: StartClusterOptions = {}
@@ -43,19 +45,19 @@ class PoolLender implements Lender {
 
   async load(): Promise<void> {
     const pool = await this.#open()
-    pool.giveBack(await pool.lend(this.#announced))
+    pool.release(await pool.acquire(this.#announced))
   }
 
-  async lend(options: StartClusterOptions, waitMs: number): Promise<Loan> {
+  async acquire(options: StartClusterOptions, waitMs: number): Promise<Lease> {
     const startedMs = performance.now()
     const pool = await this.#open()
-    const cluster = await pool.lend(options)
+    const cluster = await pool.acquire(options)
     cluster.endWaitsIn(waitMs - (performance.now() - startedMs))
     return {
       cluster,
       end: async () => {
         await cluster.disconnect()
-        pool.giveBack(cluster)
+        pool.release(cluster)
       },
     }
   }
@@ -74,7 +76,7 @@ class PoolLender implements Lender {
 }
 
 /** Lends from the host of the run, or else from a host of its own. */
-export class HostLender implements Lender {
+export class HostProvider implements ClusterProvider {
   #link: HostLink | null = null
   #endHost: (() => Promise<void>) | null = null
 
@@ -86,9 +88,9 @@ export class HostLender implements Lender {
     await this.#open()
   }
 
-  async lend(options: StartClusterOptions, waitMs: number): Promise<Loan> {
+  async acquire(options: StartClusterOptions, waitMs: number): Promise<Lease> {
     const cluster = await RemoteCluster.take(await this.#open(), options, waitMs)
-    return { cluster, end: () => cluster.giveBack() }
+    return { cluster, end: () => cluster.release() }
   }
 
   async close(): Promise<void> {

@@ -1,9 +1,9 @@
 /**
- * Does work in order, lane by lane: work waits for all earlier work in each of its lanes, and for nothing else. After a
+ * Does work in order, key by key: work waits for all earlier work under each of its keys, and for nothing else. After a
  * failure no work begins any more, and the promises of unfinished work never settle. What is stored is unknown then, so
  * no caller may believe that its work is done.
  */
-export class Lanes {
+export class KeyedQueue {
   readonly #last = new Map<string, Promise<void>>()
   readonly #failed: (error: unknown) => void
   /** A failure wakes these callers of `settled`. A race against a promise of it would leak with each call. */
@@ -14,27 +14,27 @@ export class Lanes {
     this.#failed = failed
   }
 
-  isLast(lane: string, done: Promise<void>): boolean {
-    return this.#last.get(lane) === done
+  isLast(key: string, done: Promise<void>): boolean {
+    return this.#last.get(key) === done
   }
 
-  run(lanes: readonly string[], work: () => Promise<void>): Promise<void> {
+  run(keys: readonly string[], work: () => Promise<void>): Promise<void> {
     const before: Promise<void>[] = []
-    for (const lane of lanes) {
-      const last = this.#last.get(lane)
+    for (const key of keys) {
+      const last = this.#last.get(key)
       if (last !== undefined) before.push(last)
     }
-    return this.#add(lanes, before, work)
+    return this.#add(keys, before, work)
   }
 
-  /** Makes later work in a lane wait for all earlier work in every lane. */
-  waitForAll(lane: string): void {
-    if (this.#last.size > 0) void this.#add([lane], [...this.#last.values()], async () => {})
+  /** Makes later work under a key wait for all earlier work under every key. */
+  waitForAll(key: string): void {
+    if (this.#last.size > 0) void this.#add([key], [...this.#last.values()], async () => {})
   }
 
-  /** Resolves when all lanes are empty, or when the earlier work of one lane is done. Also resolves after a failure. */
-  async settled(lane?: string): Promise<void> {
-    if (lane !== undefined) return this.#untilDoneOrFailed(this.#last.get(lane))
+  /** Resolves when all work is done, or when the earlier work of one key is done. Also resolves after a failure. */
+  async settled(key?: string): Promise<void> {
+    if (key !== undefined) return this.#untilDoneOrFailed(this.#last.get(key))
     while (this.#last.size > 0 && !this.#hasFailed)
       await this.#untilDoneOrFailed(Promise.all(this.#last.values()))
   }
@@ -48,15 +48,15 @@ export class Lanes {
   }
 
   #add(
-    lanes: readonly string[],
+    keys: readonly string[],
     before: readonly Promise<void>[],
     work: () => Promise<void>,
   ): Promise<void> {
     const begun = before.length === 0 ? this.#begin(work) : this.#after(before, work)
     const done: Promise<void> = begun.then(() => {
-      for (const lane of lanes) if (this.#last.get(lane) === done) this.#last.delete(lane)
+      for (const key of keys) if (this.#last.get(key) === done) this.#last.delete(key)
     })
-    for (const lane of lanes) this.#last.set(lane, done)
+    for (const key of keys) this.#last.set(key, done)
     return done
   }
 
@@ -76,7 +76,7 @@ export class Lanes {
         this.#failed(error)
       }
     }
-    // One promise for all lanes would keep every failed node of the process in memory.
+    // One promise for all queues would keep every failed node of the process in memory.
     await new Promise(() => {})
   }
 }

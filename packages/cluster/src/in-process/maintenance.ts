@@ -8,7 +8,7 @@ import type { Topics } from './topics.ts'
 const requestTimeoutMs = 10_000
 
 /** Runs compaction and retention at once, instead of after some time. */
-export class Upkeep {
+export class Maintenance {
   readonly #admin: Admin
   readonly #topics: Topics
 

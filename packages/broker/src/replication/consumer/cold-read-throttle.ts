@@ -12,7 +12,7 @@ const coldBytesPerMs = 64_000
 const sampleMinMs = 50
 
 /** Slows down readers of old records while producers are busy. */
-export class ColdPace {
+export class ColdReadThrottle {
   readonly #clock: Clock
   readonly #timers: TimerQueue
   readonly #appendedBytes: () => number

@@ -3,18 +3,18 @@ import type {
   Clock,
   Disk,
   DiskFile,
-  LaterDisk,
-  LaterFile,
+  AsyncDisk,
+  AsyncFile,
   LogEvent,
   OpenOptions,
   VolumeSize,
 } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskWatch } from './disk-watch.ts'
-import { Lanes } from './lanes.ts'
-import { LateFile, type NextWrite } from './late-file.ts'
+import { KeyedQueue } from './keyed-queue.ts'
+import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { KnownNames } from './known-names.ts'
-import { entriesAt, isBelow, LateNames, parentOf } from './late-names.ts'
+import { entriesAt, isBelow, PendingNames, parentOf } from './pending-names.ts'
 
 /**
  * A disk that never makes the event loop wait. A change is visible to every caller at once, and is made on the disk off
@@ -24,20 +24,20 @@ import { entriesAt, isBelow, LateNames, parentOf } from './late-names.ts'
  * directory as it was a moment earlier. Files directly below the root are checkpoints, each with an order of its own.
  * `inOrder` makes a directory or a checkpoint wait for all others.
  */
-export class LateDisk implements Disk {
-  readonly #disk: LaterDisk
+export class WriteBehindDisk implements Disk {
+  readonly #disk: AsyncDisk
   readonly #root: string
-  readonly #lanes: Lanes
+  readonly #queue: KeyedQueue
   readonly #watch: DiskWatch | null
-  readonly #names = new LateNames()
+  readonly #names = new PendingNames()
   readonly #known: KnownNames
   /** Files that are open or have changes under way, by their paths. */
-  readonly #files = new Map<string, LateFile>()
-  #isLate = false
+  readonly #files = new Map<string, WriteBehindFile>()
+  #isWriteBehind = false
 
   /** `failed` is called with the first failure. No further change is made after it. */
   constructor(options: {
-    readonly disk: LaterDisk
+    readonly disk: AsyncDisk
     readonly root: string
     readonly failed: (error: unknown) => void
     readonly watch?: DiskWatch
@@ -46,9 +46,9 @@ export class LateDisk implements Disk {
     this.#disk = options.disk
     this.#root = options.root
     this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
-    this.#lanes = new Lanes(error => {
+    this.#queue = new KeyedQueue(error => {
       // All that is left to do is to note the failure on the disk, which must happen at once.
-      this.#isLate = false
+      this.#isWriteBehind = false
       options.failed(error)
     })
   }
@@ -57,8 +57,8 @@ export class LateDisk implements Disk {
    * From now on changes are made off the event loop. Before, each is done when its call returns: a node that starts
    * serves nobody yet, and what it finds on the disk decides what it does next.
    */
-  beLate(): void {
-    this.#isLate = true
+  startWriteBehind(): void {
+    this.#isWriteBehind = true
   }
 
   get waitMs(): number {
@@ -66,23 +66,23 @@ export class LateDisk implements Disk {
   }
 
   settled(directory?: string): Promise<void> {
-    return this.#lanes.settled(directory)
+    return this.#queue.settled(directory)
   }
 
   inOrder(path: string): void {
-    this.#lanes.waitForAll(path)
+    this.#queue.waitForAll(path)
   }
 
   open(path: string, options: OpenOptions = {}): DiskFile {
     const file = this.#files.get(path) ?? this.#find(path, options)
-    return new LateHandle(this, file)
+    return new WriteBehindHandle(this, file)
   }
 
-  #find(path: string, options: OpenOptions): LateFile {
+  #find(path: string, options: OpenOptions): WriteBehindFile {
     const isThere = this.exists(path)
     if (options.create !== true && !isThere) throw missing('open', path)
-    const isNew = this.#isLate && !isThere
-    const file = new LateFile(
+    const isNew = this.#isWriteBehind && !isThere
+    const file = new WriteBehindFile(
       path,
       options.sizeBytes ?? (isNew ? 0 : () => this.#realNow(file).sizeBytes),
     )
@@ -90,12 +90,12 @@ export class LateDisk implements Disk {
       this.#known.made(path)
       const made = this.#names.made(path)
       const done = this.#change('create', file, async () => {
-        file.real = await this.#disk.openLater(path, { create: true })
+        file.real = await this.#disk.openAsync(path, { create: true })
         made()
         if (file.written === done) file.written = null
       })
       file.written = done
-    } else if (!this.#isLate && options.sizeBytes === undefined) {
+    } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
       file.real = this.#disk.open(path, options)
       if (!isThere) this.#known.made(path)
     }
@@ -121,25 +121,25 @@ export class LateDisk implements Disk {
   }
 
   makeDirectory(directory: string): void {
-    if (!this.#isLate) this.#disk.makeDirectory(directory)
+    if (!this.#isWriteBehind) this.#disk.makeDirectory(directory)
     if (this.#holdsRoot(directory) || this.exists(directory)) return undefined
     this.#known.madeDirectory(directory)
-    if (!this.#isLate) return undefined
+    if (!this.#isWriteBehind) return undefined
     const made = this.#names.made(directory)
     void this.#run('make directory', [directory], async () => {
-      await this.#disk.makeDirectoryLater(directory)
+      await this.#disk.makeDirectoryAsync(directory)
       made()
     })
     return undefined
   }
 
   rename(from: string, to: string): void {
-    if (this.#isLate) {
+    if (this.#isWriteBehind) {
       if (!this.exists(from)) throw missing('rename', from)
       this.#known.moved(from, to)
       const moved = this.#names.moved(from, to)
       void this.#run('rename', [from, to], async () => {
-        await this.#disk.renameLater(from, to)
+        await this.#disk.renameAsync(from, to)
         moved()
       })
     } else {
@@ -155,12 +155,12 @@ export class LateDisk implements Disk {
   }
 
   removeFile(path: string): void {
-    if (this.#isLate) {
+    if (this.#isWriteBehind) {
       if (!this.exists(path)) throw missing('remove', path)
       this.#known.removed(path)
       const removed = this.#names.removed(path)
       void this.#run('remove', [path], async () => {
-        await this.#disk.removeFileLater(path)
+        await this.#disk.removeFileAsync(path)
         removed()
       })
     } else {
@@ -198,46 +198,46 @@ export class LateDisk implements Disk {
     return this.read(file, 0, file.sizeBytes)
   }
 
-  async readFileLater(path: string): Promise<Uint8Array> {
+  async readFileAsync(path: string): Promise<Uint8Array> {
     if (!this.exists(path)) throw missing('read', path)
     return this.#look('read', path, async () => {
-      const file = await this.#disk.openLater(path)
+      const file = await this.#disk.openAsync(path)
       try {
-        return await file.readLater(0, file.sizeBytes)
+        return await file.readAsync(0, file.sizeBytes)
       } finally {
         file.close()
       }
     })
   }
 
-  modifiedAtMsLater(path: string): Promise<number | null> {
+  modifiedAtMsAsync(path: string): Promise<number | null> {
     return this.#look(
       'look at',
       path,
-      async () => (await this.#disk.modifiedAtMsLater?.(path)) ?? null,
+      async () => (await this.#disk.modifiedAtMsAsync?.(path)) ?? null,
     )
   }
 
   /** Looks at a file between the earlier and the later changes of its directory. A failure is not one of the disk. */
   #look<T>(doing: string, path: string, look: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      void this.#lanes.run([this.#laneOf(path)], () =>
+      void this.#queue.run([this.#keyOf(path)], () =>
         this.#timed(doing, path, () => look().then(resolve, reject)),
       )
     })
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
-    if (!this.#isLate) this.#disk.writeFileAtomic(path, content)
+    if (!this.#isWriteBehind) this.#disk.writeFileAtomic(path, content)
     this.#known.made(path)
-    if (!this.#isLate) return undefined
-    const file = new LateFile(path, 0)
+    if (!this.#isWriteBehind) return undefined
+    const file = new WriteBehindFile(path, 0)
     const made = this.#names.made(path)
     const write = { parts: [] }
     file.append([content], write)
     this.#files.set(path, file)
     void this.#change('replace', file, async () => {
-      await this.#disk.writeFileAtomicLater(path, content)
+      await this.#disk.writeFileAtomicAsync(path, content)
       file.landed(write)
       made()
     })
@@ -245,14 +245,14 @@ export class LateDisk implements Disk {
   }
 
   syncDirectory(directory: string): void {
-    if (this.#isLate) void this.syncDirectoryLater(directory)
+    if (this.#isWriteBehind) void this.syncDirectoryAsync(directory)
     else this.#disk.syncDirectory(directory)
   }
 
-  syncDirectoryLater(directory: string): Promise<void> {
-    // The names in the root are those of all directories, whose changes are in other lanes.
-    if (directory === this.#root) this.#lanes.waitForAll(directory)
-    return this.#run('sync directory', [directory], () => this.#disk.syncDirectoryLater(directory))
+  syncDirectoryAsync(directory: string): Promise<void> {
+    // The names in the root are those of all directories, whose changes are under other keys.
+    if (directory === this.#root) this.#queue.waitForAll(directory)
+    return this.#run('sync directory', [directory], () => this.#disk.syncDirectoryAsync(directory))
   }
 
   pageCacheId(path: string): string | null {
@@ -267,8 +267,8 @@ export class LateDisk implements Disk {
     return (await this.#disk.volume?.()) ?? null
   }
 
-  append(file: LateFile, parts: readonly Uint8Array[]): void {
-    if (!this.#isLate) {
+  append(file: WriteBehindFile, parts: readonly Uint8Array[]): void {
+    if (!this.#isWriteBehind) {
       const real = this.#realNow(file)
       try {
         real.append(parts)
@@ -278,7 +278,7 @@ export class LateDisk implements Disk {
       return
     }
     const next = file.nextWrite
-    if (next?.done != null && this.#lanes.isLast(this.#laneOf(file.path), next.done)) {
+    if (next?.done != null && this.#queue.isLast(this.#keyOf(file.path), next.done)) {
       file.append(parts, next)
       return
     }
@@ -290,7 +290,7 @@ export class LateDisk implements Disk {
       // This may run within the call of `#change`. From here on the write takes no further parts.
       if (file.nextWrite === write) file.nextWrite = null
       const real = file.real ?? (await this.#real(file, path))
-      await real.appendLater(write.parts)
+      await real.appendAsync(write.parts)
       file.landed(write)
       if (file.written === done) file.written = null
     })
@@ -298,23 +298,27 @@ export class LateDisk implements Disk {
     file.written = done
   }
 
-  truncate(file: LateFile, sizeBytes: number): void {
+  truncate(file: WriteBehindFile, sizeBytes: number): void {
     file.truncate(sizeBytes)
-    if (this.#isLate) {
+    if (this.#isWriteBehind) {
       void this.#change('truncate', file, async path =>
-        (await this.#real(file, path)).truncateLater(sizeBytes),
+        (await this.#real(file, path)).truncateAsync(sizeBytes),
       )
     } else this.#realNow(file).truncate(sizeBytes)
   }
 
-  read(file: LateFile, position: number, lengthBytes: number): Uint8Array {
+  read(file: WriteBehindFile, position: number, lengthBytes: number): Uint8Array {
     const { end, landedEnd } = rangeOf(file, position, lengthBytes)
     if (position >= landedEnd) return file.read(position, end - position)
     const landed = this.#realNow(file).read(position, landedEnd - position)
     return landedEnd === end ? landed : joined(landed, file.read(landedEnd, end - landedEnd))
   }
 
-  async readLater(file: LateFile, position: number, lengthBytes: number): Promise<Uint8Array> {
+  async readAsync(
+    file: WriteBehindFile,
+    position: number,
+    lengthBytes: number,
+  ): Promise<Uint8Array> {
     const { end, landedEnd } = rangeOf(file, position, lengthBytes)
     if (position >= landedEnd) return file.read(position, end - position)
     // Copied now, because these bytes may be written, and then cut off, before the file answers.
@@ -324,7 +328,7 @@ export class LateDisk implements Disk {
       // The file is opened in order, because its name may belong to another one before or after a rename.
       const { path } = file
       const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
-      const landed = await real.readLater(position, landedEnd - position)
+      const landed = await real.readAsync(position, landedEnd - position)
       return late === null ? landed : joined(landed, late)
     } finally {
       this.release(file)
@@ -332,10 +336,10 @@ export class LateDisk implements Disk {
   }
 
   /** Waits for earlier changes, and does not hold up later ones. */
-  async sync(file: LateFile): Promise<void> {
+  async sync(file: WriteBehindFile): Promise<void> {
     file.useCount++
     try {
-      if (this.#isLate)
+      if (this.#isWriteBehind)
         await this.#change('open', file, async path => void (await this.#real(file, path)))
       await this.#realNow(file).sync()
     } finally {
@@ -344,13 +348,13 @@ export class LateDisk implements Disk {
   }
 
   /** Later changes in the directory wait until the file is durable. */
-  syncNow(file: LateFile): void {
-    if (this.#isLate)
+  syncNow(file: WriteBehindFile): void {
+    if (this.#isWriteBehind)
       void this.#change('sync', file, async path => (await this.#real(file, path)).sync())
     else this.#realNow(file).syncNow()
   }
 
-  release(file: LateFile): void {
+  release(file: WriteBehindFile): void {
     file.useCount--
     if (file.useCount > 0) return
     file.real?.close()
@@ -359,10 +363,14 @@ export class LateDisk implements Disk {
   }
 
   /** Queues work on a file in the order of its directory. */
-  #change(doing: string, file: LateFile, work: (path: string) => Promise<void>): Promise<void> {
+  #change(
+    doing: string,
+    file: WriteBehindFile,
+    work: (path: string) => Promise<void>,
+  ): Promise<void> {
     file.useCount++
     const { path } = file
-    const done = this.#lanes.run([this.#laneOf(path)], () =>
+    const done = this.#queue.run([this.#keyOf(path)], () =>
       // When the work begins, the disk has the file at this path, even if it has been renamed here since.
       this.#timed(doing, path, () => work(path)),
     )
@@ -371,15 +379,15 @@ export class LateDisk implements Disk {
   }
 
   #run(doing: string, paths: readonly string[], work: () => Promise<void>): Promise<void> {
-    const lanes = new Set(paths.flatMap(path => [path, this.#laneOf(path)]))
-    return this.#lanes.run([...lanes], () => this.#timed(doing, paths[0] ?? '', work))
+    const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
+    return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work))
   }
 
   #timed(doing: string, path: string, work: () => Promise<void>): Promise<void> {
     return this.#watch?.time(doing, path, work) ?? work()
   }
 
-  #laneOf(path: string): string {
+  #keyOf(path: string): string {
     const parent = parentOf(path)
     return parent === this.#root ? path : parent
   }
@@ -396,15 +404,15 @@ export class LateDisk implements Disk {
     return look(places.at(-1) ?? path)
   }
 
-  #realNow(file: LateFile): LaterFile {
+  #realNow(file: WriteBehindFile): AsyncFile {
     file.real ??= this.#whereItIs(file.path, real => this.#disk.open(real))
     return file.real
   }
 
   /** `path` is where the disk has the file at the moment. */
-  async #real(file: LateFile, path = file.path): Promise<LaterFile> {
+  async #real(file: WriteBehindFile, path = file.path): Promise<AsyncFile> {
     if (file.real !== null) return file.real
-    const opened = await this.#disk.openLater(path)
+    const opened = await this.#disk.openAsync(path)
     // A read may have opened it meanwhile.
     if (file.real !== null) opened.close()
     file.real ??= opened
@@ -412,12 +420,12 @@ export class LateDisk implements Disk {
   }
 }
 
-class LateHandle implements DiskFile {
-  readonly #disk: LateDisk
-  readonly #file: LateFile
+class WriteBehindHandle implements DiskFile {
+  readonly #disk: WriteBehindDisk
+  readonly #file: WriteBehindFile
   #isOpen = true
 
-  constructor(disk: LateDisk, file: LateFile) {
+  constructor(disk: WriteBehindDisk, file: WriteBehindFile) {
     this.#disk = disk
     this.#file = file
     file.useCount++
@@ -443,8 +451,8 @@ class LateHandle implements DiskFile {
     return this.#disk.read(this.#open, position, lengthBytes)
   }
 
-  readLater(position: number, lengthBytes: number): Promise<Uint8Array> {
-    return this.#disk.readLater(this.#open, position, lengthBytes)
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#disk.readAsync(this.#open, position, lengthBytes)
   }
 
   truncate(sizeBytes: number): void {
@@ -465,7 +473,7 @@ class LateHandle implements DiskFile {
     this.#disk.release(this.#file)
   }
 
-  get #open(): LateFile {
+  get #open(): WriteBehindFile {
     assert(this.#isOpen, `${this.#file.path} is used after it was closed`)
     return this.#file
   }
@@ -476,7 +484,7 @@ const missing = (doing: string, path: string): ClusterError =>
 
 /** Returns the range to read. The file itself has it up to `landedEnd`, and memory has the rest. */
 function rangeOf(
-  file: LateFile,
+  file: WriteBehindFile,
   position: number,
   lengthBytes: number,
 ): { readonly end: number; readonly landedEnd: number } {
@@ -492,7 +500,7 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
 }
 
 /** Returns null for a disk whose calls never wait for anything. */
-export function lateDiskFor(
+export function writeBehindDiskFor(
   disk: Disk,
   options: {
     readonly root: string
@@ -501,7 +509,7 @@ export function lateDiskFor(
     readonly logEvent: LogEvent
     readonly metrics: MetricsRegistry
   },
-): LateDisk | null {
-  if (!('openLater' in disk)) return null
-  return new LateDisk({ ...options, disk: disk as LaterDisk, watch: new DiskWatch(options) })
+): WriteBehindDisk | null {
+  if (!('openAsync' in disk)) return null
+  return new WriteBehindDisk({ ...options, disk: disk as AsyncDisk, watch: new DiskWatch(options) })
 }

@@ -1,5 +1,5 @@
 import type { StartClusterOptions } from '../index.ts'
-import { type Lender, waitWithin } from './lender.ts'
+import { type ClusterProvider, waitWithin } from './cluster-provider.ts'
 import type { TestCluster } from './test-cluster.ts'
 
 /** The function of a test gets these. */
@@ -43,24 +43,27 @@ const defaultTestMs = 5000
 /** Brokers may take this long to load on a busy machine. */
 export const loadMsMax = 60_000
 
-/** Returns the functions of a runner, each of whose tests takes a cluster from the lender. */
-export function lendingTests({ test, beforeAll, afterAll }: Runner, lender: Lender): ClusterTests {
-  beforeAll(() => lender.load(), loadMsMax)
-  afterAll(() => lender.close())
+/** Returns the functions of a runner, each of whose tests takes a cluster from the provider. */
+export function clusterTests(
+  { test, beforeAll, afterAll }: Runner,
+  provider: ClusterProvider,
+): ClusterTests {
+  beforeAll(() => provider.load(), loadMsMax)
+  afterAll(() => provider.close())
   const testWith = (options: StartClusterOptions): ClusterTest => {
-    lender.announce(options)
+    provider.announce(options)
     const lending =
       (run: Run): RunWithCluster =>
       (name, body, timeoutMs = defaultTestMs) => {
-        run(name, () => runWith({ lender, options, testMs: timeoutMs }, body), timeoutMs)
+        run(name, () => runWith({ provider, options, testMs: timeoutMs }, body), timeoutMs)
       }
     return Object.assign(lending(test), { only: lending(test.only), skip: lending(test.skip) })
   }
   return { test: testWith({}), testWith }
 }
 
-interface Lending {
-  readonly lender: Lender
+interface LeaseRequest {
+  readonly provider: ClusterProvider
   readonly options: StartClusterOptions
   /** How long the test may take. */
   readonly testMs: number
@@ -68,13 +71,13 @@ interface Lending {
 
 /** Runs the function of a test with a cluster, which is given back however it ends. */
 export async function runWith(
-  { lender, options, testMs }: Lending,
+  { provider, options, testMs }: LeaseRequest,
   body: (fixtures: Fixtures) => unknown,
 ): Promise<void> {
-  const loan = await lender.lend(options, waitWithin(testMs))
+  const lease = await provider.acquire(options, waitWithin(testMs))
   try {
-    await body({ cluster: loan.cluster })
+    await body({ cluster: lease.cluster })
   } finally {
-    await loan.end()
+    await lease.end()
   }
 }

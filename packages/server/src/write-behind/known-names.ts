@@ -1,4 +1,4 @@
-import { isBelow, parentOf } from './late-names.ts'
+import { isBelow, parentOf } from './pending-names.ts'
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 

@@ -5,8 +5,8 @@ import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { collectGarbage } from '../src/heap-memory.ts'
-import { Lanes } from '../src/late-disk/lanes.ts'
-import { LateDisk } from '../src/late-disk/late-disk.ts'
+import { KeyedQueue } from '../src/write-behind/keyed-queue.ts'
+import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 
 const root = 'logs'
 const directories = ['logs/a-0', 'logs/b-0', 'logs/c-0']
@@ -18,7 +18,7 @@ function slowDisk(seed: number) {
   const wait = (complete: () => void): void => void waiting.push(complete)
   const disk = new SimDisk({ random, afterSync: wait, afterWork: wait })
   const failures: unknown[] = []
-  const late = new LateDisk({ disk, root, failed: error => failures.push(error) })
+  const late = new WriteBehindDisk({ disk, root, failed: error => failures.push(error) })
   const answerOne = async (): Promise<boolean> => {
     const [next] = waiting.splice(random.between(0, Math.max(0, waiting.length - 1)), 1)
     next?.()
@@ -103,7 +103,7 @@ describe('a late disk', () => {
       const plain = new SimDisk({ random: new Prng(seed) })
       const disks = [late, plain]
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
-      late.beLate()
+      late.startWriteBehind()
       const open = new Map<string, DiskFile[]>()
       const reads: Promise<void>[] = []
       for (let steps = 0; steps < 120; steps++) {
@@ -115,7 +115,7 @@ describe('a late disk', () => {
         const content = contentOf(plain)
         expect(disk.offLoop(() => contentOf(late))).toEqual(content)
         for (const [path, text] of steps % 10 === 0 ? Object.entries(content) : []) {
-          const read = late.readFileLater(path)
+          const read = late.readFileAsync(path)
           reads.push(read.then(bytes => expect(Buffer.from(bytes).toString()).toBe(text)))
         }
         if (random.between(0, 1) === 0) await answerOne()
@@ -133,7 +133,7 @@ describe('a late disk', () => {
     for (let seed = 0; seed < 40; seed++) {
       const { random, disk, late, answerOne } = slowDisk(seed)
       for (const directory of directories) late.makeDirectory(directory)
-      late.beLate()
+      late.startWriteBehind()
       const open = new Map<string, DiskFile[]>()
       const seen = new Map(directories.map(directory => [directory, new Set<string>()]))
       const look = (of: Disk, directory: string): string =>
@@ -161,7 +161,7 @@ describe('a late disk', () => {
     const { disk, late } = slowDisk(1)
     disk.makeDirectory('logs/a-0')
     disk.open('logs/a-0/0.log', { create: true }).close()
-    late.beLate()
+    late.startWriteBehind()
     // This keeps the disk busy, so that the directory moves later.
     late.syncDirectory('logs/a-0')
     late.rename('logs/a-0', 'logs/a-0-delete')
@@ -174,7 +174,7 @@ describe('a late disk', () => {
   test('what comes while a file is written goes with the next write, and is told as written after it', async () => {
     const { disk, late, waiting, answerOne } = slowDisk(1)
     late.makeDirectory(root)
-    late.beLate()
+    late.startWriteBehind()
     const file = late.open(`${root}/a-0`, { create: true })
     const appends: string[] = []
     disk.fault = (operation, path) => {
@@ -197,7 +197,7 @@ describe('a late disk', () => {
   test('after a failure nothing is told as written, and nothing more is done', async () => {
     const { disk, late, failures, answerOne } = slowDisk(2)
     late.makeDirectory(root)
-    late.beLate()
+    late.startWriteBehind()
     const file = late.open(`${root}/a`, { create: true })
     disk.fault = operation => (operation === 'append' ? 'DISK_FULL' : null)
     file.append([Buffer.from('x')])
@@ -231,7 +231,7 @@ describe('checkpoints on a late disk', () => {
       const logs = open(late)
       logs.create({ ...identity, config }).appendAsLeader(encodeBatch({ records }), 0)
       logs.checkpointHighWatermarks([{ ...identity, offset: 1 }])
-      late.beLate()
+      late.startWriteBehind()
       // The next checkpoint waits for this work in another directory.
       late.makeDirectory('logs/b-0')
       for (let count = 0; count < 20; count++) late.syncDirectory('logs/b-0')
@@ -249,7 +249,7 @@ describe('checkpoints on a late disk', () => {
     for (let seed = 0; seed < 10; seed++) {
       const { disk, late, answerOne } = slowDisk(seed)
       const logs = open(late)
-      late.beLate()
+      late.startWriteBehind()
       const log = logs.create({ ...identity, config })
       for (let count = 0; count < 3; count++) log.appendAsLeader(encodeBatch({ records }), 0)
       log.roll()
@@ -268,7 +268,7 @@ describe('checkpoints on a late disk', () => {
 
 test('nothing keeps the unfinished work of a failed disk in memory', async () => {
   const unfinished = new WeakRef(
-    new Lanes(() => {}).run(['a'], () => Promise.reject(new Error('the disk is full'))),
+    new KeyedQueue(() => {}).run(['a'], () => Promise.reject(new Error('the disk is full'))),
   )
   await collectGarbage('regular')
   expect(unfinished.deref()).toBeUndefined()
@@ -279,12 +279,12 @@ test('the time of a file is asked for after the rename that gives it its name', 
   late.makeDirectory('logs/a-0')
   late.writeFileAtomic('logs/a-0/old.log', new Uint8Array(1))
   Object.assign(disk, {
-    modifiedAtMsLater: (path: string) => Promise.resolve(disk.exists(path) ? 7 : null),
+    modifiedAtMsAsync: (path: string) => Promise.resolve(disk.exists(path) ? 7 : null),
   })
-  late.beLate()
+  late.startWriteBehind()
   late.writeFileAtomic('logs/a-0/earlier.log', new Uint8Array(1))
   late.rename('logs/a-0/old.log', 'logs/a-0/new.log')
-  const modifiedAtMs = late.modifiedAtMsLater('logs/a-0/new.log')
+  const modifiedAtMs = late.modifiedAtMsAsync('logs/a-0/new.log')
   while (await answerOne());
   expect(await modifiedAtMs).toBe(7)
 })

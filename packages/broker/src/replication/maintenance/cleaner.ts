@@ -34,7 +34,7 @@ export class Cleaner {
       const pass = this.#guarded(partition, () => this.#begin(partition))
       if (pass === null) continue
       if (pass instanceof Promise) {
-        void this.#guardedLater(partition, () => pass.then(() => at)).then(next =>
+        void this.#guardedAsync(partition, () => pass.then(() => at)).then(next =>
           this.#after(0, () => this.#clean(partitions, next ?? at + 1)),
         )
         return
@@ -56,7 +56,7 @@ export class Cleaner {
   }
 
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
-    void this.#guardedLater(partition, () => pass.stepLater()).then(hasMore =>
+    void this.#guardedAsync(partition, () => pass.stepAsync()).then(hasMore =>
       this.#after(0, hasMore === true ? () => this.#step(pass, partition, next) : next),
     )
   }
@@ -69,7 +69,7 @@ export class Cleaner {
     }
   }
 
-  async #guardedLater<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
+  async #guardedAsync<T>(partition: Partition, work: () => Promise<T>): Promise<T | null> {
     try {
       return partition.failure ? null : await work()
     } catch (error) {
