@@ -2,7 +2,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { AssertionError, concatBytes, type NodeId, Prng } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
-import { apis, encodeRequest } from '@trimaran/protocol'
+import { SimDisk } from '@trimaran/log/testing'
+import { apis, encodeBatch, encodeRequest } from '@trimaran/protocol'
 import type { QuorumStore } from '@trimaran/raft'
 import { loadConfig } from '../src/config/server-config.ts'
 import { ClosableContext } from '../src/listener/kafka-connection.ts'
@@ -25,6 +26,7 @@ class World {
     settings: Record<string, string> = {},
     storeOf = (store: QuorumStore): QuorumStore => store,
     medium = new MemoryQuorumStore(),
+    disk = new MemoryDisk(),
   ) {
     this.medium = medium
     const { durable, store } = this.medium.open()
@@ -46,7 +48,7 @@ class World {
       },
       clock: this.clock,
       random: new Prng(1),
-      disk: new MemoryDisk(),
+      disk,
       durable,
       store: storeOf(store),
       links: {
@@ -196,4 +198,57 @@ test('a stop that is under way when the node halts comes to its end', async () =
   const stopped = world.node.shutdown()
   world.node.halt()
   await expect(Promise.race([stopped.then(() => 'ended'), world.run(500)])).resolves.toBe('ended')
+})
+
+/** Gives a disk and its files the method names of 0.1.0, and notes which of those are called. */
+function spelledAsFormerly(diskOrFile, called) {
+  const present = key => String(key).replace(/Later$/, 'Async')
+  const wrap = result =>
+    result instanceof Promise ? result.then(wrap) : spelledAsFormerly(result, called)
+  return new Proxy(diskOrFile, {
+    has: (target, key) => !String(key).endsWith('Async') && present(key) in target,
+    get(target, key) {
+      const value = String(key).endsWith('Async') ? undefined : target[present(key)]
+      if (typeof value !== 'function') return value
+      return (...args) => {
+        called.add(key)
+        const result = value.apply(target, args)
+        return String(key).startsWith('open') ? wrap(result) : result
+      }
+    },
+  })
+}
+
+test('a node stores records on a disk that was written against 0.1.0', async () => {
+  const called = new Set()
+  const disk = spelledAsFormerly(new SimDisk({ random: new Prng(1) }), called)
+  const world = await new World({}, undefined, undefined, disk).started()
+  const topic = { name: 'a', partitionCount: 1, replicationFactor: 1, assignments: [], configs: [] }
+  void world.node.controllerChannel.request('createTopics', {
+    validateOnly: false,
+    topics: [topic],
+  })
+  await world.run(100)
+  const records = encodeBatch({
+    records: [{ key: null, value: new Uint8Array(1), timestampMs: 0 }],
+  })
+  const request = encodeRequest(
+    apis.produce,
+    9,
+    { correlationId: 1, clientId: 'test' },
+    {
+      transactionalId: null,
+      acks: -1,
+      timeoutMs: 1000,
+      topicData: [{ name: 'a', partitionData: [{ index: 0, records }] }],
+    },
+  )
+  void world.node.handle(
+    new ClosableContext(1, 'PLAINTEXT', '127.0.0.1'),
+    concatBytes(request).subarray(4),
+  )
+  await world.run(100)
+  expect(world.fatal).toEqual([])
+  expect(world.node.status().partitions).toMatchObject([{ local: { highWatermark: 1 } }])
+  expect(called).toContain('appendLater')
 })
