@@ -6,7 +6,6 @@ import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, NodeId, Random } from '@trimaran/common'
-import type { DiskSpaceOptions } from './disk-space.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
@@ -188,7 +187,9 @@ async function open(
     onFatal: die,
   })
   const node = host.start(config.voters)
-  await watchMemoryAndDisk(random, { metrics: node.metrics, logEvent, volume: () => host.volume() })
+  const { DiskSpace } = await import('./disk-space.ts')
+  new DiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() }).watch()
+  if (config.tunesV8) await tuneV8(random)
   logEvent('info', 'node started', {
     clusterId,
     endpoints: host.endpoints.map(
@@ -233,18 +234,11 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
   onHttp?.({ host: httpListener.host, port })
 }
 
-async function watchMemoryAndDisk(random: Random, disk: DiskSpaceOptions): Promise<void> {
-  const [{ letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet }, { DiskSpace }, { ProgramCache }] =
-    await Promise.all([
-      import('./heap-memory.ts'),
-      import('./disk-space.ts'),
-      import('./program-cache.ts'),
-    ])
+async function tuneV8(random: Random): Promise<void> {
+  const { letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet } = await import('./heap-memory.ts')
   letHeapGrow()
   optimizeEarly()
   releaseMemoryWhenQuiet(random)
-  new DiskSpace(disk).watch()
-  new ProgramCache().watch()
 }
 
 /** A node that joins a cluster cannot make up an id: the cluster would refuse it. */

@@ -167,3 +167,22 @@ test('a node that joins a cluster needs its id, and is a broker of it then', asy
     .toEqual([1, 4])
   client.close()
 })
+
+test.each([
+  [{}, true],
+  [{ KAFKA_V8_TUNING: 'false' }, false],
+])('with the environment %j a node changes flags of V8: %s', async (environment, isChanged) => {
+  // The tag is derived from V8's flags.
+  const prelude = `
+    const { cachedDataVersionTag: tag } = await import('node:v8')
+    const before = tag()
+    process.on('SIGUSR2', () => console.log(JSON.stringify({ msg: 'flags', isChanged: tag() !== before })))`
+  const node = new NodeProcess(
+    { ...anyPorts, 'log.dirs': join(scratch, `v8-${isChanged}`) },
+    environment,
+    prelude,
+  )
+  await node.logged('node started')
+  node.child.kill('SIGUSR2')
+  expect(await node.logged('flags')).toMatchObject({ isChanged })
+})

@@ -14,6 +14,7 @@ test.faults | boolean | false | R |  | Lets any process on this machine fail the
 test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
 test.transaction.first.epoch | int | 0 | R | 0..32766 | The epoch with which a new transactional id begins, so that tests reach the last one soon.
 test.transaction.version | int | 2 | R | 0..2 | The finalized level of transaction.version, for tests of older clusters' protocol. All nodes need the same.
+v8.tuning | boolean | true | R |  | Whether a node in a process of its own sets V8's flags and starts garbage collections itself.
 `,
   'broker',
 )

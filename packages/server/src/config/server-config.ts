@@ -30,6 +30,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly logLevel: LogLevel | 'silent'
   /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
   readonly properties: ReadonlyMap<string, string>
+  /** The node sets V8's flags and starts collections of its own (heap-memory.ts). */
+  readonly tunesV8: boolean
   /** The node can be failed on command (faults/). */
   readonly testFaults: boolean
   /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
@@ -104,6 +106,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     limits: limitsOf(settings),
     ...testSettingsOf(settings),
     logLevel: logLevelOf(settings),
+    tunesV8: settings.boolean('v8.tuning'),
     properties,
     initialTopics: parseInitialTopics(
       fromEnvironment.createTopics,

@@ -21,14 +21,18 @@ export class NodeProcess {
   stderr = ''
   #waiting: { msg: string; resolve: (line: Line) => void }[] = []
 
-  constructor(overrides: Record<string, string>, environment: Record<string, string> = {}) {
+  constructor(
+    overrides: Record<string, string>,
+    environment: Record<string, string> = {},
+    prelude = '',
+  ) {
     const module = JSON.stringify(new URL('../../src/run-node.ts', import.meta.url).href)
     const options = JSON.stringify({
       configFile: overrides['file'] ?? null,
       overrides: { ...overrides, file: undefined },
       environment,
     })
-    const script = `const { runNode } = await import(${module}); await runNode(${options})`
+    const script = `${prelude}; const { runNode } = await import(${module}); await runNode(${options})`
     this.child = spawn(process.execPath, ['--input-type=module', '-e', script], {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
