@@ -1,19 +1,29 @@
+import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Address } from './client.ts'
 
 export interface BenchOptions {
+  /** The measurements to take; empty means a whole run. */
   readonly only: readonly string[]
+  /** False if the results are those of the saved samples. */
+  readonly isMeasuring: boolean
+  /** True if the measurements go into the saved samples of an earlier run. */
+  readonly isRepeat: boolean
+  /** The file of the samples, or null if they are not saved. */
+  readonly samples: string | null
   readonly rounds: Rounds
   /** The brokers of another cluster to measure in the same run, or null if there is none. */
   readonly beside: readonly Address[] | null
   /** A shell command that starts, stops and kills the nodes of that cluster; null means that it just runs. */
   readonly besideControl: string | null
+  /** The software of that cluster, for the conditions; null means that it is not said. */
+  readonly besideName: string | null
   /** A shell command that runs kafka-producer-perf-test; null means that there is none. */
   readonly perfTest: string | null
   /** The loads of `sustained`. */
   readonly loads: readonly LoadName[]
   readonly json: boolean
-  readonly readme: boolean
+  readonly writesPages: boolean
   readonly help: boolean
 }
 
@@ -27,16 +37,26 @@ export interface Rounds {
   readonly of: ReadonlyMap<string, number>
 }
 
+/** Git ignores this file. */
+const usualSamples = join(import.meta.dirname, 'samples.json')
+
 export class UsageError extends Error {
   override readonly name = 'UsageError'
 }
 
 export function parseOptions(args: readonly string[], names: readonly string[]): BenchOptions {
   const { values } = parse(args)
-  const only = (values.only ?? []).flatMap(list => list.split(',')).filter(name => name !== '')
-  for (const name of only) assertMeasured(name, names)
-  if (values.readme === true && only.length > 0)
-    throw new UsageError('--readme takes a whole run, without --only.')
+  const only = namesFrom(values.only, names)
+  const again = namesFrom(values.again, names)
+  const { readme = false, pages = false } = values
+  if (only.length > 0 && (readme || again.length > 0))
+    throw new UsageError(
+      '--only begins a run of its own. --readme takes a whole run, and --again repeats a part of it.',
+    )
+  if (pages && (readme || only.length > 0 || again.length > 0))
+    throw new UsageError(
+      '--pages measures nothing, so it goes without --readme, --only and --again.',
+    )
   const besideControl = values['beside-control'] ?? null
   if (besideControl !== null && values.beside === undefined)
     throw new UsageError(
@@ -45,16 +65,27 @@ export function parseOptions(args: readonly string[], names: readonly string[]):
   if (besideControl?.trim() === '')
     throw new UsageError('--beside-control takes a shell command, and it is empty.')
   return {
-    only,
+    only: [...only, ...again],
+    isMeasuring: !pages,
+    isRepeat: again.length > 0,
+    samples: values.samples ?? (readme || pages || again.length > 0 ? usualSamples : null),
     rounds: roundsFrom(values.rounds, names),
     beside: values.beside === undefined ? null : values.beside.split(',').map(addressOf),
     besideControl,
+    besideName: values['beside-name'] ?? null,
     perfTest: values['perf-test'] ?? null,
     loads: values.loads?.split(',').map(loadNamed) ?? loadNames,
     json: values.json ?? false,
-    readme: values.readme ?? false,
+    writesPages: readme || pages,
     help: values.help ?? false,
   }
+}
+
+/** Parses the lists of an option that names measurements. One that is given must name some. */
+function namesFrom(lists: readonly string[] | undefined, names: readonly string[]): string[] {
+  const named = (lists ?? []).flatMap(list => list.split(','))
+  for (const name of named) assertMeasured(name, names)
+  return named
 }
 
 function loadNamed(name: string): LoadName {
@@ -103,13 +134,17 @@ function parse(args: readonly string[]) {
       args: [...args],
       options: {
         only: { type: 'string', multiple: true },
+        again: { type: 'string', multiple: true },
+        samples: { type: 'string' },
         rounds: { type: 'string' },
         beside: { type: 'string' },
         'beside-control': { type: 'string' },
+        'beside-name': { type: 'string' },
         'perf-test': { type: 'string' },
         loads: { type: 'string' },
         json: { type: 'boolean' },
         readme: { type: 'boolean' },
+        pages: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },
     })
@@ -125,10 +160,11 @@ export function usage(
   return `Measures Trimaran from outside, over its own raw Kafka connections, on a cluster that it starts itself.
 
   node test-cluster/bench/main.ts [--only NAME,…] [--rounds N,NAME=N,…] [--beside HOST:PORT,… [--beside-control COMMAND]]
-                           [--perf-test COMMAND] [--loads NAME,…] [--json] [--readme]
+                           [--beside-name TEXT] [--perf-test COMMAND] [--loads NAME,…] [--json]
+                           [--readme] [--again NAME,…] [--pages] [--samples FILE]
 
   --only NAME,…    some of the measurements instead of all
-  --loads NAME,…   some of the loads of sustained, five minutes each: ${loadNames.join(', ')}
+  --loads NAME,…   some of the loads of sustained: ${loadNames.join(', ')}
   --rounds N,NAME=N,…
                    instead of each measurement's own number of rounds; N of all, NAME=N of one
   --beside HOST:PORT,…
@@ -137,16 +173,24 @@ export function usage(
   --beside-control COMMAND
                    how that cluster is started and stopped: a shell command in which {} is replaced by one of
                      up              starts all nodes and returns when they listen, on empty directories if there are none
+                     up --nodes 1    the same with only the first node, as a cluster of its own
                      down --wipe     stops all nodes and removes their data
                      kill N, start N SIGKILL to node N, start it again
                    (without {} they go to the end). With it start, memory and fail-over are measured on both, and one
                    cluster is down while the other is measured. It is left stopped and wiped; one that holds topics at
                    the beginning is refused. Without it the cluster has to run, and those figures are ours alone
+  --beside-name TEXT
+                   the software of that cluster, as the conditions name it: 'Apache Kafka 4.3.1'
   --perf-test COMMAND
                    how kafka-producer-perf-test is called here, for a second opinion on produce; kcat gives another if it
                    is installed
   --json           one JSON document instead of the table, with every sample
-  --readme         also rewrite the figures in docs/benchmarks.md (a whole run of about a quarter of an hour, with --beside 45 minutes)
+  --readme         a whole run that saves its samples and rewrites the figures of docs/benchmarks.md and README.md
+                   (about 18 minutes, with --beside 35)
+  --again NAME,…   repeats these measurements into the saved samples, which must be of this commit and machine
+  --pages          rewrites the two pages from the saved samples, and measures nothing
+  --samples FILE   where samples are saved after each measurement (test-cluster/bench/samples.json for the three
+                   options above); a new run keeps those of the last one as FILE.old
 
 Measurements:
 ${measurements.map(({ name, title }) => `  ${name.padEnd(width)}  ${title}`).join('\n')}
@@ -155,9 +199,10 @@ Examples:
   $ npm run bench
   $ npm run bench -- --only failover --rounds 5
   $ npm run bench -- --rounds 1,hostile=3
+  $ npm run bench -- --readme --again latency
   $ npm run bench -- --only throughput --beside localhost:19092,localhost:19093,localhost:19094
   $ npm run bench -- --beside localhost:19092,localhost:19093,localhost:19094 \\
-      --beside-control './apache-kafka {} --dir /tmp/kafka --port 19092 --heap 1g'
+      --beside-control './my-kafka.sh {}'
   $ node test-cluster/bench/main.ts --only start,in-process --json | jq .measurements
 
 Ports 25000–27999 and a directory in the system's temporary folder are used and given back.

@@ -1,6 +1,6 @@
 /** The Kafka cluster that ours is compared with. A command of the user's starts and stops it. */
 import { spawn } from 'node:child_process'
-import type { Address } from './client.ts'
+import { brokersOf, type Address } from './client.ts'
 import { factsOf, topicNames, untilHealthy, type Cluster, type ClusterFacts } from './cluster.ts'
 import { ageMsOf, pidsOf, processesAt, type Processes } from './processes.ts'
 import { warmUp } from './warm-up.ts'
@@ -21,6 +21,9 @@ export class BesideCluster implements Cluster {
   #isWarm = false
   /** True once the bench has started the cluster and found it empty, so that it may wipe it. */
   #isOwned = false
+  #nodeIds: readonly number[] = []
+  /** True from `up` to `down`. */
+  #isUp = false
 
   constructor(addresses: readonly Address[], control: string | null) {
     this.addresses = addresses
@@ -42,7 +45,7 @@ export class BesideCluster implements Cluster {
    * wiped.
    */
   async describe(): Promise<ClusterFacts> {
-    if (this.isControlled) await this.#run('up')
+    if (this.isControlled) await this.#up()
     await untilHealthy(this.addresses)
     const facts = await factsOf(this.addresses)
     if (facts.brokerCount !== this.addresses.length)
@@ -54,6 +57,7 @@ export class BesideCluster implements Cluster {
       throw new Error(
         `the cluster beside holds topics (${held.slice(0, 3).join(', ')}${held.length > 3 ? ', …' : ''}), and the bench wipes it: empty it first (down --wipe), or leave --beside-control out`,
       )
+    this.#nodeIds = [...(await brokersOf(this.addresses)).keys()].toSorted((a, b) => a - b)
     this.#isOwned = this.isControlled
     const processes = await this.processes()
     this.#whyHidden = 'why' in processes ? processes.why : null
@@ -67,14 +71,28 @@ export class BesideCluster implements Cluster {
   async launch(): Promise<void> {
     if (!this.isControlled) return
     await this.stop()
-    await this.#run('up')
+    await this.#up()
+  }
+
+  /** Starts the first node as a cluster of its own, and returns its address. */
+  async launchSingleNode(): Promise<readonly Address[]> {
+    const addresses = this.addresses.slice(0, 1)
+    await this.stop()
+    await this.#up('up --nodes 1')
+    await untilHealthy(addresses)
+    const { brokerCount } = await factsOf(addresses)
+    if (brokerCount !== 1) throw new Error(`\`up --nodes 1\` has started ${brokerCount} brokers`)
+    return addresses
   }
 
   /** Makes sure that the cluster runs and is warm, because the speed of a cold JVM says nothing. */
   async ensureWarm(): Promise<void> {
     if (this.isControlled && !this.#isWarm) await this.launch()
+    // If the cluster turns out broken, the next measurement gets a new one.
+    const wasWarm = this.#isWarm
+    this.#isWarm = false
     await untilHealthy(this.addresses)
-    if (!this.#isWarm) await warmUp(this.addresses)
+    if (!wasWarm) await warmUp(this.addresses, 'beside')
     this.#isWarm = true
   }
 
@@ -98,7 +116,16 @@ export class BesideCluster implements Cluster {
   /** Stops and wipes the cluster, but only if that is the bench's to do. */
   async stop(): Promise<void> {
     this.#isWarm = false
-    if (this.#isOwned) await this.#run('down --wipe')
+    if (!this.#isOwned || !this.#isUp) return
+    // An orderly stop waits for a quorum that is stopping, too. A node that is down already may make `kill` fail.
+    for (const nodeId of this.#nodeIds) await this.kill(nodeId).catch(() => null)
+    await this.#run('down --wipe')
+    this.#isUp = false
+  }
+
+  #up(verb = 'up'): Promise<void> {
+    this.#isUp = true
+    return this.#run(verb)
   }
 
   /** Runs the user's command in a session of its own, so that Ctrl-C in the terminal reaches the bench alone. */

@@ -75,16 +75,20 @@ export const untilGiven = <T>(
 export interface NewTopic {
   readonly name: string
   readonly partitions?: number
+  readonly replicationFactor?: number
   /** The replicas of its only partition, the leader first; the controller places them unless told. */
   readonly replicas?: readonly number[]
-  /** Settings besides min.insync.replicas=2. */
+  /** Settings besides min.insync.replicas, which is 2 if there are that many replicas. */
   readonly configs?: Readonly<Record<string, string>>
 }
 
 /** Creates a topic. Repeats the request until the cluster has enough brokers for it. */
 export async function createTopic(connection: KafkaConnection, topic: NewTopic): Promise<void> {
-  const { name, partitions = 1, replicas } = topic
-  const configs = { 'min.insync.replicas': '2', ...topic.configs }
+  const { name, partitions = 1, replicationFactor = 3, replicas } = topic
+  const configs = {
+    'min.insync.replicas': String(Math.min(2, replicationFactor)),
+    ...topic.configs,
+  }
   let refusal = ''
   await untilGiven(`topic ${name} is created`, async () => {
     const response = await connection.request(apis.createTopics, {
@@ -92,7 +96,7 @@ export async function createTopic(connection: KafkaConnection, topic: NewTopic):
         {
           name,
           numPartitions: replicas === undefined ? partitions : -1,
-          replicationFactor: replicas === undefined ? 3 : -1,
+          replicationFactor: replicas === undefined ? replicationFactor : -1,
           assignments:
             replicas === undefined ? [] : [{ partitionIndex: 0, brokerIds: [...replicas] }],
           configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),

@@ -1,13 +1,21 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { megabytesPerSecond, partitionCount, produceTo, withTopic } from './load.ts'
+import {
+  megabytesPerSecond,
+  partitionCount,
+  produceTo,
+  withTopic,
+  type ProduceLoad,
+} from './load.ts'
+import type { Address } from './client.ts'
 import type { Figure } from './figures.ts'
 import type { BenchContext, Measurement } from './measurement.ts'
 import { besideNote, figureOf, inRunningTurns, withRunning } from './running.ts'
 
-const usualRounds = 2
-const warmUpMs = 2_000
-const durationMs = 6_000
+const usualRounds = 1
+/** No earlier load has made a JVM compile the code that unpacks batches. */
+const warmUpMs = 8_000
+const durationMs = 5_000
 const batchBytes = 64 * 1024
 const codecs = ['lz4', 'zstd'] as const
 const payloadLines = 1_000
@@ -26,20 +34,12 @@ export const compression: Measurement = {
       for (const codec of codecs) {
         const turns = await inRunningTurns(clusters, rounds, async (cluster, at) => {
           const topic = `compression-${codec}-${at}-${process.pid}`
-          const produced = await withTopic(cluster.addresses, topic, () =>
-            produceTo(cluster.addresses, topic, {
-              compression: codec,
-              payloadFile,
-              batchBytes,
-              warmUpMs,
-              durationMs,
-            }),
-          )
-          const megabytes = megabytesPerSecond(produced)
+          const load = { compression: codec, payloadFile, warmUpMs, durationMs }
+          const megabytes = await compressedRate(cluster.addresses, topic, load)
           context.progress(`${codec} ${at}/${rounds}${cluster.label}: ${megabytes.toFixed(0)} MB/s`)
           return megabytes
         })
-        const name = `produce, ${codec}, acks=all, idempotent: payload`
+        const name = `produce, ${codec}`
         all.push(
           figureOf(
             turns,
@@ -52,13 +52,23 @@ export const compression: Measurement = {
     })
     return {
       figures,
-      settings: `MB of values before compression, JSON records of about 1 KB in batches of ${batchBytes / 1024} KiB compressed beforehand; else as throughput, ${partitionCount} partitions, ${durationMs / 1000} s after ${warmUpMs / 1000} s.${besideNote(context)}`,
+      settings: `MB of values before compression, JSON records of about 1 KB in batches of ${batchBytes / 1024} KiB compressed beforehand; else as \`throughput\`, ${partitionCount} partitions, ${durationMs / 1000} s after ${warmUpMs / 1000} s.${besideNote(context)}`,
     }
   },
 }
 
+/** Produces compressed batches to a topic of their own, and returns the MB of values per second. */
+export async function compressedRate(
+  addresses: readonly Address[],
+  topic: string,
+  load: ProduceLoad,
+): Promise<number> {
+  const produce = () => produceTo(addresses, topic, { ...load, batchBytes })
+  return megabytesPerSecond(await withTopic(addresses, topic, produce))
+}
+
 /** Writes orders as a shop would log them, with names that repeat and numbers that do not. */
-function writePayload({ directory }: BenchContext): string {
+export function writePayload({ directory }: BenchContext): string {
   const path = join(directory, 'orders.jsonl')
   const line = (order: number): string => {
     const items = Array.from({ length: lineItems }, (_, at) => ({

@@ -15,6 +15,8 @@ export interface Conditions {
   readonly loadBefore: number
   /** The cluster beside ours; absent means that there is none. No response tells which software it runs. */
   readonly beside?: ClusterFacts
+  /** What --beside-name says that it runs. */
+  readonly besideName?: string
 }
 
 export function readConditions(root: string): Conditions {

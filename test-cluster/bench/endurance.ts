@@ -105,7 +105,7 @@ function figuresOf(bursts: readonly Burst[], keptBytes: number): Figure[] {
   return [
     {
       name: `throughput with ${(logBytes / 1e9).toFixed(0)} GB of log, of that with 1 GB`,
-      unit: 'times',
+      unit: 'share',
       samples: [rateOf(large) / rateOf(small)],
       must: [{ of: 'median', atLeast: 0.9 }],
     },
@@ -153,7 +153,7 @@ async function besideOldReads(
 
 const reading = (samples: readonly number[]): Figure => ({
   name: 'throughput beside a consumer that reads old records at full speed, of that alone',
-  unit: 'times',
+  unit: 'share',
   samples,
   must: [{ of: 'median', atLeast: 0.75 }],
 })

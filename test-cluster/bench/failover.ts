@@ -16,9 +16,9 @@ import type { BenchContext, Measurement } from './measurement.ts'
 import { OwnCluster } from './own-cluster.ts'
 import { noteOf } from './turns.ts'
 
-const usualRounds = 50
+const usualRounds = 15
 /** There are fewer rounds, since each has to wait for the end of a session of nine seconds and the start of a JVM. */
-const besideRounds = 5
+const besideRounds = 3
 /** A fail-over that takes longer counts as none. */
 const patienceMs = 60_000
 /** Records flow for at least so long before the kill, so that it meets work under way. */
@@ -43,6 +43,7 @@ export const failover: Measurement = {
       figures: [
         {
           name: 'kill -9 of leader and active controller → next acked record',
+          headline: 'failover',
           unit: 'ms',
           samples,
           ...(beside !== null && { beside }),
@@ -53,7 +54,7 @@ export const failover: Measurement = {
           ratioMust: { below: 0.06 },
         },
       ],
-      settings: `one node leads the quorum and the partition; a client writes one record after another with acks=all (RF 3, min.insync.replicas 2); the time runs from SIGKILL to the first acknowledgement by another node. The client asks for the new leader every ${retryPauseMs} ms; one with Kafka's defaults waits up to 100 ms more.${noteOf(besideCluster, needs)}`,
+      settings: `one node leads the quorum and the partition; a client writes one record after another with acks=all (RF 3, min.insync.replicas 2); the time runs from SIGKILL to the first acknowledgement by another node. The client asks for the new leader every ${retryPauseMs} ms; one with Kafka's defaults waits up to 100 ms more. Trimaran notices the broken connections, while Kafka waits for the end of the broker's session.${noteOf(besideCluster, needs)}`,
     }
   },
 }

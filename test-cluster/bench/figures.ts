@@ -1,4 +1,5 @@
 /** A figure has the samples of a measurement, their unit, and the bounds that they must keep. */
+import type { HeadlineKey } from './subjects.ts'
 
 export type Unit =
   | 'ms'
@@ -9,6 +10,7 @@ export type Unit =
   | 'per s'
   | 'cores'
   | 'times'
+  | 'share'
   | 'simulated s per s'
 
 /** A promise about one statistic of the samples. */
@@ -23,6 +25,10 @@ export type Statistic = 'median' | 'max' | 'min'
 
 export interface Figure {
   readonly name: string
+  /** Figures of one group share a table, whose title this is. */
+  readonly group?: string
+  /** The row of the first table of docs/benchmarks.md that shows this figure. */
+  readonly headline?: HeadlineKey
   readonly unit: Unit
   /** There is one sample per round, in order, and at least one. */
   readonly samples: readonly number[]
@@ -33,6 +39,10 @@ export interface Figure {
   /** This bound applies only if a second cluster was measured. */
   readonly ratioMust?: RatioMust
 }
+
+/** Returns the name that tells a figure from all others of its measurement. */
+export const labelOf = ({ group, name }: Figure): string =>
+  group === undefined ? name : `${group}: ${name}`
 
 export interface Summary {
   readonly median: number
@@ -72,6 +82,26 @@ export function holds(must: Must, summary: Summary): boolean {
 /** Returns our median divided by that of the cluster beside, or null if there is no such cluster. */
 export function ratio({ samples, beside }: Figure): number | null {
   return beside === undefined ? null : median(samples) / median(beside)
+}
+
+const isMoreBetter: Readonly<Record<Unit, boolean>> = {
+  ms: false,
+  KB: false,
+  MB: false,
+  'MB/s': true,
+  'records/s': true,
+  'per s': true,
+  cores: false,
+  times: false,
+  share: true,
+  'simulated s per s': true,
+}
+
+/** Returns how many times better our median is than that of the cluster beside: below 1 if it is worse. */
+export function advantage(figure: Figure): number | null {
+  const value = ratio(figure)
+  if (value === null) return null
+  return isMoreBetter[figure.unit] ? value : 1 / value
 }
 
 /** Returns whether the ratio keeps its bound, or null if there is no bound or no second cluster. */

@@ -2,7 +2,7 @@ import { megabytesPerSecond, partitionCount, produceTo, withTopic } from './load
 import type { Measurement } from './measurement.ts'
 import { withRunning } from './running.ts'
 
-const usualRounds = 3
+const usualRounds = 2
 /** With three brokers these producers have 33 connections. */
 const producers = 11
 const valueBytes = 1024
@@ -39,12 +39,12 @@ export const fsync: Measurement = {
       figures: [
         {
           name: 'throughput with fsync before the ack (flush.messages=1), of that without',
-          unit: 'times',
+          unit: 'share',
           samples: shares,
           must: [{ of: 'median', atLeast: 0.5 }],
         },
       ],
-      settings: `1 KiB records in batches of ${batchBytes / 1024} KiB, ${partitionCount} partitions, ${producers} producers with a connection to each broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s, in turns.`,
+      settings: `1 KiB records in batches of ${batchBytes / 1024} KiB, ${partitionCount} partitions, ${producers} producers with a connection to each broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s, with and without by turns.`,
     }
   },
 }

@@ -3,7 +3,7 @@ import { runEndToEnd } from 'trimaran/perf'
 import type { Address } from './client.ts'
 import { untilHealthy } from './cluster.ts'
 import type { Figure } from './figures.ts'
-import { abuses, workMb, type Abuse, type Series } from './hostile/abuses.ts'
+import { abuses, type Abuse, type Series } from './hostile/abuses.ts'
 import { startAbuser } from './hostile/abuser-process.ts'
 import { metricsOf, valueOf } from './hostile/scrape.ts'
 import { bootstrapOf, makeTopic } from './load.ts'
@@ -11,7 +11,7 @@ import type { BenchContext, Measurement } from './measurement.ts'
 import { fillCompileCache, OwnCluster } from './own-cluster.ts'
 import { peakMegabytes, residentMegabytes, watchPeaks } from './processes.ts'
 
-const usualRounds = 3
+const usualRounds = 2
 /** The load of the well-behaved client. */
 const recordsPerSecond = 500
 const recordBytes = 200
@@ -46,35 +46,36 @@ export const hostile: Measurement = {
     const figures: Figure[] = []
     for (const abuse of abuses)
       figures.push(...figuresOf(abuse, await measureAbuse(context, abuse, rounds)))
-    const bounds = abuses.map(
-      ({ words, growthMaxMb, growthWhy }) => `${words} ${growthMaxMb} MB (${growthWhy})`,
-    )
     return {
       figures,
-      settings: `each abuse on a cluster of its own and from a process of its own, to another topic than the client's. The client: ${recordsPerSecond} records/s of ${recordBytes} B by a schedule, acks=all, RF 3, one consumer; ${durationMs / 1_000} s after ${warmUpMs / 1_000} s of the same, alone and beside in turns; each sample is the p99 beside divided by that alone just before. Cluster, client and abuser share the processors. RSS of the three nodes may grow by ${bounds.join(', ')}, of which ${workMb} MB are for the work itself. Each must show in /metrics: ${abuses.map(({ words, series }) => `${words} as ${series.name}`).join(', ')}.`,
+      settings: `each abuse on a cluster of its own and from a process of its own, to another topic than the client's. The client: ${recordsPerSecond} records/s of ${recordBytes} B by a schedule, acks=all, RF 3, one consumer; ${durationMs / 1_000} s after ${warmUpMs / 1_000} s of the same, alone and beside in turns; each sample is the p99 beside divided by that alone just before. Cluster, client and abuser share the processors. Each abuse must also show in /metrics. \`test-cluster/bench/hostile/abuses.ts\` names the series, and gives the arithmetic of each bound of memory.`,
     }
   },
 }
 
 export function figuresOf(abuse: Abuse, rounds: readonly HostileRound[]): readonly Figure[] {
   const { words, growthMaxMb } = abuse
+  const name = `beside ${words}`
   const timesOf = (pick: (each: Percentiles) => number): readonly number[] =>
     rounds.map(({ alone, beside }) => pick(beside) / pick(alone))
   return [
     {
-      name: `beside ${words}: acknowledgement p99`,
+      group: 'acknowledgement p99, of that alone',
+      name,
       unit: 'times',
       samples: timesOf(({ ackMs }) => ackMs),
       must: [{ of: 'median', below: 2 }],
     },
     {
-      name: `beside ${words}: end-to-end p99`,
+      group: 'end-to-end p99, of that alone',
+      name,
       unit: 'times',
       samples: timesOf(({ endToEndMs }) => endToEndMs),
       must: [{ of: 'median', below: 2 }],
     },
     {
-      name: `beside ${words}: peak RSS above that alone`,
+      group: 'peak RSS above that alone',
+      name,
       unit: 'MB',
       samples: rounds.map(({ aloneMb, peakMb }) => peakMb - aloneMb),
       must: [{ of: 'max', below: growthMaxMb }],

@@ -2,13 +2,14 @@ import { runEndToEnd, type EndToEndReport } from 'trimaran/perf'
 import type { Figure } from './figures.ts'
 import { bootstrapOf, partitionCount, withTopic } from './load.ts'
 import type { Measurement } from './measurement.ts'
-import { besideNote, figureOf, inRunningTurns, withRunning } from './running.ts'
+import { besideNote, figureOf, inRunningTurns, withRunning, type FigureRow } from './running.ts'
 
 const usualRounds = 3
 const rates = [100, 1_000, 10_000] as const
+const headlineRate = 1_000
 const valueBytes = 200
-const warmUpMs = 2_000
-const durationMs = 6_000
+const warmUpMs = 1_000
+const durationMs = 5_000
 
 /** Measures how long a record takes, at rates that leave the machine room. */
 export const latency: Measurement = {
@@ -37,10 +38,8 @@ export const latency: Measurement = {
         })
         for (const what of ['acknowledged', 'endToEnd'] as const) {
           for (const percentile of ['p50', 'p99'] as const) {
-            const words = what === 'acknowledged' ? 'acknowledged' : 'end to end'
-            const name = `latency at ${rate.toLocaleString('en-US')} records/s, ${words}, ${percentile}`
             all.push(
-              figureOf(turns, { name, unit: 'ms', ratioMust: { below: 0.5 } }, report =>
+              figureOf(turns, rowOf(rate, what, percentile), report =>
                 millis(report, what, percentile),
               ),
             )
@@ -57,6 +56,17 @@ export const latency: Measurement = {
 }
 
 type Which = 'acknowledged' | 'endToEnd'
+
+function rowOf(rate: number, what: Which, percentile: 'p50' | 'p99'): FigureRow {
+  const isHeadline = rate === headlineRate && what === 'acknowledged'
+  return {
+    group: what === 'acknowledged' ? 'until acknowledged' : 'until consumed',
+    name: `${rate.toLocaleString('en-US')} records/s, ${percentile}`,
+    ...(isHeadline && { headline: percentile === 'p50' ? 'latencyP50' : 'latencyP99' }),
+    unit: 'ms',
+    ratioMust: { below: 0.5 },
+  }
+}
 
 const millis = (report: EndToEndReport, what: Which, percentile: 'p50' | 'p99'): number =>
   percentile === 'p50' ? report[what].p50Ms : report[what].p99Ms

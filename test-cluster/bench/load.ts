@@ -43,7 +43,8 @@ export async function makeTopic(
   configs: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   return withConnection(brokers, async admin => {
-    await createTopic(admin, { name, partitions: partitionCount, configs })
+    const replicationFactor = Math.min(3, brokers.length)
+    await createTopic(admin, { name, partitions: partitionCount, replicationFactor, configs })
     await untilGiven(`topic ${name} is in sync`, () => layoutOf(admin, name, { inSync: true }))
     await sleep(settleMs)
   })

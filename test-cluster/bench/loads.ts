@@ -9,24 +9,31 @@ import type { Address } from './client.ts'
 import { buildGoProgram } from './go-program.ts'
 import { bootstrapOf, megabytesPerSecond, produceTo } from './load.ts'
 import type { BenchContext } from './measurement.ts'
+import type { HeadlineKey } from './subjects.ts'
 
 const run = promisify(execFile)
 export const recordBytes = 1024
 /** Each rate is the mean over this time. */
 export const stretchMs = 10_000
 /** A load lasts so many stretches in each round. */
-export const stretchCount = 4
+export const stretchCount = 3
 const stretchSeconds = stretchMs / 1000
 
 export interface Load {
   readonly name: string
+  /** The row of the first table that shows its rate. */
+  readonly headline?: HeadlineKey
+  readonly usualRounds: number
   /** Our rate divided by that of the cluster beside must be at least this. */
   readonly ratioMin: number
   /** Resolves with MB per second in each stretch. */
   produce(brokers: readonly Address[], topic: string): Promise<readonly number[]>
 }
 
-/** Returns the loads that are asked for and whose tools this machine has. */
+/**
+ * Returns the loads that are asked for and whose tools this machine has. Only the first turn finds a rested disk, so the
+ * load that depends least on the disk comes first.
+ */
 export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   const [hasGo, hasKcat] = await Promise.all([isThere('go', 'version'), isThere('kcat', '-V')])
   const absent = [
@@ -37,12 +44,12 @@ export async function loadsOf(context: BenchContext): Promise<readonly Load[]> {
   if (absent.length > 0) context.progress(`left out: ${absent.join(', ')}`)
   const { loads, perfTest: command } = context
   return [
+    ...(hasKcat && loads.includes('kcat') ? [kcat(writeLines(context))] : []),
+    ...(command !== null && loads.includes('apache') ? [perfTest(command, context)] : []),
+    ...(loads.includes('perf') ? [generator] : []),
     ...(hasGo && loads.includes('franz-go')
       ? [franzGo(await buildGoProgram(context, 'load'))]
       : []),
-    ...(command !== null && loads.includes('apache') ? [perfTest(command, context)] : []),
-    ...(hasKcat && loads.includes('kcat') ? [kcat(writeLines(context))] : []),
-    ...(loads.includes('perf') ? [generator] : []),
   ]
 }
 
@@ -54,6 +61,8 @@ export const isThere = (command: string, argument: string): Promise<boolean> =>
 
 const franzGo = (program: string): Load => ({
   name: 'three franz-go clients',
+  headline: 'franzGo',
+  usualRounds: 2,
   ratioMin: 1.3,
   async produce(brokers, topic) {
     const seconds = stretchCount * stretchSeconds
@@ -82,6 +91,8 @@ function ratesOf(counts: readonly number[], perStretch: number): number[] {
 /** kafka-producer-perf-test says every five seconds how many records it has sent. */
 const perfTest = (command: string, { onEnd }: BenchContext): Load => ({
   name: "Apache's producer (perf-test)",
+  headline: 'apache',
+  usualRounds: 1,
   ratioMin: 1.2,
   async produce(brokers, topic) {
     // It cannot send all these records. The first stretch is left out, because the JVM is cold.
@@ -129,6 +140,7 @@ function writeLines({ directory }: BenchContext): string {
 /** Calls kcat again and again, each time with a quarter of a gigabyte. Its start counts, too. */
 const kcat = (path: string): Load => ({
   name: 'kcat',
+  usualRounds: 1,
   ratioMin: 1.2,
   async produce(brokers, topic) {
     const settings = ['acks=all', 'enable.idempotence=true', 'linger.ms=5', 'batch.size=65536']
@@ -147,6 +159,7 @@ const kcat = (path: string): Load => ({
 /** The generator writes while a consumer follows it at the end of the logs. */
 const generator: Load = {
   name: 'trimaran perf with a consumer',
+  usualRounds: 1,
   ratioMin: 1.2,
   async produce(brokers, topic) {
     const consuming = runConsume({

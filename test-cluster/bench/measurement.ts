@@ -18,6 +18,8 @@ export interface BenchContext extends ClusterContext {
   /** Returns how many rounds to measure. `usual` is the measurement's own number. */
   rounds(usual: number): number
   progress(text: string): void
+  /** Reports that a part of the measurement has failed. The figures of the other parts are kept. */
+  fail(error: unknown): void
 }
 
 /** A measurement gives one or a few rows of the table, and has a file of its own. */

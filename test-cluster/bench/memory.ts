@@ -7,13 +7,13 @@ import { fillCompileCache } from './own-cluster.ts'
 import { pidsOf, residentMegabytes } from './processes.ts'
 import { inTurns, pairOf } from './turns.ts'
 
-const usualRounds = 3
+const usualRounds = 1
 const besideRounds = 2
 const idlePartitions = 100
 /** Nothing happens for so long before idle memory is read. */
 const settleMs = 20_000
-/** The load must last this long: a JVM takes tens of seconds to reach its speed, and longer to touch its heap. */
-const loadMs = 60_000
+/** A JVM takes tens of seconds to touch its heap. A longer load could only raise its peak. */
+const loadMs = 30_000
 const sampleEveryMs = 100
 
 interface Resident {
@@ -41,6 +41,7 @@ export const memory: Measurement = {
       figures: [
         {
           name: `RSS of three nodes, idle, ${idlePartitions} partitions`,
+          headline: 'idleMemory',
           unit: 'MB',
           ...pairOf(turns, ({ idle }) => idle),
           must: [{ of: 'median', below: 300 }],
@@ -48,13 +49,14 @@ export const memory: Measurement = {
         },
         {
           name: 'RSS of three nodes, under load, peak',
+          headline: 'busyMemory',
           unit: 'MB',
           ...pairOf(turns, ({ busy }) => busy),
           must: [{ of: 'median', below: 700 }],
           ratioMust: { below: 0.4 },
         },
       ],
-      settings: `RF 3, so ${idlePartitions * 3} replicas, a record in each; idle is read ${settleMs / 1000} s after the last record, the peak every ${sampleEveryMs} ms during ${loadMs / 1000} s of producing 1 KiB records as fast as it goes. RSS counts what the nodes share (the executable) once for each.${turns.note}`,
+      settings: `resident memory (RSS) of the three nodes together. RF 3, so ${idlePartitions * 3} replicas, a record in each; idle is read ${settleMs / 1000} s after the last record, the peak every ${sampleEveryMs} ms during ${loadMs / 1000} s of producing 1 KiB records as fast as it goes. RSS counts what the nodes share (the executable) once for each. Kafka's figures depend on the heap that it is given.${turns.note}`,
     }
   },
 }

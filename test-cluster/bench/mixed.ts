@@ -3,7 +3,7 @@ import { bootstrapOf, megabytesPerSecond, produceTo, withTopic } from './load.ts
 import type { Measurement } from './measurement.ts'
 import { besideNote, figureOf, inRunningTurns, withRunning } from './running.ts'
 
-const usualRounds = 2
+const usualRounds = 1
 const warmUpMs = 2_000
 const durationMs = 8_000
 const batchBytes = 64 * 1024
@@ -61,7 +61,7 @@ export const mixed: Measurement = {
           ({ produced }) => produced,
         ),
       ],
-      settings: `as throughput with 1 KiB records, one consumer of all partitions reading at the same time for ${(warmUpMs + durationMs) / 1000} s.${besideNote(context)}`,
+      settings: `as \`throughput\` with 1 KiB records, one consumer of all partitions reading at the same time for ${(warmUpMs + durationMs) / 1000} s.${besideNote(context)}`,
     }
   },
 }

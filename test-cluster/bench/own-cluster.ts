@@ -34,10 +34,14 @@ export class OwnCluster extends CliCluster implements Cluster {
 
   constructor(
     context: ClusterContext,
-    { env = process.env, settings }: Pick<CliClusterOptions, 'env' | 'settings'> = {},
+    {
+      env = process.env,
+      settings,
+      nodes = 3,
+    }: Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> = {},
   ) {
     const parent = context.directory
-    super({ port: nextPort, parent, main, env, settings: { ...deletesSoon, ...settings } })
+    super({ port: nextPort, nodes, parent, main, env, settings: { ...deletesSoon, ...settings } })
     nextPort = nextPort + portStep > portMax ? portMin : nextPort + portStep
     context.onEnd(async () => this.destroy())
   }
@@ -95,7 +99,7 @@ export class WarmCluster {
       this.#cluster = new OwnCluster({ directory: this.#directory, onEnd: () => {} })
       await this.#cluster.launch()
       await untilHealthy(this.#cluster.addresses)
-      await warmUp(this.#cluster.addresses)
+      await warmUp(this.#cluster.addresses, 'ours')
     }
     return this.#cluster.addresses
   }
@@ -103,6 +107,10 @@ export class WarmCluster {
   async stop(): Promise<void> {
     const cluster = this.#cluster
     this.#cluster = null
-    await cluster?.stop()
+    try {
+      await cluster?.stop()
+    } finally {
+      cluster?.destroy()
+    }
   }
 }

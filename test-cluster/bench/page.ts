@@ -1,28 +1,40 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+/** Writes the figures between the markers of the pages that show them. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { detailsMarkdown, headlineMarkdown, missingOf, readmeMarkdown } from './markdown.ts'
+import type { Results } from './report.ts'
+import { writeWhole } from './samples.ts'
 
-const start = '<!-- bench:start -->'
-const end = '<!-- bench:end -->'
+/** A block stands between `<!-- MARKER:start -->` and `<!-- MARKER:end -->`. */
+export const blocks = [
+  { page: 'README.md', marker: 'bench', textOf: readmeMarkdown },
+  { page: 'docs/benchmarks.md', marker: 'bench', textOf: headlineMarkdown },
+  { page: 'docs/benchmarks.md', marker: 'bench-details', textOf: detailsMarkdown },
+] as const
 
 /** Replaces what stands between the markers of a text. Null means that the text has no markers. */
-export function replaceBlock(text: string, block: string): string | null {
+export function replaceBlock(text: string, block: string, marker = 'bench'): string | null {
+  const start = `<!-- ${marker}:start -->`
   const from = text.indexOf(start)
-  const to = text.indexOf(end, from + start.length)
+  const to = text.indexOf(`<!-- ${marker}:end -->`, from + start.length)
   if (from < 0 || to < 0) return null
   return `${text.slice(0, from + start.length)}\n\n${block.trim()}\n\n${text.slice(to)}`
 }
 
-/** Rewrites the file whole or not at all. Returns what went wrong, or null on success. */
-export function rewritePage(path: string, block: string): string | null {
-  let text: string
-  try {
-    text = readFileSync(path, 'utf8')
-  } catch {
-    return `${path} cannot be read; the figures are not written down.`
+/** Rewrites every block that is there, so that no figure of another run stays. Returns what is left to do. */
+export function writePages(root: string, results: Results): string[] {
+  const problems: string[] = []
+  for (const { page, marker, textOf } of blocks) {
+    const path = join(root, page)
+    const replaced = replaceBlock(readFileSync(path, 'utf8'), textOf(results), marker)
+    if (replaced !== null) writeWhole(path, replaced)
+    else
+      problems.push(
+        `${page} has no <!-- ${marker}:start --> … <!-- ${marker}:end -->; add them and use --pages.`,
+      )
   }
-  const replaced = replaceBlock(text, block)
-  if (replaced === null)
-    return `${path} has no ${start} … ${end}; the figures are not written down.`
-  writeFileSync(`${path}.tmp`, replaced)
-  renameSync(`${path}.tmp`, path)
-  return null
+  const missing = missingOf(results)
+  if (missing.length > 0)
+    problems.push(`The pages lack figures; add them with --readme --again ${missing.join()}.`)
+  return problems
 }

@@ -1,6 +1,7 @@
 import { textTable } from '@trimaran/common/text-table'
 import type { Conditions } from './conditions.ts'
 import {
+  labelOf,
   ratio,
   ratioVerdict,
   summarize,
@@ -30,43 +31,47 @@ export interface Results {
   readonly failures: readonly Failure[]
 }
 
+const whole = (value: number): string => Math.round(value).toLocaleString('en-US')
+
 /** Returns a value with its unit, and with the digits that the noise leaves meaningful. */
 export function withUnit(value: number, unit: Unit): string {
   switch (unit) {
     case 'ms':
-      return value >= 10 ? `${Math.round(value)} ms` : `${value.toFixed(1)} ms`
+      if (value >= 2_000) return `${(value / 1000).toFixed(1)} s`
+      return value >= 10 ? `${whole(value)} ms` : `${value.toFixed(1)} ms`
     case 'KB':
       return `${value.toFixed(1)} KB`
     case 'MB':
-      return `${Math.round(value)} MB`
     case 'MB/s':
-      return `${Math.round(value)} MB/s`
+      return `${whole(value)} ${unit}`
     case 'records/s':
-      return `${Math.round(value / 1000).toLocaleString('en-US')} k/s`
+      return `${whole(Number(value.toPrecision(3)))} records/s`
     case 'per s':
-      return `${Math.round(value).toLocaleString('en-US')}/s`
+      return `${whole(value)}/s`
     case 'cores':
       return value.toFixed(value < 0.1 ? 3 : 2)
     case 'times':
       return `${value.toFixed(1)} ×`
+    case 'share':
+      return `${whole(value * 100)} %`
     case 'simulated s per s':
-      return `${value.toFixed(0)} s/s`
+      return `${value.toFixed(1)} s/s`
   }
 }
 
-function mustText(must: Must, unit: Unit): string {
+export function mustText(must: Must, unit: Unit): string {
   const bound =
     'below' in must ? `< ${withUnit(must.below, unit)}` : `≥ ${withUnit(must.atLeast, unit)}`
   return must.of === 'median' ? bound : `${must.of} ${bound}`
 }
 
 /** Small ratios have one more digit, in which they differ. */
-const ratioText = (value: number): string => value.toFixed(value < 0.1 ? 3 : 2)
+export const ratioText = (value: number): string => value.toFixed(value < 0.1 ? 3 : 2)
 
-const ratioMustText = (must: RatioMust): string =>
+export const ratioMustText = (must: RatioMust): string =>
   'below' in must ? `< ${must.below}` : `≥ ${must.atLeast}`
 
-const mark = (passed: boolean | null): string => (passed === null ? '' : passed ? '✓' : '✗')
+export const mark = (passed: boolean | null): string => (passed === null ? '' : passed ? '✓' : '✗')
 
 const head = ['figure', 'median', 'range', 'rounds', 'must', ''] as const
 const headBeside = ['beside', 'range', 'ratio', 'must', ''] as const
@@ -104,7 +109,7 @@ function rowOf(figure: Figure): readonly string[] {
   const { unit, must } = figure
   const { median, min, max, count } = summarize(figure.samples)
   return [
-    figure.name,
+    labelOf(figure),
     withUnit(median, unit),
     count === 1 ? '' : `${withUnit(min, unit)} – ${withUnit(max, unit)}`,
     String(count),
@@ -113,51 +118,25 @@ function rowOf(figure: Figure): readonly string[] {
   ]
 }
 
-const conditionsText = ({ conditions }: Results): string => {
+export const conditionsText = ({ conditions }: Results): string => {
   const { date, commit, cpu, cores, memoryGib, system, node, loadBefore, beside } = conditions
   const taken = `${date}, commit ${commit}, Node ${node.replace(/^v/, '')}, ${cores} cores (${cpu}), ${memoryGib} GiB, ${system}, load before ${loadBefore}`
   if (beside === undefined) return taken
   const { clusterId, brokerCount, metadataVersion } = beside
   const level = metadataVersion === null ? '' : `, metadata.version ${metadataVersion}`
-  return `${taken}; beside: cluster ${clusterId}, ${brokerCount} brokers${level}`
+  const name = conditions.besideName ?? `cluster ${clusterId}`
+  return `${taken}; beside: ${name}, ${brokerCount} brokers${level}`
 }
-
-const scope =
-  'Nodes, clients and measurement share the machine; everything goes over loopback sockets and onto one disk.'
-/** Explains the words "in turns" that `besideNote` adds to the settings of several measurements. */
-const turnsScope =
-  'Where the two clusters are measured in turns, both were warmed up with a minute and a half of such loads and run all the time, so each takes what the other leaves of the machine. What a load left in the page cache is written back before the next load begins.'
-
-const scopeOf = (results: Results): string =>
-  hasBeside(results) ? `${scope} ${turnsScope}` : scope
 
 export function textReport(results: Results): string {
   return [
     conditionsText(results),
-    scopeOf(results),
     '',
     ...textTable(headOf(results), rowsOf(results)),
     '',
     ...results.outcomes.map(({ name, settings }) => `${name}: ${settings}`),
     ...results.failures.map(({ name, error }) => `${name}: not measured: ${error}`),
     '',
-  ].join('\n')
-}
-
-/** The columns that hold text: the figure, and must and verdict of both clusters. The others hold numbers. */
-const columnsOfText: ReadonlySet<number> = new Set([0, 4, 5, 9, 10])
-
-/** Returns the report for docs/benchmarks.md, between its markers. */
-export function markdownReport(results: Results): string {
-  const row = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`
-  return [
-    row(headOf(results).map(title => (title === '' ? ' ' : title))),
-    row(headOf(results).map((_, at) => (columnsOfText.has(at) ? '---' : '---:'))),
-    ...rowsOf(results).map(row),
-    '',
-    `Taken by \`npm run bench\`: ${conditionsText(results)}. ${scopeOf(results)}`,
-    '',
-    ...results.outcomes.map(({ name, settings }) => `- *${name}*: ${settings}`),
   ].join('\n')
 }
 

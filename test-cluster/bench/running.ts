@@ -1,6 +1,6 @@
 /** Measures our cluster and the one beside it in turns, while both run, warm, all the time. */
 import type { Address } from './client.ts'
-import type { Figure, RatioMust, Unit } from './figures.ts'
+import type { Figure } from './figures.ts'
 import type { BenchContext } from './measurement.ts'
 import { untilWrittenBack } from './page-cache.ts'
 
@@ -21,8 +21,8 @@ export async function withRunning<T>(
   measure: (clusters: readonly RunningCluster[]) => Promise<T>,
 ): Promise<T> {
   const { ownCluster, beside } = context
-  const ours: RunningCluster = { label: '', addresses: await ownCluster.ensureWarm() }
   try {
+    const ours: RunningCluster = { label: '', addresses: await ownCluster.ensureWarm() }
     return await measure(beside === null ? [ours] : [ours, { label: ' beside', addresses: beside }])
   } catch (error) {
     await ownCluster.stop()
@@ -49,9 +49,11 @@ export async function inRunningTurns<T>(
   return { ours: taken[0] ?? [], beside: taken[1] ?? [] }
 }
 
+export type FigureRow = Omit<Figure, 'samples' | 'beside' | 'must'>
+
 export function figureOf<T>(
   turns: RunningTurns<T>,
-  row: { readonly name: string; readonly unit: Unit; readonly ratioMust?: RatioMust },
+  row: FigureRow,
   pick: (taken: T) => number,
 ): Figure {
   const beside = turns.beside.map(pick)
@@ -63,6 +65,6 @@ export function figureOf<T>(
   }
 }
 
-/** Returns a sentence for the settings under the table. The report explains it once. */
+/** Returns a sentence for the settings under the table. docs/benchmarks.md explains it once. */
 export const besideNote = ({ beside }: BenchContext): string =>
-  beside === null ? '' : ' In turns with the cluster beside.'
+  beside === null ? '' : ' In turns.'

@@ -1,7 +1,7 @@
 import { linesOfChild } from './child-lines.ts'
 import type { Measurement } from './measurement.ts'
 
-const usualRounds = 3
+const usualRounds = 2
 
 export interface SilentRound {
   readonly cutOff: number

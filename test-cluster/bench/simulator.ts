@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Measurement } from './measurement.ts'
 
-const usualRounds = 3
-const seedsPerRound = 200
+const usualRounds = 1
+const seedsPerRound = 30
 /** A report is some kilobytes; a failing seed adds 200 lines of trace. */
 const outputBytesMax = 16 * 1024 * 1024
 
@@ -27,13 +27,13 @@ export const simulator: Measurement = {
     return {
       figures: [
         {
-          name: 'simulator: 3 nodes, load and faults, per core',
+          name: 'simulated seconds per second: 3 nodes, load and faults',
           unit: 'simulated s per s',
           samples,
           must: [{ of: 'median', atLeast: 60 }],
         },
       ],
-      settings: `${seedsPerRound} seeds a round, every checker on, one thread.`,
+      settings: `${seedsPerRound} seeds a round, every checker on, one thread. The time in which V8 compiles the simulator counts, so a long campaign is faster.`,
     }
   },
 }

@@ -6,8 +6,8 @@ import type { Measurement } from './measurement.ts'
 import { fillCompileCache, OwnCluster } from './own-cluster.ts'
 import { inTurns, pairOf } from './turns.ts'
 
-const usualRounds = 10
-const besideRounds = 3
+const usualRounds = 7
+const besideRounds = 2
 
 /** Measures the time from the command line to the first acknowledged record. */
 export const startProcesses: Measurement = {
@@ -30,6 +30,7 @@ export const startProcesses: Measurement = {
       figures: [
         {
           name: 'three processes: launch → first acked record',
+          headline: 'start',
           unit: 'ms',
           ...pairOf(turns, tookMs => tookMs),
           must: [{ of: 'median', below: 1200 }],
@@ -42,7 +43,7 @@ export const startProcesses: Measurement = {
           must: [],
         },
       ],
-      settings: `from the launch of \`trimaran cluster up\` on empty directories to the first record with acks=all (RF 3, min.insync.replicas 2) in a topic made on the way; everything fsynced as in production.${turns.beside.length > 0 ? ' Beside: from the start of the first node, so that formatting its storage does not count (if its processes are hidden, from the command).' : ''}${turns.note}`,
+      settings: `from the launch of \`trimaran cluster up\` on empty directories to the first record with acks=all (RF 3, min.insync.replicas 2) in a topic made on the way; everything fsynced as in production.${turns.beside.length > 0 ? " Kafka's time runs from the start of its first node, so that formatting its storage does not count (if its processes are hidden, from the command)." : ''}${turns.note}`,
     }
   },
 }

@@ -5,14 +5,13 @@ import type { Figure } from './figures.ts'
 import { bootstrapOf, partitionCount, withTopic } from './load.ts'
 import { loadsOf, recordBytes, stretchCount, stretchMs, type Load } from './loads.ts'
 import { withMachinePause } from './machine-pauses.ts'
-import type { Measurement } from './measurement.ts'
+import type { BenchContext, Measurement } from './measurement.ts'
 import { pidsOf, processesAt, processorMs } from './processes.ts'
 import { besideNote, inRunningTurns, withRunning, type RunningTurns } from './running.ts'
 import { withStandstill } from './standstills.ts'
 import { pairOf } from './turns.ts'
+import { warmUpText } from './warm-up.ts'
 
-/** The speed of a shared machine changes by the minute, so the turns of the clusters are shorter. */
-const usualRounds = 3
 /** Records per second of another client, which sends little and wants it acknowledged soon. */
 const modestRate = 500
 /** Retention keeps the disk from filling, and its deletions are a part of such a load. */
@@ -41,69 +40,82 @@ export const sustained: Measurement = {
   title: 'producing for minutes without a rest, and a modest client beside it',
   areRunning: true,
   async measure(context) {
-    const rounds = context.rounds(usualRounds)
-    const loads = await loadsOf(context)
-    const figures = await withRunning(context, async clusters => {
-      const all: Figure[] = []
-      for (const load of loads) {
-        const turns = await inRunningTurns(
-          clusters,
-          rounds,
-          async ({ addresses, label }, at) => {
-            const round = await measureRound(addresses, load, at)
-            context.progress(`${load.name} ${at}/${rounds}${label}: ${told(round)}`)
-            return round
-          },
-          { hasBusyDisk: true },
-        )
-        all.push(...figuresOf(load, turns))
+    const figures: Figure[] = []
+    for (const load of await loadsOf(context)) {
+      try {
+        // The last and fastest load is the first on the page.
+        figures.unshift(...figuresOf(load, await measureLoad(context, load)))
+      } catch (error) {
+        context.fail(new Error(`${load.name}: ${(error as Error).message}`, { cause: error }))
       }
-      return all
-    })
+    }
     return {
       figures,
-      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst during the load; it is rounded up to a power of two if a longer one came just before.${besideNote(context)}`,
+      settings: `records of 1 KiB, ${partitionCount} partitions, RF 3, acks=all, idempotent; loads of both clusters follow one another without a pause in which the disk could catch up (each time ${(stretchCount * stretchMs) / 1000} s). franz-go has its defaults but no compression; the others linger 5 ms and fill batches of 64 KiB. Each of kcat's calls counts with its start. The other client lingers 5 ms, too, and has a topic of its own. A standstill is how late a timer of 100 ms fired in a node, at worst during the load; it is rounded up to a power of two if a longer one came just before. The thread that only sleeps shows how long the machine itself stands still. Before, the generator has warmed the clusters up, ${warmUpText}.${besideNote(context)}`,
     }
   },
 }
 
+function measureLoad(context: BenchContext, load: Load): Promise<RunningTurns<Round>> {
+  const rounds = context.rounds(load.usualRounds)
+  return withRunning(context, clusters =>
+    inRunningTurns(
+      clusters,
+      rounds,
+      async ({ addresses, label }, at) => {
+        const round = await measureRound(addresses, load, at)
+        context.progress(`${load.name} ${at}/${rounds}${label}: ${told(round)}`)
+        return round
+      },
+      { hasBusyDisk: true },
+    ),
+  )
+}
+
 function figuresOf(load: Load, turns: RunningTurns<Round>): Figure[] {
-  const { name, ratioMin } = load
+  const { name: group, headline, ratioMin } = load
   return [
     {
-      name: `sustained, ${name}`,
+      group,
+      name: 'rate',
+      ...(headline !== undefined && { headline }),
       unit: 'MB/s',
       ...pairOf(turns, ({ rate }) => rate),
       must: [],
       ratioMust: { atLeast: ratioMin },
     },
     {
-      name: `sustained, ${name}: slowest ten seconds, of the mean`,
-      unit: 'times',
+      group,
+      name: 'slowest ten seconds, of the mean',
+      unit: 'share',
       ...pairOf(turns, ({ lowest }) => lowest),
       must: [{ of: 'min', atLeast: 0.7 }],
     },
     {
-      name: `another client at ${modestRate} records/s beside ${name}: acknowledgement p99`,
+      group,
+      name: `p99 of another client at ${modestRate} records/s`,
       unit: 'ms',
       ...pairOf(turns, ({ modestP99Ms }) => modestP99Ms),
       must: [],
       ratioMust: { below: 0.5 },
     },
     {
-      name: `processor time of the nodes per MB from ${name}`,
+      group,
+      name: 'processor time of the nodes per MB',
       unit: 'ms',
       ...pairOf(turns, ({ cpuMsPerMegabyte }) => cpuMsPerMegabyte),
       must: [{ of: 'median', below: 20 }],
     },
     {
-      name: `longest standstill of an event loop beside ${name}`,
+      group,
+      name: 'longest standstill of an event loop',
       unit: 'ms',
       ...pairOf(turns, ({ standstillMs }) => standstillMs),
       must: [{ of: 'max', below: 100 }],
     },
     {
-      name: `longest standstill of a thread that only sleeps beside ${name}`,
+      group,
+      name: 'longest standstill of a thread that only sleeps',
       unit: 'ms',
       ...pairOf(turns, ({ machinePauseMs }) => machinePauseMs),
       must: [],

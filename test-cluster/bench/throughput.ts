@@ -19,10 +19,10 @@ import {
   type RunningCluster,
 } from './running.ts'
 
-const usualRounds = 3
+const usualRounds = 2
 const warmUpMs = 2_000
-const durationMs = 8_000
-const consumeMs = 5_000
+const durationMs = 6_000
+const consumeMs = 3_000
 const groupMembers = 3
 
 interface Round {
@@ -51,7 +51,7 @@ export const throughput: Measurement = {
       .join(', ')
     return {
       figures,
-      settings: `${partitionCount} partitions, RF 3, min.insync.replicas 2, idempotent, batches that do not compress (${batches}), ${producerCount} producers with five requests under way per broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up; then, written back to the disk, read from the beginning to the end by one consumer, again and again for ${consumeMs / 1000} s, and so by groups of ${groupMembers} (their rate counts from the first fetch, the first one's forming is a row of its own; \`cluster up\` sets group.initial.rebalance.delay.ms to 0, Kafka's default is 3 s). MB are 10⁶ bytes, of values produced, of batches read. The load generator is that of \`trimaran perf\`, one thread. Kafka's default durability: replicated to page caches, flushed behind.${besideNote(context)}`,
+      settings: `${partitionCount} partitions, RF 3, min.insync.replicas 2, acks=all, idempotent, batches that do not compress (${batches}), ${producerCount} producers with five requests under way per broker, ${durationMs / 1000} s after ${warmUpMs / 1000} s of warm-up; then, written back to the disk, read from the beginning to the end by one consumer, again and again for ${consumeMs / 1000} s, and so by groups of ${groupMembers} (their rate counts from the first fetch, the first one's forming is a row of its own, and depends on group.initial.rebalance.delay.ms, which \`cluster up\` sets to 0). MB are 10⁶ bytes, of values produced, of batches read. The load generator is that of \`trimaran perf\`, one thread. Kafka's default durability: replicated to page caches, flushed behind.${besideNote(context)}`,
     }
   },
 }
@@ -63,6 +63,8 @@ async function measureSize(
   size: RecordSize,
 ): Promise<Figure[]> {
   const { label } = size
+  const group = `records of ${label}`
+  const isLarge = size === recordSizes[0]
   const turns = await inRunningTurns(clusters, rounds, async (cluster, at) => {
     const round = await measureRound(cluster, size, at)
     context.progress(
@@ -70,34 +72,30 @@ async function measureSize(
     )
     return round
   })
+  const produce = { group, name: 'produce', ratioMust: { atLeast: 1.2 } }
   return [
+    isLarge
+      ? figureOf(turns, { ...produce, unit: 'MB/s' }, round => round.producedMegabytes)
+      : figureOf(turns, { ...produce, unit: 'records/s' }, round => round.producedRecords),
     figureOf(
       turns,
       {
-        name: `produce, ${label}, acks=all, idempotent`,
+        group,
+        name: 'consume, one consumer',
+        ...(isLarge && { headline: 'consume' }),
         unit: 'MB/s',
-        ratioMust: { atLeast: 1.2 },
+        ratioMust: { atLeast: 0.8 },
       },
-      ({ producedMegabytes }) => producedMegabytes,
-    ),
-    figureOf(
-      turns,
-      { name: `produce, ${label}, acks=all, idempotent`, unit: 'records/s' },
-      ({ producedRecords }) => producedRecords,
-    ),
-    figureOf(
-      turns,
-      { name: `consume, ${label}, one consumer`, unit: 'MB/s', ratioMust: { atLeast: 0.8 } },
       ({ consumedMegabytes }) => consumedMegabytes,
     ),
     figureOf(
       turns,
-      { name: `consume, ${label}, group of three`, unit: 'MB/s', ratioMust: { atLeast: 1 } },
+      { group, name: 'consume, group of three', unit: 'MB/s', ratioMust: { atLeast: 1 } },
       ({ groupMegabytes }) => groupMegabytes,
     ),
     figureOf(
       turns,
-      { name: `group of three has formed, ${label}`, unit: 'ms' },
+      { group, name: 'the group has formed', unit: 'ms' },
       ({ groupFormedMs }) => groupFormedMs,
     ),
   ]

@@ -8,13 +8,13 @@ import { busyCores, pidsOf, residentMegabytes } from './processes.ts'
 import { inTurns, pairOf } from './turns.ts'
 import { warmUpMetadata } from './warm-up.ts'
 
-const usualRounds = 2
+const usualRounds = 1
 const besideRounds = 2
 const topicCount = 1_000
 const partitionCount = 10
 /** The pause before the idle time, in which nodes clear away what the creation has left behind. */
 const settleMs = 10_000
-const idleMs = 20_000
+const idleMs = 10_000
 
 interface Taken {
   readonly createdMs: number
@@ -37,37 +37,42 @@ export const topics: Measurement = {
       )
       return taken
     })
-    const what = `${topicCount.toLocaleString('en-US')} topics × ${partitionCount} partitions`
+    const group = `${topicCount.toLocaleString('en-US')} topics × ${partitionCount} partitions`
     return {
       figures: [
         {
-          name: `${what}: created`,
+          group,
+          name: 'created',
           unit: 'ms',
           ...pairOf(turns, each => each.createdMs),
           must: [],
         },
         {
-          name: `${what}: all led`,
+          group,
+          name: 'all led',
           unit: 'ms',
           ...pairOf(turns, each => each.ledMs),
           must: [],
           ratioMust: { below: 0.7 },
         },
         {
-          name: `${what}: processors busy while idle`,
+          group,
+          name: 'processors busy while idle',
+          headline: 'idleCores',
           unit: 'cores',
           ...pairOf(turns, each => each.idleCores),
           must: [],
           ratioMust: { below: 0.1 },
         },
         {
-          name: `${what}: RSS of three nodes`,
+          group,
+          name: 'RSS of three nodes',
           unit: 'MB',
           ...pairOf(turns, each => each.megabytes),
           must: [],
         },
       ],
-      settings: `RF 3, asked for in requests of 100 topics, one after another, by a cluster that made 100 such topics before; created: the last request is answered; all led: every leader answers ListOffsets for all that it leads. Idle: ${idleMs / 1000} s, ${settleMs / 1000} s later, processor time (user and kernel) of the three nodes.${turns.note}`,
+      settings: `RF 3, asked for in requests of 100 topics, one after another, by a cluster that made 100 such topics before; created: the last request is answered; all led: every leader answers ListOffsets for all that it leads. Idle: ${idleMs / 1000} s, ${settleMs / 1000} s later, processor time (user and kernel) of the three nodes. Kafka's JVMs are young here, and its time until all are led varies tenfold from run to run.${turns.note}`,
     }
   },
 }

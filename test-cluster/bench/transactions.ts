@@ -12,7 +12,7 @@ import { untilWrittenBack } from './page-cache.ts'
 import { figureOf, type RunningTurns } from './running.ts'
 import { inTurns } from './turns.ts'
 
-const usualRounds = 3
+const usualRounds = 2
 const partitions = 3
 const recordBytes = 100
 const writtenRecords = 100
@@ -58,20 +58,20 @@ export const transactions: Measurement = {
     )
     return {
       figures: figuresOf({ ours: ours.flat(), beside: beside.flat() }),
-      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, one beside for ${warmUp.besideSeconds} s.`,
+      settings: `franz-go without compression, RF 3, min.insync.replicas=2. One producer commits ${writtenRecords} records of ${recordBytes} B over ${partitions} partitions, again and again for ${seconds.write} s, so a transaction may have to wait for the markers of the one before; the row with a pause leaves that out. Kafka backs off for 20 ms then, and also when two leaders add their partitions at once. That is probably most of its time, so the ratios say little about many producers. The copy reads up to ${copiedRecords} records as a member of a group, reverses them, and commits them with its offsets, for ${seconds.copy} s. Each cluster is measured alone, after ${2 * warmUp.clientsOfMode} such clients have warmed it up: ours for ${warmUp.seconds} s, Kafka for ${warmUp.besideSeconds} s.`,
     }
   },
 }
 
 function figuresOf(turns: RunningTurns<Taken>): Figure[] {
-  const latency = 'transactions: begin → commit answered'
+  const latency = 'begin → commit answered'
   const half = { unit: 'ms', ratioMust: { below: 0.5 } } as const
   const rate = `transactions of one producer, ${writtenRecords} records each`
-  const copy = 'transactions: records copied with their offsets'
+  const copy = 'records copied with their offsets'
   return [
     figureOf(
       turns,
-      { name: rate, unit: 'per s', ratioMust: { atLeast: 1.5 } },
+      { name: rate, headline: 'transactions', unit: 'per s', ratioMust: { atLeast: 1.5 } },
       each => each.perSecond,
     ),
     figureOf(turns, { name: `${latency}, p50`, ...half }, each => each.p50Ms),

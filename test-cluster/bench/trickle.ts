@@ -9,7 +9,7 @@ import { fillCompileCache } from './own-cluster.ts'
 import { busyCores, pidsOf } from './processes.ts'
 import { inTurns, pairOf } from './turns.ts'
 
-const usualRounds = 2
+const usualRounds = 1
 const besideRounds = 2
 const topicCount = 200
 const partitionCount = 10

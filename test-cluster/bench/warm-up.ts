@@ -1,22 +1,33 @@
-/** Warms both clusters up in the same way, because a JVM's speed says nothing until it has compiled its hot code. */
+/** Warms both clusters up with the same loads, because a JVM's speed says nothing until it has compiled its hot code. */
 import type { Address } from './client.ts'
 import { consumeAll, produceTo, recordSizes, withTopic } from './load.ts'
 import { createTopics, topicsOf, untilAllLed } from './many-topics.ts'
 
-/** The times for large and for small records. After ten seconds Apache Kafka has only a third of its speed. */
-const produceMs = [60_000, 30_000] as const
+/**
+ * The times for large and for small records. After ten seconds our nodes have their speed, and Apache Kafka has only a
+ * third of its own.
+ */
+const produceMs = { ours: [10_000, 5_000], beside: [60_000, 30_000] } as const
 const metadataTopics = 100
 const metadataPartitions = 10
 
+const secondsOf = ([large, small]: readonly [number, number]): number => (large + small) / 1000
+
+/** Says how long `warmUp` takes, for the method of a measurement. */
+export const warmUpText = `ours for ${secondsOf(produceMs.ours)} s and Kafka for ${secondsOf(produceMs.beside)} s`
+
 /** Warms up the code that produces and consumes. */
-export async function warmUp(addresses: readonly Address[]): Promise<void> {
+export async function warmUp(
+  addresses: readonly Address[],
+  side: keyof typeof produceMs,
+): Promise<void> {
   for (const [at, { valueBytes, batchBytes }] of recordSizes.entries()) {
     const topic = `warm-up-${valueBytes}-${process.pid}`
     await withTopic(addresses, topic, async () => {
       await produceTo(addresses, topic, {
         recordSizeBytes: valueBytes,
         batchBytes,
-        durationMs: produceMs[at] ?? 0,
+        durationMs: produceMs[side][at] ?? 0,
       })
       await consumeAll(addresses, topic, null)
     })

@@ -1,27 +1,13 @@
 import { expect, test } from 'vitest'
 import { parseOptions, usage, UsageError } from '../arguments.ts'
 import { median, quantile, ratioVerdict, verdict, type Figure } from '../figures.ts'
+import { detailsMarkdown, headlineMarkdown } from '../markdown.ts'
 import { replaceBlock } from '../page.ts'
-import { allHold, jsonReport, markdownReport, textReport, type Results } from '../report.ts'
-
-const figure = (samples: readonly number[], must: Figure['must'] = []): Figure => ({
-  name: 'kill → ack',
-  unit: 'ms',
-  samples,
-  must,
-})
+import { allHold, jsonReport, textReport, type Results } from '../report.ts'
+import { conditions, figure } from './fixtures.ts'
 
 const results = (...figures: readonly Figure[]): Results => ({
-  conditions: {
-    date: '2026-01-02',
-    commit: 'abc1234',
-    cpu: 'a processor',
-    cores: 2,
-    memoryGib: 8,
-    system: 'linux 6 x64',
-    node: 'v24.0.0',
-    loadBefore: 0.5,
-  },
+  conditions,
   outcomes: [{ name: 'failover', figures, settings: 'as it is.' }],
   failures: [],
 })
@@ -62,7 +48,7 @@ test('a second cluster stands beside ours with the ratio of the medians, and now
   const text = textReport(both)
   expect(text).toMatch(/figure .*beside +range +ratio +must\n/)
   expect(text).toMatch(/30 ms +20 ms – 40 ms .*60 ms +40 ms – 90 ms +0\.50\n/)
-  expect(markdownReport(both)).toContain('| 60 ms | 40 ms – 90 ms | 0.50 |')
+  expect(detailsMarkdown(both)).toContain('| **30 ms** (20–40 ms) | 60 ms (40–90 ms) | 0.50 |')
   expect(JSON.stringify(jsonReport(both))).toContain('"ratio":0.5')
   expect(textReport(results(figure([5])))).not.toContain('beside')
 })
@@ -91,10 +77,8 @@ test('every report shows the bound of a ratio and its verdict', () => {
   const text = textReport(taken)
   expect(text).toMatch(/< 1\.0 ms +✗ +40 ms +0\.050 +< 0\.06 +✓\n/)
   expect(text).toMatch(/10 ms +1\.10 +≥ 1\.2 +✗\n/)
-  expect(markdownReport(taken)).toContain('| < 1.0 ms | ✗ | 40 ms |  | 0.050 | < 0.06 | ✓ |')
-  expect(markdownReport(taken)).toContain(
-    '| --- | ---: | ---: | ---: | --- | --- | ---: | ---: | ---: | --- | --- |',
-  )
+  expect(detailsMarkdown(taken)).toContain('| 40 ms | 0.050 | 1 | < 1.0 ms ✗; ratio < 0.06 ✓ |')
+  expect(detailsMarkdown(taken)).toContain('| --- | ---: | ---: | ---: | ---: | --- |')
   expect(jsonReport(taken)).toMatchObject({
     measurements: [
       {
@@ -112,9 +96,13 @@ test('the conditions say what the cluster beside is, as far as it tells', () => 
   const beside = { clusterId: '4L6g', brokerCount: 3, metadataVersion: 30 }
   const both = { ...taken, conditions: { ...taken.conditions, beside } }
   const words = 'load before 0.5; beside: cluster 4L6g, 3 brokers, metadata.version 30'
-  for (const report of [textReport(both), markdownReport(both)]) expect(report).toContain(words)
+  for (const report of [textReport(both), headlineMarkdown(both)]) expect(report).toContain(words)
   expect(jsonReport(both)).toMatchObject({ conditions: { beside } })
   expect(textReport(taken)).not.toContain('beside')
+  const named = { ...both.conditions, besideName: 'Apache Kafka 4.3.1' }
+  expect(textReport({ ...taken, conditions: named })).toContain(
+    'beside: Apache Kafka 4.3.1, 3 brokers',
+  )
   const without = { ...both.conditions, beside: { ...beside, metadataVersion: null } }
   expect(textReport({ ...taken, conditions: without })).toContain('cluster 4L6g, 3 brokers\n')
 })
@@ -136,22 +124,22 @@ test('all loads are taken unless some are named', () => {
 })
 
 test('a control command needs brokers to control, and is not empty', () => {
-  const command = './apache-kafka {} --dir /tmp/k'
+  const command = './my-kafka.sh {} --dir /tmp/k'
   const given = parseOptions(['--beside', 'a:1', '--beside-control', command], [])
   expect(given.besideControl).toBe(command)
   expect(parseOptions(['--beside', 'a:1'], []).besideControl).toBeNull()
   expect(() => parseOptions(['--beside-control', command], [])).toThrow(UsageError)
   expect(() => parseOptions(['--beside', 'a:1', '--beside-control', ' '], [])).toThrow(UsageError)
   expect(usage([{ name: 'start', title: 'a title' }])).toContain(
-    `--beside-control './apache-kafka {}`,
+    `--beside-control './my-kafka.sh {}`,
   )
 })
 
 test('every report names conditions, median, spread and what was promised', () => {
   const taken = results(figure([80, 100, 300], [{ of: 'median', below: 90 }]))
-  for (const report of [textReport(taken), markdownReport(taken)]) {
-    for (const part of ['abc1234', '2 cores', '100 ms', '80 ms – 300 ms', '< 90 ms', '✗'])
-      expect(report).toContain(part)
+  for (const report of [textReport(taken), headlineMarkdown(taken) + detailsMarkdown(taken)]) {
+    for (const part of ['abc1234', '2 cores', '100 ms', /80( ms )?– ?300 ms/, '< 90 ms', '✗'])
+      expect(report).toMatch(part)
   }
   expect(jsonReport(taken)).toMatchObject({
     conditions: { commit: 'abc1234' },
@@ -189,6 +177,11 @@ test('wrong arguments are refused before anything starts', () => {
     ['--rounds', 'nothing=2'],
     ['--fast'],
     ['--readme', '--only', 'start'],
+    ['--again', 'nothing'],
+    ['--again', ''],
+    ['--again', 'start', '--only', 'memory'],
+    ['--pages', '--again', 'start'],
+    ['--pages', '--readme'],
   ])
     expect(() => parseOptions(wrong, names)).toThrow(UsageError)
   expect(usage([{ name: 'start', title: 'a title' }])).toContain('a title')

@@ -126,7 +126,17 @@ test('the control command gets every verb, with what belongs to it', async () =>
   await beside.kill(2)
   await beside.restart(2)
   await beside.stop()
-  expect(verbs()).toEqual(['up', 'down --wipe', 'up', 'kill 2', 'start 2', 'down --wipe'])
+  // A cluster that is down is not stopped again.
+  await beside.stop()
+  const stop = ['kill 1', 'kill 2', 'kill 3', 'down --wipe']
+  expect(verbs()).toEqual(['up', ...stop, 'up', 'kill 2', 'start 2', ...stop])
+})
+
+test('a control command that starts more than the single node that was asked for is noticed', async () => {
+  const { control, verbs } = recorder()
+  const beside = new BesideCluster(await cluster(), control)
+  await expect(beside.launchSingleNode()).rejects.toThrow('has started 3 brokers')
+  expect(verbs()).toEqual(['up --nodes 1'])
 })
 
 test('a control command that fails is quoted with what it said', async () => {

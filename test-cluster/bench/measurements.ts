@@ -1,0 +1,46 @@
+import { compression } from './compression.ts'
+import { endurance } from './endurance.ts'
+import { failover } from './failover.ts'
+import { fsync } from './fsync.ts'
+import { hostile } from './hostile.ts'
+import { idle } from './idle.ts'
+import { latency } from './latency.ts'
+import type { Measurement } from './measurement.ts'
+import { memory } from './memory.ts'
+import { mixed } from './mixed.ts'
+import { silentPartition } from './silent-partition.ts'
+import { simulator } from './simulator.ts'
+import { singleNode } from './single-node.ts'
+import { startInProcess } from './start-in-process.ts'
+import { startProcesses } from './start-processes.ts'
+import { sustained } from './sustained.ts'
+import { throughput } from './throughput.ts'
+import { topics } from './topics.ts'
+import { transactions } from './transactions.ts'
+import { trickle } from './trickle.ts'
+
+/**
+ * The order of a run. Those with a row in the first table come first, so that an interrupted run has them. Those that
+ * share the warm clusters follow one another, the longest load first: it leaves a JVM warmer for the short ones.
+ */
+export const measurements: readonly Measurement[] = [
+  startProcesses,
+  startInProcess,
+  failover,
+  memory,
+  sustained,
+  throughput,
+  compression,
+  mixed,
+  latency,
+  fsync,
+  singleNode,
+  transactions,
+  topics,
+  trickle,
+  silentPartition,
+  idle,
+  simulator,
+  hostile,
+  endurance,
+]

@@ -1,0 +1,71 @@
+/** Keeps the samples of a run in a file, so that nothing that was measured has to be measured again. */
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { UsageError } from './arguments.ts'
+import type { Conditions } from './conditions.ts'
+import { labelOf } from './figures.ts'
+import type { Outcome, Results } from './report.ts'
+
+/** What one attempt at a measurement has given. It may have both figures and errors. */
+export interface Attempt {
+  readonly name: string
+  readonly outcome: Outcome | null
+  readonly errors: readonly string[]
+}
+
+/** Writes the file whole or not at all. */
+export function writeWhole(path: string, text: string): void {
+  writeFileSync(`${path}.tmp`, text)
+  renameSync(`${path}.tmp`, path)
+}
+
+export function saveSamples(path: string, results: Results): void {
+  writeWhole(path, `${JSON.stringify(results, null, 2)}\n`)
+}
+
+/** Makes room for a new run. The samples of the one before stay as PATH.old. */
+export function setAside(path: string): void {
+  if (existsSync(path)) renameSync(path, `${path}.old`)
+}
+
+export function readSamples(path: string): Results {
+  let read: Partial<Results> | null
+  try {
+    read = JSON.parse(readFileSync(path, 'utf8')) as Partial<Results> | null
+  } catch (error) {
+    throw new UsageError(`${path} cannot be read: ${(error as Error).message}`, { cause: error })
+  }
+  const { conditions, outcomes, failures } = read ?? {}
+  if (conditions === undefined || outcomes === undefined || failures === undefined)
+    throw new UsageError(`${path} does not hold the samples of a run.`)
+  return { conditions, outcomes, failures }
+}
+
+/** Refuses to add to samples that were taken of other sources, on another machine, or beside something else. */
+export function assertSameRun(saved: Conditions, now: Conditions, hasBeside: boolean): void {
+  for (const key of ['commit', 'node', 'cpu', 'cores'] as const) {
+    if (saved[key] === now[key]) continue
+    throw new UsageError(
+      `The saved samples are of ${key} ${saved[key]}, and this is ${now[key]}. The figures of a page are of one run.`,
+    )
+  }
+  if ((saved.beside !== undefined) !== hasBeside)
+    throw new UsageError(
+      `The saved samples were taken ${hasBeside ? 'without' : 'with'} --beside; repeat a measurement in the same way.`,
+    )
+}
+
+/** Returns the results with this attempt. Its figures replace those of the same name, and all others stay. */
+export function withAttempt(results: Results, { name, outcome, errors }: Attempt): Results {
+  const failures = [
+    ...results.failures.filter(failure => failure.name !== name),
+    ...errors.map(error => ({ name, error })),
+  ]
+  if (outcome === null) return { ...results, failures }
+  const at = results.outcomes.findIndex(each => each.name === name)
+  const before = results.outcomes[at]
+  if (before === undefined)
+    return { ...results, outcomes: [...results.outcomes, outcome], failures }
+  const byLabel = new Map([...before.figures, ...outcome.figures].map(one => [labelOf(one), one]))
+  const outcomes = results.outcomes.with(at, { ...outcome, figures: [...byLabel.values()] })
+  return { ...results, outcomes, failures }
+}
