@@ -18,9 +18,6 @@ catalogs:
     '@testcontainers/kafka':
       specifier: 12.2.0
       version: 12.2.0
-    '@types/node':
-      specifier: 24.10.1
-      version: 24.10.1
     commander:
       specifier: 15.1.0
       version: 15.1.0
@@ -45,9 +42,6 @@ catalogs:
     oxlint:
       specifier: 1.94.0
       version: 1.94.0
-    oxlint-tsgolint:
-      specifier: 7.0.2007
-      version: 7.0.2007
     pino:
       specifier: 10.4.0
       version: 10.4.0
@@ -66,9 +60,6 @@ catalogs:
     testcontainers:
       specifier: 12.2.0
       version: 12.2.0
-    typescript:
-      specifier: 7.0.2
-      version: 7.0.2
     vitest:
       specifier: 5.1.1
       version: 5.1.1
@@ -87,29 +78,35 @@ importers:
         specifier: 7.4.3
         version: 7.4.3
     devDependencies:
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
       '@types/node':
-        specifier: 'catalog:'
+        specifier: 24.10.1
         version: 24.10.1
-      node:
-        specifier: 'catalog:'
-        version: 24.21.0
-      oxfmt:
-        specifier: 'catalog:'
-        version: 0.78.0
-      oxlint:
-        specifier: 'catalog:'
-        version: 1.94.0(oxlint-tsgolint@7.0.2007)
-      oxlint-tsgolint:
-        specifier: 'catalog:'
-        version: 7.0.2007
-      trimaran:
-        specifier: workspace:@trimaran/cli@*
-        version: link:packages/cli
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
+      level:
+        specifier: 10.0.0
+        version: 10.0.0
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+      protobufjs:
+        specifier: 8.8.1
+        version: 8.8.1
+      rolldown:
+        specifier: 1.5.1
+        version: 1.5.1
+      rolldown-plugin-dts:
+        specifier: 0.31.0
+        version: 0.31.0(rolldown@1.5.1)(typescript@7.0.2)
       typescript:
-        specifier: 'catalog:'
+        specifier: 7.0.2
         version: 7.0.2
       vitest:
-        specifier: 'catalog:'
+        specifier: 5.1.1
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
 
   examples:
@@ -384,6 +381,15 @@ importers:
       '@trimaran/server':
         specifier: workspace:*
         version: link:../packages/server
+      node:
+        specifier: 'catalog:'
+        version: 24.21.0
+      oxfmt:
+        specifier: 'catalog:'
+        version: 0.78.0
+      oxlint:
+        specifier: 'catalog:'
+        version: 1.94.0(oxlint-tsgolint@7.0.2007)
       rolldown:
         specifier: 'catalog:'
         version: 1.5.1
@@ -1030,6 +1036,16 @@ packages:
     cpu: [x64]
     os: [win32]
 
+  '@oxlint-tsgolint/darwin-arm64@7.0.2007':
+    resolution: {integrity: sha512-bjNxPFyu1wNK74epHzXrtVLrj7oEuB8jQvJZDSia2d5EZ/0YgnyhI37E9U530IUZlNCqlTWjko1iT3CKAYF9+A==}
+    cpu: [arm64]
+    os: [darwin]
+
+  '@oxlint-tsgolint/darwin-x64@7.0.2007':
+    resolution: {integrity: sha512-dCd7mzk2FeTaU46LLeXy5mQyEFICaPqlew/LpehNzEuL86D0jTYlwZHbibRqdRrvkSNgq1szz/7014FIHgyV1g==}
+    cpu: [x64]
+    os: [darwin]
+
   '@oxlint-tsgolint/linux-arm64@7.0.2007':
     resolution: {integrity: sha512-qb0XUQXuTmQ8H++zsx/tQitG0/fU3BE16KGp1qXExeDgRzEc7WIlCuN1i+rmA40lty9gQs+x3a73BFODVhTZqA==}
     cpu: [arm64]
@@ -1039,6 +1055,16 @@ packages:
     resolution: {integrity: sha512-75vx0067HSgxq/HEZzlHwqhcujn3bshg43fVLTx604jZdZZMQfPVCcxTh2RTEShP7ACT1PRty6vboZlWh5RtEA==}
     cpu: [x64]
     os: [linux]
+
+  '@oxlint-tsgolint/win32-arm64@7.0.2007':
+    resolution: {integrity: sha512-6zl7I+BvScfOPtnPtSEP5JA+z8NkDPGd47YnQChL5lLF/Dzs7Rasr1G+q0zGlQcP8OEgW43hW4QlUTXxPfD13Q==}
+    cpu: [arm64]
+    os: [win32]
+
+  '@oxlint-tsgolint/win32-x64@7.0.2007':
+    resolution: {integrity: sha512-VptFHYhBm0SIWCUkx89hmTrKVOQsDg0iB1YE3EBlvRRtCHGUd3pU1kMxPBg1wOd83ZMmIn7zB6maBROtpmrP5g==}
+    cpu: [x64]
+    os: [win32]
 
   '@oxlint/binding-android-arm-eabi@1.94.0':
     resolution: {integrity: sha512-730FKSBsKg/NawYnpI3gXRroXptOVqY32iYBPLUZaSx0vgYzOeiNtwojZL4gJdzo9wDvHUlstShmGRHrWcbRYg==}
@@ -2960,10 +2986,22 @@ snapshots:
   '@oxfmt/binding-win32-x64-msvc@0.78.0':
     optional: true
 
+  '@oxlint-tsgolint/darwin-arm64@7.0.2007':
+    optional: true
+
+  '@oxlint-tsgolint/darwin-x64@7.0.2007':
+    optional: true
+
   '@oxlint-tsgolint/linux-arm64@7.0.2007':
     optional: true
 
   '@oxlint-tsgolint/linux-x64@7.0.2007':
+    optional: true
+
+  '@oxlint-tsgolint/win32-arm64@7.0.2007':
+    optional: true
+
+  '@oxlint-tsgolint/win32-x64@7.0.2007':
     optional: true
 
   '@oxlint/binding-android-arm-eabi@1.94.0':
@@ -3834,8 +3872,13 @@ snapshots:
 
   oxlint-tsgolint@7.0.2007:
     optionalDependencies:
+      '@oxlint-tsgolint/darwin-arm64': 7.0.2007
+      '@oxlint-tsgolint/darwin-x64': 7.0.2007
       '@oxlint-tsgolint/linux-arm64': 7.0.2007
       '@oxlint-tsgolint/linux-x64': 7.0.2007
+      '@oxlint-tsgolint/win32-arm64': 7.0.2007
+      '@oxlint-tsgolint/win32-x64': 7.0.2007
+    optional: true
 
   oxlint@1.94.0(oxlint-tsgolint@7.0.2007):
     optionalDependencies:

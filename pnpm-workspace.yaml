@@ -4,7 +4,7 @@ packages:
   - scripts
   - test-cluster
 
-# One version of every dependency, here and nowhere else.
+# One version of every dependency. The root manifest repeats those that the package is built from, because npm knows no catalog.
 catalog:
   '@grpc/grpc-js': 1.14.7
   # 1.10.8 computes CRC-32C at a quarter of the speed (3.3 against 14 GB/s); the micro-benchmark of the codec would tell.
@@ -20,9 +20,7 @@ catalog:
   node: 24.21.0
   oxfmt: 0.78.0
   oxlint: 1.94.0
-  oxlint-tsgolint: 7.0.2007
   pino: 10.4.0
-  pino-pretty: 13.1.3
   protobufjs: 8.8.1
   rolldown: 1.5.1
   rolldown-plugin-dts: 0.31.0
@@ -31,7 +29,10 @@ catalog:
   typescript: 7.0.2
   vitest: 5.1.1
 
-# Only `node` runs an install script: it links the pinned Node binary, itself an npm package.
+# These are in node_modules/.bin of a clone, but not in the root manifest, which users install.
+publicHoistPattern: ['@trimaran/cli', node, oxfmt, oxlint]
+
+# The script of `node` links the pinned Node binary, itself an npm package.
 allowBuilds:
   node: true
   classic-level: true

@@ -20,14 +20,21 @@ RUN apt-get update \
     && for directory in /var/lib/trimaran /bitnami/kafka /var/lib/kafka/data /kafka /tmp/kraft-combined-logs /run/trimaran; \
       do install --directory --owner trimaran --group trimaran --mode 777 "$directory"; done
 
-FROM node:24-bookworm-slim AS package
+# What decides about the libraries comes first, so that a change of sources does not install again.
+FROM node:24-bookworm-slim AS manifest
 WORKDIR /opt/trimaran
-# The package that npm installs, with the versions of the lockfile. What decides about them comes first, so that a change of
-# sources does not install again.
 COPY package.json pnpm-workspace.yaml pnpm-lock.yaml ./
-RUN npm exec --yes --package="pnpm@$(node -p 'require("./package.json").config.pnpm')" -- \
-      pnpm install --prod --frozen-lockfile --filter .
-COPY generated generated
+RUN npm install --global "pnpm@$(node -p 'require("./package.json").config.pnpm')"
+
+FROM manifest AS libraries
+RUN pnpm install --frozen-lockfile --ignore-scripts --filter . --prod
+
+# The package that npm installs, built with the versions of the lockfile.
+FROM libraries AS build
+RUN pnpm install --frozen-lockfile --ignore-scripts --filter .
+COPY scripts/package scripts/package
+COPY packages packages
+RUN node scripts/package/main.ts && rm generated/*.map generated/*.d.*ts
 
 FROM scratch
 COPY --from=system / /
@@ -39,7 +46,8 @@ ENV PATH=/opt/kafka/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:
     MALLOC_TRIM_THRESHOLD_=12582912 \
     MALLOC_MMAP_THRESHOLD_=4194304
 
-COPY --from=package /opt/trimaran /opt/trimaran
+COPY --from=libraries /opt/trimaran /opt/trimaran
+COPY --from=build /opt/trimaran/generated /opt/trimaran/generated
 COPY deploy/run.sh deploy/health.sh deploy/cub.sh deploy/zookeeper.sh /opt/trimaran/
 
 # Kafka's scripts, where the other images have them, and one that starts a node as this container does.

@@ -1,35 +1,34 @@
 // This script runs on any Node from 18 on. It installs what is missing, then hands over to the pinned Node.
 import { spawnSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import nodeVersion from './package/static/node-version.cjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-const stamp = join(root, 'node_modules', '.trimaran-installed')
-const pinnedNode = join(
-  root,
-  'node_modules',
-  'node',
-  'bin',
-  process.platform === 'win32' ? 'node.exe' : 'node',
-)
+const modules = join(root, 'node_modules')
+const stamp = join(modules, '.trimaran-installed')
+const pinnedNode = join(modules, 'node/bin', process.platform === 'win32' ? 'node.exe' : 'node')
 
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--config', 'scripts/vitest.config.ts']
 const commands = {
   start: ['packages/cli/bin/trimaran.mjs', 'cluster', 'up'],
-  test: ['scripts/test.ts'],
-  check: ['scripts/test.ts', '--checks-only'],
+  test: ['scripts/tiers/main.ts', 'test'],
+  'test:ci': ['scripts/tiers/main.ts', 'ci'],
+  campaign: ['scripts/tiers/main.ts', 'campaign'],
+  check: ['scripts/tiers/main.ts', 'check'],
+  fmt: ['node_modules/oxfmt/bin/oxfmt'],
   sim: ['test-cluster/sim/main.ts'],
   chaos: [...vitest, '--no-file-parallelism', 'test-cluster/chaos'],
-  soak: ['test-cluster/soak/main.ts'],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],
   // A list of slow tests would push the results off the screen.
   walkthrough: [...vitest, '--slowTestThreshold=600000', 'test-cluster/walkthrough'],
+  soak: ['test-cluster/soak/main.ts'],
   bench: ['test-cluster/bench/main.ts'],
   'bench:micro': ['scripts/micro-bench/main.ts'],
-  package: ['scripts/package/main.ts'],
-  pack: ['scripts/package/main.ts', '--pack'],
+  package: ['scripts/package/main.ts', '--docs'],
+  prepare: ['scripts/package/main.ts'],
 }
 
 function wantedInstall() {
@@ -39,25 +38,20 @@ function wantedInstall() {
   return hash.digest('hex')
 }
 
+/** npm writes this file. It has then installed the root manifest alone, and in its own layout. */
+const isInstalledByNpm = () => existsSync(join(modules, '.package-lock.json'))
+
+/** Installs the whole workspace with pnpm, which ends by running `prepare`. */
 function install() {
   const wanted = wantedInstall()
-  const present =
-    existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted && existsSync(pinnedNode)
-  if (present) return
+  if (isInstalledByNpm()) rmSync(modules, { recursive: true })
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted && existsSync(pinnedNode)) return
   const { config } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   process.stderr.write('Installing what is missing (once, about half a minute)…\n')
+  const pnpm = ['exec', '--yes', `--package=pnpm@${config.pnpm}`, '--', 'pnpm']
   const result = spawnSync(
     'npm',
-    [
-      'exec',
-      '--yes',
-      `--package=pnpm@${config.pnpm}`,
-      '--',
-      'pnpm',
-      'install',
-      '--frozen-lockfile',
-      '--reporter=append-only',
-    ],
+    [...pnpm, 'install', '--frozen-lockfile', '--reporter=append-only'],
     {
       cwd: root,
       shell: process.platform === 'win32',
@@ -75,23 +69,30 @@ function install() {
   writeFileSync(stamp, wanted)
 }
 
+function run(node, args) {
+  const child = spawn(node, args, {
+    cwd: root,
+    stdio: 'inherit',
+    env: { ...process.env, PATH: `${join(modules, '.bin')}${delimiter}${process.env.PATH ?? ''}` },
+  })
+  // The terminal sends Ctrl-C to the whole process group, so this process only waits for the child to stop.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    process.on(signal, () => {
+      if (signal !== 'SIGINT') child.kill(signal)
+    })
+  }
+  child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGINT' ? 130 : 1)))
+}
+
 const [name = '', ...rest] = process.argv.slice(2)
-const command = commands[name]
-if (command === undefined) {
+if (!Object.hasOwn(commands, name)) {
   process.stderr.write(`usage: node scripts/bootstrap.mjs ${Object.keys(commands).join(' | ')}\n`)
   process.exit(2)
 }
-install()
-const [script = '', ...preset] = command
-const child = spawn(pinnedNode, [join(root, script), ...preset, ...rest], {
-  cwd: root,
-  stdio: 'inherit',
-  env: { ...process.env, PATH: `${join(root, 'node_modules', '.bin')}:${process.env.PATH ?? ''}` },
-})
-// The terminal sends Ctrl-C to the whole process group, so this process only waits for the child to stop.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(signal, () => {
-    if (signal !== 'SIGINT') child.kill(signal)
-  })
+if (name === 'prepare' && nodeVersion.isSupported && existsSync(join(modules, 'rolldown'))) {
+  // A user's installation needs neither the pinned Node nor the tools of the tests.
+  run(process.execPath, ['--experimental-strip-types', '--no-warnings', ...commands.prepare])
+} else {
+  install()
+  run(pinnedNode, [...commands[name], ...rest])
 }
-child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGINT' ? 130 : 1)))

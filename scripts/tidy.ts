@@ -4,12 +4,13 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { mayImport } from './layers.ts'
 import { checkComments, checkReferences, type TidyFile } from './tidy-prose.ts'
+import { checkIsSource } from './tidy-sources.ts'
 
 const fileLinesMax = 600
 /** A blob larger than this is data that belongs elsewhere. */
 const fileBytesMax = 512 * 1024
 const topLevel = new Set(
-  'package.json pnpm-workspace.yaml pnpm-lock.yaml packages deploy docs examples generated scripts test-cluster README.md CHANGELOG.md LICENSE'.split(
+  'package.json pnpm-workspace.yaml pnpm-lock.yaml packages deploy docs examples scripts test-cluster README.md CHANGELOG.md LICENSE'.split(
     ' ',
   ),
 )
@@ -38,7 +39,7 @@ function gitLists(root: string): string[] | null {
 
 /** As .gitignore has it: a folder `data` belongs to a node, unless it is among the sources of a package. */
 const isIgnored = (path: string): boolean =>
-  /(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
+  /^(generated|package-lock\.json)$|(^|\/)(node_modules|\.types|data|\.trimaran|coverage|\.git)$|\.(log|map|tgz|jsonl)$/.test(
     path,
   ) && !/^packages\/[^/]+\/src\/(.*\/)?data$/.test(path)
 
@@ -59,14 +60,11 @@ export function checkFile({ path, text }: TidyFile): string[] {
   const top = path.split('/')[0] ?? ''
   if (!top.startsWith('.') && !topLevel.has(top))
     problems.push(`${path}: does not belong at the top level`)
-  // Generated files are checked in their sources.
-  if (top === 'generated') return problems
   if (text.length > fileBytesMax && path !== 'pnpm-lock.yaml')
     problems.push(`${path}: ${text.length} bytes; no blobs`)
   if (!/\.(ts|mjs)$/.test(path)) return problems
   const lines = text.split('\n').length
-  if (lines > fileLinesMax && !path.includes('/generated/'))
-    problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
+  if (lines > fileLinesMax) problems.push(`${path}: ${lines} lines, ${fileLinesMax} at most`)
   if (spellsOutRules(path)) return problems
   problems.push(...checkComments({ path, text }))
   if (/\b(FIXME|TODO|XXX|HACK)\b/.test(text))
@@ -121,12 +119,12 @@ function checkTestdata(files: readonly TidyFile[]): string[] {
     .map(file => `${file.path}: no test uses it`)
 }
 
-const hasProse = (path: string): boolean =>
-  !/^generated\/|^pnpm-lock/.test(path) && !spellsOutRules(path)
+const hasProse = (path: string): boolean => path !== 'pnpm-lock.yaml' && !spellsOutRules(path)
 
 export function tidyProblems(root: string): string[] {
   const files = ownFiles(root)
   return [
+    ...files.flatMap(checkIsSource),
     ...files.flatMap(checkFile),
     ...checkReferences(files.map(file => (hasProse(file.path) ? file : { ...file, text: '' }))),
     ...checkPackages(root),

@@ -1,6 +1,6 @@
 /** Bundles the code into one module per workspace package, and one per part of the command line. */
 import { type OutputChunk, rolldown } from 'rolldown'
-import { isExternal, levelBinary, libraryOf } from './libraries.ts'
+import { isExternal, libraryOf } from './libraries.ts'
 import { fileOf, processEntries, publicEntries, root } from './entries.ts'
 
 /**
@@ -59,9 +59,12 @@ export async function bundleCode(directory: string): Promise<readonly OutputChun
     input: Object.fromEntries([...entries, ...processEntries]),
     platform: 'node',
     external: isExternal,
-    plugins: [levelBinary],
-    // `using` is not known to every Node that the package runs on.
-    transform: { target: 'node22.15' },
+    transform: {
+      // `using` is not known to every Node that the package runs on.
+      target: 'node22.15',
+      // LevelDB's loader looks for its binaries beside its module.
+      define: { __dirname: 'import.meta.dirname' },
+    },
     preserveEntrySignatures: 'allow-extension',
     checks: { ineffectiveDynamicImport: false, bundlerTimings: false, pluginTimings: false },
   })

@@ -1,12 +1,14 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { productVersion } from '@trimaran/common/tool'
 import { importedPackages, layerViolations } from '../check-layers.ts'
+import { manifestIn, manifestProblems } from '../package/manifest.ts'
 import { checkFile, ownFiles, tidyProblems } from '../tidy.ts'
 import { checkReferences } from '../tidy-prose.ts'
+import { checkIsSource } from '../tidy-sources.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -31,6 +33,44 @@ test('the files are the same where git is not there', () => {
       .filter(path => !/\.(log|jsonl)$/.test(path))
       .toSorted()
   expect(pathsOf(false)).toEqual(pathsOf(true))
+})
+
+test.each([
+  ['generated/index.js', 'export {}', 1],
+  ['packages/cli/dist/main.js', 'export {}', 1],
+  ['packages/server/vendor/pino.ts', 'export {}', 1],
+  ['packages/server/src/level.node', '', 1],
+  ['packages/server/src/helper', '\x7fELF\0', 1],
+  ['packages/cli/testdata/helper', '\x7fELF\0', 1],
+  ['scripts/grpc.js', 'var a\n//# sourceMappingURL=grpc.js.map', 1],
+  ['scripts/grpc.cjs', 'var a=1;'.repeat(200), 1],
+  ['packages/cli/testdata/dump/orders-0/00000000000000000000.log', '\0', 0],
+  ['scripts/bootstrap.mjs', 'export {}', 0],
+])('%s is judged as a source', (path, text, problems) => {
+  expect(checkIsSource({ path, text })).toHaveLength(problems)
+})
+
+test('a built file is seen once it is tracked, although git ignores its folder', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-tracked-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const git = (...args) => spawnSync('git', args, { cwd: directory })
+  const problems = () => ownFiles(directory).flatMap(checkIsSource)
+  mkdirSync(join(directory, 'generated'))
+  writeFileSync(join(directory, 'generated/index.js'), '')
+  writeFileSync(join(directory, '.gitignore'), readFileSync(join(root, '.gitignore')))
+  git('init')
+  expect(problems()).toEqual([])
+  git('add', '--force', 'generated')
+  expect(problems()).toEqual([expect.stringContaining('generated/index.js: a built file')])
+})
+
+test('the root manifest must name every library of the product, as the catalog does', () => {
+  const manifest = manifestIn(root)
+  expect(manifestProblems(manifest)).toEqual([])
+  for (const level of [undefined, '9.0.0', 'catalog:']) {
+    const devDependencies = { ...manifest.devDependencies, level }
+    expect(manifestProblems({ ...manifest, devDependencies })).toHaveLength(1)
+  }
 })
 
 test('unfinished thoughts, skipped tests, stray files and long files are reported', () => {

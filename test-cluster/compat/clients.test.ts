@@ -6,6 +6,7 @@ import { readBatchHeader } from '@trimaran/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CliCluster } from '../support/cli-cluster.ts'
 import { measured, Running, seconds, until } from '../support/run.ts'
+import { isCiTier } from '../support/tier.ts'
 import { allSteps, withTable, type ClientReport } from './clients/table.ts'
 import { anyToolchain, buildPrograms, type Program } from './clients/toolchains.ts'
 
@@ -125,7 +126,16 @@ describe.skipIf(!anyToolchain)('clients of other languages', { timeout }, () => 
     expect(stored).toEqual([...reports.keys()].map(id => [id, ...all]))
   })
 
-  test('stand in docs/compatibility.md with their versions', async ({ skip }) => {
+  test('have their rows in docs/compatibility.md', () => {
+    const written = readFileSync(page, 'utf8')
+    const rows = withTable(written, [...reports.values()]).split('\n')
+    expect(rows.filter(row => !written.includes(row))).toEqual([])
+  })
+
+  // The old clients have rows, too, and CI does not run them.
+  if (isCiTier) return
+
+  test('are all that this page lists', async ({ skip }) => {
     skip(!isWhole, 'not every client could be built')
     // `npm run compat -- -u` updates the page.
     await expect(withTable(readFileSync(page, 'utf8'), [...reports.values()])).toMatchFileSnapshot(

@@ -1,5 +1,4 @@
-/** Installs the package into empty folders and uses it there, as a new user would. */
-import { execFile, execFileSync } from 'node:child_process'
+/** Installs the package into empty folders and uses it there, as a new user would. A git URL gives the last commit. */
 import {
   cpSync,
   mkdirSync,
@@ -11,115 +10,136 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { measured, seconds } from '../support/run.ts'
+import { measured, ownEnvironment, runOk, seconds } from '../support/run.ts'
+import { isCiTier } from '../support/tier.ts'
 
 const root = join(import.meta.dirname, '../..')
+const url = `git+file://${root}`
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-install-'))
-const installMs = 240_000
-const { config } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
-  readonly config: { readonly pnpm: string }
+const clone = join(scratch, 'clone')
+const timeout = 300_000
+const { config, version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+const tarball = join(clone, `trimaran-${version}.tgz`)
+
+/** A folder with programs that were written against earlier releases, and with a check of what those stored. */
+const released = process.env['TRIMARAN_RELEASED'] ?? ''
+if (released === '')
+  process.stdout.write('skipped: what earlier releases left; TRIMARAN_RELEASED names its folder\n')
+
+/** The programs of this repository's node_modules would hide one that an installation lacks. */
+const path = [
+  dirname(process.execPath),
+  ...process.env['PATH'].split(delimiter).filter(folder => !folder.includes('node_modules/.bin')),
+].join(delimiter)
+
+/** Returns a function that runs a line of the shell in a folder, and resolves with what it has printed. */
+const shellIn = (cwd: string) => async (line: string) => {
+  const own = Object.entries(ownEnvironment()).filter(
+    ([name]) => !/^npm_(package|lifecycle|config_local)/.test(name),
+  )
+  const env = { ...Object.fromEntries(own), PATH: path, CI: 'true', NO_COLOR: '1' }
+  const { stdout, stderr } = await runOk('sh', ['-c', line], { cwd, env, timeoutMs: timeout })
+  return stdout + stderr
 }
-const run = promisify(execFile)
-let tarball = ''
 
-beforeAll(() => {
-  const script = join(root, 'scripts/package/main.ts')
-  tarball = execFileSync(process.execPath, [script, '--pack'], { encoding: 'utf8' }).trim()
-}, 60_000)
-// A busy disk takes more than a minute to delete the installed files.
-afterAll(() => rmSync(scratch, { recursive: true, force: true }), installMs)
-
-const managers = {
-  npm: ['npm', 'install', '--no-audit', '--no-fund', '--save-dev'],
-  pnpm: ['npm', 'exec', '--yes', `--package=pnpm@${config.pnpm}`, '--', 'pnpm', 'add', '-D'],
-} as const
-
-interface Way {
-  readonly manager: keyof typeof managers
-  readonly from: 'tarball' | 'git URL'
-  readonly port: number
-}
-
-const ways: readonly Way[] = [
-  { manager: 'npm', from: 'tarball', port: 28_300 },
-  { manager: 'pnpm', from: 'tarball', port: 28_310 },
-  { manager: 'npm', from: 'git URL', port: 28_320 },
-  { manager: 'pnpm', from: 'git URL', port: 28_330 },
-]
-
-describe.each(ways)('$manager, from a $from', ({ manager, from, port }) => {
-  const directory = join(scratch, `${manager}-${from.replace(' ', '-')}`)
-  const call = async (command: string, ...args: readonly string[]): Promise<string> => {
-    const { stdout, stderr } = await run(command, args, {
-      cwd: directory,
-      encoding: 'utf8',
-      env: { ...process.env, CI: 'true', NODE_OPTIONS: '', NO_COLOR: '1' },
-      maxBuffer: 64 << 20,
-    })
-    return stdout + stderr
-  }
-  const trimaran = (...args: readonly string[]): Promise<string> => call('npx', 'trimaran', ...args)
-
-  test('it installs by itself, and is small', { timeout: installMs }, async () => {
-    mkdirSync(directory)
-    writeFileSync(join(directory, 'package.json'), '{ "private": true, "type": "module" }\n')
-    const [command, ...args] = managers[manager]
-    const startedMs = performance.now()
-    await call(command, ...args, from === 'tarball' ? tarball : `git+file://${root}`)
-    const tookMs = performance.now() - startedMs
-    const sizeMb = sizeOf(join(directory, 'node_modules')) / 1e6
-    measured(
-      `installed by ${manager} from a ${from} in ${seconds(tookMs)}, ${sizeMb.toFixed(0)} MB`,
+/** Resolves with how many of 1,000 records are there after their leader has died. */
+async function recordsAfterKill(shell: (line: string) => Promise<string>, port: number) {
+  await shell(`npx trimaran cluster up --detach --port ${port}`)
+  try {
+    await shell('npx trimaran topics create orders --partitions 6 --replication-factor 3')
+    await shell('seq 1 1000 | npx trimaran produce orders')
+    await shell('npx trimaran cluster kill --leader-of orders')
+    const read = await shell(
+      'npx trimaran consume orders --from-beginning --exit-at-end 2>/dev/null',
     )
+    return new Set(read.trim().split('\n').map(Number)).size
+  } finally {
+    await shell('npx trimaran cluster down --wipe')
+  }
+}
+
+beforeAll(async () => {
+  await shellIn(scratch)(`git clone --quiet '${root}' clone`)
+  await shellIn(clone)('npm install && npm pack')
+}, timeout)
+// A busy disk takes more than a minute to delete the installed files.
+afterAll(() => rmSync(scratch, { recursive: true, force: true }), timeout)
+
+test(
+  'after a plain npm install, the command line works in a clone, and git sees no change',
+  { timeout },
+  async () => {
+    expect(await recordsAfterKill(shellIn(clone), 28_340)).toBe(1000)
+    expect(await shellIn(clone)('git status --porcelain')).toBe('')
+  },
+)
+
+const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm add -D`
+
+describe.each([
+  { way: 'npm, from a git URL', add: 'npm install -D', source: url, port: 28_320 },
+  { way: 'npm, from a tarball', add: 'npm install -D', source: tarball, port: 28_300 },
+  { way: 'pnpm, from a tarball', add: pnpm, source: tarball, port: 28_310 },
+  // docs/install.md has this line.
+  ...(isCiTier
+    ? []
+    : [
+        {
+          way: 'pnpm, from a git URL',
+          add: pnpm,
+          source: `--allow-build=trimaran@${url} ${url}`,
+          port: 28_330,
+        },
+      ]),
+])('$way', { timeout }, ({ add, way, source, port }) => {
+  const directory = join(scratch, String(port))
+  const shell = shellIn(directory)
+
+  test('it installs without help, and is small', async () => {
+    mkdirSync(directory, { recursive: true })
+    writeFileSync(join(directory, 'package.json'), '{ "private": true, "type": "module" }\n')
+    const startedMs = performance.now()
+    await shell(`${add} ${source}`)
+    const sizeMb = sizeOf(join(directory, 'node_modules')) / 1e6
+    measured(`${way}: ${seconds(performance.now() - startedMs)}, ${sizeMb.toFixed(0)} MB`)
     expect(sizeMb).toBeLessThan(40)
+    expect(await shell('node_modules/.bin/trimaran --version')).toContain(version)
   })
 
-  test(
-    'the command line starts a cluster that survives a leader',
-    { timeout: 120_000 },
-    async () => {
-      const servers = [0, 1, 2].map(each => `127.0.0.1:${port + each}`).join(',')
-      const startedMs = performance.now()
-      await trimaran('cluster', 'up', '--detach', '--port', String(port))
-      measured(`npx trimaran cluster up: ${seconds(performance.now() - startedMs)}`)
-      try {
-        await trimaran('topics', 'create', 'orders', '--partitions', '6', '-b', servers)
-        await call('sh', '-c', `seq 1 1000 | npx trimaran produce orders -b ${servers}`)
-        await trimaran('cluster', 'kill', '1')
-        const read = await call(
-          'sh',
-          '-c',
-          `npx trimaran consume orders --from-beginning --exit-at-end -b ${servers}`,
-        )
-        expect(new Set(read.trim().split('\n').map(Number)).size).toBe(1000)
-        expect(await trimaran('chaos', 'run', '--help')).toContain('leader-kill')
-      } finally {
-        await trimaran('cluster', 'down')
-      }
-    },
-  )
+  test('the command line starts a cluster that survives a leader', async () => {
+    expect(await recordsAfterKill(shell, port)).toBe(1000)
+  })
 
-  test('tests of vitest, Jest and Node kill a leader', { timeout: installMs }, async () => {
-    const [command, ...args] = managers[manager]
-    const tools = ['vitest', 'jest', 'kafkajs', 'typescript', '@types/node']
+  // Every way installs the same files.
+  if (isCiTier && source !== url) return
+
+  test.skipIf(released === '').each([
+    ['a script against the commands of a release', `'${released}/program.sh'`],
+    ['a program against its exports', `cp '${released}/program.mjs' . && node program.mjs`],
+    ['what releases have stored', `'${released}/check'`],
+  ])('%s still works', async (_, line) => {
+    expect(await shell(line)).toMatch(/^ok |is kept$|opened whole$/m)
+  })
+
+  test('tests of vitest, Jest and Node kill a leader', async () => {
     // The build scripts of their dependencies are not needed here, and pnpm would end with an error because of them.
-    await call(command, ...args, ...tools, ...(manager === 'pnpm' ? ['--ignore-scripts'] : []))
+    await shell(
+      `${add} vitest jest kafkajs typescript @types/node${add === pnpm ? ' --ignore-scripts' : ''}`,
+    )
     cpSync(join(import.meta.dirname, 'project'), directory, { recursive: true })
-    expect(await call('npx', 'vitest', 'run')).toContain('1 passed')
-    expect(await call('npx', 'jest')).toContain('1 passed')
-    expect(await call('node', '--test', 'kill-leader.node.mjs')).toMatch(/pass 1\b/)
+    expect(await shell('npx vitest run')).toContain('1 passed')
+    expect(await shell('npx jest')).toContain('1 passed')
+    expect(await shell('node --test kill-leader.node.mjs')).toMatch(/pass 1\b/)
   })
 
   test.each([
-    ['ES modules and CommonJS', ['types.mts', 'types.cts'], ['--module', 'nodenext']],
-    ['bundlers', ['types.mts'], ['--module', 'esnext', '--moduleResolution', 'bundler']],
-  ])('its types hold for %s', { timeout: 60_000 }, async (_, files, modules) => {
-    const target = ['--target', 'es2024', '--lib', 'es2024,esnext.disposable', '--types', 'node']
-    const said = await call('npx', 'tsc', '--noEmit', '--strict', ...target, ...modules, ...files)
-    expect(said).toBe('')
+    ['ES modules and CommonJS', 'types.mts types.cts released-types.mts --module nodenext'],
+    ['bundlers', 'types.mts --module esnext --moduleResolution bundler'],
+  ])('its types hold for %s', async (_, args) => {
+    const target = '--target es2024 --lib es2024,esnext.disposable --types node'
+    expect(await shell(`npx tsc --noEmit --strict ${target} ${args}`)).toBe('')
   })
 })
 

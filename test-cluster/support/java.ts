@@ -1,10 +1,11 @@
 import { installed, runOk } from './run.ts'
+import { isCiTier } from './tier.ts'
 
 const downloadTimeoutMs = 600_000
 const hint = 'what is written in Java is not tried'
 
 /** The clients and tools of these releases of Apache Kafka are tried. */
-export const apacheVersions = ['2.8.2', '3.9.1', '4.3.1']
+export const apacheVersions = [...(isCiTier ? [] : ['2.8.2', '3.9.1']), '4.3.1']
 
 export const javaIsThere = (): boolean =>
   installed('java', ['-version'], hint) && installed('mvn', ['--version'], hint)

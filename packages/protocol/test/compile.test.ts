@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process'
+import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import {
   apis,
@@ -20,7 +22,6 @@ import {
   withFallback,
   Writer,
 } from '../src/index.ts'
-import type { OutgoingRequestOf, RequestOf, ResponseOf } from '../src/index.ts'
 
 const sample = message({
   name: 'Sample',
@@ -165,16 +166,13 @@ describe('the compiled source', () => {
 
 describe('types', () => {
   test('servers must give what every version has, and see every field of a request', () => {
-    const response: ResponseOf<typeof apis.heartbeat> = { errorCode: 0 }
-    // @ts-expect-error errorCode is in every version
-    const incomplete: ResponseOf<typeof apis.heartbeat> = { throttleTimeMs: 1 }
-    const request: OutgoingRequestOf<typeof apis.heartbeat> = {
-      groupId: 'g',
-      generationId: 1,
-      memberId: 'm',
-    }
-    // @ts-expect-error a decoded request has every field
-    const decoded: RequestOf<typeof apis.heartbeat> = request
-    expect([response, incomplete, decoded]).toHaveLength(3)
+    const compiler = join(import.meta.dirname, '../../../node_modules/.bin/tsc')
+    const flags =
+      '--ignoreConfig --noEmit --strict --skipLibCheck --allowImportingTsExtensions --target es2024 --lib es2024,esnext.disposable --module nodenext --types node'
+    const sample = join(import.meta.dirname, '../testdata/message-types.ts')
+    const { status, stdout } = spawnSync(compiler, [...flags.split(' '), sample], {
+      encoding: 'utf8',
+    })
+    expect([status, stdout]).toEqual([0, ''])
   })
 })

@@ -6,6 +6,7 @@ import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { DiskSpaceOptions } from './disk-space.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
@@ -132,15 +133,12 @@ function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
   return die
 }
 
-async function open(
-  config: ServerConfig,
-  logger: Logger,
-  {
-    die,
-    onHttp,
-    onStarted,
-  }: { readonly die: (error: unknown) => never } & Pick<RunNodeOptions, 'onHttp' | 'onStarted'>,
-): Promise<NodeHost> {
+interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted'> {
+  readonly die: (error: unknown) => never
+}
+
+async function open(config: ServerConfig, logger: Logger, options: OpenOptions): Promise<NodeHost> {
+  const { die, onHttp, onStarted } = options
   const startMs = performance.now()
   const { logEvent } = logger
   for (const { level, phrase, fields } of config.notices) logEvent(level, phrase, fields)
@@ -187,8 +185,7 @@ async function open(
     onFatal: die,
   })
   const node = host.start(config.voters)
-  const { DiskSpace } = await import('./disk-space.ts')
-  new DiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() }).watch()
+  await watchDiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() })
   if (config.tunesV8) await tuneV8(random)
   logEvent('info', 'node started', {
     clusterId,
@@ -232,6 +229,11 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
   })
   logEvent('info', 'http served', { host: httpListener.host, port })
   onHttp?.({ host: httpListener.host, port })
+}
+
+async function watchDiskSpace(options: DiskSpaceOptions): Promise<void> {
+  const { DiskSpace } = await import('./disk-space.ts')
+  new DiskSpace(options).watch()
 }
 
 async function tuneV8(random: Random): Promise<void> {

@@ -1,2 +1,0 @@
-import "./supported.js";
-export { scenarios } from "./scenarios.js";

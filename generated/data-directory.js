@@ -1,1 +1,0 @@
-export { claimDirectory, refuseKafkasData, storedClusterId } from "./server.js";

@@ -1,1 +1,0 @@
-export { DiskSpace } from "./server.js";

@@ -1,1 +1,0 @@
-export { dumpLog } from "./dump-log.js";

@@ -1,1 +1,0 @@
-export { collectGarbage, letHeapGrow, noteDeadBuffers, optimizeEarly, releaseMemoryWhenQuiet } from "./server.js";

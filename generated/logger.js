@@ -1,1 +1,0 @@
-export { joinLoggers, openLogger } from "./server.js";

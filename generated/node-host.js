@@ -1,1 +1,0 @@
-export { NodeHost } from "./server.js";

@@ -1,1 +1,0 @@
-export { MemoryStorage, openDiskStorage } from "./server.js";

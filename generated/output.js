@@ -1,1 +1,0 @@
-export { messageOf, printStack, red } from "./output2.js";

@@ -1,3 +1,0 @@
-import { require_pino } from "./pino.js";
-export default require_pino();
-export {};

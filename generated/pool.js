@@ -1,1 +1,0 @@
-export { ClusterPool } from "./pool2.js";

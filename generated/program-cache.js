@@ -1,1 +1,0 @@
-export { ProgramCache } from "./server.js";

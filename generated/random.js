@@ -1,1 +1,0 @@
-export { systemRandom } from "./server.js";

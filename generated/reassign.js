@@ -1,1 +1,0 @@
-export { reassign } from "./reassign2.js";

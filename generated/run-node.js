@@ -1,1 +1,0 @@
-export { readConfigFile, runConfiguredNode, runNode } from "./server.js";

@@ -1,1 +1,0 @@
-export { loadConfig } from "./server.js";

@@ -1,1 +1,0 @@
-export { brokerConfigDef } from "./metadata.js";

@@ -1,3 +1,0 @@
-import { require_src } from "./grpc.js";
-export default require_src();
-export {};

@@ -1,1 +1,0 @@
-export { serverStart } from "./start2.js";

@@ -1,3 +1,0 @@
-import { demand } from './node-version.cjs'
-
-demand()

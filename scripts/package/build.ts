@@ -1,0 +1,67 @@
+/**
+ * Builds the package `trimaran` into `generated/`, which git ignores. Scripts that `trimaran scripts` has written hold
+ * that name, so it stays. The build also runs on a user's machine, after a plain `npm install` of the root manifest.
+ */
+import { spawnSync } from 'node:child_process'
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
+import { bundleCode } from './bundle.ts'
+import { cli, fileOf, publicEntries, root } from './entries.ts'
+import { copyLevelBinaries, writeLicenses } from './libraries.ts'
+import { bundleTypes, writeCommonJsTypes } from './types.ts'
+
+export const generated = join(root, 'generated')
+
+const commonJs = (file: string): string =>
+  `'use strict'\n\nmodule.exports = require('./outside.cjs').outside('./${file}.js')\n`
+
+export async function buildPackage(): Promise<void> {
+  linkWorkspace()
+  emitDeclarations()
+  rmSync(generated, { recursive: true, force: true })
+  const chunks = await bundleCode(generated)
+  await bundleTypes(generated)
+  copyLevelBinaries(generated)
+  writeLicenses(
+    generated,
+    chunks.flatMap(({ moduleIds }) => moduleIds),
+  )
+  for (const subpath of publicEntries().keys()) {
+    const file = fileOf(subpath)
+    const entry = chunks.find(chunk => chunk.isEntry && chunk.name === file)
+    if (entry === undefined) throw new Error(`${subpath} has no module in the package`)
+    writeFileSync(join(generated, `${file}.cjs`), commonJs(file))
+    writeCommonJsTypes(generated, entry)
+  }
+  cpSync(join(import.meta.dirname, 'static'), generated, { recursive: true })
+}
+
+/** Lets the packages find each other where npm has installed, which does not know the workspace. */
+function linkWorkspace(): void {
+  if (existsSync(join(cli, 'node_modules/@trimaran/common'))) return
+  const links = join(root, 'packages/node_modules/@trimaran')
+  rmSync(links, { recursive: true, force: true })
+  mkdirSync(links, { recursive: true })
+  const manifests = globSync('*/package.json', { cwd: join(root, 'packages') })
+  for (const name of manifests.map(file => dirname(file)))
+    symlinkSync(join(root, 'packages', name), join(links, name), 'junction')
+}
+
+/** Types are not checked here: npm ignores the lock file, and a newer library's types must not fail an installation. */
+function emitDeclarations(): void {
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [tsc, '--build', 'packages', '--noCheck'],
+    { cwd: root, encoding: 'utf8' },
+  )
+  if (status !== 0) throw new Error(`the compiler has failed:\n${stdout}${stderr}`)
+}

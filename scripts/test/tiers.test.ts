@@ -1,0 +1,63 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { mayImport } from '../layers.ts'
+import { runStage } from '../tiers/run-stage.ts'
+import { filesOf, root, stages } from '../tiers/stages.ts'
+import { emptyTally, summaryText } from '../tiers/tally.ts'
+
+const testStages = stages.filter(stage => 'files' in stage)
+const tiers = (...args) =>
+  spawnSync(process.execPath, [join(root, 'scripts/tiers/main.ts'), ...args], { encoding: 'utf8' })
+
+test('every test file is in a stage', () => {
+  const staged = new Set(testStages.flatMap(filesOf))
+  expect(filesOf({ files: ['**/*'] }).filter(file => !staged.has(file))).toEqual([])
+})
+
+test('every stage has files, since vitest would run all tests in the place of none', () => {
+  expect(testStages.filter(stage => filesOf(stage).length === 0)).toEqual([])
+})
+
+test('CI runs no file twice', () => {
+  const files = testStages.filter(({ tier }) => tier !== 'campaign').flatMap(filesOf)
+  expect(files.filter((file, at) => files.indexOf(file) !== at)).toEqual([])
+})
+
+test('pure packages, the simulator and chaos get no second try', () => {
+  const pure = mayImport.server
+  expect(pure).toContain('broker')
+  const once = new RegExp(`^packages/(${pure.join('|')})/|^test-cluster/(sim|checkers|chaos)/`)
+  const triedTwice = testStages.filter(stage => stage.triesTwice).flatMap(filesOf)
+  expect(triedTwice.filter(file => once.test(file))).toEqual([])
+})
+
+test('a command that fails is counted, and the summary repeats its last words', async () => {
+  const tally = emptyTally()
+  const stage = (name, code) => ({ tier: 'test', name, about: '', command: ['node', '-e', code] })
+  await runStage(stage('good', '0'), tally)
+  await runStage(stage('bad', 'console.error("on purpose"); process.exitCode = 3'), tally)
+  expect(summaryText(tally)).toMatch(
+    /✗ bad ended with 3\n +on purpose\n\n✓ good +[\d.]+ s\n✗ bad +[\d.]+ s\n +together .*\n\n1 passed, 1 failed, 0 skipped$/,
+  )
+})
+
+test('a failure of the tier before fails the run that shares its tally', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-tally-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const file = join(directory, 'tally.json')
+  writeFileSync(file, JSON.stringify({ ...emptyTally(), passed: 7, failures: ['earlier'] }))
+  const { status, stdout } = tiers('check', 'lint', '--tally', file)
+  expect([status, stdout.trimEnd().split('\n').at(-1)]).toEqual([
+    1,
+    '8 passed, 1 failed, 0 skipped',
+  ])
+})
+
+test('a stage that does not exist is refused with those that do', () => {
+  const { status, stderr } = tiers('campaign', 'bnak')
+  expect(status).toBe(2)
+  expect(stderr).toMatch(/no stage "bnak"[^]*\n {2}bank /)
+})

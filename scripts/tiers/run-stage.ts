@@ -1,0 +1,123 @@
+/** Runs one stage, and adds what came of it to the tally. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, relative } from 'node:path'
+import { errorsFileVariable } from './errors-outside-tests.ts'
+import { type CommandStage, filesOf, root, type Stage, type TestStage } from './stages.ts'
+import type { Tally } from './tally.ts'
+
+/** The summary repeats this many lines of a failure. */
+const messageLines = 12
+
+const indented = (lines: readonly string[]): string => lines.map(line => `\n    ${line}`).join('')
+
+/** The first lines of a test's message say what was expected, and where. */
+const firstLines = (message: string): string =>
+  indented(
+    message
+      .split('\n')
+      .filter(line => !line.includes('node_modules'))
+      .slice(0, messageLines),
+  )
+
+export async function runStage(stage: Stage, tally: Tally): Promise<void> {
+  process.stdout.write(`\n— ${stage.name}: ${stage.about}\n`)
+  const startedMs = performance.now()
+  const failuresBefore = tally.failures.length
+  if ('command' in stage) await runCommand(stage, tally)
+  else runTests(stage, tally)
+  const ok = tally.failures.length === failuresBefore
+  tally.stages.push({ name: stage.name, ms: performance.now() - startedMs, ok })
+}
+
+/** A command counts as one test. */
+async function runCommand(
+  { name, command: [program, ...args] }: CommandStage,
+  tally: Tally,
+): Promise<void> {
+  const child = spawn(join(root, 'node_modules/.bin', program), args, {
+    cwd: root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  let tail = ''
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.setEncoding('utf8').on('data', (text: string) => {
+      process.stdout.write(text)
+      tail = (tail + text).slice(-8192)
+    })
+  }
+  const [code, signal] = (await once(child, 'close')) as [number | null, string | null]
+  const lastLines = indented(tail.trimEnd().split('\n').slice(-messageLines))
+  if (code === 0) tally.passed++
+  else tally.failures.push(`${name} ended with ${String(code ?? signal)}${lastLines}`)
+}
+
+interface VitestReport {
+  readonly numPassedTests: number
+  readonly numPendingTests: number
+  readonly numTodoTests: number
+  readonly testResults: readonly {
+    readonly name: string
+    readonly status: string
+    readonly message: string
+    readonly assertionResults: readonly {
+      readonly status: string
+      readonly fullName: string
+      readonly failureMessages: readonly string[] | null
+    }[]
+  }[]
+}
+
+function runTests(stage: TestStage, tally: Tally): void {
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-test-'))
+  const report = join(directory, 'report.json')
+  const errors = join(directory, 'errors.json')
+  const args = [
+    'run',
+    '--config=scripts/vitest.config.ts',
+    '--reporter=default',
+    '--reporter=json',
+    '--reporter=./scripts/tiers/errors-outside-tests.ts',
+    `--outputFile.json=${report}`,
+    // A list of slow tests would push the results off the screen.
+    '--slowTestThreshold=600000',
+    ...(stage.isSerial ? ['--no-file-parallelism'] : []),
+    ...(stage.triesTwice ? ['--retry=1'] : []),
+    ...filesOf(stage),
+  ]
+  const { status } = spawnSync(join(root, 'node_modules/.bin/vitest'), args, {
+    cwd: root,
+    stdio: 'inherit',
+    env: { ...process.env, TRIMARAN_TIER: stage.tier, [errorsFileVariable]: errors },
+  })
+  const failuresBefore = tally.failures.length
+  try {
+    count(JSON.parse(readFileSync(report, 'utf8')) as VitestReport, tally)
+    for (const error of JSON.parse(readFileSync(errors, 'utf8')) as string[])
+      tally.failures.push(`${stage.name}:${firstLines(error)}`)
+    if (status !== 0 && tally.failures.length === failuresBefore)
+      tally.failures.push(`${stage.name}: no test failed, and vitest ended with ${String(status)}`)
+  } catch {
+    tally.failures.push(`${stage.name}: vitest ended with ${String(status)} and left no report`)
+  } finally {
+    rmSync(directory, { recursive: true, force: true })
+  }
+}
+
+function count(report: VitestReport, tally: Tally): void {
+  tally.passed += report.numPassedTests
+  tally.skipped += report.numPendingTests + report.numTodoTests
+  for (const file of report.testResults) {
+    const path = relative(root, file.name)
+    for (const test of file.assertionResults) {
+      const message = (test.failureMessages ?? []).join('\n')
+      const text = `${path}: ${test.fullName}${firstLines(message)}`
+      if (test.status === 'failed') tally.failures.push(text)
+      else if (message !== '') tally.flaky.push(text)
+    }
+    if (file.status === 'failed' && file.assertionResults.length === 0)
+      tally.failures.push(`${path}: cannot be run${firstLines(file.message)}`)
+  }
+}

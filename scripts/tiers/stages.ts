@@ -1,0 +1,255 @@
+/**
+ * What each tier runs. On two cores `check` and `test` take five minutes together, and 25 with `ci`; a new test goes
+ * where its time fits. Every test file is in a stage (scripts/test/tiers.test.ts).
+ */
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
+
+export const root = join(import.meta.dirname, '../..')
+
+interface Named {
+  readonly tier: 'check' | 'test' | 'ci' | 'campaign'
+  readonly name: string
+  readonly about: string
+}
+
+export interface CommandStage extends Named {
+  /** A program of node_modules/.bin and its arguments. */
+  readonly command: readonly [string, ...string[]]
+}
+
+export interface TestStage extends Named {
+  /** Patterns of test files, without `.test.ts`. */
+  readonly files: readonly string[]
+  readonly except?: readonly string[]
+  /** One file at a time, for tests that fill the machine. */
+  readonly isSerial?: boolean
+  /**
+   * For tests with real processes and sockets, which fail if the machine stands still for a second. A second try could
+   * only hide a fault of a pure package, and whatever judges whether a record was lost never gets one.
+   */
+  readonly triesTwice?: boolean
+}
+
+export type Stage = CommandStage | TestStage
+
+export function filesOf({ files, except = [] }: Pick<TestStage, 'files' | 'except'>): string[] {
+  const found = (patterns: readonly string[]): string[] =>
+    globSync(
+      patterns.map(pattern => `${pattern}.test.ts`),
+      { cwd: root, exclude: ['**/node_modules'] },
+    )
+  const excepted = new Set(found(except))
+  return found(files).filter(file => !excepted.has(file))
+}
+
+const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args] as const
+const compat = (names: string): string => `test-cluster/compat/${names}`
+
+const purePackages =
+  'packages/{common,protocol,raft,log,metadata,controller,coordinator,broker}/test/**/*'
+const cli = 'packages/cli/test/**/*'
+const memory = 'packages/cluster/test/{leaks,idle-replicas}'
+const leaderKill = 'test-cluster/chaos/leader-kill'
+const compose = 'test-cluster/chaos/compose'
+const containers = 'test-cluster/chaos/containers'
+const kafkajs = compat('kafkajs')
+const apacheTools = compat('{apache-*,scripts-*,consoles,transactions/apache-*}')
+const images = compat('{images/*,testcontainers}')
+const streams = compat('transactions/streams')
+const wire = compat('wire-differences')
+const install = 'test-cluster/install/*'
+
+export const stages: readonly Stage[] = [
+  { tier: 'check', name: 'format', about: 'oxfmt', command: ['oxfmt', '--check'] },
+  { tier: 'check', name: 'lint', about: 'oxlint, tests too', command: ['oxlint', '--quiet'] },
+  {
+    tier: 'check',
+    name: 'types',
+    about: 'the source, without its tests',
+    command: ['tsc', '--build', 'packages', 'test-cluster', 'scripts'],
+  },
+  {
+    tier: 'check',
+    name: 'tidy',
+    about: 'only sources in git, small files, links',
+    command: ['node', 'scripts/tidy.ts'],
+  },
+  {
+    tier: 'check',
+    name: 'package',
+    about: 'the build, its manifest and its exports',
+    command: ['node', 'scripts/package/main.ts', '--check'],
+  },
+
+  {
+    tier: 'test',
+    name: 'cores',
+    about: 'the pure packages, and the tools of the repository',
+    files: [purePackages, 'scripts/test/*'],
+  },
+  {
+    tier: 'test',
+    name: 'packages',
+    about: 'the packages with sockets, files and processes',
+    files: ['packages/*/test/**/*'],
+    except: [purePackages, cli, memory],
+    triesTwice: true,
+  },
+  {
+    tier: 'test',
+    name: 'seeds',
+    about: 'whole clusters under faults, in virtual time',
+    command: sim('--seeds', '20'),
+  },
+  { tier: 'test', name: 'kafkajs', about: 'a real client', files: [kafkajs], triesTwice: true },
+  {
+    tier: 'test',
+    name: 'leader-kill',
+    about: 'a real process dies, and no record is lost',
+    files: [leaderKill],
+  },
+
+  {
+    tier: 'ci',
+    name: 'cli',
+    about: "commands, Kafka's scripts, examples, the benchmark's own tests",
+    files: [cli, 'examples/**/*', 'test-cluster/bench/test/*'],
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'memory',
+    about: 'what stopped clusters and idle replicas keep',
+    files: [memory],
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'simulator',
+    about: 'its own tests, and its regressions',
+    files: ['test-cluster/{sim,checkers,soak}/**/*'],
+  },
+  {
+    tier: 'ci',
+    name: 'more-seeds',
+    about: 'more clusters under faults',
+    command: sim('--from', '21', '--seeds', '100'),
+  },
+  {
+    tier: 'ci',
+    name: 'bad-input',
+    about: 'bad requests and damaged files',
+    files: ['test-cluster/hostile/*'],
+    isSerial: true,
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'clients',
+    about: 'the newest clients in five languages',
+    files: [compat('**/*')],
+    except: [kafkajs, apacheTools, images, streams, wire],
+    isSerial: true,
+    triesTwice: true,
+  },
+  {
+    tier: 'ci',
+    name: 'chaos',
+    about: 'processes under every fault',
+    files: ['test-cluster/chaos/*'],
+    except: [leaderKill, compose, containers],
+    isSerial: true,
+  },
+  {
+    tier: 'ci',
+    name: 'install',
+    about: 'the ways to install, and what earlier releases left',
+    files: [install],
+    isSerial: true,
+    triesTwice: true,
+  },
+  { tier: 'ci', name: 'compose', about: "the README's three steps", files: [compose] },
+
+  {
+    tier: 'campaign',
+    name: 'bank',
+    about: 'are bugs noticed that are put in on purpose?',
+    command: sim('--bank'),
+  },
+  {
+    tier: 'campaign',
+    name: 'marks',
+    about: 'seeds until every listed situation is met',
+    command: sim('--seeds', '500', '--marks'),
+  },
+  {
+    tier: 'campaign',
+    name: 'old-clients',
+    about: "Apache's Java clients back to 2.8, beside the others",
+    files: [compat('clients')],
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'apache-tools',
+    about: "Apache's own tools",
+    files: [apacheTools],
+    isSerial: true,
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'tutorials',
+    about: "the commands of Kafka's tutorials",
+    files: ['test-cluster/walkthrough/*'],
+  },
+  {
+    tier: 'campaign',
+    name: 'images',
+    about: 'published compose files, and testcontainers',
+    files: [images],
+    isSerial: true,
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'containers',
+    about: 'containers under every fault',
+    files: [containers],
+  },
+  {
+    tier: 'campaign',
+    name: 'installs',
+    about: 'everything after every way to install',
+    files: [install],
+    isSerial: true,
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'streams',
+    about: 'Kafka Streams, exactly once',
+    files: [streams],
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'wire',
+    about: "responses beside Apache Kafka's, field by field",
+    files: [wire],
+    triesTwice: true,
+  },
+  {
+    tier: 'campaign',
+    name: 'soak',
+    about: 'seeds and chaos in turns, for half an hour',
+    command: ['node', 'test-cluster/soak/main.ts', '--for', '30m'],
+  },
+  {
+    tier: 'campaign',
+    name: 'bench',
+    about: 'the benchmark, without another cluster beside it',
+    command: ['node', 'test-cluster/bench/main.ts'],
+  },
+]
