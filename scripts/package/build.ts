@@ -3,22 +3,12 @@
  * that name, so it stays. The build also runs on a user's machine, after a plain `npm install` of the root manifest.
  */
 import { spawnSync } from 'node:child_process'
-import {
-  cpSync,
-  existsSync,
-  globSync,
-  mkdirSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { bundleCode } from './bundle.ts'
-import { cli, fileOf, publicEntries, root } from './entries.ts'
+import { fileOf, generated, publicEntries, root } from './entries.ts'
 import { copyLevelBinaries, writeLicenses } from './libraries.ts'
 import { bundleTypes, writeCommonJsTypes } from './types.ts'
-
-export const generated = join(root, 'generated')
 
 const commonJs = (file: string): string =>
   `'use strict'\n\nmodule.exports = require('./outside.cjs').outside('./${file}.js')\n`
@@ -44,15 +34,14 @@ export async function buildPackage(): Promise<void> {
   cpSync(join(import.meta.dirname, 'static'), generated, { recursive: true })
 }
 
-/** Lets the packages find each other where npm has installed, which does not know the workspace. */
+/** Lets the packages find each other, since npm does not know the workspace. */
 function linkWorkspace(): void {
-  if (existsSync(join(cli, 'node_modules/@trimaran/common'))) return
   const links = join(root, 'packages/node_modules/@trimaran')
   rmSync(links, { recursive: true, force: true })
   mkdirSync(links, { recursive: true })
   const manifests = globSync('*/package.json', { cwd: join(root, 'packages') })
   for (const name of manifests.map(file => dirname(file)))
-    symlinkSync(join(root, 'packages', name), join(links, name), 'junction')
+    symlinkSync(join('../..', name), join(links, name), 'junction')
 }
 
 /** Types are not checked here: npm ignores the lock file, and a newer library's types must not fail an installation. */

@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
 export const root = join(import.meta.dirname, '../..')
+export const generated = join(root, 'generated')
 export const cli = join(root, 'packages/cli')
 
 interface Manifest {

@@ -1,15 +1,15 @@
 /**
- *   node scripts/package/main.ts           builds generated/
+ *   node scripts/package/main.ts           builds generated/, unless it is up to date
  *   node scripts/package/main.ts --docs    and writes docs/exports.md
  *   node scripts/package/main.ts --check   and fails if that page or the root manifest is not what the sources give
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { buildPackage, generated } from './build.ts'
-import { root } from './entries.ts'
+import { generated, root } from './entries.ts'
 import { exportsPage } from './exports-page.ts'
 import { manifestIn, manifestProblems } from './manifest.ts'
+import { unlessBuilt } from './stamp.ts'
 
 const exportsFile = join(root, 'docs/exports.md')
 
@@ -17,7 +17,7 @@ async function main(): Promise<void> {
   const { docs, check } = parseArgs({
     options: { docs: { type: 'boolean' }, check: { type: 'boolean' } },
   }).values
-  await buildPackage()
+  await unlessBuilt(async () => (await import('./build.ts')).buildPackage())
   if (!docs && !check) return
   const { page, missing } = exportsPage(generated)
   if (docs) writeFileSync(exportsFile, page)

@@ -76,6 +76,15 @@ test(
   },
 )
 
+test('npm builds a clone again only after a change', { timeout }, async () => {
+  const builtAtMs = () => statSync(join(clone, 'generated/main.js')).mtimeMs
+  const first = builtAtMs()
+  await shellIn(clone)('npm run prepare')
+  expect(builtAtMs()).toBe(first)
+  await shellIn(clone)('touch packages/common/src/tool.ts && npm run prepare')
+  expect(builtAtMs()).toBeGreaterThan(first)
+})
+
 const pnpm = `npm exec --yes --package=pnpm@${config.pnpm} -- pnpm add -D`
 
 describe.each([

@@ -1,0 +1,33 @@
+/**
+ * npm runs `prepare` twice for a git URL, and npm 10 before every `npx trimaran` in a clone. A stamp of the build's
+ * inputs makes those runs free, and keeps them from replacing files that a running cluster has yet to load.
+ */
+import { createHash } from 'node:crypto'
+import { existsSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { generated, root } from './entries.ts'
+
+const stamp = join(root, '.types/package.stamp')
+const inputs = [
+  '{package.json,pnpm-lock.yaml}',
+  'packages/*/{package.json,src/**}',
+  'scripts/package/**',
+]
+
+function fingerprint(): string {
+  const hash = createHash('sha256')
+  for (const file of globSync(inputs, { cwd: root }).toSorted()) {
+    const { size, mtimeMs } = statSync(join(root, file))
+    hash.update(`${file} ${size} ${mtimeMs}\n`)
+  }
+  return hash.digest('hex')
+}
+
+export async function unlessBuilt(build: () => Promise<void>): Promise<void> {
+  const wanted = fingerprint()
+  const isThere = existsSync(stamp) && existsSync(join(generated, 'main.js'))
+  if (isThere && readFileSync(stamp, 'utf8') === wanted) return
+  rmSync(stamp, { force: true })
+  await build()
+  writeFileSync(stamp, wanted)
+}
