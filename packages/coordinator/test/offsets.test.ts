@@ -149,6 +149,16 @@ test('members may commit while a rebalance is prepared, not while it completes',
   expect(await world.commit(1, next)).toBe(errorCodes.REBALANCE_IN_PROGRESS)
 })
 
+test('a late commit of the generation before does not take the offset of the group back (G3)', async () => {
+  const { memberId, generationId } = await stableGroup(world, 1)
+  // A leader that joins again brings about the next generation, in which it reads on.
+  const next = await world.join({ memberId })
+  await world.sync({ memberId, generationId: next.generationId })
+  await world.commit(20, { memberId, generationId: next.generationId })
+  const late = await world.commit(10, { memberId, generationId })
+  expect([fetched(), late]).toEqual([20, errorCodes.ILLEGAL_GENERATION])
+})
+
 test('a commit keeps the session of its member alive', async () => {
   const { memberId, generationId } = await stableGroup(world, 1)
   for (let each = 0; each < 5; each++) {

@@ -214,6 +214,19 @@ test('a failed sync is never tried again: the directory gets no marker of a clea
   expect(bench.directory.wasCleanShutdown).toBe(false)
 })
 
+test('records whose fsync has failed are never called durable, since a power loss takes them (B62)', async () => {
+  bench.append()
+  await bench.log.flush()
+  bench.append()
+  bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
+  const outcome = await bench.log.flush().catch((error: unknown) => error)
+  const calledDurable = bench.log.recoveryPoint
+  bench.disk.fault = () => null
+  bench.kill('lose-all')
+  expect([calledDurable, bench.log.logEndOffset]).toEqual([1, 1])
+  expect(outcome).toEqual(errorWith('DISK_FAILED'))
+})
+
 test('a failed write behind a roll stops the next append', async () => {
   bench.append()
   bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
@@ -275,4 +288,13 @@ test('deleted records stay deleted when the process is killed a second later', (
   bench.clock.advance(1000)
   bench.kill('process')
   expect(bench.log).toMatchObject({ logStartOffset: 4, logEndOffset: 4 })
+})
+
+test('a checkpoint outlasts a power loss, so deleted records do not come back (B69)', async () => {
+  bench.appendMany(4)
+  await bench.log.flush()
+  bench.log.incrementLogStartOffset(2)
+  bench.clock.advance(1000)
+  bench.kill('lose-all')
+  expect([bench.log.logStartOffset, bench.log.logEndOffset]).toEqual([2, 4])
 })

@@ -283,7 +283,7 @@ test('truncation inside a batch drops the whole batch, and appends go on where i
   bench.append({ count: 3 }, 1)
   bench.append({ count: 3 }, 2)
   bench.log.truncateTo(4)
-  expect(bench.log).toMatchObject({ logEndOffset: 3, latestEpoch: 1 })
+  expect([bench.log.logEndOffset, bench.log.latestEpoch]).toEqual([3, 1])
   expect(bench.append({ count: 1 }, 3)).toBe(3)
   expect(bench.log.endOffsetForEpoch(2)).toEqual({ epoch: 1, endOffset: 3 })
   bench.log.truncateTo(100)

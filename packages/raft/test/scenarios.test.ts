@@ -363,6 +363,19 @@ test('a snapshot is made only of what is committed, and never goes back', () => 
   expect(lab.state(1).snapshot?.id).toEqual({ endOffset: 4, epoch: 1 })
 })
 
+test('followers repeat a fetch whose answer is lost, before they give their leader up (B66)', () => {
+  const lab = quietCluster()
+  lab.passes = ({ message }) => message.kind !== 'fetchResponse'
+  lab.propose(1, 'a')
+  lab.settle()
+  const { log, highWatermark } = lab.state(1)
+  expect(highWatermark).toBe(log.endOffset - 1)
+  lab.passes = () => true
+  lab.run(fetchTimeoutMs / 2)
+  expect(lab.state(1).highWatermark).toBe(log.endOffset)
+  expect([1, 2, 3].map(nodeId => lab.state(nodeId).epoch)).toEqual([1, 1, 1])
+})
+
 test('an observer gets what is committed, soon, and never counts', () => {
   const lab = quietCluster({ observers: [9] })
   lab.run(2000)

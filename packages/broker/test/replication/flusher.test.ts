@@ -73,17 +73,20 @@ test('records that are appended during a flush share the next one', async () => 
   expect(flushes).toBe(2)
 })
 
-test('a log that is deleted while it is flushed is not flushed again, ever', async () => {
-  const { directory, partition, syncs, append } = open()
+test('a log that is deleted while it is flushed is not flushed again, ever (B71)', async () => {
+  const { directory, log, partition, syncs, append } = open()
+  const flush = log.flush.bind(log)
   let flushes = 0
-  const flusher = new Flusher({ onDurable: () => flushes++, onFailure: () => {} })
+  // A deleted log flushes in no time, so an endless series would starve the event loop. The tenth flush never ends.
+  log.flush = () => (++flushes < 10 ? flush() : new Promise(() => {}))
+  let durables = 0
+  const flusher = new Flusher({ onDurable: () => durables++, onFailure: () => {} })
   append()
   flusher.request(partition)
   directory.delete(topicId, 0)
   await syncNames(syncs)
   syncs.shift()?.()
-  // If the flushes never ended, the event loop would not get here, because promise jobs run first.
   await new Promise(resolve => setImmediate(resolve))
-  expect(flushes).toBe(0)
+  expect({ flushes, durables }).toEqual({ flushes: 1, durables: 0 })
   expect(partition.isFlushing).toBe(false)
 })

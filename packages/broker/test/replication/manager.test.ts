@@ -275,6 +275,32 @@ test('records that were fetched for an earlier position are not appended again',
   expect(cluster.log(2).logEndOffset).toBe(1)
 })
 
+test('a refusal that arrives after the next election does not end the fetching of its partition (B17)', async () => {
+  const cluster = await clusterWithRecord()
+  await cluster.clock.run(2 * highWatermarkLingerMs)
+  // Broker 1 is elected again, and refuses the parked fetch of broker 2, which is of the old epoch. That answer is slow.
+  const slow = Promise.withResolvers<void>()
+  let refusals = 0
+  cluster.tamper = async (response, to) => {
+    if (to === 2 && response.partitions.some(({ errorCode }) => errorCode !== errorCodes.NONE)) {
+      refusals++
+      await slow.promise
+    }
+    return response
+  }
+  const news: (() => void)[] = []
+  cluster.node(2).held = news
+  cluster.elect(1)
+  await cluster.clock.run(600)
+  expect(refusals).toBe(1)
+  for (const deliver of news) deliver()
+  await cluster.clock.run(10)
+  slow.resolve()
+  await cluster.clock.run(10)
+  expect(await cluster.appendWithin(10, 1)).toBe(errorCodes.NONE)
+  expect(cluster.log(2).logEndOffset).toBe(2)
+})
+
 test('a follower below the start of its leader begins anew there', async () => {
   const cluster = await startedCluster()
   cluster.node(3).isCutOff = true

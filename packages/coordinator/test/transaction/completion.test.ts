@@ -96,6 +96,14 @@ test('an EndTxn whose connection closes while it waits does not end the next tra
   expect(world.state).toBe('Ongoing')
 })
 
+test('an EndTxn that comes again during the next transaction does not commit it (B31)', async () => {
+  const { world, producer } = await ongoing()
+  await world.add(await world.end(producer), [0])
+  const late = await world.end(producer)
+  await world.clock.run(5)
+  expect([world.state, late.errorCode]).toEqual(['Ongoing', PRODUCER_FENCED])
+})
+
 test('a verification does not wait for the write of another partition (KAFKA-14904)', async () => {
   const { world, producer } = await ongoing()
   world.log.faults.delayMs = () => null

@@ -1,6 +1,14 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { adding, ending, granted, identity, initializing, ongoing } from './transaction-world.ts'
+import {
+  adding,
+  ending,
+  granted,
+  identity,
+  initializing,
+  ongoing,
+  TransactionWorld,
+} from './transaction-world.ts'
 
 const {
   NONE,
@@ -90,6 +98,16 @@ test('refused writes use up no epoch (KAFKA-9666, T8)', async () => {
     expect((await world.init()).errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
   world.log.faults.refuse = () => NONE
   expect(await world.init()).toEqual(granted(100, 2))
+})
+
+test('a producer that starts again and again while the log refuses gets the next epoch (KAFKA-9666, T8)', async () => {
+  const world = await new TransactionWorld().elect(0)
+  expect(await world.init()).toEqual(granted(100, 0))
+  world.log.faults.refuse = () => NOT_ENOUGH_REPLICAS
+  for (let count = 0; count < 100; count++)
+    expect((await world.init()).errorCode).toBe(COORDINATOR_NOT_AVAILABLE)
+  world.log.faults.refuse = () => NONE
+  expect(await world.init()).toEqual(granted(100, 1))
 })
 
 test('an id goes on after each kind of write has been refused once (KAFKA-5351)', async () => {
