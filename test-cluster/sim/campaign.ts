@@ -38,9 +38,9 @@ export class Campaign {
   }
 
   async #work(worker: SimulatorProcess, hasNext: () => boolean): Promise<void> {
-    const { nodes, seconds, transactions } = this.#options
+    const { nodes, seconds, transactions, focus } = this.#options
     while (!this.#isOver && hasNext()) {
-      const outcome = await worker.run({ seed: this.#next++, nodes, seconds, transactions })
+      const outcome = await worker.run({ seed: this.#next++, nodes, seconds, transactions, focus })
       if (!this.#isOver) this.#onOutcome(outcome)
     }
   }

@@ -1,6 +1,8 @@
 /** `npm run sim` runs seeds through the simulator, as docs/simulator.md describes. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { renewBank } from './bank/bank.ts'
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { runBank } from './bank/bank-run.ts'
 import { type BugName, transactionsOf } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
@@ -20,13 +22,14 @@ async function simulate(bug: BugName | null, options: SimulationOptions): Promis
 }
 
 async function runOne(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, trace, json, transactions } = options
+  const { from: seed, nodes, seconds, bug, trace, json, transactions, focus } = options
   const startedMs = performance.now()
   const outcome = await simulate(bug, {
     seed,
     nodes,
     seconds,
     transactions,
+    focus,
     trace: trace ? 'print' : 'keep',
   })
   const tally = new Tally()
@@ -86,16 +89,17 @@ async function lastMoments(
   options: RunOptions,
 ): Promise<string> {
   if (failure === null || simulatedMs === 0) return ''
-  const { nodes, seconds, transactions } = options
-  const outcome = await new Simulation({ seed, nodes, seconds, transactions, trace: 'keep' }).run()
+  const { nodes, seconds, transactions, focus } = options
+  const settings = { nodes, seconds, transactions, focus }
+  const outcome = await new Simulation({ seed, ...settings, trace: 'keep' }).run()
   return failureText(outcome, options)
 }
 
 /** Finds the smallest part of a seed that still fails. */
 async function runShrink(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, transactions } = options
+  const { from: seed, nodes, seconds, bug, transactions, focus } = options
   const scenario = await shrink(
-    { seed, nodes, seconds, bug, transactions: transactions ?? transactionsOf(bug) },
+    { seed, nodes, seconds, bug, transactions: transactions ?? transactionsOf(bug), focus },
     console.log,
   )
   if (scenario === null) {
@@ -103,9 +107,17 @@ async function runShrink(options: RunOptions): Promise<number> {
     return 0
   }
   const name = `${bug ?? 'seed'}-${seed}.json`
-  mkdirSync(regressionsUrl, { recursive: true })
-  writeFileSync(new URL(name, regressionsUrl), `${JSON.stringify(scenario, null, 2)}\n`)
-  console.log(`written to test-cluster/sim/regressions/${name}, which regressions.test.ts runs`)
+  const text = `${JSON.stringify(scenario, null, 2)}\n`
+  if (bug === null) {
+    mkdirSync(regressionsUrl, { recursive: true })
+    writeFileSync(new URL(name, regressionsUrl), text)
+    console.log(`written to test-cluster/sim/regressions/${name}, which regressions.test.ts runs`)
+  } else {
+    // This scenario may stop failing with the next change of the product, so the repository does not keep it.
+    const path = join(mkdtempSync(join(tmpdir(), 'trimaran-scenario-')), name)
+    writeFileSync(path, text)
+    console.log(`written to ${path}, which --replay runs`)
+  }
   return exitCodes.correctness
 }
 
@@ -125,8 +137,6 @@ function runOf(options: RunOptions): (options: RunOptions) => Promise<number> {
   if (options.shrinks) return runShrink
   return options.isSingle ? runOne : runMany
 }
-
-const runBank = (options: RunOptions): Promise<number> => renewBank(options, console.log)
 
 const options = parseOptions(process.argv.slice(2))
 if (typeof options === 'string') {

@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util'
-import { type BugName, bugNames, isBugName } from './bank/mutations.ts'
+import { type BugName, bugNames, isBugName, mutations } from './bank/mutations.ts'
+import { type FocusName, focusNames, isFocusName } from './focus.ts'
 
 export interface RunOptions {
   readonly from: number
@@ -9,21 +10,23 @@ export interface RunOptions {
   readonly workers: number
   /** Turns transactions on or off in all seeds. If it is undefined, each seed decides, or the bug. */
   readonly transactions: boolean | undefined
+  /** The focus that was asked for, or that of the bug. */
+  readonly focus: FocusName | undefined
   /** True if one seed is run and reported in full. */
   readonly isSingle: boolean
   readonly trace: boolean
   readonly bug: BugName | null
   readonly json: boolean
   readonly stopsAtFirst: boolean
-  /** True if the run looks for the bugs of the bank again. */
+  /** True if the run scores the bugs of the bank. */
   readonly bank: boolean
+  /** The number of seeds that the bank gives to each bug, or null if each has its own budget. */
+  readonly bankSeeds: number | null
   /** True if the run fails when a mark is not hit. */
   readonly marks: boolean
   readonly shrinks: boolean
   /** The file of a scenario to replay. */
   readonly replay: string | null
-  /** True if the run looks only for bugs that are not in the bank yet or that no seed has noticed. */
-  readonly missing: boolean
 }
 
 export const usage = `Simulates the whole cluster, seed by seed.
@@ -38,14 +41,15 @@ export const usage = `Simulates the whole cluster, seed by seed.
   --seconds N    simulated seconds with faults (12); recovery and checks come on top
   --workers N    processes (2)
   --transactions, --no-transactions   in all seeds or in none (in a third of them)
+  --focus NAME   bends every seed towards one kind of trouble: ${focusNames.join(', ')}
   --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
                  ${bugNames.join(' ')}
-  --bank         finds the first seed that notices each bug (or --bug NAME; at most 2000 seeds of 6 s) and stores it
-                 in bug-bank.json; with --missing, only for bugs that have no seed there
+  --bank         says what notices each bug (or --bug NAME), and ends with the score; seeds have 6 s here, and
+                 --seeds N replaces each bug's own budget
   --marks        goes on until every situation of marks.ts is met, and fails after three times the seeds
   --json         the summary as JSON
 
-Exit codes: 127 crash, 128 liveness, 129 correctness.`
+Exit codes: 1 the bank has missed a bug, 2 wrong usage, 127 crash, 128 liveness, 129 correctness.`
 
 class UsageError extends Error {}
 
@@ -76,6 +80,7 @@ function parsed(args: readonly string[]): RunOptions {
       marks: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },
       replay: { type: 'string' },
+      focus: { type: 'string' },
       bug: { type: 'string' },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -86,22 +91,32 @@ function parsed(args: readonly string[]): RunOptions {
   if (bug !== null && !isBugName(bug)) {
     throw new UsageError(`there is no bug ${bug}; there are ${bugNames.join(', ')}`)
   }
-  const { bank } = values
+  if (values.missing) {
+    throw new UsageError(
+      '--missing is gone, since the bank stores no seeds; for a longer search use --bank --bug NAME --seeds N',
+    )
+  }
+  const { bank, focus = bug === null ? undefined : mutations[bug].focus } = values
+  if (focus !== undefined && !isFocusName(focus)) {
+    throw new UsageError(`there is no focus ${focus}; there are ${focusNames.join(', ')}`)
+  }
   const isSingle = values.seed !== undefined
+  const seeds = isSingle ? 1 : whole('--seeds', values.seeds ?? '100', 1)
   return {
     from: whole('--seed', values.seed ?? values.from, 0),
-    seeds: isSingle ? 1 : whole('--seeds', values.seeds ?? (bank ? '2000' : '100'), 1),
+    seeds,
     nodes: whole('--nodes', values.nodes, 3),
     seconds: whole('--seconds', values.seconds ?? (bank ? '6' : '12'), 1),
     workers: whole('--workers', values.workers, 1),
     transactions: values.transactions,
+    focus,
     isSingle,
     trace: values.trace,
     bug,
     json: values.json,
     stopsAtFirst: bug !== null,
     bank,
-    missing: values.missing,
+    bankSeeds: isSingle || values.seeds !== undefined ? seeds : null,
     marks: values.marks,
     shrinks: values.shrink,
     replay: values.replay ?? null,

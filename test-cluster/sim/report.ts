@@ -1,6 +1,7 @@
+import type { BugName } from './bank/mutations.ts'
 import { marksWanted } from './marks.ts'
 import type { RunOptions } from './options.ts'
-import type { FailureKind, Outcome } from './simulation.ts'
+import type { Failure, FailureKind, Outcome } from './simulation.ts'
 
 export const exitCodes: Readonly<Record<FailureKind, number>> = {
   crash: 127,
@@ -93,19 +94,34 @@ export function summaryText(summary: Summary): string {
   ].join('\n')
 }
 
-/** Says what went wrong in a seed, and how to see it again. */
-export function failureText(outcome: Outcome, options: RunOptions): string {
-  const { seed, failure, trace } = outcome
-  if (failure === null) return ''
-  const { nodes, seconds, bug, transactions } = options
-  const again =
+/** Returns the id of the invariant that broke, or the kind of the failure. */
+export function noticedBy({ kind, message }: Failure): string {
+  if (kind !== 'correctness') return kind
+  return /^([A-Z]+\d*|log):/.exec(message)?.[1] ?? 'assertion'
+}
+
+/** Everything but the seed and the bug that decides what happens in a run. */
+export type SeedSettings = Pick<RunOptions, 'nodes' | 'seconds' | 'transactions' | 'focus'>
+
+/** Returns the command that repeats a run. */
+export function againText(seed: number, settings: SeedSettings, bug: BugName | null): string {
+  const { nodes, seconds, transactions, focus } = settings
+  return (
     `node test-cluster/sim/main.ts --seed ${seed}` +
     (nodes === 3 ? '' : ` --nodes ${nodes}`) +
     (seconds === 12 ? '' : ` --seconds ${seconds}`) +
     (transactions === undefined ? '' : ` --${transactions ? '' : 'no-'}transactions`) +
+    (focus === undefined ? '' : ` --focus ${focus}`) +
     (bug === null ? '' : ` --bug ${bug}`)
+  )
+}
+
+/** Says what went wrong in a seed, and how to see it again. */
+export function failureText(outcome: Outcome, options: RunOptions): string {
+  const { seed, failure, trace } = outcome
+  if (failure === null) return ''
   const lines = [`seed ${seed}: ${failure.kind}: ${failure.message}`]
   if (trace.length > 0) lines.push(failure.stack, '', ...trace, '')
-  lines.push(`again: ${again}`)
+  lines.push(`again: ${againText(seed, options, options.bug)}`)
   return lines.join('\n')
 }

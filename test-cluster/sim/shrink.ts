@@ -1,6 +1,7 @@
-import { noticedBy } from './bank/bank.ts'
 import type { BugName } from './bank/mutations.ts'
+import { type FocusName, isFocusName } from './focus.ts'
 import { type Decision, decisionText } from './plan.ts'
+import { noticedBy } from './report.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 import { faultKinds } from './swarm.ts'
 import { isTrimName, type TrimName, trimNames } from './trims.ts'
@@ -14,6 +15,7 @@ export interface Scenario {
   readonly bug: BugName | null
   /** Turns transactions on or off. If this is left out, the seed decides. */
   readonly transactions?: boolean | undefined
+  readonly focus?: FocusName | undefined
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
   readonly plan: readonly Decision[]
@@ -29,7 +31,7 @@ const usualRunsMax = 250
  * then without clients and features that it does not need. Returns null if the seed does not fail.
  */
 export async function shrink(
-  from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions'>,
+  from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions' | 'focus'>,
   say: (line: string) => void,
   runsMax: number = usualRunsMax,
 ): Promise<Scenario | null> {
@@ -104,6 +106,10 @@ export function parseScenario(text: string): Scenario {
   if (!Array.isArray(scenario.plan)) throw new Error('a scenario needs a "plan"')
   for (const { kind } of scenario.plan) {
     if (!faultKinds.includes(kind)) throw new Error(`the scenario has the unknown fault ${kind}`)
+  }
+  const focus: string | undefined = scenario.focus
+  if (focus !== undefined && !isFocusName(focus)) {
+    throw new Error(`the scenario has the unknown focus ${focus}`)
   }
   for (const trim of scenario.trims) {
     if (!isTrimName(trim)) throw new Error(`the scenario has the unknown trim ${String(trim)}`)

@@ -1,75 +1,68 @@
 import { execFileSync } from 'node:child_process'
 import { expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
+import { focusNames } from './focus.ts'
 import { Tally } from './report.ts'
-import { type Outcome, Simulation } from './simulation.ts'
+import { type Outcome, Simulation, type SimulationOptions } from './simulation.ts'
 import { Owner, World } from './world.ts'
 
-const simulate = (seed: number): Promise<Outcome> =>
-  new Simulation({ seed, nodes: 3, seconds: 6 }).run()
+const simulate = (seed: number, options: Partial<SimulationOptions> = {}): Promise<Outcome> =>
+  new Simulation({ seed, nodes: 3, seconds: 6, ...options }).run()
 
-test(
-  'a handful of clusters keeps every promise under faults and is well again afterwards',
-  { timeout: 120_000 },
-  async () => {
-    let acked = 0
-    let faults = 0
-    for (let seed = 1; seed <= 8; seed++) {
-      const outcome = await simulate(seed)
-      expect(outcome.failure, `seed ${seed}`).toBeNull()
-      acked += outcome.counts['ackedRecords'] ?? 0
-      for (const count of Object.values(outcome.faults)) faults += count
-    }
-    // A run in which nothing happens proves nothing.
-    expect(acked).toBeGreaterThan(500)
-    expect(faults).toBeGreaterThan(10)
-  },
-)
+/** A few seeds are usually enough. The others are there for a change of the product that deals them badly. */
+const seedsMax = 60
+const slow = { timeout: 180_000 }
 
-test('partitions move between five brokers under faults, and every move comes to its end', async () => {
-  const counts = { reassignmentsBegun: 0, reassignmentsDone: 0, reassignmentsCancelled: 0 }
-  for (let seed = 1; seed <= 8; seed++) {
-    const outcome = await new Simulation({ seed, nodes: 5, seconds: 6 }).run()
+/**
+ * Runs seeds, each of which must keep every promise, until they have met each count or mark so many times. A run in which
+ * nothing happens proves nothing. Returns the names that are still short.
+ */
+async function unmet(
+  options: Partial<SimulationOptions>,
+  wanted: Readonly<Record<string, number>>,
+): Promise<string[]> {
+  const tally = new Tally()
+  let short = Object.keys(wanted)
+  for (let seed = 1; seed <= seedsMax && short.length > 0; seed++) {
+    const outcome = await simulate(seed, options)
     expect(outcome.failure, `seed ${seed}`).toBeNull()
-    for (const name of Object.keys(counts) as (keyof typeof counts)[]) {
-      counts[name] += outcome.counts[name] ?? 0
-    }
+    tally.add(outcome)
+    const { counts, marks, faults } = tally.summary(0)
+    const faultCount = Object.values(faults).reduce((sum, count) => sum + count)
+    const met: Record<string, number> = { ...counts, ...marks, faults: faultCount }
+    short = short.filter(name => (met[name] ?? 0) < (wanted[name] ?? 0))
   }
-  expect(counts.reassignmentsBegun).toBeGreaterThan(5)
-  expect(counts.reassignmentsDone).toBeGreaterThan(5)
-  expect(counts.reassignmentsCancelled).toBeGreaterThan(0)
+  return short
+}
+
+test('clusters keep every promise under faults and are well again afterwards', slow, async () => {
+  expect(await unmet({}, { ackedRecords: 500, faults: 10 })).toEqual([])
 })
 
-test('voters of the quorum come and go among five nodes under faults', async () => {
-  const counts = { votersAdded: 0, votersRemoved: 0, voterChanges: 0 }
-  for (let seed = 11; seed <= 18; seed++) {
-    const outcome = await new Simulation({ seed, nodes: 5, seconds: 6 }).run()
-    expect(outcome.failure, `seed ${seed}`).toBeNull()
-    for (const name of Object.keys(counts) as (keyof typeof counts)[]) {
-      counts[name] += outcome.counts[name] ?? 0
-    }
-  }
-  expect(counts.votersAdded).toBeGreaterThan(5)
-  expect(counts.votersRemoved).toBeGreaterThan(5)
-  expect(counts.voterChanges).toBeGreaterThan(20)
+test.for(focusNames)('clusters keep every promise in the focus %s', slow, async focus => {
+  expect(await unmet({ focus }, { ackedRecords: 50, faults: 3 })).toEqual([])
 })
 
-test(
-  'transactions commit, abort and fail over under faults, the same way each time',
-  { timeout: 120_000 },
-  async () => {
-    const run = (seed: number) =>
-      new Simulation({ seed, nodes: 3, seconds: 6, transactions: true }).run()
-    const tally = new Tally()
-    for (let seed = 1; seed <= 8; seed++) tally.add(await run(seed))
-    expect(tally.failed.map(({ failure }) => failure)).toEqual([])
-    const { counts, marks } = tally.summary(0)
-    expect(counts['transactionsCommitted']).toBeGreaterThan(50)
-    expect(counts['transactionsAborted']).toBeGreaterThan(20)
-    expect(marks['transaction coordinator loaded: Ongoing']).toBeGreaterThan(0)
-    expect((await run(1)).hash).toBe((await run(1)).hash)
-  },
-)
+test('partitions move between five brokers under faults, and every move ends', slow, async () => {
+  const wanted = { reassignmentsBegun: 6, reassignmentsDone: 6, reassignmentsCancelled: 1 }
+  expect(await unmet({ nodes: 5 }, { ...wanted, faults: 5 })).toEqual([])
+})
+
+test('voters of the quorum come and go among five nodes under faults', slow, async () => {
+  const wanted = { votersAdded: 6, votersRemoved: 6, voterChanges: 21, faults: 5 }
+  expect(await unmet({ nodes: 5 }, wanted)).toEqual([])
+})
+
+test('transactions commit, abort and fail over, the same way each time', slow, async () => {
+  const options = { transactions: true }
+  const wanted = {
+    transactionsCommitted: 51,
+    transactionsAborted: 21,
+    'transaction coordinator loaded: Ongoing': 1,
+  }
+  expect(await unmet(options, wanted)).toEqual([])
+  expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+})
 
 test('a seed is the same every time, also in a process that has done nothing else', async () => {
   const seed = 5

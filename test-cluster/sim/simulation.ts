@@ -6,6 +6,7 @@ import { checkHistory } from '../checkers/history-checks.ts'
 import { Violation } from '../checkers/violation.ts'
 import { NodeDisks } from './disk.ts'
 import { Nemesis } from './faults.ts'
+import { focused, type FocusName } from './focus.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
 import { SimNetwork } from './network.ts'
@@ -32,6 +33,8 @@ export interface SimulationOptions {
   readonly seconds: number
   /** Turns transactions on or off. If this is left out, the seed decides. */
   readonly transactions?: boolean | undefined
+  /** Bends the seed's cluster towards one kind of trouble. */
+  readonly focus?: FocusName | undefined
   /** This plan replaces the one that is drawn from the seed. */
   readonly plan?: readonly Decision[]
   /** Parts of the seed's cluster that this run leaves out. */
@@ -132,7 +135,7 @@ export class Simulation {
     this.#options = options
     const streams = streamsOf(options.seed)
     this.#swarm = trimmed(
-      drawSwarm(streams, options.nodes, options.transactions),
+      focused(drawSwarm(streams, options.nodes, options.transactions), options.focus),
       options.trims ?? [],
     )
     this.#plan = options.plan ?? drawPlan(streams, this.#swarm, options.seconds)

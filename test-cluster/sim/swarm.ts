@@ -8,8 +8,8 @@ import type { DiskProfile } from './disk.ts'
 import type { NetworkProfile } from './network.ts'
 
 /**
- * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The seeds in
- * bug-bank.json and regressions/ depend on these numbers, on the order of the forks, and on the order of the draws.
+ * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The scenarios
+ * in regressions/ depend on these numbers, on the order of the forks, and on the order of the draws.
  */
 export function streamsOf(seed: number) {
   const root = new Prng(seed)

@@ -1,82 +1,134 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import type { RunOptions } from '../options.ts'
+/** Decides what notices a bug. Whatever runs a seed or a test is passed in, so this file holds only the rules. */
 import type { Failure } from '../simulation.ts'
-import { SimulatorProcess } from '../simulator-process.ts'
-import { type BugName, bugNames } from './mutations.ts'
+import type { Mutation, ScriptedTest } from './mutation.ts'
 
-export interface Finding {
-  readonly bug: BugName
-  /** The first seed that notices the bug, counted from 1; null if none has. */
-  readonly seeds: number | null
-  /** The last seed that was tried, if none has noticed the bug. `--missing` goes on from there. */
-  readonly tried?: number
-  /** Simulated seconds with faults in each seed. */
-  readonly seconds: number
-  /** The promise that broke first: an id of docs/invariants.md, or assertion, liveness, log, crash. */
-  readonly noticedBy: string | null
+/** Runs something with the bug or without it, and returns how it failed, or null. */
+export type Trial<What, Result> = (what: What, hasBug: boolean) => Promise<Result | null>
+
+/** `broken` means that the test did not run, or ended in another way than by an assertion. */
+export interface TestFailure {
+  readonly kind: 'assertion' | 'broken'
   readonly message: string
 }
 
-export interface Bank {
-  readonly findings: readonly Finding[]
+export interface SeedRange {
+  readonly first: number
+  readonly last: number
 }
 
-const bankUrl = new URL('../bug-bank.json', import.meta.url)
-const messageMax = 160
-
-export const readBank = (): Bank => JSON.parse(readFileSync(bankUrl, 'utf8')) as Bank
-
-/** Returns the id of the invariant that broke, or the kind of the failure. */
-export function noticedBy({ kind, message }: Failure): string {
-  if (kind !== 'correctness') return kind
-  return /^([A-Z]+\d*|log):/.exec(message)?.[1] ?? 'assertion'
+export interface SeedFailure {
+  readonly seed: number
+  readonly failure: Failure
 }
 
-/** Runs seed after seed until one notices the bug. */
-export async function find(
-  bug: BugName,
-  { from, seeds, nodes, seconds }: Pick<RunOptions, 'from' | 'seeds' | 'nodes' | 'seconds'>,
-): Promise<Finding> {
-  using simulator = new SimulatorProcess(bug)
-  const last = from + seeds - 1
-  for (let seed = from; seed <= last; seed++) {
-    const { failure } = await simulator.run({ seed, nodes, seconds })
-    // A crash does not count: sources that do not load, or a process that dies, would seem to notice any bug.
-    if (failure === null || failure.kind === 'crash') continue
-    const message = failure.message.split('\n')[0]?.slice(0, messageMax) ?? ''
-    return { bug, seeds: seed, seconds, noticedBy: noticedBy(failure), message }
+/** The ways to try one bug. */
+export interface Trials {
+  readonly seed: Trial<number, Failure>
+  readonly test: Trial<ScriptedTest, TestFailure>
+  /** Returns the first seed of the range that fails. This is null unless the bug is one of Raft. */
+  readonly raftSeeds: Trial<SeedRange, SeedFailure> | null
+}
+
+export type Notice =
+  | ({ readonly by: 'simulator' | 'raft simulator' } & SeedFailure)
+  | { readonly by: 'test'; readonly test: ScriptedTest; readonly message: string }
+
+export interface Verdict {
+  /** The widest check that has noticed the bug: a whole cluster, then a quorum, then a test. */
+  readonly notice: Notice | null
+  /** Everything that went otherwise than the bank expects. The bank fails if there is any. */
+  readonly complaints: readonly string[]
+}
+
+/**
+ * Every change of the product deals the seeds anew. A bug that one seed in 25 notices gets past this many once in ten
+ * million times. A rarer bug needs a scripted test as well.
+ */
+const seedsWithoutTest = 400
+/** If a test stands behind the search, a miss only changes the score, and the time is better spent on other bugs. */
+const seedsBeforeTest = 20
+/** A seed of Raft's simulator takes milliseconds, and the rarest bug there needs some hundred. */
+const raftSeeds: SeedRange = { first: 1, last: 5_000 }
+/** A bug may crash a seed now and then. If it crashes this many in a row, its sources do not load. */
+const crashesInRowMax = 4
+
+/** Returns the number of seeds in which the simulator may look for the bug. */
+export function budgetOf({ test, isBeyondSeeds }: Mutation): number {
+  if (isBeyondSeeds === true) return 0
+  return test === undefined ? seedsWithoutTest : seedsBeforeTest
+}
+
+/** A failure counts only if the same seed or test passes without the bug. A crash never counts. */
+export async function judge(
+  mutation: Mutation,
+  seeds: SeedRange,
+  trials: Trials,
+): Promise<Verdict> {
+  const complaints: string[] = []
+  const inQuorum = trials.raftSeeds && (await searchQuorums(trials.raftSeeds, complaints))
+  const inCluster = await searchClusters(trials.seed, seeds, complaints)
+  // The test runs even after a seed has noticed the bug, because it must not have rotted when the seeds change.
+  const inTest = mutation.test && (await runTest(trials.test, mutation.test, complaints))
+  const notice = inCluster ?? inQuorum ?? inTest ?? null
+  if (notice === null && complaints.length === 0) {
+    complaints.push(`none of the seeds ${seeds.first} to ${seeds.last} notices it`)
   }
-  return { bug, seeds: null, tried: last, seconds, noticedBy: null, message: '' }
+  return { notice, complaints }
 }
 
-/** Looks for the seeds of all bugs, of one, or of those that are missing. Writes the bank after each bug. */
-export async function renewBank(options: RunOptions, say: (line: string) => void): Promise<number> {
-  const stored = (): Map<BugName, Finding> =>
-    new Map(readBank().findings.map(finding => [finding.bug, finding]))
-  const before = stored()
-  const isMissing = (bug: BugName): boolean => (before.get(bug)?.seeds ?? null) === null
-  const left = bugNames.filter(
-    bug => (options.bug ?? bug) === bug && (!options.missing || isMissing(bug)),
-  )
-  let unnoticed = 0
-  const work = async (): Promise<void> => {
-    for (let bug = left.shift(); bug !== undefined; bug = left.shift()) {
-      const from = options.missing ? (before.get(bug)?.tried ?? 0) + 1 : options.from
-      const finding = await find(bug, { ...options, from })
-      const { seeds, noticedBy: check, message } = finding
-      if (seeds === null) unnoticed++
-      say(seeds === null ? `${bug}: NOT NOTICED` : `${bug}: ${seeds} seeds, ${check}: ${message}`)
-      // Other searches run at the same time and may have written findings.
-      const findings = stored().set(bug, finding)
-      writeBank(findings)
+async function searchClusters(
+  run: Trials['seed'],
+  { first, last }: SeedRange,
+  complaints: string[],
+): Promise<Notice | null> {
+  let crashesInRow = 0
+  for (let seed = first; seed <= last; seed++) {
+    const failure = await run(seed, true)
+    crashesInRow = failure?.kind === 'crash' ? crashesInRow + 1 : 0
+    if (failure === null) continue
+    if (crashesInRow === crashesInRowMax) {
+      complaints.push(`${crashesInRow} seeds in a row crash: ${failure.message}`)
+      return null
     }
+    if (failure.kind === 'crash') continue
+    const without = await run(seed, false)
+    if (without === null) return { by: 'simulator', seed, failure }
+    complaints.push(`seed ${seed} fails without the bug, too: ${without.message}`)
+    return null
   }
-  await Promise.all(Array.from({ length: options.workers }, work))
-  writeBank(stored())
-  return unnoticed > 0 ? 1 : 0
+  return null
 }
 
-function writeBank(found: ReadonlyMap<BugName, Finding>): void {
-  const bank: Bank = { findings: bugNames.flatMap(bug => found.get(bug) ?? []) }
-  writeFileSync(bankUrl, `${JSON.stringify(bank, null, 2)}\n`)
+async function searchQuorums(
+  run: Trial<SeedRange, SeedFailure>,
+  complaints: string[],
+): Promise<Notice | null> {
+  const complain = (what: string): null => {
+    complaints.push(`the simulator of raft ${what}`)
+    return null
+  }
+  const found = await run(raftSeeds, true)
+  if (found === null) return complain(`does not notice it in ${raftSeeds.last} seeds`)
+  const { seed, failure } = found
+  if (failure.kind === 'crash') return complain(`crashes: ${failure.message}`)
+  const without = await run({ first: seed, last: seed }, false)
+  if (without === null) return { by: 'raft simulator', seed, failure }
+  return complain(`fails in seed ${seed} without the bug, too: ${without.failure.message}`)
+}
+
+async function runTest(
+  run: Trials['test'],
+  test: ScriptedTest,
+  complaints: string[],
+): Promise<Notice | null> {
+  const complain = (what: string): null => {
+    complaints.push(`its test in ${test.file} ${what}`)
+    return null
+  }
+  const failure = await run(test, true)
+  if (failure === null) return complain('passes with the bug')
+  if (failure.kind === 'broken') return complain(`fails, but by no assertion: ${failure.message}`)
+  const without = await run(test, false)
+  if (without === null) return { by: 'test', test, message: failure.message }
+  return complain(`fails without the bug, too: ${without.message}`)
 }

@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const alterPartition = at('controller/src/alter-partition.ts')
 const reassignments = at('controller/src/reassignments.ts')
@@ -9,6 +9,9 @@ const view = at('raft/src/log-view.ts')
 const leading = at('raft/src/replication.ts')
 const following = at('raft/src/following.ts')
 const transitions = at('raft/src/transitions.ts')
+
+const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
+const scenariosTest = testIn('raft/test/scenarios.test.ts')
 
 /** These mutations break the rules of the controller and of the metadata log below it. */
 export const controlMutations = {
@@ -22,6 +25,10 @@ export const controlMutations = {
         'recovering: item.recovering, isActive: () => true,',
       ),
     ],
+    focus: 'failovers',
+    test: alterPartitionTest(
+      'a fenced or stopping replica does not get into the ISR (KIP-841, B08)',
+    ),
   },
   reassignsUnsynced: {
     row: null,
@@ -122,6 +129,10 @@ export const controlMutations = {
         'role.fetchesAtMs = Infinity\n  void fetchRetryMs',
       ),
     ],
+    isBeyondSeeds: true,
+    test: scenariosTest(
+      'followers repeat a fetch whose answer is lost, before they give their leader up (B66)',
+    ),
   },
   B74: {
     row: 'B74',

@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const appends = at('coordinator/src/shard/append-queue.ts')
 const restore = at('coordinator/src/group/restore.ts')
@@ -7,6 +7,11 @@ const rebalance = at('coordinator/src/group/rebalance.ts')
 const membership = at('coordinator/src/group/membership.ts')
 const offsets = at('coordinator/src/group/offsets.ts')
 const coordinatorLog = at('broker/src/coordinator-log.ts')
+
+const joinTest = testIn('coordinator/test/join.test.ts')
+const groupsApiTest = testIn('broker/test/groups-api.test.ts')
+const failoverTest = testIn('coordinator/test/failover.test.ts')
+const offsetsTest = testIn('coordinator/test/offsets.test.ts')
 
 export const groupMutations = {
   B27: {
@@ -20,6 +25,8 @@ export const groupMutations = {
     row: 'B35',
     rule: 'a write of the coordinator that is refused leaves its group waiting for ever (KAFKA-7519)',
     edits: [appends('append.settled(outcome.errorCode)', 'void outcome.errorCode')],
+    isBeyondSeeds: true,
+    test: joinTest('no member learns of a generation that the log refused'),
   },
   B41: {
     row: 'B41',
@@ -50,6 +57,10 @@ export const groupMutations = {
       ),
       rebalance('host.timers.arm(group.syncTimer, group.rebalanceTimeoutMs)', ''),
     ],
+    isBeyondSeeds: true,
+    test: joinTest(
+      'a client that vanishes between JoinGroup and SyncGroup does not hold the others up',
+    ),
   },
   B44: {
     row: 'B44',
@@ -60,6 +71,10 @@ export const groupMutations = {
         'void [topicName, partition]',
       ),
     ],
+    isBeyondSeeds: true,
+    test: groupsApiTest(
+      'a group and its offsets survive the fail-over to another broker, members go on',
+    ),
   },
   B45: {
     row: 'B45',
@@ -72,6 +87,10 @@ export const groupMutations = {
     row: null,
     rule: 'a coordinator is loaded when it has read to the high watermark it began with',
     edits: [loader('end = bounds.logEndOffset', 'end = bounds.highWatermark')],
+    isBeyondSeeds: true,
+    test: failoverTest(
+      'a new coordinator waits for its high watermark: an acknowledged offset is above what it knows at first',
+    ),
   },
   generationStays: {
     row: null,
@@ -92,5 +111,9 @@ export const groupMutations = {
         'return errorCodes.NONE\n  // This generation',
       ),
     ],
+    isBeyondSeeds: true,
+    test: offsetsTest(
+      'a late commit of the generation before does not take the offset of the group back (G3)',
+    ),
   },
 } as const satisfies Record<string, Mutation>

@@ -1,4 +1,4 @@
-import { at, mayReadOnLoop, type Mutation } from './mutation.ts'
+import { at, mayReadOnLoop, type Mutation, testIn } from './mutation.ts'
 
 const log = at('log/src/partition-log.ts')
 const truncation = at('log/src/truncation.ts')
@@ -9,6 +9,11 @@ const producers = at('log/src/producers/producer-state.ts')
 const checkpoints = at('log/src/directory/directory-checkpoints.ts')
 const retention = at('log/src/retention.ts')
 
+const logTest = testIn('log/test/partition-log.test.ts')
+const producersTest = testIn('log/test/producers.test.ts')
+const directoryTest = testIn('log/test/log-directory.test.ts')
+const interruptedTest = testIn('log/test/interrupted-truncation.test.ts')
+
 /** These mutations break segments, recovery and idempotence. */
 export const logMutations = {
   B16: {
@@ -18,6 +23,10 @@ export const logMutations = {
       truncation('state.epochs.truncateFromEnd(endOffset)', ''),
       log('      this.#state.epochs.truncateFromEnd(offset)\n', ''),
     ],
+    focus: 'failovers',
+    test: logTest(
+      'truncation inside a batch drops the whole batch, and appends go on where it began',
+    ),
   },
   B22: {
     row: 'B22',
@@ -25,6 +34,8 @@ export const logMutations = {
     edits: [
       flusher('for (const flush of this.#ends) flush.end = Math.min(flush.end, logEndOffset)', ''),
     ],
+    isBeyondSeeds: true,
+    test: logTest('a truncation while a flush is under way bounds what the flush has made durable'),
   },
   B25: {
     row: 'B25',
@@ -46,6 +57,7 @@ export const logMutations = {
         '    }\n    entry.lastTimestampMs',
       ),
     ],
+    test: producersTest('a new epoch begins at zero, and the old one is refused from then on'),
   },
   B36: {
     row: 'B36',
@@ -53,14 +65,19 @@ export const logMutations = {
     edits: [
       recovery(
         'producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)',
-        '[1, 2].forEach(() => producers.expire(options.context.clock.wallMs(), -1e12))',
+        'for (const _ of [1, 2]) producers.expire(options.context.clock.wallMs(), -1e12)',
       ),
     ],
+    focus: 'blackouts',
+    test: producersTest(
+      'all five batches are known after a clean stop, after a kill and on a follower',
+    ),
   },
   B37: {
     row: 'B37',
     rule: 'producers’ state stays as it was when their batches are truncated (KAFKA-6003)',
     edits: [truncation('state.producers = cut.producers ?? state.producers', '')],
+    test: producersTest('truncation takes the producer state back to what it was'),
   },
   B61: {
     row: 'B61',
@@ -83,6 +100,10 @@ export const logMutations = {
         replace: 'void isFailure',
       },
     ],
+    focus: 'disks',
+    test: directoryTest(
+      'records whose fsync has failed are never called durable, since a power loss takes them (B62)',
+    ),
   },
   B68: {
     row: 'B68',
@@ -98,6 +119,10 @@ export const logMutations = {
         'const file = this.#disk.open(this.#path, { create: true })\n    file.truncate(0)\n    file.append([formatOffsets(this.#entries())])\n    file.close()',
       ),
     ],
+    isBeyondSeeds: true,
+    test: directoryTest(
+      'a checkpoint outlasts a power loss, so deleted records do not come back (B69)',
+    ),
   },
   B70: {
     row: 'B70',
@@ -106,6 +131,10 @@ export const logMutations = {
       flusher('this.#recoveryPoint = Math.min(this.#recoveryPoint, logEndOffset)', ''),
       truncation('context.events.recoveryPointFell(state.log)', ''),
     ],
+    focus: 'disks',
+    test: interruptedTest(
+      'the recovery point from before an interrupted truncation does not vouch for what is appended after it',
+    ),
   },
   B72: {
     row: 'B72',

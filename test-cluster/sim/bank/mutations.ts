@@ -7,8 +7,7 @@ import { raftMutations } from './raft-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
 
-/** The bugs that `--bug NAME` puts into the product. A simulator that does not notice them is presumed broken. */
-export const mutations = {
+const all = {
   ...raftMutations,
   ...replicationMutations,
   ...logMutations,
@@ -18,9 +17,12 @@ export const mutations = {
   ...transactionMutations,
 } as const satisfies Record<string, Mutation>
 
-export type BugName = keyof typeof mutations
+export type BugName = keyof typeof all
+/** The bugs that `--bug NAME` puts into the product. */
+export const mutations: Readonly<Record<BugName, Mutation>> = all
 export const bugNames = Object.keys(mutations) as readonly BugName[]
 export const isBugName = (name: string): name is BugName => Object.hasOwn(mutations, name)
+export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations, bug)
 
 /** A bug of transactions runs with them in every seed, and any other bug in none. Without a bug the seed decides. */
 export const transactionsOf = (bug: BugName | null): boolean | undefined =>

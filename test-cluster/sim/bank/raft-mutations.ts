@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const election = at('raft/src/election.ts')
 const following = at('raft/src/following.ts')
@@ -8,7 +8,10 @@ const raft = at('raft/src/raft.ts')
 const replication = at('raft/src/replication.ts')
 const voters = at('raft/src/voters.ts')
 
-/** These mutations break Raft. The simulator of the `raft` package must notice each: see raft-mutations.test.ts. */
+const scenariosTest = testIn('raft/test/scenarios.test.ts')
+const membershipTest = testIn('raft/test/membership.test.ts')
+
+/** These mutations break Raft. The simulator of the `raft` package must notice each, whatever else does. */
 export const raftMutations = {
   doubleVote: {
     row: 'B55',
@@ -95,11 +98,16 @@ export const raftMutations = {
     row: 'B56',
     rule: 'a follower takes the response to an old fetch for the awaited one',
     edits: [following('!== role.fetchId', "!== role.fetchId && response.outcome === 'notLeader'")],
+    test: scenariosTest(
+      'a late, repeated answer about divergence cuts nothing that was fetched since',
+    ),
   },
   forgetVote: {
     row: null,
     rule: 'a voter forgets its vote when it restarts',
     edits: [quorum('durable.vote.votedFor', 'null')],
+    isBeyondSeeds: true,
+    test: scenariosTest('a vote leaves only once it is durable, and a restart does not forget it'),
   },
   manyChangesAtOnce: {
     row: null,
@@ -110,6 +118,8 @@ export const raftMutations = {
     row: 'B54',
     rule: 'a voter that lost its disk counts as if it had its old one',
     edits: [voters('voter.directoryId === directoryId', 'true')],
+    isBeyondSeeds: true,
+    test: membershipTest('the fetches of a voter with a lost disk commit nothing'),
   },
   removedReturns: {
     row: null,

@@ -1,4 +1,4 @@
-import { at, mayReadOnLoop, type Mutation } from './mutation.ts'
+import { at, mayReadOnLoop, type Mutation, testIn } from './mutation.ts'
 
 const epochEnds = at('broker/src/replication/epoch-ends.ts')
 const follower = at('broker/src/replication/follower/follower-state.ts')
@@ -16,6 +16,14 @@ const lookups = at('broker/src/replication/consumer/list-offsets.ts')
 const manager = at('broker/src/replication/replica-manager.ts')
 const flusher = at('broker/src/replication/flusher.ts')
 const partition = at('broker/src/replication/partition.ts')
+
+const leaderTest = testIn('broker/test/replication/leader.test.ts')
+const managerTest = testIn('broker/test/replication/manager.test.ts')
+const fsyncTest = testIn('broker/test/replication/fsync.test.ts')
+const truncationTest = testIn('broker/test/replication/truncation.test.ts')
+const alterPartitionTest = testIn('controller/test/alter-partition.test.ts')
+const readsTest = testIn('broker/test/replication/reads.test.ts')
+const flusherTest = testIn('broker/test/replication/flusher.test.ts')
 
 /** These mutations break the rules of leaders, followers, high watermarks and reads. */
 export const replicationMutations = {
@@ -35,6 +43,10 @@ export const replicationMutations = {
     row: 'B04',
     rule: 'a replica joins the ISR below the epoch’s start (KAFKA-7128)',
     edits: [leader('if (replica.logEndOffset < this.epochStartOffset) return', '')],
+    focus: 'blackouts',
+    test: leaderTest(
+      'a replica below the start of the epoch does not join a leader with an old high watermark (B04)',
+    ),
   },
   B05: {
     row: 'B05',
@@ -46,6 +58,10 @@ export const replicationMutations = {
         return this.#perform(`,
       ),
     ],
+    focus: 'failovers',
+    test: managerTest(
+      'a follower truncates only what its new leader lacks, and takes no high watermark before that (B01, B05)',
+    ),
   },
   B06: {
     row: 'B06',
@@ -59,6 +75,10 @@ export const replicationMutations = {
       leader('const brokerId of this.#maximal', 'const brokerId of this.#state.isr'),
       leader('!this.#isAboutToJoin(replica, nowMs)', 'true'),
     ],
+    focus: 'failovers',
+    test: leaderTest(
+      'a replica that catches up joins the ISR only after the controller agrees, and counts from the proposal on',
+    ),
   },
   ackBeforeWritten: {
     row: null,
@@ -83,6 +103,10 @@ export const replicationMutations = {
         'return !this.leading || this.claimableEndOffset >= this.log.logEndOffset',
       ),
     ],
+    focus: 'failovers',
+    test: fsyncTest(
+      'a follower with flush.messages=1 syncs what an earlier process left in the page cache before it claims it',
+    ),
   },
   B02: {
     row: 'B02',
@@ -102,6 +126,10 @@ export const replicationMutations = {
         'Math.min(leader.endOffset, log.logEndOffset)',
       ),
     ],
+    focus: 'failovers',
+    test: truncationTest(
+      'two fast failovers without a common latest epoch need more than one round (B02)',
+    ),
   },
   B03: {
     row: 'B03',
@@ -130,11 +158,17 @@ export const replicationMutations = {
         replace: 'return broker !== undefined',
       },
     ],
+    isBeyondSeeds: true,
+    test: alterPartitionTest(
+      'a replica whose process has started again since the leader saw it does not get in (KIP-903, B09)',
+    ),
   },
   B10: {
     row: 'B10',
     rule: 'an ISR change whose answer is lost is never asked for again (KAFKA-14144)',
     edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
+    isBeyondSeeds: true,
+    test: managerTest('an ISR change is asked for until a controller answers (B10)'),
   },
   B11: {
     row: 'B11',
@@ -146,6 +180,10 @@ export const replicationMutations = {
         'if (image.partitionEpoch !== this.#partitionEpoch)',
       ),
     ],
+    isBeyondSeeds: true,
+    test: leaderTest(
+      'the answer before the metadata settles the change, and the same metadata changes nothing (B11)',
+    ),
   },
   B12: {
     row: 'B12',
@@ -165,7 +203,13 @@ export const replicationMutations = {
         "case 'discard':\n        return 'again'",
         "case 'discard':\n        return 'idle'",
       ),
+      // The fetcher sorts out such answers by their session epoch, before the follower sees them.
+      fetcher('this.#options.applyLate(partition, follower, result)', 'this.#detach(partition)'),
     ],
+    focus: 'failovers',
+    test: managerTest(
+      'a refusal that arrives after the next election does not end the fetching of its partition (B17)',
+    ),
   },
   B18: {
     row: 'B18',
@@ -183,6 +227,10 @@ export const replicationMutations = {
     edits: [
       lookups('partition.highWatermark >= leading.epochStartOffset', 'leading.leaderEpoch >= 0'),
     ],
+    isBeyondSeeds: true,
+    test: readsTest(
+      'a new leader does not say where the log ends before its high watermark has reached its epoch (KIP-207)',
+    ),
   },
   B43: {
     row: 'B43',
@@ -201,6 +249,8 @@ export const replicationMutations = {
     row: 'B71',
     rule: 'a log that is deleted while it is flushed is flushed again and again (KAFKA-15391)',
     edits: [flusher('if (log.isClosed) return', '')],
+    isBeyondSeeds: true,
+    test: flusherTest('a log that is deleted while it is flushed is not flushed again, ever (B71)'),
   },
   B75: {
     row: 'B75',
@@ -231,5 +281,7 @@ export const replicationMutations = {
     row: null,
     rule: 'a replica that has left the ELR comes back into the ISR with a fetch from before that',
     edits: [leader('if (!isInIsrOrElr(image, replica.brokerId))', 'if (replica.brokerId < 0)')],
+    isBeyondSeeds: true,
+    test: leaderTest('a replica that has left the ELR joins only with a later fetch'),
   },
 } as const satisfies Record<string, Mutation>

@@ -1,4 +1,4 @@
-import { at, type Mutation } from './mutation.ts'
+import { at, type Mutation, testIn } from './mutation.ts'
 
 const decisions = at('coordinator/src/transaction/decisions.ts')
 const activeId = at('coordinator/src/transaction/active-id.ts')
@@ -13,6 +13,12 @@ const verification = at('broker/src/transactions/verification.ts')
 const reads = at('broker/src/replication/consumer/consumer-reads.ts')
 const producers = at('log/src/producers/producer-state.ts')
 
+const completionTest = testIn('coordinator/test/transaction/completion.test.ts')
+const senderTest = testIn('broker/test/transactions/marker-sender.test.ts')
+const failoverTest = testIn('coordinator/test/transaction/failover.test.ts')
+const produceTest = testIn('broker/test/transactional-produce.test.ts')
+const apiTest = testIn('broker/test/transactions/coordinator-api.test.ts')
+
 /** These mutations break transactions. Their seeds all run with transactional clients. */
 export const transactionMutations = {
   B31: {
@@ -24,6 +30,10 @@ export const transactionMutations = {
         "  if (current?.state === 'Ongoing' && request.producerEpoch === current.producerEpoch - 1) request = { ...request, producerEpoch: current.producerEpoch }\n  const raisesEpoch =",
       ),
     ],
+    focus: 'coordinators',
+    test: completionTest(
+      'an EndTxn that comes again during the next transaction does not commit it (B31)',
+    ),
   },
   markersBeforeDecision: {
     row: 'KAFKA-21349',
@@ -39,6 +49,7 @@ export const transactionMutations = {
     row: 'KAFKA-20734',
     rule: 'a partition without a leader is taken for deleted, and gets no marker',
     edits: [sender('state === undefined) {', 'state === undefined || state.leader < 0) {')],
+    test: senderTest('a partition without a leader is not taken for deleted (KAFKA-20734)'),
   },
   loadsNothing: {
     row: 'KAFKA-18137',
@@ -56,6 +67,7 @@ export const transactionMutations = {
     edits: [
       decisions("({ kind: 'write', next: current, response })", "({ kind: 'answer', response })"),
     ],
+    test: failoverTest('a deposed coordinator does not answer EndTxn with %s (KAFKA-21181)'),
   },
   lateCommitIsFatal: {
     row: 'KAFKA-20785',
@@ -101,6 +113,9 @@ export const transactionMutations = {
     row: 'KAFKA-20357',
     rule: 'the former identity is lost in a fail-over, so a producer that only repeats a request is fenced',
     edits: [records('lastProducerEpoch: value.lastProducerEpoch', 'lastProducerEpoch: -1')],
+    test: failoverTest(
+      'the repeat of an InitProducerId that took a new producer id is known after a fail-over (KAFKA-20357)',
+    ),
   },
   emptyEndRefused: {
     row: 'KAFKA-18464',
@@ -118,6 +133,10 @@ export const transactionMutations = {
         "refuseAll(coordinatorError(errorCode))\n          if (last?.state === 'Empty' && values.length === 1) this.#shard.stored.replay(records[0])",
       ),
     ],
+    focus: 'coordinators',
+    test: failoverTest(
+      'a producer that starts again and again while the log refuses gets the next epoch (KAFKA-9666, T8)',
+    ),
   },
   blockedAfterRefusal: {
     row: 'KAFKA-5351',
@@ -128,6 +147,8 @@ export const transactionMutations = {
         'refuseAll(coordinatorError(errorCode))\n          this.#isWoken = true',
       ),
     ],
+    focus: 'coordinators',
+    test: failoverTest('an id goes on after each kind of write has been refused once (KAFKA-5351)'),
   },
   B32: {
     row: 'B32',
@@ -143,6 +164,10 @@ export const transactionMutations = {
     row: 'KAFKA-15591',
     rule: 'a partition that has refused the first batch of a producer takes its second',
     edits: [producers('header.baseSequence <= guard.firstSequenceMax', 'true')],
+    focus: 'coordinators',
+    test: produceTest(
+      'a producer begins at 0 on a log without records (KAFKA-15591), and always under version 2',
+    ),
   },
   lateBatchIsFatal: {
     row: 'KAFKA-19690',
@@ -211,6 +236,7 @@ export const transactionMutations = {
         'errorCodes.CONCURRENT_TRANSACTIONS',
       ),
     ],
+    test: apiTest('v%i adds nothing if it names %s %i, and an abort still works (KAFKA-20077)'),
   },
   opensBeforeRecord: {
     row: 'B27',

@@ -1,12 +1,12 @@
 /**
- * `node find-violation.ts N` runs the seeds 1 to N and prints the first broken invariant, if there is one. The bug bank
- * runs it on mutated sources (test-cluster/sim/bank/raft-mutations.test.ts).
+ * `node find-violation.ts FIRST LAST` runs these seeds and prints the first broken invariant, if there is one. The bug
+ * bank runs it on mutated sources (test-cluster/sim/bank/raft-seeds.ts).
  */
 import { AssertionError } from '@trimaran/common'
 import { Violation } from '../../src/testing/quorum-checker.ts'
 import { simulate } from './simulator.ts'
 
-for (let seed = 1; seed <= Number(process.argv[2]); seed++) {
+for (let seed = Number(process.argv[2]); seed <= Number(process.argv[3]); seed++) {
   try {
     simulate(seed)
   } catch (error) {

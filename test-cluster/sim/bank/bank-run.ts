@@ -1,0 +1,120 @@
+/** `--bank` puts one bug after the other into the product, in processes of their own, and prints the score. */
+import type { RunOptions } from '../options.ts'
+import type { SeedSettings } from '../report.ts'
+import type { Failure } from '../simulation.ts'
+import { SimulatorProcess } from '../simulator-process.ts'
+import { budgetOf, judge, type Trials } from './bank.ts'
+import { mutatedSources } from './mutation.ts'
+import { type BugName, bugNames, isRaftBug, mutations, transactionsOf } from './mutations.ts'
+import { runRaftSeeds } from './raft-seeds.ts'
+import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } from './score.ts'
+import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
+
+/** After this long without a line, a line says what the run waits for. */
+const silenceMaxMs = 10_000
+
+/** Returns the exit code: 1 if any bug fared otherwise than the bank expects. */
+export async function runBank(options: RunOptions): Promise<number> {
+  const bugs = options.bug === null ? bugNames : [options.bug]
+  const startedMs = performance.now()
+  using searches = new Searches(options, bugs)
+  const say = (line: string): void => {
+    if (!options.json) console.log(line)
+    progress.refresh()
+  }
+  const progress = setInterval(() => say(clipped(`… ${searches.doing}`)), silenceMaxMs).unref()
+  const findings: Finding[] = []
+  const left = [...bugs]
+  const work = async (): Promise<void> => {
+    for (let bug = left.shift(); bug !== undefined; bug = left.shift()) {
+      const finding = await searches.search(bug)
+      findings.push(finding)
+      say(findingText(finding, findings.length, bugs.length))
+      if (options.bug !== null) say(detailsText(finding))
+    }
+  }
+  await Promise.all(Array.from({ length: options.workers }, work))
+  clearInterval(progress)
+  findings.sort((a, b) => bugs.indexOf(a.bug) - bugs.indexOf(b.bug))
+  if (options.json) console.log(JSON.stringify({ score: scoreOf(findings), findings }))
+  else console.log(`\n${scoreText(findings, performance.now() - startedMs)}`)
+  return findings.some(({ complaints }) => complaints.length > 0) ? 1 : 0
+}
+
+/** Gives `judge` its processes. Runs without a bug are the same for many bugs, so each is made once. */
+class Searches {
+  readonly #options: RunOptions
+  readonly #bugs: readonly BugName[]
+  readonly #doing = new Map<BugName, string>()
+  readonly #sound = new SimulatorProcess(null)
+  readonly #soundSeeds = new Map<string, Promise<Failure | null>>()
+  #lastSoundSeed: Promise<Failure | null> = Promise.resolve(null)
+  #soundTests: Promise<TestReport> | null = null
+
+  constructor(options: RunOptions, bugs: readonly BugName[]) {
+    this.#options = options
+    this.#bugs = bugs
+  }
+
+  get doing(): string {
+    return [...this.#doing].map(([bug, what]) => `${bug}: ${what}`).join(' · ')
+  }
+
+  async search(bug: BugName): Promise<Finding> {
+    const mutation = mutations[bug]
+    const { from, bankSeeds, nodes, seconds, transactions, focus } = this.#options
+    const settings = {
+      nodes,
+      seconds,
+      transactions: transactions ?? transactionsOf(bug),
+      focus: focus ?? mutation.focus,
+    }
+    try {
+      mutatedSources(mutation)
+    } catch (error) {
+      return { bug, settings, notice: null, complaints: [(error as Error).message] }
+    }
+    const seeds = { first: from, last: from + (bankSeeds ?? budgetOf(mutation)) - 1 }
+    using simulator = new SimulatorProcess(bug)
+    const trials: Trials = {
+      seed: async (seed, hasBug) => {
+        this.#doing.set(bug, `seed ${seed} ${hasBug ? `of ${seeds.last}` : 'without it'}`)
+        if (!hasBug) return this.#soundSeed(seed, settings)
+        return (await simulator.run({ seed, ...settings })).failure
+      },
+      test: async (test, hasBug) => {
+        this.#doing.set(bug, hasBug ? 'its test' : 'tests without it')
+        return failureIn(await (hasBug ? runTests([test], bug) : this.#allSoundTests()), test)
+      },
+      raftSeeds: isRaftBug(bug)
+        ? (range, hasBug) => {
+            this.#doing.set(bug, 'seeds of raft')
+            return runRaftSeeds(range, hasBug ? bug : null)
+          }
+        : null,
+    }
+    const verdict = await judge(mutation, seeds, trials)
+    this.#doing.delete(bug)
+    return { bug, settings, ...verdict }
+  }
+
+  /** One warm process runs these seeds, one after the other. */
+  #soundSeed(seed: number, settings: SeedSettings): Promise<Failure | null> {
+    const key = JSON.stringify([seed, settings])
+    const known = this.#soundSeeds.get(key)
+    if (known !== undefined) return known
+    const run = async () => (await this.#sound.run({ seed, ...settings })).failure
+    this.#lastSoundSeed = this.#lastSoundSeed.then(run)
+    this.#soundSeeds.set(key, this.#lastSoundSeed)
+    return this.#lastSoundSeed
+  }
+
+  #allSoundTests(): Promise<TestReport> {
+    const tests = this.#bugs.flatMap(bug => mutations[bug].test ?? [])
+    return (this.#soundTests ??= runTests(tests, null))
+  }
+
+  [Symbol.dispose](): void {
+    this.#sound[Symbol.dispose]()
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * A focus bends the cluster of any seed towards one kind of trouble, which the swarm alone meets only once in hundreds of
+ * seeds. It changes the load, the settings and the pace of faults. The checks and the fault budget stay as they are.
+ */
+import type { FaultKind, FaultSeries, Swarm } from './swarm.ts'
+
+const series = (kinds: readonly FaultKind[], gapMinMs: number, gapMaxMs: number): FaultSeries => ({
+  stream: 'commonFaults',
+  kinds,
+  gapMinMs,
+  gapMaxMs,
+})
+
+/** Short time-outs and quick restarts let a few seconds hold many fail-overs. */
+function hurried(swarm: Swarm, settings: Readonly<Record<string, number>> = {}): Swarm {
+  const changed = Object.entries({
+    'broker.session.timeout.ms': 600,
+    'broker.heartbeat.interval.ms': 120,
+    'controller.quorum.election.timeout.ms': 200,
+    'controller.quorum.fetch.timeout.ms': 400,
+    'controller.quorum.election.backoff.max.ms': 300,
+    'replica.lag.time.max.ms': 300,
+    'replica.fetch.wait.max.ms': 200,
+    'replica.fetch.backoff.ms': 50,
+    ...settings,
+  }).map(([name, value]) => [name, String(value)] as const)
+  return {
+    ...swarm,
+    properties: new Map([...swarm.properties, ...changed]),
+    fetchTimeoutMs: 400,
+    voterCount: 3,
+    downMaxMs: 100,
+    hasAdmin: false,
+    hasReassignments: false,
+    hasVoterChanges: false,
+  }
+}
+
+/** Busy producers write to one topic that keeps every record, so that each replica that falls behind lacks some. */
+const busy = (swarm: Swarm): Swarm => ({
+  ...swarm,
+  properties: new Map([...swarm.properties, ['log.cleaner.enable', 'false']]),
+  topics: [{ partitionCount: 3, replicationFactor: 3, configs: [] }],
+  producers: 3,
+  plainProducers: 0,
+  consumers: 2,
+  members: 0,
+  pauseMaxMs: 40,
+  deletesRecords: false,
+  giantBytes: 0,
+  compaction: null,
+})
+
+const focuses = {
+  /** Leaders return from a blackout with an old high watermark, while a follower still lags and copies slowly. */
+  blackouts: swarm => ({
+    ...hurried(busy(swarm), {
+      'log.flush.interval.messages': 1,
+      'replica.high.watermark.checkpoint.interval.ms': 2_000,
+      'replica.fetch.max.bytes': 500,
+    }),
+    fsyncs: true,
+    faults: [
+      series(['blackout'], 1_200, 2_500),
+      series(['cut', 'pause', 'slow-links'], 300, 1_500),
+    ],
+  }),
+
+  /** Replicas sync before they acknowledge, on slow disks that fail or lose power. */
+  disks: swarm => ({
+    ...hurried(busy(swarm), { 'log.flush.interval.messages': 1 }),
+    fsyncs: true,
+    disk: { ...swarm.disk, syncMaxUs: 20_000 },
+    deletesRecords: true,
+    faults: [series(['fail-disk', 'fail-disk', 'cut-power', 'cut'], 200, 1_000)],
+  }),
+
+  /** Leaders are deposed with records that no other replica has, come back to truncate them, and lead again. */
+  failovers: swarm => ({
+    ...hurried(busy(swarm), { 'leader.imbalance.check.interval.seconds': 1 }),
+    faults: [series(['cut', 'mute-or-deafen', 'kill', 'cut-power', 'break-link'], 200, 1_000)],
+  }),
+
+  /** Coordinators lose their followers or their leadership while they write, and old requests come again. */
+  coordinators: swarm => ({
+    ...hurried(swarm),
+    topics: swarm.topics.slice(0, 1),
+    plainProducers: 0,
+    consumers: 0,
+    members: swarm.transactions === null ? 3 : 0,
+    memberLifeMs: 1_000,
+    transactions: swarm.transactions && {
+      ...swarm.transactions,
+      pauseMaxMs: 150,
+      hasRival: true,
+      replays: true,
+    },
+    faults: [
+      series(['kill', 'stop', 'cut', 'pause', 'bridge'], 300, 1_500),
+      ...(swarm.transactions === null ? [] : [series(['strike-deciding'], 300, 1_500)]),
+    ],
+  }),
+} as const satisfies Record<string, (swarm: Swarm) => Swarm>
+
+export type FocusName = keyof typeof focuses
+export const focusNames = Object.keys(focuses) as readonly FocusName[]
+export const isFocusName = (name: string): name is FocusName => Object.hasOwn(focuses, name)
+
+export const focused = (swarm: Swarm, name: FocusName | undefined): Swarm =>
+  name === undefined ? swarm : focuses[name](swarm)
