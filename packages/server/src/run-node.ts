@@ -72,7 +72,9 @@ export async function runConfiguredNode(
   const base = { nodeId: config.nodeId, roles: roles.filter(role => role !== '').join(',') }
   const descriptors = options.logFile === undefined ? [1] : [1, openSync(options.logFile, 'a')]
   const logger = joinLoggers(
-    descriptors.map(descriptor => openLogger({ level: config.logLevel, base, descriptor })),
+    descriptors.map(descriptor =>
+      openLogger({ level: config.logLevel, format: config.logFormat, base, descriptor }),
+    ),
   )
   const die = dieOnUnhandledErrors(logger)
   const asked = stopSignal(logger)

@@ -351,6 +351,7 @@ test.each<[Record<string, string>, RegExp]>([
     /Java class/,
   ],
   [{ 'log.level': 'loud' }, /none of/],
+  [{ 'log.format': 'xml' }, /none of json, text/],
   [{ 'controller.quorum.bootstrap.servers': 'a:1,b' }, /is not an address/],
   [
     {

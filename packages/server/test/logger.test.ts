@@ -15,11 +15,11 @@ interface End {
 }
 
 /** Runs `script` in a process of its own, with `logger` and `endAtOnce`. */
-function run(script: string): Promise<End> {
+function run(script: string, format = 'json'): Promise<End> {
   const prelude = `
     const { openLogger } = await import(${sourceOf('logger.ts')})
     const { endAtOnce } = await import(${sourceOf('end-at-once.ts')})
-    const logger = openLogger({ level: 'info', base: { nodeId: 1 } })
+    const logger = openLogger({ level: 'info', format: '${format}', base: { nodeId: 1 } })
   `
   const child = spawn(process.execPath, ['--input-type=module', '-e', prelude + script], {
     // The script finds pino from this directory.
@@ -54,6 +54,19 @@ test('lines from before and after the log is open have the same shape, and no ke
     expect(keysOf(line)).toEqual(['level', 'time', 'nodeId', 'topic', 'msg'])
     expect(JSON.parse(line)).toMatchObject({ level: 30, nodeId: 1, topic: 'orders', msg: 'seen' })
   }
+})
+
+test('a log of text has a line for each event, which no field can break, before and after it is open', async () => {
+  const event = `logger.logEvent('warn', 'seen', { topic: 'orders', isr: [1, 2], client: 'a\\nb' })`
+  const opened = await run(
+    `await import('pino'); await new Promise(setImmediate); ${event}; logger.flush()`,
+    'text',
+  )
+  const early = await run(`${event}; logger.flush(); process.exit(0)`, 'text')
+  const line = expect.stringMatching(
+    /^[\d:.]{12} WARN {2}seen topic=orders isr=1,2 client="a\\nb"$/,
+  )
+  expect([...opened.lines, ...early.lines]).toEqual([line, line])
 })
 
 test.skipIf(process.platform === 'win32')(

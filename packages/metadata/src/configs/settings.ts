@@ -7,6 +7,7 @@ export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
+log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.
 log.level | string | info | R |  | The least severe level that is logged, or silent.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.

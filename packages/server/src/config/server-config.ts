@@ -28,6 +28,7 @@ export interface ServerConfig extends NodeAddresses {
   readonly metadataDirectory: string
   readonly limits: ListenerLimits
   readonly logLevel: LogLevel | 'silent'
+  readonly logFormat: 'json' | 'text'
   /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
   readonly properties: ReadonlyMap<string, string>
   /** The node sets V8's flags and starts collections of its own (heap-memory.ts). */
@@ -107,6 +108,7 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     ...testSettingsOf(settings),
     logLevel: logLevelOf(settings),
     tunesV8: settings.boolean('v8.tuning'),
+    logFormat: logFormatOf(settings),
     properties,
     initialTopics: parseInitialTopics(
       fromEnvironment.createTopics,
@@ -246,6 +248,12 @@ function testSettingsOf(
 }
 
 const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
+
+function logFormatOf(settings: Settings): 'json' | 'text' {
+  const text = settings.text('log.format')
+  if (text === 'json' || text === 'text') return text
+  throw badConfig(`log.format: '${text}' is none of json, text`)
+}
 
 function logLevelOf(settings: Settings): LogLevel | 'silent' {
   const text = settings.text('log.level')

@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs'
 import type { LogEvent, LogLevel } from '@trimaran/common'
+import { logText } from './log-text.ts'
 
 export interface Logger {
   readonly logEvent: LogEvent
@@ -12,6 +13,8 @@ export interface LoggerOptions {
   readonly level: LogLevel | 'silent'
   /** Fields of every line: nodeId, roles. */
   readonly base: Readonly<Record<string, unknown>>
+  /** JSON Lines by default. */
+  readonly format?: 'json' | 'text'
   /** File descriptor; standard output by default. */
   readonly descriptor?: number
 }
@@ -45,8 +48,10 @@ const lastTriesMax = 20
  * Logs with pino, one JSON line per event: a constant phrase and flat fields. Secrets are left out by their names. The
  * logger can be used at once: events wait until pino is loaded.
  */
-export function openLogger({ level, base, descriptor = 1 }: LoggerOptions): Logger {
+export function openLogger({ level, base, format, descriptor = 1 }: LoggerOptions): Logger {
   if (level === 'silent') return silentLogger
+  const streamWrite = (json: string): string =>
+    format === 'text' ? logText(json, Object.keys(base)) : json
   const reserved = new Set([...ownKeys, ...Object.keys(base)])
   let early: { level: LogLevel; phrase: string; fields: Fields; time: string }[] | null = []
   /** The time of the event that is being written; null for now. */
@@ -62,7 +67,7 @@ export function openLogger({ level, base, descriptor = 1 }: LoggerOptions): Logg
       const words = err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
       const own = { level: levels[eventLevel], time, ...base }
       const line = { ...own, ...without(reserved, fields), ...words, msg: phrase }
-      writeSync(descriptor, `${JSON.stringify(line)}\n`)
+      writeSync(descriptor, streamWrite(`${JSON.stringify(line)}\n`))
     }
     early = null
   }
@@ -70,6 +75,7 @@ export function openLogger({ level, base, descriptor = 1 }: LoggerOptions): Logg
     const options = {
       level,
       base,
+      hooks: { streamWrite },
       redact: { paths: ['password', 'token', 'saslAuthBytes', '*.password'], remove: true },
       timestamp: () => `,"time":"${eventTime ?? new Date().toISOString()}"`,
     }

@@ -1,0 +1,37 @@
+const levelNames: Readonly<Record<number, string>> = {
+  10: 'TRACE',
+  20: 'DEBUG',
+  30: 'INFO',
+  40: 'WARN',
+  50: 'ERROR',
+  60: 'FATAL',
+}
+
+interface LogLine {
+  readonly level: number
+  readonly time: string
+  readonly msg: string
+  readonly err?: { readonly message?: string; readonly stack?: string }
+  readonly [field: string]: unknown
+}
+
+/**
+ * Turns a JSON line of the log into text for people: time of day (UTC), level, phrase and fields. The fields `omitted`
+ * are the same in every line. Only the first line of an event begins without a space.
+ */
+export function logText(json: string, omitted: readonly string[]): string {
+  const { level, time, msg, err, ...fields } = JSON.parse(json) as LogLine
+  const pairs = Object.entries(fields)
+    .filter(([key]) => !omitted.includes(key))
+    .map(([key, value]) => ` ${key}=${valueText(value)}`)
+  const cause = err === undefined ? '' : `: ${err?.message ?? valueText(err)}`
+  const frames = (err?.stack ?? '').split('\n').filter(line => /^\s+at /.test(line))
+  const head = `${time.slice(11, 23)} ${(levelNames[level] ?? '').padEnd(5)} ${msg}${cause}`
+  return `${[`${head}${pairs.join('')}`.replaceAll('\n', '\n  '), ...frames].join('\n')}\n`
+}
+
+/** Anything but a plain word is quoted, so that a name which a client has chosen cannot pass for a line of the log. */
+function valueText(value: unknown): string {
+  if (Array.isArray(value) && value.length > 0) return value.map(valueText).join(',')
+  return typeof value === 'string' && /^[\w.:/@-]+$/.test(value) ? value : JSON.stringify(value)
+}
