@@ -1,6 +1,7 @@
 #!/bin/sh
-# What `trimaran chaos run -b localhost:9092 --hooks deploy/chaos-hooks.sh` strikes the compose cluster with, and an example for
-# a cluster of your own: "can" prints the faults, then comes a fault or its remedy with the id of a node.
+# A hooks file to copy for a cluster of your own: "can" prints the faults, then comes a fault or its remedy with the id of a node.
+# It strikes the containers trimaran-1, trimaran-2, … by name, and needs only docker. `trimaran chaos run` does not need it for
+# the compose cluster of its own directory.
 #
 #   TRIMARAN_TEST_FAULTS=true docker-compose -f deploy/docker-compose.yml up -d
 #   trimaran chaos run --scenario partition -b localhost:9092,localhost:9093,localhost:9094 --hooks deploy/chaos-hooks.sh

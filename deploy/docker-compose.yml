@@ -2,17 +2,14 @@
 # From other containers on this network: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092.
 #
 #   docker-compose -f deploy/docker-compose.yml up -d
-#   docker kill trimaran-1                                    # the failure to try first
 #   docker-compose -f deploy/docker-compose.yml down          # the data stays; -v removes it
-
-# docker-compose before 1.27 wants to know it.
-version: '3.7'
+#
+# The docker-compose.yml of the repository's root extends these services.
 
 x-node: &node
-  build:
-    context: ..
-    dockerfile: deploy/Dockerfile
   image: trimaran:latest
+  # The image is built here. One of this name in a registry would be somebody else's.
+  pull_policy: never
   restart: 'no'
   stop_grace_period: 20s
   # Healthy is a node that serves clients. The image's own check only asks whether the process lives, for engines that restart
@@ -36,14 +33,23 @@ x-environment: &environment
   KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_MIN_INSYNC_REPLICAS: 2
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
-  # true: nodes can be made to lose data on command, from inside their container (deploy/chaos-hooks.sh). For tests only.
+  # true: nodes can be made to lose data on command, from inside their container (docs/chaos.md). For tests only.
   KAFKA_TEST_FAULTS: ${TRIMARAN_TEST_FAULTS:-false}
+  # For `docker exec trimaran-1 trimaran …`: the addresses that the host uses do not work inside a container.
+  TRIMARAN_BOOTSTRAP_SERVER: trimaran-1:29092,trimaran-2:29092,trimaran-3:29092
 
 services:
   trimaran-1:
     <<: *node
+    # One service builds the image for all three: builds of the same tag at the same time get in each other's way.
+    build:
+      context: ..
+      dockerfile: deploy/Dockerfile
     container_name: trimaran-1
     hostname: trimaran-1
+    # `trimaran cluster` and `trimaran chaos` touch only containers with this label. Its value is the node's id.
+    labels:
+      trimaran.node.id: '1'
     environment:
       <<: *environment
       KAFKA_NODE_ID: 1
@@ -57,6 +63,8 @@ services:
     <<: *node
     container_name: trimaran-2
     hostname: trimaran-2
+    labels:
+      trimaran.node.id: '2'
     environment:
       <<: *environment
       KAFKA_NODE_ID: 2
@@ -70,6 +78,8 @@ services:
     <<: *node
     container_name: trimaran-3
     hostname: trimaran-3
+    labels:
+      trimaran.node.id: '3'
     environment:
       <<: *environment
       KAFKA_NODE_ID: 3

@@ -1,0 +1,30 @@
+# Three nodes at localhost:9092, 9093 and 9094. Their settings are in deploy/docker-compose.yml.
+#
+#   docker-compose up                  # or: docker compose up
+#   npx trimaran topics create orders --partitions 6 --replication-factor 3
+#   npx trimaran chaos run             # kills the leader again and again, and checks every record
+#   docker-compose down                # the data stays; -v removes it
+
+services:
+  trimaran-1:
+    extends:
+      file: deploy/docker-compose.yml
+      service: trimaran-1
+    # A person reads this log in the terminal.
+    environment: &environment
+      KAFKA_LOG_FORMAT: text
+  trimaran-2:
+    extends:
+      file: deploy/docker-compose.yml
+      service: trimaran-2
+    environment: *environment
+  trimaran-3:
+    extends:
+      file: deploy/docker-compose.yml
+      service: trimaran-3
+    environment: *environment
+
+volumes:
+  trimaran-1:
+  trimaran-2:
+  trimaran-3:
