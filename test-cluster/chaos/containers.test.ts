@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -6,9 +6,16 @@ import { GenericContainer, Wait } from 'testcontainers'
 import { ClusterClient, commitOffsets, fetchCommitted } from 'trimaran/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { History, type Verdict } from 'trimaran/history'
-import { buildTimeoutMs, ComposeCluster, docker, dockerIsThere } from '../support/docker.ts'
+import {
+  buildTimeoutMs,
+  ComposeCluster,
+  docker,
+  dockerIsThere,
+  repositoryRoot,
+} from '../support/docker.ts'
 import { kafkaJs } from '../support/kafkajs.ts'
-import { cliMain, measured, run, seconds, until } from '../support/run.ts'
+import { cliMain, measured, run, runOk, seconds, until } from '../support/run.ts'
+import { containerFaults } from './container-faults.ts'
 import { Numbers, kept, verdict } from './numbers.ts'
 import { drain } from './readers.ts'
 import { kafkaJsWriter } from './writers.ts'
@@ -20,7 +27,7 @@ const hookSeed = '3'
 const timeout = 180_000
 
 describe.skipIf(!dockerIsThere)('containers', () => {
-  const cluster = new ComposeCluster(21_500)
+  const cluster = new ComposeCluster(21_500, { environment: { TRIMARAN_TEST_FAULTS: 'true' } })
   const scratch = mkdtempSync(join(tmpdir(), 'trimaran-containers-'))
   afterAll(() => rmSync(scratch, { recursive: true, force: true }))
   let client: ClusterClient
@@ -150,6 +157,73 @@ describe.skipIf(!dockerIsThere)('containers', () => {
     measured(
       `chaos run, docker network disconnect: silent for ${seconds(told.progress.silenceMaxMs)}`,
     )
+  })
+
+  test(
+    'chaos run injects every fault of the hooks file without that file',
+    { timeout },
+    async () => {
+      const known = await runOk(join(repositoryRoot, 'deploy/chaos-hooks.sh'), ['can'])
+      expect(known.stdout.trim().split(/\s+/).toSorted()).toEqual(containerFaults.needs.toSorted())
+      const scenario = [
+        '--scenario',
+        join(import.meta.dirname, 'container-faults.ts'),
+        '--duration',
+        '1',
+      ]
+      const load = ['--rate', '300', '--history', join(scratch, 'faults.jsonl')]
+      const { code, stdout, stderr } = await cluster.trimaran(
+        ['chaos', 'run', '--here', '--json', ...scenario, ...load],
+        { timeoutMs: timeout },
+      )
+      for (const fault of containerFaults.needs) expect(stderr).toContain(`${fault} node`)
+      expect(JSON.parse(stdout)).toMatchObject({
+        kept: true,
+        lost: 0,
+        doubts: [],
+        cluster: { kind: 'compose' },
+      })
+      expect(code).toBe(0)
+    },
+  )
+
+  test(
+    'a run that has to end at once leaves no container down, paused or unplugged',
+    { timeout },
+    async () => {
+      const scenario = join(scratch, 'all-at-once.mjs')
+      writeFileSync(
+        scenario,
+        `export default { name: 'all-at-once', words: '', needs: [], async round({ torture }) {
+        await torture.kill(1); await torture.pause(2); await torture.strike('unplug', 3); process.exit(130)
+      } }`,
+      )
+      const history = ['--history', join(scratch, 'at-once.jsonl')]
+      const { code } = await cluster.trimaran([
+        'chaos',
+        'run',
+        '--here',
+        '--scenario',
+        scenario,
+        ...history,
+      ])
+      expect(code).toBe(130)
+      const isWhole = async (): Promise<boolean> =>
+        (await cluster.trimaran(['cluster', 'status', '--check'])).code === 0
+      await until('the cluster is whole', isWhole, 60_000)
+    },
+  )
+
+  test('cluster pause, resume, stop and restart act on containers', { timeout }, async () => {
+    const say = async (line: string): Promise<string> =>
+      (await cluster.trimaran(['cluster', ...line.split(' ')], { timeoutMs: timeout })).stdout
+    expect(await say('pause 2')).toBe('Node 2 is paused.\n')
+    expect(await say('status')).toMatch(/^ +2 +paused /m)
+    expect(await say('resume 2')).toBe('Node 2 is running.\n')
+    expect(await say('stop 2')).toBe('Node 2 is down.\n')
+    expect(await docker('inspect', '--format', '{{.State.ExitCode}}', 'trimaran-2')).toBe('0')
+    expect(await say('restart 2')).toBe('Node 2 is running.\n')
+    expect(await say('restart --rolling')).toContain('3/3')
   })
 
   test(

@@ -1,11 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ownEnvironment, run, runOk, until, type Outcome } from './run.ts'
+import { cliMain, ownEnvironment, run, runOk, until, type Outcome, type RunOptions } from './run.ts'
 
 // Testcontainers would have to pull its helper container. The tests remove what they start themselves.
 process.env['TESTCONTAINERS_RYUK_DISABLED'] ??= 'true'
 
-const composeFile = join(import.meta.dirname, '../../deploy/docker-compose.yml')
+export const repositoryRoot = join(import.meta.dirname, '../..')
 /** This name keeps the tests apart from a cluster that somebody runs from the same file. */
 const project = 'trimaran-test'
 const composeTimeoutMs = 10 * 60_000
@@ -47,13 +47,21 @@ export function dockerCompose(
   })
 }
 
-/** The cluster of deploy/docker-compose.yml, with ports and a project name of its own. */
+export interface ComposeOptions {
+  /** The compose file, from the repository's root. */
+  readonly file?: string
+  readonly environment?: Readonly<Record<string, string>>
+}
+
+/** The cluster of one of our compose files, with ports and a project name of its own. */
 export class ComposeCluster {
   readonly nodeIds: readonly number[] = [1, 2, 3]
   readonly #port: number
+  readonly #options: ComposeOptions
 
-  constructor(port: number) {
+  constructor(port: number, options: ComposeOptions = {}) {
     this.#port = port
+    this.#options = options
   }
 
   get brokers(): string[] {
@@ -66,7 +74,16 @@ export class ComposeCluster {
 
   async compose(...args: readonly string[]): Promise<void> {
     const ports = this.nodeIds.map(id => [`TRIMARAN_PORT_${id}`, String(this.#port + id)] as const)
-    await dockerCompose(['-p', project, '-f', composeFile, ...args], Object.fromEntries(ports))
+    const { file = 'deploy/docker-compose.yml', environment } = this.#options
+    await dockerCompose(['-p', project, '-f', join(repositoryRoot, file), ...args], {
+      ...Object.fromEntries(ports),
+      ...environment,
+    })
+  }
+
+  /** Runs the bundled CLI in the repository's root, where it has to find this cluster by itself. */
+  trimaran(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
+    return run(process.execPath, [cliMain, ...args], { cwd: repositoryRoot, ...options })
   }
 
   async build(): Promise<void> {

@@ -1,24 +1,31 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@trimaran/cluster/processes/wait-until'
 import { Prng } from '@trimaran/common'
-import { CliError } from '@trimaran/common/tool'
-import { clock, type HistoryFile } from './history-file.ts'
+import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import type { Scenario, Scene } from './scenarios/scenario.ts'
 import { Nemesis } from './nemesis.ts'
-import { isFault } from './faults.ts'
+import { isFault, remedyOf } from './faults.ts'
+import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
+
+/** `isStruckDown` says that a fault has ended the node's process, or is about to. */
+export type Rescue = (node: number, isStruckDown: boolean) => void
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
   readonly target: Target
+  /** Brings a node back without a wait. It is called for each node that has a fault when this process ends. */
+  readonly rescue?: Rescue | undefined
   /** Partitions of the first topic. Scenarios strike the leaders of these. */
   readonly partitions: number
   readonly durationMs: number
+  /** So many rounds are played even if they take longer than the duration. */
+  readonly roundsMin: number
   readonly file: HistoryFile
   /** Ends the faults early; what has happened by then is judged. */
   readonly signal: AbortSignal
-  readonly say: (line: string) => void
+  readonly progress: Progress
 }
 
 /** For this long the load runs alone, before the first fault and after the last. */
@@ -28,34 +35,51 @@ const firstAckWaitMaxMs = 10_000
 /** After each round the cluster rests for a random time between these two. */
 const restMsMin = 300
 const restMsMax = 1500
-const liveEveryMs = 1000
-/** A partition that has acknowledged nothing for this long is reported as waiting. */
-const silentMs = 500
+const viewEveryMs = 1000
+/** A partition that has acknowledged nothing for this long is reported as stalled. */
+const silentMs = 1000
 
 /** Runs the load, the faults and the final read. Returns what went wrong in the run itself, not in the cluster. */
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
-  const { file, say } = options
+  const { file, progress } = options
   let struck = false
-  const nemesis = new Nemesis(options.target, (what, node) => {
+  const nemesis = new Nemesis(progress.watch(options.target), (what, node) => {
     struck = true
     file.fault(what, node, isFault(what))
-    say(`${clock(file.now)}  ${what} node ${node}`)
+    progress.action(what, node)
   })
   const load = new Load(options)
-  const stopLive = live(options, nemesis, load)
+  const { counters } = load
+  progress.measure({
+    nowMs: () => file.now,
+    figures: () => ({
+      acknowledged: counters.acknowledgedCount,
+      partitions: options.partitions,
+      stalled: load.isWriting ? counters.silent(silentMs, options.topics[0]?.name ?? '') : 0,
+    }),
+  })
+  const rescueAll = (): void => {
+    for (const [node, faults] of nemesis.troubles)
+      options.rescue?.(node, [...faults].map(remedyOf).includes('start'))
+  }
+  process.once('exit', rescueAll)
+  const stopViewing = keepViewing(nemesis)
   const doubts: string[] = []
   try {
     load.start()
-    await untilAcknowledged(load, options)
+    await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
     doubts.push(...(await playRounds(options, nemesis)))
     if (!struck) doubts.push('no node was struck')
-    say(`${clock(file.now)}  everything is read once more`)
-    doubts.push(...(await load.finish()))
+    progress.event('everything is read once more')
+    doubts.push(
+      ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
+    )
   } catch (error) {
     doubts.push((error as Error).message)
   } finally {
-    stopLive()
+    stopViewing()
     await load.close()
+    progress.measure(null)
   }
   return doubts
 }
@@ -68,7 +92,7 @@ async function untilAcknowledged({ counters }: Load, { signal }: RunOptions): Pr
 
 /** Plays rounds until the time is over, then brings all nodes back. Returns the errors. */
 async function playRounds(
-  { scenario, seed, durationMs, partitions, signal }: RunOptions,
+  { scenario, seed, durationMs, roundsMin, partitions, signal, progress }: RunOptions,
   nemesis: Nemesis,
 ): Promise<readonly string[]> {
   const doubts: string[] = []
@@ -79,14 +103,24 @@ async function playRounds(
   }
   const random = new Prng(seed)
   const pause = (ms: number): Promise<void> => sleep(ms, undefined, { signal })
+  const rest = (awaited: string, ms: number): Promise<void> =>
+    progress.waitFor(awaited, () => pause(ms))
+  const inRound = (ms: number): Promise<void> => rest(nextStepOf(nemesis), ms)
   try {
-    await pause(calmMs)
+    await rest('the first fault', calmMs)
     const deadlineMs = performance.now() + durationMs
-    while (performance.now() < deadlineMs) {
+    const isDue = (round: number, inMs = 0): boolean =>
+      round <= roundsMin || performance.now() + inMs < deadlineMs
+    for (let round = 1; isDue(round); round++) {
       // Each round has its own random stream, so that what one round draws does not change the next.
-      await playRound(scenario, nemesis, random.fork(1), partitions, pause)
+      // Apart from faults and pauses, which name their own waits, a round waits only for elections.
+      await progress.waitFor('a leader to strike', () =>
+        playRound(scenario, nemesis, random.fork(1), partitions, inRound),
+      )
       await nemesis.healed()
-      await pause(random.between(restMsMin, restMsMax))
+      progress.healed()
+      const restMs = random.between(restMsMin, restMsMax)
+      await rest(isDue(round + 1, restMs) ? 'the next fault' : 'the run to end', restMs)
     }
   } catch (error) {
     doubt(error)
@@ -94,11 +128,18 @@ async function playRounds(
   try {
     await nemesis.bringBack()
     await nemesis.healed()
-    await pause(calmMs)
+    await rest('the run to end', calmMs)
   } catch (error) {
     doubt(error)
   }
   return doubts
+}
+
+/** Says what a scenario waits for while it lets its faults last. */
+function nextStepOf({ troubles }: Nemesis): string {
+  const [node] = troubles.keys()
+  if (node === undefined) return 'the next fault'
+  return troubles.size > 1 ? `${troubles.size} nodes' faults to end` : `node ${node}'s fault to end`
 }
 
 /** Plays one round of the scenario, then takes back the faults that it has left in place. */
@@ -119,43 +160,13 @@ export async function playRound(
   await nemesis.bringBack()
 }
 
-/** Prints the state of the run once a second. The returned function ends that. */
-function live({ file, say, transactions }: RunOptions, nemesis: Nemesis, load: Load): () => void {
-  let before = 0
-  let beforeMs = performance.now()
-  let busy = false
-  const tell = async (): Promise<void> => {
-    if (busy) return
-    busy = true
-    try {
-      const { leaders, controller } = await nemesis.view()
-      const { counters } = load
-      const now = counters.acknowledgedCount
-      const nowMs = performance.now()
-      const rate = ((now - before) * 1000) / (nowMs - beforeMs)
-      before = now
-      beforeMs = nowMs
-      const silent = counters.silent(silentMs)
-      const struck = [...nemesis.troubles].map(
-        ([node, faults]) => `${[...faults].join('+')} ${node}`,
-      )
-      const parts = [
-        `${rate.toFixed(0)} records/s`,
-        ...(transactions ? [`commits ${counters.committed}`] : []),
-        `errors ${counters.errors}`,
-        `controller ${controller < 0 ? '-' : controller}`,
-        `leaders ${leaders.length === 0 ? '-' : leaders.map(each => (each < 0 ? '-' : each)).join(' ')}`,
-        ...(silent > 0 ? [`waiting ${silent} of ${counters.partitionCount} partitions`] : []),
-        ...(struck.length > 0 ? [`struck: ${struck.join(', ')}`] : []),
-      ]
-      say(`${clock(file.now)}  ${parts.join(' · ')}`)
-    } catch (error) {
-      // No broker answers at the moment. The next line tells more.
-      if (!(error instanceof CliError)) throw error
-    } finally {
-      busy = false
-    }
-  }
-  const timer = setInterval(() => void tell(), liveEveryMs)
+/** Asks for the leaders once a second, so that the progress shows them. The returned function ends that. */
+function keepViewing(nemesis: Nemesis): () => void {
+  let isAsking = false
+  const timer = setInterval(() => {
+    if (isAsking) return
+    isAsking = true
+    void nemesis.view().finally(() => (isAsking = false))
+  }, viewEveryMs)
   return () => clearInterval(timer)
 }

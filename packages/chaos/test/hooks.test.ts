@@ -4,18 +4,22 @@ import { join } from 'node:path'
 import { startCluster, type Cluster } from '@trimaran/cluster'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { processFields } from '@trimaran/cluster/processes/state'
-import { HookTarget, commandsOfFile, runShell } from '../src/targets/hook-target.ts'
+import { commandsOfFile, hookInjector, runShell, type Hooks } from '../src/targets/hook-injector.ts'
+import { RemoteTarget } from '../src/targets/remote-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-hooks-'))
 const told = join(scratch, 'told')
 let cluster: Cluster
-let target: HookTarget
+let target: RemoteTarget
+
+const open = async (hooks: Hooks, topics: readonly string[]): Promise<RemoteTarget> =>
+  RemoteTarget.open(hookInjector(hooks), topics)
 
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 3 })
   await cluster.createTopic({ name: 'struck', partitions: 3, replicationFactor: 3 })
-  target = await HookTarget.open(
+  target = await open(
     {
       bootstrapServers: cluster.bootstrapServers,
       commands: { kill: `echo kill {} >> ${told}`, start: `echo heal {} >> ${told}` },
@@ -50,10 +54,10 @@ test('commands get the node id, and their failure is reported', async () => {
     bootstrapServers: cluster.bootstrapServers,
     commands: { kill, start: 'true {}' },
   })
-  const failing = await HookTarget.open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
+  const failing = await open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
   await expect(failing.act('kill', 7)).rejects.toThrow('ended with 3: no such node 7')
   await failing.close()
-  await expect(HookTarget.open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
+  await expect(open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
 })
 
 test('a hooks file lists its faults, and is called with action and node', async () => {
@@ -65,7 +69,7 @@ test('a hooks file lists its faults, and is called with action and node', async 
   write('unplug kill')
   const bootstrapServers = cluster.bootstrapServers
   const commands = await commandsOfFile(file)
-  const hooked = await HookTarget.open({ bootstrapServers, commands }, ['struck'])
+  const hooked = await open({ bootstrapServers, commands }, ['struck'])
   expect([...hooked.can]).toEqual(['unplug', 'kill'])
   writeFileSync(told, '')
   await hooked.act('unplug', 3)

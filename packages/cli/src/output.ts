@@ -1,4 +1,5 @@
 /** The output of commands: tables for people, one JSON document with `--json`, errors on stderr with an exit code. */
+import { stripVTControlCharacters } from 'node:util'
 import { textTable } from '@trimaran/common/text-table'
 import type { ClientError, ClientProblem } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
@@ -30,6 +31,28 @@ export const table = (
   head: readonly string[],
   rows: readonly (readonly (string | number)[])[],
 ): string => textTable(head, rows, { paintTitle: bold }).join('\n')
+
+/**
+ * Breaks a line between words. The lines after the first keep its indentation, and that of a label of one or two
+ * words before a gap. A word is never broken, so that a path can be copied.
+ */
+export function wrap(line: string, columns: number): string[] {
+  const plain = stripVTControlCharacters(line)
+  const label = /^ *(?:\S+(?: \S+)? {2,})?/.exec(plain)?.[0] ?? ''
+  const lines = ['']
+  let width = 0
+  for (const piece of line.match(/ *[^ ]+/g) ?? []) {
+    const length = stripVTControlCharacters(piece).length
+    if (width > label.length && width + length > columns) {
+      lines.push(' '.repeat(label.length) + piece.trimStart())
+      width = stripVTControlCharacters(lines.at(-1) ?? '').length
+    } else {
+      lines[lines.length - 1] += piece
+      width += length
+    }
+  }
+  return lines
+}
 
 export function ago(timestampMs: number, nowMs: number): string {
   if (timestampMs < 0) return '-'

@@ -22,7 +22,8 @@ test('a verdict counts what was acknowledged, and shows what was lost with the f
       lost          1
       duplicated    0
       reordered     0
-      no progress   0.00 s median, 0.00 s at most, of one partition in each of 1 fault (orders/0, after kill node 2)
+      faults        1
+      no progress   0.00 s median, 0.00 s at most (kill node 2)
       stalest read  0.00 s behind (reader, orders/0)
       history       orders.jsonl
 
@@ -38,7 +39,11 @@ test('a loss with acks=1 is reported only on request', () => {
   const uncounted = judge(history, all)
   expect(uncounted).toMatchObject({ kept: true, lost: 0, records: { leaderOnly: 1 } })
   const hint = '1 record acknowledged by a leader alone not looked at; --count-acks-1 counts those'
-  expect(verdictLines(uncounted, 'x', all).join('\n')).toContain(hint)
+  const lines = verdictLines(uncounted, 'x', all)
+  expect(lines.join(' ').replaceAll(/ +/g, ' ')).toContain(hint)
+  expect(lines.filter(line => line.length > 80)).toEqual([])
+  // Those records may be lost, so the headline does not say that nothing was.
+  expect(lines[0]).toBe('Every promise was kept.')
   const counting = { countLeaderAcks: true }
   const counted = judge(history, counting)
   expect(counted).toMatchObject({ kept: false, lost: 1 })
@@ -68,7 +73,7 @@ test('silences are reported by kind of fault if there are several kinds', () => 
 })
 
 test.each([
-  [1, '1 superseded record cleaned away'],
+  [1, '1 old record cleaned away'],
   [0, 'no segment was cleaned'],
 ])('the report says that compaction has cleaned %i records', (cleaned, text) => {
   const verdict = { ...judge(historyOf([]), all), compaction: { topics: 1, keys: 2, cleaned } }
@@ -95,4 +100,11 @@ test('a history with transactions gets their outcomes, and one line for each way
     '  left hanging  0',
     '  history       x',
   ])
+})
+
+test('a verdict without a loss says so in its first line', () => {
+  const history = historyOf([send(1, [1], 1), ok(1, 0, 2), poll(3, [0, 1]), readToEnd])
+  expect(verdictLines(judge(history, all), 'x', all)[0]).toBe(
+    'Every promise was kept. Nothing was lost.',
+  )
 })

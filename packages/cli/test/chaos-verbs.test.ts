@@ -47,7 +47,10 @@ test.each([
   [['--scenario', 'leader-kill', '--dir', 'x', '--override', 'a=b']],
   [['--scenario', 'leader-kill', '--override', 'a']],
   [['--scenario', 'leader-kill', '--dir', 'x', '--bootstrap-server', gone]],
-  [[]],
+  [['--here', '--dir', 'x']],
+  [['--here', '-b', gone, '--hooks', 'x']],
+  [['--here', '--nodes', '5']],
+  [['--here', '--override', 'a=b']],
 ])('chaos run reports wrong usage, case %#', async args => {
   expect(await run(['node', 'trimaran', 'chaos', 'run', ...args])).toBe(2)
 })

@@ -37,9 +37,11 @@ export class LoadCounters {
     return this.#lastAckMs.size
   }
 
-  /** Returns the number of partitions that have acknowledged nothing for longer than this. */
-  silent(longerThanMs: number): number {
+  /** Returns the number of the topic's partitions that have acknowledged nothing for longer than this. */
+  silent(longerThanMs: number, topic: string): number {
     const before = performance.now() - longerThanMs
-    return [...this.#lastAckMs.values()].filter(lastMs => lastMs < before).length
+    return [...this.#lastAckMs].filter(
+      ([partition, lastMs]) => partition.startsWith(`${topic}/`) && lastMs < before,
+    ).length
   }
 }

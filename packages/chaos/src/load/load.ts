@@ -51,6 +51,10 @@ export class Load {
     )
   }
 
+  get isWriting(): boolean {
+    return !this.#stopWriting
+  }
+
   start(): void {
     const { topics, producers, consumers, acks, transactions, file } = this.#options
     const recordsPerSecond = this.#options.recordsPerSecond / (transactions ? 2 : 1)
@@ -117,15 +121,20 @@ export class Load {
 
   /**
    * Waits for open sends, and up to `settleMs` for open transactions. Then it reads everything once more. Returns the
-   * reasons why the history may prove less than it should.
+   * reasons why the history may prove less than it should. `onWait` hears what it waits for after the sends.
    */
-  async finish(settleMs = hangingAfterMs): Promise<readonly string[]> {
+  async finish(
+    settleMs = hangingAfterMs,
+    onWait?: (awaited: string) => void,
+  ): Promise<readonly string[]> {
     const { topics, transactions, file } = this.#options
     this.#stopWriting = true
     await this.#writing
     const client = this.#client('chaos-final')
     const reading = { client, process: 'final', topics, file, counters: this.counters }
+    if (transactions) onWait?.('transactions to end')
     const held = transactions ? await awaitStableEnds(reading, settleMs) : new Set<string>()
+    onWait?.('the last read')
     const unread = await readAll(reading, held)
     this.#stopReading = true
     await this.#reading

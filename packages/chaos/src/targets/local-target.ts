@@ -77,9 +77,13 @@ export class LocalTarget implements Target {
     }
   }
 
-  healed(): Promise<void> {
-    const topics = this.#topics
-    return untilHealed(() => this.#cluster.problem({ topics }), healTimeoutMs, healLongestMs)
+  healed(onWait?: (awaited: string) => void): Promise<void> {
+    const problem = async (): Promise<string | null> => {
+      const obstacle = await this.#cluster.obstacle({ topics: this.#topics })
+      if (obstacle !== null) onWait?.(obstacle.awaited)
+      return obstacle?.detail ?? null
+    }
+    return untilHealed(problem, healTimeoutMs, healLongestMs)
   }
 
   async view(): Promise<Leaders> {

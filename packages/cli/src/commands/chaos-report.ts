@@ -9,7 +9,8 @@ import {
   type VerdictOptions,
 } from '@trimaran/chaos/history'
 import { clock } from '@trimaran/chaos/history-file'
-import { bold, dim, green, red, yellow } from '../output.ts'
+import { columnsMax } from '@trimaran/chaos/progress'
+import { bold, dim, green, red, wrap, yellow } from '../output.ts'
 
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
@@ -22,8 +23,8 @@ export function verdictLines(
 ): string[] {
   const { records, lost, duplicated, reordered } = verdict
   const unknown = records.unknown === 0 ? '' : dim(` (${records.unknown} more of unknown outcome)`)
-  return [
-    headline(verdict),
+  const summary = [
+    headline(verdict, countLeaderAcks),
     '',
     `  acknowledged  ${count(records.acknowledged, 'record')}${unknown}`,
     `  lost          ${bad(lost)}${uncountedText(records.leaderOnly, countLeaderAcks)}`,
@@ -35,6 +36,9 @@ export function verdictLines(
     ...progressLines(verdict),
     ...stalestLines(verdict),
     `  history       ${file}`,
+  ]
+  return [
+    ...summary.flatMap(line => wrap(line, columnsMax)),
     ...verdict.evidence.flatMap(evidenceLines),
   ]
 }
@@ -47,8 +51,9 @@ const uncountedText = (leaderOnly: number, countLeaderAcks: boolean): string =>
         ` (${count(leaderOnly, 'record')} acknowledged by a leader alone not looked at; --count-acks-1 counts those, too)`,
       )
 
-function headline({ kept, evidence, doubts }: Verdict): string {
-  if (kept) return bold(green('Every promise was kept.'))
+function headline({ kept, evidence, doubts, records }: Verdict, countLeaderAcks: boolean): string {
+  const isComplete = countLeaderAcks || records.leaderOnly === 0
+  if (kept) return bold(green(`Every promise was kept.${isComplete ? ' Nothing was lost.' : ''}`))
   if (evidence.length > 0) return bold(red('A promise was broken.'))
   return bold(yellow(`Nothing can be said: ${doubts.join('; ')}.`))
 }
@@ -94,8 +99,8 @@ function compactionLines({ compaction }: Verdict): string[] {
   if (topics === 0) return []
   const work =
     cleaned === 0
-      ? yellow('no segment was cleaned, so that this says nothing about compaction')
-      : `${count(cleaned, 'superseded record')} cleaned away`
+      ? yellow('no segment was cleaned, so compaction was not tested')
+      : `${count(cleaned, 'old record')} cleaned away`
   return [`  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${work}`]
 }
 
@@ -106,9 +111,10 @@ function progressLines({ progress }: Verdict): string[] {
   const where =
     worst === undefined || worst.partition === ''
       ? ''
-      : dim(` (${worst.partition}, after ${worst.fault.what} node ${worst.fault.node})`)
+      : dim(` (${worst.fault.what} node ${worst.fault.node})`)
   return [
-    `  no progress   ${secondsText(silenceMedianMs)} median, ${secondsText(silenceMaxMs)} at most, of one partition in each of ${count(faults, 'fault')}${where}`,
+    `  faults        ${faults}`,
+    `  no progress   ${secondsText(silenceMedianMs)} median, ${secondsText(silenceMaxMs)} at most${where}`,
     ...faultLines(each),
   ]
 }

@@ -5,20 +5,23 @@ import { errorCodes } from '@trimaran/protocol'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { judge, type Verdict } from '@trimaran/chaos/history'
 import { onlyTopic, topicsWithCompaction, type LoadTopic } from '@trimaran/chaos/load/topics'
+import { isFault, meansOf } from '@trimaran/chaos/faults'
+import { Progress } from '@trimaran/chaos/progress'
 import { runChaos } from '@trimaran/chaos/run'
 import { scenarios } from '@trimaran/chaos/scenarios'
+import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-report.ts'
-import { stageOf, type Stage, type StageOptions } from './chaos-stage.ts'
+import { ChaosScreen } from './chaos-screen.ts'
+import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '../output.ts'
 import { withClient } from '../admin/client.ts'
 import { createTopics } from '../admin/topics.ts'
 
 export interface ChaosRunOptions extends StageOptions {
-  readonly scenario: string
-  readonly duration: number
+  readonly duration?: number
   readonly rate: number
   readonly seed?: number
   readonly acks: 'all' | '1'
@@ -35,19 +38,26 @@ export interface ChaosRunOptions extends StageOptions {
  */
 const mentionsMax = 6_000_000
 
+/** Compacted topics are left out: their replicas take several times as long to get back in sync. */
+const defaultScenario: Scenario = { ...leaderKill, compacts: false }
+/** A run without options is a demonstration, and one that names its scenario a test. */
+const defaultSeconds = { demonstration: 20, test: 60 }
+/** On a slow machine one round may fill a demonstration's time, and would not show much. */
+const demonstrationRoundsMin = 3
+
+const isDemonstration = ({ scenario, duration }: ChaosRunOptions): boolean =>
+  scenario === undefined && duration === undefined
+
 export async function runVerb(options: ChaosRunOptions): Promise<void> {
-  const mentions = options.rate * options.duration * (2 + options.consumers)
-  if (mentions > mentionsMax) {
-    throw new UsageError(
-      `${options.rate} records/s for ${options.duration} s, sent and read by ${count(options.consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + options.consumers))}.`,
-    )
-  }
-  if (options.transactions === true && options.acks !== 'all')
-    throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
-  const scenario = await scenarioOf(options.scenario)
+  const seconds =
+    options.duration ?? defaultSeconds[isDemonstration(options) ? 'demonstration' : 'test']
+  requireJudgeable(options, seconds)
+  const scenario =
+    options.scenario === undefined ? defaultScenario : await scenarioOf(options.scenario)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
-  const say = (line: string): void =>
-    options.json === true ? void process.stderr.write(`${line}\n`) : printLine(line)
+  const screen = new ChaosScreen(options.json === true ? process.stderr : process.stdout)
+  const say = (line: string): void => screen.say(line)
+  const progress = new Progress(screen)
   const path = options.history ?? `chaos-${scenario.name}-${seed}.jsonl`
   const interrupt = new AbortController()
   const release = onSignals(interrupt, say)
@@ -57,65 +67,124 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
     options.partitions,
     scenario.topicConfigs ?? {},
   )
-  const names = topics.map(({ name }) => name)
-  let kept = false
+  let outcome: Outcome = 'unstarted'
   let stage: Stage | null = null
+  let verdict: Verdict | null = null
+  let notes: readonly string[] = []
   try {
-    stage = await stageOf(options, scenario, say)
-    say(`${bold(scenario.name)}: ${scenario.words} ${dim(`(seed ${seed}, ${options.duration} s)`)}`)
-    const verdict = await perform(options, { scenario, seed, topics, stage, path, interrupt, say })
-    kept = verdict.kept
-    if (options.json === true)
-      printJson({ scenario: scenario.name, seed, topic, ...verdict, history: path })
-    else
-      for (const line of [
-        '',
-        ...verdictLines(verdict, path, { countLeaderAcks: options.acks === '1' }),
-      ])
-        printLine(line)
-    if (!kept) process.exitCode = exitCodes.failed
+    try {
+      stage = await stageOf(options, {
+        scenario,
+        topics: topics.map(({ name }) => name),
+        progress,
+        say,
+      })
+      requireFaults(scenario, stage)
+      say(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
+      say(`          ${dim(scenario.words)}`)
+      say('')
+      await stage.prepare?.()
+      const { bootstrapServers, target } = stage
+      await progress.waitFor("the run's topics", () =>
+        createLoadTopics(bootstrapServers, topics, target.nodes.length),
+      )
+      outcome = 'evidence'
+      verdict = await perform(options, {
+        scenario,
+        seconds,
+        seed,
+        topics,
+        stage,
+        path,
+        interrupt,
+        progress,
+      })
+      if (verdict.kept) outcome = 'kept'
+    } finally {
+      notes = (await stage?.leave(outcome)) ?? []
+    }
   } finally {
-    for (const line of (await stage?.leave(kept, names)) ?? []) say(line)
+    progress.close()
+    screen.clear()
+    // The verdict comes last, and also if the cluster could not be cleaned up.
+    if (verdict !== null && stage !== null) {
+      const cluster = { kind: stage.kind, bootstrapServers: stage.bootstrapServers }
+      printVerdict(options, verdict, path, { scenario: scenario.name, seed, topic, cluster })
+    }
+    for (const line of notes) say(line)
     release()
   }
 }
 
+function requireJudgeable(
+  { rate, consumers, transactions, acks }: ChaosRunOptions,
+  seconds: number,
+): void {
+  if (rate * seconds * (2 + consumers) > mentionsMax) {
+    throw new UsageError(
+      `${rate} records/s for ${seconds} s, sent and read by ${count(consumers + 1, 'consumer')}, are more than can be judged; --rate times --duration may be ${Math.floor(mentionsMax / (2 + consumers))}.`,
+    )
+  }
+  if (transactions === true && acks !== 'all')
+    throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
+}
+
+function requireFaults({ name, needs }: Scenario, { target, diskAdvice }: Stage): void {
+  const missing = needs.filter(need => !target.can.has(need))
+  if (missing.length === 0) return
+  const isOfDisks = missing.every(need => isFault(need) && meansOf(need) === 'route')
+  const advice =
+    isOfDisks && diskAdvice !== undefined
+      ? `If its data do not matter, start it with: ${diskAdvice}`
+      : 'A temporary cluster (no --here, --dir or -b) can be given everything.'
+  throw new UsageError(
+    `${name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. ${advice}`,
+  )
+}
+
+function printVerdict(
+  { json, acks }: ChaosRunOptions,
+  verdict: Verdict,
+  path: string,
+  run: object,
+): void {
+  if (json === true) printJson({ ...run, ...verdict, history: path })
+  else printLine(['', ...verdictLines(verdict, path, { countLeaderAcks: acks === '1' })].join('\n'))
+  if (!verdict.kept) process.exitCode = exitCodes.failed
+}
+
 interface Performance {
   readonly scenario: Scenario
+  readonly seconds: number
   readonly seed: number
   readonly topics: readonly LoadTopic[]
   readonly stage: Stage
   readonly path: string
   readonly interrupt: AbortController
-  readonly say: (line: string) => void
+  readonly progress: Progress
 }
 
 async function perform(
-  { acks, duration, rate, partitions, producers, consumers, transactions = false }: ChaosRunOptions,
-  { scenario, seed, topics, stage, path, interrupt, say }: Performance,
+  options: ChaosRunOptions,
+  { scenario, seconds, seed, topics, stage, path, interrupt, progress }: Performance,
 ): Promise<Verdict> {
-  const { bootstrapServers } = stage
-  const names = topics.map(({ name }) => name)
-  const target = await stage.target(names)
-  const missing = scenario.needs.filter(need => !target.can.has(need))
-  if (missing.length > 0) {
-    throw new UsageError(
-      `${scenario.name} needs a cluster that can be given ${missing.join(' and ')}, and this one can be given ${[...target.can].join(', ') || 'nothing'}. A temporary cluster (neither --dir nor -b) can be given everything.`,
-    )
-  }
-  await createLoadTopics(bootstrapServers, topics, target.nodes.length)
-  await target.healed()
+  const { acks, rate, partitions, producers, consumers, transactions = false } = options
+  const { bootstrapServers, target } = stage
+  await progress.watch(target).healed()
   const file = new HistoryFile(path)
+  const names = topics.map(({ name }) => name)
   file.note({ scenario: scenario.name, seed, topics: names, acks, rate, transactions })
   let doubts: readonly string[] = []
   try {
     doubts = await runChaos({
       scenario,
       target,
+      rescue: stage.rescue,
       seed,
-      durationMs: duration * 1000,
+      durationMs: seconds * 1000,
+      roundsMin: isDemonstration(options) ? demonstrationRoundsMin : 1,
       signal: interrupt.signal,
-      say,
+      progress,
       bootstrapServers,
       topics,
       partitions,
@@ -129,7 +198,8 @@ async function perform(
   } finally {
     file.close()
   }
-  // The file is read back and judged, so that `chaos check` comes to the same verdict.
+  // The file is read back and judged, so that `chaos check` comes to the same verdict. No timer runs meanwhile.
+  progress.event('the history is checked, record by record')
   const verdict = judge(await readHistory(path), { countLeaderAcks: acks === '1' })
   return {
     ...verdict,
@@ -160,10 +230,16 @@ const isScenario = (value: unknown): value is Scenario =>
   typeof (value as Partial<Scenario>).round === 'function' &&
   Array.isArray((value as Partial<Scenario>).needs)
 
+/** One Ctrl-C comes twice under `npx` or `npm run`: from the terminal, and passed on by npm. */
+const echoMs = 500
+
 /** The first signal ends the run early, with a verdict; the second one ends the process. */
 function onSignals(interrupt: AbortController, say: (line: string) => void): () => void {
-  const stop = (): void => {
-    if (interrupt.signal.aborted) process.exit(130)
+  let first: { readonly name: string; readonly atMs: number } | null = null
+  const stop = (name: string): void => {
+    if (first?.name === name && performance.now() - first.atMs < echoMs) return
+    if (first !== null) process.exit(130)
+    first = { name, atMs: performance.now() }
     interrupt.abort()
     say('Interrupted: nodes are brought back, and what happened until now is judged.')
   }

@@ -1,10 +1,12 @@
+/** Decides which cluster a chaos run strikes, and prepares it. */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { withClient } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { stopNodes } from '@trimaran/cluster/processes/processes'
-import { requireState } from '@trimaran/cluster/processes/state'
+import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
+import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
+import { respawnSync, stopNodes } from '@trimaran/cluster/processes/processes'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
@@ -12,15 +14,29 @@ import { isFault, meansOf } from '@trimaran/chaos/faults'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import { LinkNetwork } from '@trimaran/chaos/network/link-network'
+import type { Progress } from '@trimaran/chaos/progress'
+import type { Rescue } from '@trimaran/chaos/run'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
-import { HookTarget, commandsOfFile, type Hooks } from '@trimaran/chaos/targets/hook-target'
+import { composeInjector } from '@trimaran/chaos/targets/compose-injector'
+import { commandsOfFile, hookInjector } from '@trimaran/chaos/targets/hook-injector'
 import { LocalTarget } from '@trimaran/chaos/targets/local-target'
+import { RemoteTarget, type Injector } from '@trimaran/chaos/targets/remote-target'
 import type { Target } from '@trimaran/chaos/targets/target'
-import { dim } from '../output.ts'
+import {
+  composeCommand,
+  howToStart,
+  isRunning,
+  searchCluster,
+  type FoundCluster,
+} from '../find-cluster.ts'
+import { bold, dim } from '../output.ts'
+import { clusterVariable } from '../program/options.ts'
 
 export interface StageOptions {
-  readonly nodes: number
-  readonly port: number
+  readonly scenario?: string
+  readonly here?: boolean
+  readonly nodes?: number
+  readonly port?: number
   readonly override: readonly string[]
   readonly transactions?: boolean
   readonly dir?: string
@@ -32,73 +48,189 @@ export interface StageOptions {
 
 /** The cluster that a run injects faults into, and what to do with it afterwards. */
 export interface Stage {
+  readonly kind: 'temporary' | 'local' | 'compose' | 'hooks'
   readonly bootstrapServers: string
-  readonly target: (topics: readonly string[]) => Promise<Target>
-  /** Deletes what the run wrote if every promise was kept. Otherwise it is evidence, and the lines say where it is. */
-  readonly leave: (kept: boolean, topics: readonly string[]) => Promise<readonly string[]>
+  readonly target: Target
+  /** Says how the cluster can be given faults of its disks, if a setting is all that it lacks. */
+  readonly diskAdvice?: string
+  /** Starts or wakes the nodes that the user has left down or paused. */
+  readonly prepare?: () => Promise<void>
+  /** Brings a node back without a wait, for a process that has to end at once. */
+  readonly rescue?: Rescue
+  /** Deletes what the run wrote, unless it is evidence. Then the lines say where it is. */
+  readonly leave: (outcome: Outcome) => Promise<readonly string[]>
 }
 
-type Say = (line: string) => void
+/** A run is `unstarted` until it has created topics. */
+export type Outcome = 'unstarted' | 'kept' | 'evidence'
 
-export function stageOf(
-  options: StageOptions,
-  scenario: Scenario,
-  say: Say,
-): Promise<Stage> | Stage {
-  const { dir, bootstrapServer, hooks, killCommand, healCommand, override } = options
+export interface StageContext {
+  readonly scenario: Scenario
+  /** The names of the topics that the run is going to create. */
+  readonly topics: readonly string[]
+  readonly progress: Progress
+  readonly say: (line: string) => void
+}
+
+const temporaryDefaults = { nodes: 3, port: 29_092 }
+
+/**
+ * A run that names its scenario strikes a cluster of the user only if it names that, too: scripts rely on it to be
+ * harmless. A run without options is what a person types who has just started a cluster.
+ */
+export async function stageOf(options: StageOptions, context: StageContext): Promise<Stage> {
+  requireOneCluster(options)
+  const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
+  const isShaped = (nodes ?? port) !== undefined || override.length > 0
+  if (isShaped && (dir ?? bootstrapServer) !== undefined)
+    context.say('--nodes and --port shape a temporary cluster, and have no effect on this one.')
+  if (bootstrapServer !== undefined) return hookStage(bootstrapServer, options, context)
+  if (dir === undefined && !here && (scenario !== undefined || isShaped)) {
+    const advice = isShaped
+      ? null
+      : '--here would strike the cluster that runs in this directory instead.'
+    return temporaryStage(options, context, advice)
+  }
+  const { cluster, doubt } = await searchCluster(dir ?? process.env[clusterVariable])
+  if (doubt !== null) context.say(doubt)
+  if (cluster !== null && isRunning(cluster))
+    return cluster instanceof LocalNodes
+      ? localStage(cluster, context)
+      : composeStage(cluster, context)
+  if (dir !== undefined)
+    throw new UsageError(
+      `No node of the cluster in ${dir} runs. Start it with: trimaran cluster up --dir ${dir}`,
+    )
+  if (here) throw new UsageError(`No cluster runs in this directory. ${howToStart()}`)
+  return temporaryStage(options, context, 'No cluster was found running in this directory.')
+}
+
+function requireOneCluster(options: StageOptions): void {
+  const { here, dir, bootstrapServer, hooks, killCommand, healCommand, override } = options
   if (bootstrapServer === undefined && (hooks ?? killCommand ?? healCommand) !== undefined) {
     throw new UsageError(
       '--hooks, --kill-command and --heal-command are for the cluster of a --bootstrap-server.',
     )
   }
-  if (dir !== undefined && bootstrapServer !== undefined) {
-    throw new UsageError('--dir and --bootstrap-server are two clusters; give one.')
-  }
-  if (override.length > 0 && (dir ?? bootstrapServer) !== undefined) {
+  if ([here, dir, bootstrapServer].filter(given => given !== undefined).length > 1)
+    throw new UsageError('--here, --dir and --bootstrap-server each name a cluster; give one.')
+  if (override.length > 0 && (here ?? dir ?? bootstrapServer) !== undefined) {
     throw new UsageError(
-      '--override is for the nodes of a temporary cluster; --dir and -b have theirs.',
+      '--override is for the nodes of a temporary cluster; those of --here, --dir and -b have their settings.',
     )
   }
-  if (dir !== undefined) return localStage(new ProcessCluster(dir, requireState(dir)), null)
-  if (bootstrapServer === undefined) return temporaryStage(options, scenario, say)
-  return hookStage(bootstrapServer, options)
+  if (here === true && (options.nodes ?? options.port) !== undefined)
+    throw new UsageError('--nodes and --port shape a temporary cluster; leave them out, or --here.')
 }
 
-function hookStage(
+function announce({ say }: StageContext, what: string, bootstrapServers: string): void {
+  say(`${bold('Cluster')}   ${what}`)
+  say(`          ${dim(bootstrapServers)}`)
+}
+
+async function hookStage(
   bootstrapServers: string,
   { hooks, killCommand, healCommand }: StageOptions,
-): Stage {
+  context: StageContext,
+): Promise<Stage> {
   if ((killCommand === undefined) !== (healCommand === undefined)) {
     throw new UsageError('--kill-command and --heal-command are given together.')
   }
   if (hooks === undefined && killCommand === undefined) {
     throw new UsageError(
-      'A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in "docker kill broker-{}".',
+      'A cluster behind --bootstrap-server needs --hooks, or --kill-command and --heal-command, as in "docker kill kafka-{}". That of docker-compose up or cluster up needs only --here, without -b.',
     )
   }
-  let target: HookTarget | null = null
+  const commands = {
+    ...(hooks === undefined ? {} : await commandsOfFile(hooks)),
+    ...(killCommand === undefined || healCommand === undefined
+      ? {}
+      : { kill: killCommand, start: healCommand }),
+  }
+  const injector = hookInjector({ bootstrapServers, commands })
+  announce(context, `yours, struck by ${hooks ?? 'your commands'}`, bootstrapServers)
+  return { kind: 'hooks', ...(await remoteStage(injector, context)) }
+}
+
+async function composeStage(cluster: ComposeCluster, context: StageContext): Promise<Stage> {
+  const what = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
+  announce(context, what, cluster.bootstrapServers)
+  return {
+    kind: 'compose',
+    ...(await remoteStage(composeInjector(cluster), context)),
+    diskAdvice: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
+    // This also waits for containers that have only just started.
+    prepare: () => startAll(cluster, context, id => cluster.start(id)),
+    rescue: (node, isStruckDown) =>
+      isStruckDown ? cluster.restartSync(node) : cluster.wakeSync(node),
+  }
+}
+
+async function remoteStage(
+  injector: Injector,
+  context: StageContext,
+): Promise<Omit<Stage, 'kind'>> {
+  const { bootstrapServers } = injector
+  const target = await RemoteTarget.open(injector, context.topics)
   return {
     bootstrapServers,
-    target: async topics => {
-      const ofFile: Hooks['commands'] = hooks === undefined ? {} : await commandsOfFile(hooks)
-      const ofOptions: Hooks['commands'] =
-        killCommand === undefined || healCommand === undefined
-          ? {}
-          : { kill: killCommand, start: healCommand }
-      return (target = await HookTarget.open(
-        { bootstrapServers, commands: { ...ofFile, ...ofOptions } },
-        topics,
-      ))
-    },
-    leave: async (kept, topics) => {
-      await target?.close()
-      return leaveTopics(bootstrapServers, kept, topics)
+    target,
+    leave: async outcome => {
+      await target.close()
+      return leaveTopics(bootstrapServers, outcome, context)
     },
   }
 }
 
+function localStage(nodes: LocalNodes, context: StageContext): Stage {
+  const { directory, state, bootstrapServers } = nodes
+  const cluster = new ProcessCluster(directory, state)
+  const target = new LocalTarget(cluster, context.topics, null)
+  announce(
+    context,
+    `${count(state.nodes.length, 'process', 'processes')} of "cluster up" in ${directory}`,
+    bootstrapServers,
+  )
+  return {
+    kind: 'local',
+    bootstrapServers,
+    target,
+    diskAdvice: 'trimaran cluster up --override test.faults=true',
+    prepare: () => {
+      cluster.signalAll('SIGCONT')
+      return startAll(nodes, context, id => target.act('start', id))
+    },
+    rescue: (node, isStruckDown) => {
+      cluster.signalAll('SIGCONT')
+      if (isStruckDown) respawnSync(directory, state, node)
+    },
+    leave: outcome => leaveTopics(bootstrapServers, outcome, context),
+  }
+}
+
+/** All nodes start at once, since none serves without a majority. */
+async function startAll(
+  cluster: FoundCluster,
+  { progress, say }: StageContext,
+  start: (id: number) => Promise<void>,
+): Promise<void> {
+  await Promise.all(
+    cluster.nodes.map(async ({ id }) => {
+      const { state } = await cluster.stateOf(id)
+      if (state !== 'running') say(`Node ${id} is ${state}; it is brought back first.`)
+      await progress.waitFor(`node ${id} to start`, () => start(id))
+    }),
+  )
+}
+
 /** Starts a cluster for one run. Nothing of it outlives this process, unless its data are evidence. */
-async function temporaryStage(options: StageOptions, scenario: Scenario, say: Say): Promise<Stage> {
+async function temporaryStage(
+  options: StageOptions,
+  context: StageContext,
+  note: string | null,
+): Promise<Stage> {
+  const { scenario, topics, progress, say } = context
+  const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   const means = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
   const settings = [
     ...Object.entries(means.includes('route') ? { 'test.faults': 'true' } : {}),
@@ -107,62 +239,65 @@ async function temporaryStage(options: StageOptions, scenario: Scenario, say: Sa
     ...Object.entries(scenario.settings ?? {}),
     ...parseOverrides(options.override),
   ]
-  const state = newCluster(options.nodes, options.port)
+  const state = newCluster(nodes, port)
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-chaos-'))
   const cluster = new ProcessCluster(directory, state)
   cluster.killOnExit()
   let network: LinkNetwork | null = null
   const stop = async (keepsFiles: boolean): Promise<void> => {
-    await stopNodes(directory, cluster.nodeIds)
+    await progress.waitFor('the nodes to stop', () => stopNodes(directory, cluster.nodeIds))
     network?.close()
     cluster.destroy({ keepsFiles })
   }
   try {
     if (means.includes('proxy')) network = await LinkNetwork.open(state)
-    await startNodes(
-      directory,
-      state,
-      state.nodes,
-      node => new Map([...(network?.settingsOf(node) ?? []), ...settings]),
+    const links = network
+    const bootstrapServers =
+      links === null
+        ? cluster.bootstrapServers
+        : cluster.nodeIds.map(id => links.clientAddress(id)).join(',')
+    announce(
+      context,
+      `a temporary one of ${count(nodes, 'node')} in ${directory}`,
+      bootstrapServers,
     )
+    if (note !== null) say(`          ${dim(note)}`)
+    await progress.waitFor('the nodes to start', () =>
+      startNodes(
+        directory,
+        state,
+        state.nodes,
+        node => new Map([...(links?.settingsOf(node) ?? []), ...settings]),
+      ),
+    )
+    return {
+      kind: 'temporary',
+      bootstrapServers,
+      target: new LocalTarget(cluster, topics, links),
+      leave: async outcome => {
+        await stop(outcome === 'evidence')
+        return outcome === 'evidence' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []
+      },
+    }
   } catch (error) {
     await stop(false)
     throw error
-  }
-  const stage = localStage(cluster, network)
-  say(dim(`${count(options.nodes, 'node')} up at ${stage.bootstrapServers}, data in ${directory}`))
-  return {
-    ...stage,
-    leave: async kept => {
-      await stop(!kept)
-      return kept ? [] : [dim(`The nodes' data and logs are in ${directory}.`)]
-    },
-  }
-}
-
-function localStage(cluster: ProcessCluster, network: LinkNetwork | null): Stage {
-  // A second Ctrl-C ends this process at once. No node may stay paused then.
-  process.once('exit', () => cluster.signalAll('SIGCONT'))
-  const bootstrapServers =
-    network === null
-      ? cluster.bootstrapServers
-      : cluster.nodeIds.map(id => network.clientAddress(id)).join(',')
-  return {
-    bootstrapServers,
-    target: async topics => new LocalTarget(cluster, topics, network),
-    leave: (kept, topics) => leaveTopics(bootstrapServers, kept, topics),
   }
 }
 
 async function leaveTopics(
   bootstrapServer: string,
-  kept: boolean,
-  names: readonly string[],
+  outcome: Outcome,
+  { topics, progress }: StageContext,
 ): Promise<readonly string[]> {
-  if (!kept) {
-    const where = names.length === 1 ? 'the topic' : 'the topics'
-    return [dim(`What was written is in ${where} ${names.join(', ')}, if the run came to make it.`)]
+  if (outcome === 'evidence') {
+    const where = topics.length === 1 ? 'topic' : `${topics.length} topics whose names begin with`
+    return [dim(`What was written is in the ${where} ${topics[0]}.`)]
   }
-  await withClient({ bootstrapServer }, client => deleteTopics(client, names))
+  if (outcome === 'kept') {
+    await progress.waitFor("the run's topics to be deleted", () =>
+      withClient({ bootstrapServer }, client => deleteTopics(client, topics)),
+    )
+  }
   return []
 }

@@ -6,10 +6,11 @@ import { settingsInFile } from '@trimaran/cluster/processes/node-config'
 import { endOfLog } from '@trimaran/cluster/processes/node-log'
 import { fetchText } from '@trimaran/cluster/processes/node-status'
 import { shownSettings } from '@trimaran/cluster/processes/settings'
-import { requireState, type LocalNode } from '@trimaran/cluster/processes/state'
+import type { LocalNode } from '@trimaran/cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
+import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine } from '../output.ts'
-import type { LocalVerbOptions } from '../program/options.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000
 /** How much of the end of a log is packed: hours of a quiet node, minutes of a troubled one. */
@@ -18,9 +19,12 @@ const logBytesMax = 8 * 1024 * 1024
 /** Packs what somebody else needs to find out what happened: no records of any topic, and no secrets. */
 export async function bundle(
   file = 'trimaran-bundle.tar.gz',
-  options: LocalVerbOptions,
+  options: ClusterVerbOptions,
 ): Promise<void> {
-  const state = requireState(options.dir)
+  const { directory: dir, state } = await requireLocalNodes(
+    options.dir,
+    compose => `For a bug report, take: ${compose} logs, and trimaran cluster status --json`,
+  )
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-bundle-'))
   try {
     const { clusterId, nodes } = state
@@ -32,7 +36,7 @@ export async function bundle(
       processors: cpus().length,
       memoryBytes: totalmem(),
     })
-    for (const node of nodes) await collect(options.dir, directory, node)
+    for (const node of nodes) await collect(dir, directory, node)
     const packed = spawnSync('tar', ['-czf', resolve(file), '-C', directory, '.'], {
       encoding: 'utf8',
     })

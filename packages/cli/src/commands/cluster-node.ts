@@ -1,77 +1,68 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { isLed, look, type ClusterView } from '@trimaran/cluster/processes/cluster-view'
-import { requireUsableConfig } from '@trimaran/cluster/processes/node-config'
-import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
-import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
-import { waitUntilReady } from '@trimaran/cluster/processes/startup'
-import {
-  processState,
-  readPid,
-  requireNode,
-  requireState,
-  type LocalCluster,
-} from '@trimaran/cluster/processes/state'
+import type { ManagedCluster, NodeAction } from '@trimaran/cluster/processes/managed-cluster'
+import { requireNode } from '@trimaran/cluster/processes/state'
+import { requireCluster } from '../find-cluster.ts'
 import { printJson, printLine } from '../output.ts'
-import type { LocalVerbOptions } from '../program/options.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
+import { killLeader } from './cluster-leader.ts'
 
-interface RestartOptions extends LocalVerbOptions {
+interface RestartOptions extends ClusterVerbOptions {
   readonly rolling?: boolean
   /** `--no-wait` makes this false: the command then does not wait for the node's replicas. */
   readonly wait?: boolean
 }
 
-const signals = { kill: 'SIGKILL', pause: 'SIGSTOP', resume: 'SIGCONT' } as const
-export type NodeAction = keyof typeof signals | 'stop'
+export function killNode(
+  id: number | undefined,
+  options: ClusterVerbOptions & { readonly leaderOf?: string },
+): Promise<void> {
+  const { leaderOf } = options
+  if (id !== undefined && leaderOf !== undefined)
+    throw new UsageError(`Node ${id} and --leader-of each name a node; give one.`)
+  if (id !== undefined) return actOnNode('kill', id, options)
+  if (leaderOf !== undefined) return killLeader(leaderOf, options)
+  throw new UsageError('Name the node to kill by its id, or with --leader-of and a topic.')
+}
 
 export async function actOnNode(
   action: NodeAction,
   id: number,
-  options: LocalVerbOptions,
+  options: ClusterVerbOptions,
 ): Promise<void> {
-  const state = requireState(options.dir)
-  requireNode(state, id)
-  const pid = readPid(options.dir, id)
-  if (pid === null) throw new CliError(`Node ${id} is not running.`)
-  if (action === 'stop') {
-    await printLoss(options.dir, state, id)
-    await stopNodes(options.dir, [id])
-  } else signal(pid, signals[action])
-  if (action === 'kill') await waitUntilGone(options.dir, id, 5000)
-  printState(id, options)
+  const cluster: ManagedCluster = await requireCluster(options.dir)
+  requireNode(cluster, id)
+  if ((await cluster.stateOf(id)).state === 'down') throw new CliError(`Node ${id} is not running.`)
+  if (action === 'stop') await printLoss(cluster, id)
+  await cluster.act(action, id)
+  await printState(cluster, id, options)
 }
 
 export async function restartNodes(id: number | undefined, options: RestartOptions): Promise<void> {
   if ((options.rolling === true) !== (id === undefined))
     throw new UsageError('Name one node, or all of them with --rolling.')
-  if (id === undefined) return rollingRestart(options)
-  const state = requireState(options.dir)
-  requireNode(state, id)
-  await restart(options.dir, state, id)
-  if (options.wait !== false) await caughtUp(options.dir, state, id)
-  printState(id, options)
+  const cluster: ManagedCluster = await requireCluster(options.dir)
+  if (id === undefined) return rollingRestart(cluster, options)
+  requireNode(cluster, id)
+  await cluster.restart(id)
+  if (options.wait !== false) await caughtUp(cluster, id)
+  await printState(cluster, id, options)
 }
 
-function printState(id: number, { dir, json }: LocalVerbOptions): void {
-  const state = processState(dir, id)
-  if (json === true) printJson({ id, state, pid: readPid(dir, id) })
+async function printState(
+  cluster: ManagedCluster,
+  id: number,
+  { json }: ClusterVerbOptions,
+): Promise<void> {
+  const { state, pid } = await cluster.stateOf(id)
+  if (json === true) printJson({ id, state, pid })
   else printLine(`Node ${id} is ${state}.`)
 }
 
-async function restart(directory: string, state: LocalCluster, id: number): Promise<void> {
-  // Check the settings before the node is stopped: it could not start again with bad ones.
-  await requireUsableConfig(directory, state, id)
-  await printIgnored()
-  await stopNodes(directory, [id])
-  spawnNode(directory, state, id)
-  const node = requireNode(state, id)
-  await waitUntilReady(directory, { ...state, nodes: [node] })
-}
-
 /** Restarts one node after the other, each once the one before it is in sync again; the active controller last. */
-async function rollingRestart(options: LocalVerbOptions): Promise<void> {
-  const state = requireState(options.dir)
-  const { nodes, controller } = await look(options.dir, state)
+async function rollingRestart(cluster: ManagedCluster, options: ClusterVerbOptions): Promise<void> {
+  const { nodes, controller } = await look(cluster)
   const ill = nodes.find(node => node.state !== 'running')
   if (ill !== undefined) {
     throw new CliError(
@@ -82,8 +73,8 @@ async function rollingRestart(options: LocalVerbOptions): Promise<void> {
     .map(({ id }) => id)
     .toSorted((a, b) => Number(a === controller) - Number(b === controller))
   for (const [at, id] of ids.entries()) {
-    await restart(options.dir, state, id)
-    await caughtUp(options.dir, state, id)
+    await cluster.restart(id)
+    await caughtUp(cluster, id)
     if (options.json !== true)
       printLine(`${at + 1}/${ids.length} · node ${id} runs, with every record`)
   }
@@ -94,13 +85,13 @@ const lookEveryMs = 200
 const reportEveryMs = 2_000
 
 /** Waits until the node is in sync wherever there is a leader, so that another node can be stopped without loss. */
-async function caughtUp(directory: string, state: LocalCluster, id: number): Promise<void> {
+async function caughtUp(cluster: ManagedCluster, id: number): Promise<void> {
   let toldMs = performance.now()
   for (;;) {
-    const view = await look(directory, state)
+    const view = await look(cluster)
     const left = behind(view, id)
     if (left === 0) return
-    if (processState(directory, id) !== 'running')
+    if ((await cluster.stateOf(id)).state !== 'running')
       throw new CliError(`Node ${id} has stopped again.`)
     if (performance.now() - toldMs > reportEveryMs) {
       toldMs = performance.now()
@@ -117,10 +108,10 @@ const behind = (view: ClusterView, id: number): number =>
     .filter(partition => isLed(partition, view.nodes)).length
 
 /** Warns of what the cluster cannot do any more once this node is stopped. */
-async function printLoss(directory: string, state: LocalCluster, id: number): Promise<void> {
+async function printLoss(cluster: ManagedCluster, id: number): Promise<void> {
   // A cluster of one node stops with it, which needs no warning.
-  if (state.nodes.length === 1) return
-  const { quorum, topics } = await look(directory, state)
+  if (cluster.nodes.length === 1) return
+  const { quorum, topics } = await look(cluster)
   const left = quorum.answering.filter(voter => voter !== id)
   const losses: string[] = []
   if (quorum.canDecide && left.length * 2 <= quorum.voters.length) {

@@ -7,18 +7,18 @@ import {
   nodeDirectory,
   readPid,
   requireNode,
-  requireState,
   writeState,
 } from '@trimaran/cluster/processes/state'
 import { count, CliError } from '@trimaran/common/tool'
+import { requireLocalNodes } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '../output.ts'
 import { currentMoves, evacuate } from '../admin/reassign-plan.ts'
 import { moveAll } from './reassign.ts'
 import { withClient } from '../admin/client.ts'
-import type { LocalVerbOptions } from '../program/options.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
 import { describedQuorum, removeVoter } from '../admin/quorum.ts'
 
-interface RemoveOptions extends LocalVerbOptions {
+interface RemoveOptions extends ClusterVerbOptions {
   readonly fewerCopies?: boolean
 }
 
@@ -27,10 +27,14 @@ interface RemoveOptions extends LocalVerbOptions {
  * step that is already done changes nothing, so an interrupted command can be given again.
  */
 export async function removeNode(id: number, options: RemoveOptions): Promise<void> {
-  const state = requireState(options.dir)
+  const { directory: dir, state } = await requireLocalNodes(
+    options.dir,
+    () =>
+      'Move its partitions with `trimaran reassign`, take its vote with `trimaran quorum remove`, then remove its service from the compose file.',
+  )
   requireNode(state, id)
   const others = state.nodes.filter(node => node.id !== id)
-  if (others.every(node => readPid(options.dir, node.id) === null)) {
+  if (others.every(node => readPid(dir, node.id) === null)) {
     throw new CliError(
       `No other node runs that could take what node ${id} has. The whole cluster goes with: trimaran cluster down --wipe`,
     )
@@ -43,12 +47,12 @@ export async function removeNode(id: number, options: RemoveOptions): Promise<vo
     moved = await moveAway(client, id, options)
     say(`${count(moved, 'partition')} moved to the other nodes.`)
     if (await takeVote(client, id)) say('It is removed from the voters.')
-    await stopNodes(options.dir, [id])
+    await stopNodes(dir, [id])
     say('It is stopped.')
     await unregister(client, id)
   })
-  writeState(options.dir, { ...state, nodes: others })
-  await rm(nodeDirectory(options.dir, id), { recursive: true, force: true })
+  writeState(dir, { ...state, nodes: others })
+  await rm(nodeDirectory(dir, id), { recursive: true, force: true })
   if (options.json === true) printJson({ removed: id, movedPartitions: moved })
   else {
     const left = others.map(node => node.id).join(', ')

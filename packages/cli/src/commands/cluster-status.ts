@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
+import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import {
   isLed,
   look,
@@ -9,12 +10,12 @@ import {
 } from '@trimaran/cluster/processes/cluster-view'
 import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
-import { bootstrapServersOf, requireState } from '@trimaran/cluster/processes/state'
 import { count, exitCodes } from '@trimaran/common/tool'
+import { requireCluster, type FoundCluster } from '../find-cluster.ts'
 import { bold, dim, green, printJson, red, table, yellow } from '../output.ts'
-import type { LocalVerbOptions } from '../program/options.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
 
-interface StatusOptions extends LocalVerbOptions {
+interface StatusOptions extends ClusterVerbOptions {
   readonly watch?: boolean | string
   readonly excludeInternal?: boolean
   readonly check?: boolean
@@ -28,13 +29,13 @@ const diskWaitMsMax = 3_000
 const namesMax = 5
 
 export async function status(options: StatusOptions): Promise<void> {
-  const state = requireState(options.dir)
+  const cluster = await requireCluster(options.dir)
   const see = (): Promise<ClusterView> =>
-    look(options.dir, state, topic => options.excludeInternal !== true || !isInternal(topic))
+    look(cluster, topic => options.excludeInternal !== true || !isInternal(topic))
   if (options.watch === undefined) {
     const view = await see()
     if (options.json === true) printJson(view)
-    else process.stdout.write(`${draw(view).join('\n')}\n`)
+    else process.stdout.write(`${draw(view, cluster).join('\n')}\n`)
     if (options.check === true && faultsOf(view).length > 0) process.exitCode = exitCodes.partly
     return
   }
@@ -42,7 +43,7 @@ export async function status(options: StatusOptions): Promise<void> {
   for (;;) {
     const view = await see()
     const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C ends`)
-    process.stdout.write(`\u001b[H\u001b[2J${fitted(draw(view)).join('\n')}\n${last}\n`)
+    process.stdout.write(`\u001b[H\u001b[2J${fitted(draw(view, cluster)).join('\n')}\n${last}\n`)
     await sleep(pauseMs)
   }
 }
@@ -106,7 +107,7 @@ function lastWordsText({ lastWords }: NodeView): string {
   return line.length > lastWordsLengthMax ? `${line.slice(0, lastWordsLengthMax - 1)}…` : line
 }
 
-function draw(view: ClusterView): readonly string[] {
+function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
   const nodes = table(
     ['NODE', 'STATE', 'ROLES', 'PORT', 'PID', 'LEADS', 'REPLICAS', ''],
     view.nodes.map(node => [
@@ -133,13 +134,16 @@ function draw(view: ClusterView): readonly string[] {
       : drawPartitions(partitions)
   const leaderless = leaderlessLines(
     partitions.flatMap(partition => partition.leaderless ?? []),
-    bootstrapServersOf(view.nodes),
+    cluster.bootstrapServers,
   )
   return [
     ...(faults.length > 0
       ? faults
       : [green(`${count(partitions.length, 'partition')}, every replica in sync`)]),
     `cluster ${bold(view.clusterId)} · controller ${controller} (epoch ${view.epoch})`,
+    ...(cluster instanceof ComposeCluster
+      ? [dim(`containers of the compose project "${cluster.project}"`)]
+      : []),
     '',
     nodes,
     '',

@@ -13,6 +13,7 @@ import { printIgnored } from '@trimaran/cluster/processes/shell-environment'
 import { joinNode, newCluster, startNodes } from '@trimaran/cluster/processes/startup'
 import {
   bootstrapServersOf,
+  defaultDirectory,
   nodeDirectory,
   readPid,
   readState,
@@ -23,8 +24,9 @@ import {
   type LocalNode,
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
+import { composeCommand, isRunning, requireLocalNodes, searchContainers } from '../find-cluster.ts'
 import { bold, dim, printJson, printLine } from '../output.ts'
-import type { LocalVerbOptions } from '../program/options.ts'
+import type { ClusterVerbOptions, LocalVerbOptions } from '../program/options.ts'
 
 interface UpOptions extends LocalVerbOptions {
   readonly nodes: number
@@ -53,7 +55,9 @@ export async function up(options: UpOptions): Promise<void> {
   const startedMs = performance.now()
   await startNodes(options.dir, before, toStart, ({ id }) =>
     settingsOf(state, requireNode(state, id)),
-  )
+  ).catch(async (error: unknown) => {
+    throw (await portsOfContainers(toStart)) ?? error
+  })
   const tookMs = performance.now() - startedMs
   // Save the settings once nodes have started with them: with bad ones the cluster would never start again.
   writeState(options.dir, state)
@@ -67,6 +71,18 @@ export async function up(options: UpOptions): Promise<void> {
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
 
+/** Returns an error that names the cause if this directory's containers hold the ports of the nodes. */
+async function portsOfContainers(nodes: readonly LocalNode[]): Promise<CliError | null> {
+  const { cluster } = await searchContainers()
+  const holder = cluster?.nodes.find(
+    ({ state, port }) => state !== 'down' && nodes.some(node => node.port === port),
+  )
+  if (cluster === null || holder === undefined) return null
+  return new CliError(
+    `Port ${holder.port} belongs to the container ${holder.name}: a cluster runs here already. Use it, stop it with "${composeCommand(cluster)} down", or choose other ports with --port.`,
+  )
+}
+
 /** Returns the number of topics that are not internal; null if the node does not answer. */
 async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
@@ -77,17 +93,21 @@ async function topicCountOf({ nodes }: LocalCluster): Promise<number | null> {
 
 /** Adds a node, which is a broker at once and an observer of the quorum. */
 export async function add(
-  options: LocalVerbOptions & { readonly override: readonly string[] },
+  options: ClusterVerbOptions & { readonly override: readonly string[] },
 ): Promise<void> {
-  const state = requireState(options.dir)
-  if (state.nodes.every(node => readPid(options.dir, node.id) === null)) {
+  const { directory: dir, state } = await requireLocalNodes(
+    options.dir,
+    () =>
+      'A node is added as a service of the compose file; a cluster of `trimaran cluster up` grows with this command.',
+  )
+  if (state.nodes.every(node => readPid(dir, node.id) === null)) {
     throw new CliError(
-      `No node of the cluster in ${options.dir} runs; start it with: trimaran cluster up --dir ${options.dir}`,
+      `No node of the cluster in ${dir} runs; start it with: trimaran cluster up --dir ${dir}`,
     )
   }
   await printIgnored()
   const settings = Object.fromEntries(parseOverrides(options.override))
-  const { id, port } = await joinNode(options.dir, state, settings)
+  const { id, port } = await joinNode(dir, state, settings)
   if (options.json === true) printJson({ id, bootstrapServer: `127.0.0.1:${port}` })
   else {
     printLine(`${bold(`Node ${id} is running`)} on 127.0.0.1:${port}, a broker like the others.`)
@@ -143,7 +163,8 @@ function announce(
   printLine()
   printLine(`  npx trimaran topics create orders --partitions 6 --replication-factor 3${server}`)
   printLine(`  npx trimaran cluster status --watch${dir}`)
-  printLine(`  npx trimaran cluster kill 1${dir}`)
+  printLine(`  npx trimaran cluster kill --leader-of orders${dir}`)
+  printLine(`  npx trimaran chaos run${dir}`)
   printLine()
   printLine(
     options.detach === true
@@ -198,22 +219,30 @@ function stopOnSignal(directory: string): Promise<void> {
   })
 }
 
-export async function down(options: LocalVerbOptions & { readonly wipe?: boolean }): Promise<void> {
-  const state = requireState(options.dir)
-  const running = state.nodes
-    .filter(node => readPid(options.dir, node.id) !== null)
-    .map(node => node.id)
+export async function down(
+  options: ClusterVerbOptions & { readonly wipe?: boolean },
+): Promise<void> {
+  const instead = (compose: string): string =>
+    `Stop them with: ${compose} down${options.wipe === true ? ' -v' : ''}`
+  // A stopped cluster of processes can be wiped while containers run.
+  const named = options.dir ?? (readState(defaultDirectory) === null ? undefined : defaultDirectory)
+  const { directory: dir, state } = await requireLocalNodes(named, instead)
+  const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
   // Release the terminal that started the nodes first, so that it does not claim to have stopped them.
-  leaveAlone(options.dir)
-  const killed = await stopNodes(options.dir, running)
+  leaveAlone(dir)
+  const killed = await stopNodes(dir, running)
   if (options.wipe === true) {
     for (const node of state.nodes)
-      await rm(nodeDirectory(options.dir, node.id), { recursive: true, force: true })
-    await rm(`${options.dir}/cluster.json`, { force: true })
+      await rm(nodeDirectory(dir, node.id), { recursive: true, force: true })
+    await rm(`${dir}/cluster.json`, { force: true })
   }
   if (options.json === true) printJson({ stopped: running, killed, wiped: options.wipe === true })
   else
     printLine(
       `Stopped ${count(running.length, 'node')}${killed.length > 0 ? `, had to kill ${killed.join(', ')}` : ''}.`,
     )
+  if (options.dir !== undefined || running.length > 0) return
+  const { cluster } = await searchContainers()
+  if (cluster !== null && isRunning(cluster))
+    process.stderr.write(`The containers run on. ${instead(composeCommand(cluster))}\n`)
 }

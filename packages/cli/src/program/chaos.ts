@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module'
 import { jsonOption } from './options.ts'
-import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
+import { family, oneOf, repeatable, verb, wholeNumber, withDefault } from './verb.ts'
 
 /** Loads the scenarios for the help only: other commands need none. In the package they are in `trimaran/chaos`. */
 function scenarioList(): string {
@@ -10,14 +10,21 @@ function scenarioList(): string {
   ) as typeof import('@trimaran/chaos/scenarios')
   return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join('\n')
 }
+const whichCluster = `Without --scenario, the cluster that runs in this directory is tested, or a
+temporary one if none runs. With --scenario it is a temporary one, unless
+--here, --dir or -b names another.`
 const verdictCodes = 'Exit code: 0 every promise was kept, 1 one was broken or nothing can be said'
 
 export const chaos = family('chaos', 'inject faults into a cluster, and check its guarantees', [
   verb('run', {
     description: 'load a cluster, inject faults again and again, then report what was lost',
     options: {
-      '-s, --scenario <name>': required('one of the list below, or a file of your own'),
-      '--duration <seconds>': withDefault(60, wholeNumber('how long faults are injected', 1)),
+      '-s, --scenario <name>':
+        'one of the list below, or a file of your own (default: leader-kill, without compaction)',
+      '--duration <seconds>': wholeNumber(
+        'how long faults are injected (default: 20, with --scenario 60)',
+        1,
+      ),
       '--rate <records/s>': withDefault(1000, wholeNumber('rate of all producers together', 1)),
       '--seed <number>': wholeNumber('decides which nodes fail, and when (default: random)', 0),
       '--acks <acks>': oneOf(
@@ -29,8 +36,9 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       '--partitions <count>': withDefault(6, wholeNumber('partitions of the topic under test', 1)),
       '--producers <count>': withDefault(2, wholeNumber('each writes to every partition', 1)),
       '--consumers <count>': withDefault(1, wholeNumber('each reads during the run', 0)),
-      '--nodes <count>': withDefault(3, wholeNumber('nodes of the temporary cluster', 1)),
-      '-p, --port <port>': withDefault(29_092, wholeNumber('its port, as in `cluster up`', 1)),
+      '--here': 'test the cluster of docker-compose up or `cluster up` in this directory',
+      '--nodes <count>': wholeNumber('nodes of a temporary cluster (default: 3)', 1),
+      '-p, --port <port>': wholeNumber('its port, as in `cluster up` (default: 29092)', 1),
       '--override <key=value>': repeatable('a setting of its nodes'),
       '--dir <directory>': 'test this cluster of `cluster up` instead',
       '-b, --bootstrap-server <host:port,…>': 'test this Kafka cluster instead, by your commands',
@@ -43,17 +51,19 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       ...jsonOption,
     },
     examples: [
-      'trimaran chaos run --scenario leader-kill',
+      'trimaran chaos run',
+      'trimaran chaos run --scenario pause --here',
       'trimaran chaos run --scenario mix --duration 600 --seed 7',
       'trimaran chaos run --scenario power-loss --transactions',
       'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
       'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
-      "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill broker-{}' --heal-command 'docker start broker-{}'",
+      "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill trimaran-{}' --heal-command 'docker start trimaran-{}'",
       'trimaran chaos run --scenario stranded-leader --acks 1 --duration 10   # this one must lose',
       'trimaran chaos run --scenario unclean-election --duration 10           # this one too',
       'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # and this',
     ],
-    notes: () => `Scenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 wrong usage.\n`,
+    notes: () =>
+      `${whichCluster}\n\nScenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 wrong usage.\n`,
     load: async () => (await import('../commands/chaos-run.ts')).runVerb,
   }),
   verb('check', {

@@ -1,13 +1,14 @@
+import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
 import {
   bootstrapServersOf,
   defaultDirectory,
   readPid,
   readState,
 } from '@trimaran/cluster/processes/state'
-import { withVariable } from './verb.ts'
+import { orVariable, withVariable } from './verb.ts'
 
 const kafkaDefault = 'localhost:9092'
-const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
+export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 
 /**
  * Returns the addresses of all nodes of the local cluster, so that it does not matter which of them is down. If none
@@ -24,14 +25,29 @@ export function bootstrapOf(directory = defaultDirectory): string {
   }
 }
 
+/** A client can do without Docker's answer, so it does not wait long for it. */
+const dockerTimeoutMs = 3000
+
+/** Returns the addresses of the nodes that compose has started in this directory, unless `cluster up` has some. */
+async function composeBootstrap(): Promise<string | null> {
+  if (process.env[clusterVariable] !== undefined || bootstrapOf() !== kafkaDefault) return null
+  const directory = composeDirectory()
+  if (directory === null) return null
+  const { findBootstrapServers } = await import('@trimaran/cluster/containers/compose-project')
+  return findBootstrapServers(directory, dockerTimeoutMs)
+}
+
 export const jsonOption = { '--json': 'print one JSON document' }
 
 export const bootstrapOption = {
-  '-b, --bootstrap-server <host:port,…>': withVariable(
-    'TRIMARAN_BOOTSTRAP_SERVER',
-    () => bootstrapOf(process.env[clusterVariable]),
-    'brokers to ask first; by default the local cluster',
-  ),
+  '-b, --bootstrap-server <host:port,…>': {
+    ...withVariable(
+      'TRIMARAN_BOOTSTRAP_SERVER',
+      () => bootstrapOf(process.env[clusterVariable]),
+      'brokers to ask first; by default the cluster that runs in this directory',
+    ),
+    discover: composeBootstrap,
+  },
 }
 
 /** Every verb that is a client of a cluster has these options. */
@@ -41,7 +57,20 @@ export interface ClientVerbOptions {
   readonly json?: boolean
 }
 
-/** Every verb that manages the processes of a local cluster has these options. */
+/** Every verb that works on a cluster which is there has these options. */
+export const clusterOptions = {
+  '--dir <directory>': orVariable(
+    clusterVariable,
+    `the directory of a cluster of \`cluster up\`; by default ${defaultDirectory}, or the containers of docker-compose up`,
+  ),
+  ...jsonOption,
+}
+export interface ClusterVerbOptions {
+  readonly dir?: string
+  readonly json?: boolean
+}
+
+/** `cluster up` has these options. */
 export const localOptions = {
   '--dir <directory>': withVariable(
     clusterVariable,

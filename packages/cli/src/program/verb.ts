@@ -7,6 +7,8 @@ export interface OptionSpec<T> {
   /** The compiler infers the type from this field, which is never set. */
   readonly type?: T
   readonly configure?: (option: Option) => Option
+  /** Finds a better default when the command runs, or null. It may take time, which the help must not. */
+  readonly discover?: () => Promise<T | null>
 }
 /** The command always gets a value for such an option. */
 type Present<T> = OptionSpec<T> & { readonly isPresent: true }
@@ -89,15 +91,23 @@ export function verb(
       const argument = new Argument(shown, help)
       command.addArgument(parse === undefined ? argument : argument.argParser(parse))
     }
+    const discoveries = new Map<string, () => Promise<unknown>>()
     for (const [flags, each] of Object.entries(spec.options ?? {})) {
-      const { help, configure } = specOf(each)
+      const { help, configure, discover } = specOf(each)
       const option = new Option(flags, help)
       command.addOption(configure?.(option) ?? option)
+      if (discover !== undefined) discoveries.set(option.attributeName(), discover)
     }
     const examples = spec.examples?.map(line => `  $ ${line}\n`).join('')
     if (examples !== undefined) command.addHelpText('after', `\nExamples:\n${examples}`)
     if (spec.notes !== undefined) command.addHelpText('after', spec.notes)
-    command.action(async (...values) => (await spec.load())(...values))
+    command.action(async (...values) => {
+      for (const [key, discover] of discoveries) {
+        const found = command.getOptionValueSource(key) === 'default' ? await discover() : null
+        if (found !== null) command.setOptionValueWithSource(key, found, 'default')
+      }
+      return (await spec.load())(...values)
+    })
   }
 }
 
@@ -130,6 +140,12 @@ export const withVariable = (
   fallback: () => string,
   help: string,
 ): Present<string> => present(help, option => option.env(variable).default(fallback()))
+
+/** The environment variable counts if the option is not given. */
+export const orVariable = (variable: string, help: string): OptionSpec<string> => ({
+  help,
+  configure: option => option.env(variable),
+})
 
 /** The first choice is the default. */
 export const oneOf = <const T extends string>(choices: readonly T[], help = ''): Present<T> =>

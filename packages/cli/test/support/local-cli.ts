@@ -20,12 +20,14 @@ export interface RunOptions {
   readonly environment?: NodeJS.ProcessEnv
   /** The standard input of the program; empty by default. */
   readonly input?: string
+  readonly cwd?: string
 }
 
 /** Starts the real program in a process of its own, as a person or a script runs it. */
 export function startTrimaran(args: readonly string[], options: RunOptions = {}): Running {
   const child = spawn(process.execPath, [main, ...args], {
     env: { ...process.env, NO_COLOR: '1', ...options.environment },
+    cwd: options.cwd,
   })
   let stdout = ''
   let stderr = ''

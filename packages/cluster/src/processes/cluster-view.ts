@@ -1,16 +1,8 @@
 import type { NodeStatus } from '@trimaran/server'
 import { explainStatus, type LeaderlessReport } from '@trimaran/server/leaderless'
-import { lastWords } from './node-log.ts'
-import { fetchStatus } from './node-status.ts'
+import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'
-import {
-  bootstrapServersOf,
-  processState,
-  readPid,
-  type LocalCluster,
-  type LocalNode,
-  type ProcessState,
-} from './state.ts'
+import type { ProcessState } from './state.ts'
 
 export interface NodeView {
   readonly id: number
@@ -34,6 +26,7 @@ export interface PartitionView {
   readonly isr: readonly number[]
   /** The leader reports this; it is null while no leader answers. */
   readonly highWatermark: number | null
+  readonly logStartOffset: number | null
   readonly logEndOffset: number | null
   /** Log end of each replica that answers. */
   readonly logEndOffsets: Readonly<Record<number, number>>
@@ -62,34 +55,24 @@ export interface ClusterView {
   readonly underReplicatedPartitions: number
 }
 
-/** A node on a busy machine may take so long to answer. */
-const slowResponseMs = 3_000
-
 /** Asks every node. The one with the newest metadata tells the state of the cluster. */
 export async function look(
-  directory: string,
-  state: LocalCluster,
+  cluster: ManagedCluster,
   isAsked: (topic: string) => boolean = () => true,
 ): Promise<ClusterView> {
-  const asked = await Promise.all(
-    state.nodes.map(async node => {
-      // A node that is paused or gone would not answer.
-      const runs = processState(directory, node.id) === 'running'
-      return { node, status: runs ? await fetchStatus(node, slowResponseMs) : null }
-    }),
-  )
+  const asked = await cluster.observe()
   const statuses = asked.flatMap(({ status: one }) => (one === null ? [] : [one]))
   const newest =
     statuses.toSorted(
       (a, b) => b.quorum.epoch - a.quorum.epoch || b.metadataOffset - a.metadataOffset,
     )[0] ?? null
-  const known = newest === null ? [] : topicViews(newest, statuses, bootstrapServersOf(state.nodes))
+  const known = newest === null ? [] : topicViews(newest, statuses, cluster.bootstrapServers)
   const topics = known.filter(({ name }) => isAsked(name))
   const partitions = topics.flatMap(topic => topic.partitions)
-  const nodes = asked.map(({ node, status: one }) => nodeView(directory, node, one, newest))
+  const nodes = asked.map(node => nodeView(node, newest))
   const quorum = quorumView(nodes, statuses)
   return {
-    clusterId: state.clusterId,
+    clusterId: cluster.clusterId,
     controller: quorum.leader,
     epoch: newest?.quorum.epoch ?? -1,
     quorum,
@@ -109,18 +92,13 @@ export const isLed = ({ leader }: PartitionView, nodes: readonly NodeView[]): bo
   return leader >= 0 && node?.state !== 'down' && node?.state !== 'paused'
 }
 
-function nodeView(
-  directory: string,
-  node: LocalNode,
-  own: NodeStatus | null,
-  newest: NodeStatus | null,
-): NodeView {
-  const process = processState(directory, node.id)
+function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
+  const { state: process, status: own } = node
   const registered = newest?.brokers.find(broker => broker.id === node.id)
   const hosts = newest?.partitions.filter(partition => partition.replicas.includes(node.id)) ?? []
   return {
     id: node.id,
-    pid: readPid(directory, node.id),
+    pid: node.pid,
     state: process !== 'running' ? process : liveState(own, registered?.fenced ?? true),
     roles: own?.roles ?? [],
     port: node.port,
@@ -128,7 +106,7 @@ function nodeView(
     replicaOf: hosts.length,
     // Nodes of the first build of 0.1.0 do not report it.
     diskWaitMs: own?.diskWaitMs ?? 0,
-    lastWords: process === 'down' ? lastWords(directory, node.id) : null,
+    lastWords: node.lastWords,
   }
 }
 
@@ -176,6 +154,7 @@ function topicViews(
       replicas,
       isr,
       highWatermark: led?.highWatermark ?? null,
+      logStartOffset: led?.logStartOffset ?? null,
       logEndOffset: led?.logEndOffset ?? null,
       logEndOffsets: Object.fromEntries(
         copies.map(({ nodeId, logEndOffset }) => [nodeId, logEndOffset]),

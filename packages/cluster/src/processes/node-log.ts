@@ -38,9 +38,17 @@ export function endOfLog(directory: string, id: number, bytesMax: number): strin
 const fatalLevel = 60
 
 /** Returns why a node has ended, or null if it was stopped, or was killed and could say nothing. */
-export function lastWords(directory: string, id: number): string | null {
-  const line = lastLogLines(directory, id, 1)
-  if (line.startsWith('error: ')) return line.slice('error: '.length)
+export const lastWords = (directory: string, id: number): string | null =>
+  fatalMessage(lastLogLines(directory, id, lastEventLinesMax))
+
+/** In a log of text, the stack of an error follows its event on lines of their own. */
+export const lastEventLinesMax = 30
+
+/** Returns the message of the last event in the end of a log, JSON or text, if the node has ended with it. */
+export function fatalMessage(endOfItsLog: string): string | null {
+  const line = endOfItsLog.split('\n').findLast(each => /^\S/.test(each)) ?? ''
+  const [, text] = /^(?:error:|[\d:.]+ FATAL(?: node stops at once:)?) (.*)/.exec(line) ?? []
+  if (text !== undefined) return text
   try {
     const { level, msg, err } = JSON.parse(line) as {
       readonly level?: unknown

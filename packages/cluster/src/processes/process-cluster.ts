@@ -4,6 +4,7 @@ import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
 import { signal } from './processes.ts'
 import { bootstrapServersOf, readPid, type LocalCluster } from './state.ts'
+import type { Obstacle } from './wait-until.ts'
 
 /** The part of a cluster that has to be healthy; by default all of it. */
 export interface HealthScope {
@@ -68,26 +69,43 @@ export class ProcessCluster {
   }
 
   /** Says what is wrong. Returns null if all nodes serve and see each other, a controller, leaders and full ISRs. */
-  async problem({ topics, except = [] }: HealthScope = {}): Promise<string | null> {
+  async problem(scope: HealthScope = {}): Promise<string | null> {
+    return (await this.obstacle(scope))?.detail ?? null
+  }
+
+  /** Works like `problem`, and also says in a few words what has to happen. */
+  async obstacle({ topics, except = [] }: HealthScope = {}): Promise<Obstacle | null> {
     const statuses = new Map((await this.statuses()).map(status => [status.nodeId, status]))
     const nodeIds = this.nodeIds.filter(id => !except.includes(id))
     for (const nodeId of nodeIds) {
       const status = statuses.get(nodeId)
-      if (status === undefined) return `node ${nodeId} does not answer`
-      if (status.broker?.state !== 'RUNNING') return `node ${nodeId} is ${status.broker?.state}`
-      if (status.controllerId < 0) return `node ${nodeId} knows no controller`
+      if (status === undefined)
+        return { awaited: `node ${nodeId} to answer`, detail: `node ${nodeId} does not answer` }
+      if (status.broker?.state !== 'RUNNING')
+        return {
+          awaited: `node ${nodeId} to serve`,
+          detail: `node ${nodeId} is ${status.broker?.state}`,
+        }
+      if (status.controllerId < 0)
+        return { awaited: 'a controller', detail: `node ${nodeId} knows no controller` }
       for (const each of status.partitions) {
         const { topic, partition, leader, isr, replicas } = each
         if (topics !== undefined && !topics.includes(topic)) continue
-        const behind = replicas
-          .filter(id => !isr.includes(id) && !except.includes(id))
-          .map(id => `; node ${id} ${progressText(statuses.get(id), each)}`)
+        const behind = replicas.filter(id => !isr.includes(id) && !except.includes(id))
         if (leader >= 0 && behind.length === 0) continue
-        return `${topic}-${partition} has leader ${leader} and ISR ${isr.join()} of ${replicas.join()}${behind.join('')}`
+        const progress = behind.map(id => `; node ${id} ${progressText(statuses.get(id), each)}`)
+        return {
+          awaited: leader < 0 ? 'a new leader' : `node ${behind[0]} to rejoin ISRs`,
+          detail: `${topic}-${partition} has leader ${leader} and ISR ${isr.join()} of ${replicas.join()}${progress.join('')}`,
+        }
       }
       const live = status.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
       const missing = nodeIds.find(id => !live.includes(id))
-      if (missing !== undefined) return `node ${nodeId} does not see node ${missing} as alive`
+      if (missing !== undefined)
+        return {
+          awaited: `node ${missing} to serve`,
+          detail: `node ${nodeId} does not see node ${missing} as alive`,
+        }
     }
     return null
   }

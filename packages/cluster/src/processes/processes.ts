@@ -9,7 +9,14 @@ import { beside } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { shellEnvironment } from './shell-environment.ts'
 import { rotateLog } from './node-log.ts'
-import { logFile, nodeDirectory, readPid, writePid, type LocalCluster } from './state.ts'
+import {
+  logFile,
+  nodeDirectory,
+  processState,
+  readPid,
+  writePid,
+  type LocalCluster,
+} from './state.ts'
 
 const nodeProcess = fileURLToPath(beside(import.meta, 'node-process'))
 /**
@@ -49,6 +56,19 @@ export function spawnNode(directory: string, state: LocalCluster, id: number): n
   } finally {
     closeSync(log)
   }
+}
+
+/** A killed process disappears from the process table within moments. */
+const goneSyncTimeoutMs = 2000
+
+/** Kills the node if it is still there, and spawns it again. It blocks, for a process that is ending. */
+export function respawnSync(directory: string, state: LocalCluster, id: number): void {
+  const pid = readPid(directory, id)
+  if (pid !== null) signal(pid, 'SIGKILL')
+  const deadlineMs = performance.now() + goneSyncTimeoutMs
+  while (processState(directory, id) !== 'down' && performance.now() < deadlineMs)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
+  spawnNode(directory, state, id)
 }
 
 export async function waitUntilGone(

@@ -59,7 +59,10 @@ export function writeState(directory: string, state: LocalCluster): void {
   renameSync(temporary, stateFile(directory))
 }
 
-export function requireNode(state: LocalCluster, id: number): LocalNode {
+export function requireNode<Node extends { readonly id: number }>(
+  state: { readonly nodes: readonly Node[] },
+  id: number,
+): Node {
   const node = state.nodes.find(candidate => candidate.id === id)
   if (node === undefined) {
     const ids = state.nodes.map(candidate => candidate.id).join(', ')

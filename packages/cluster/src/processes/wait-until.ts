@@ -20,6 +20,13 @@ export async function until<T>(
   }
 }
 
+/** Something that keeps a cluster from being whole. */
+export interface Obstacle {
+  /** A few words that complete "waiting for". */
+  readonly awaited: string
+  readonly detail: string
+}
+
 /** Answers about their state take processor time from nodes that recover. */
 export const statusPauseMs = 50
 

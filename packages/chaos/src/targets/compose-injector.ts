@@ -1,0 +1,48 @@
+import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
+import { CliError } from '@trimaran/common/tool'
+import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
+import type { Injector } from './remote-target.ts'
+
+/** Injects faults into the containers of a compose project. */
+export function composeInjector(cluster: ComposeCluster): Injector {
+  const has = { signal: true, proxy: false, route: cluster.hasFaultRoutes }
+  // Docker can take a container off its network, but cannot cut single links.
+  const isPossible = (fault: Fault): boolean => fault === 'unplug' || has[meansOf(fault)]
+  return {
+    bootstrapServers: cluster.bootstrapServers,
+    nodes: cluster.nodes.map(({ id }) => id),
+    can: new Set(faults.filter(isPossible)),
+    act: (action, node) => act(cluster, action, node),
+  }
+}
+
+async function act(cluster: ComposeCluster, action: Action, node: number): Promise<void> {
+  switch (action) {
+    case 'kill':
+    case 'stop':
+    case 'pause':
+    case 'resume':
+      return cluster.act(action, node)
+    case 'start':
+      return cluster.start(node)
+    case 'unplug':
+      return cluster.unplug(node)
+    case 'reconnect':
+      return cluster.reconnect(node)
+    case 'slow-disk':
+    case 'repair-disk':
+      return cluster.post(node, routes[action])
+    case 'fill-disk':
+      await cluster.post(node, routes[action])
+      return cluster.waitUntilGone(node)
+    case 'cut-power':
+      // The node dies before it has answered.
+      await cluster.post(node, routes[action]).catch(() => {})
+      return cluster.waitUntilGone(node)
+    case 'cut':
+    case 'mute':
+    case 'deafen':
+    case 'slow-links':
+      throw new CliError(`Containers cannot be given ${action}; a temporary cluster can.`)
+  }
+}

@@ -1,0 +1,96 @@
+import { spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { shellWord } from '@trimaran/common'
+import { signal } from '@trimaran/cluster/processes/processes'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { faults, isFault, remedyOf, type Action } from '../faults.ts'
+import type { Injector } from './remote-target.ts'
+
+export interface Hooks {
+  readonly bootstrapServers: string
+  /** Each action has a shell command, in which `{}` stands for the node's id. */
+  readonly commands: Readonly<Partial<Record<Action, string>>>
+}
+
+/** Stopping a container may take ten seconds: its engine waits that long before it kills the process. */
+const commandTimeoutMs = 60_000
+/** The output of a command is read for this long after the command has ended. */
+const outputGraceMs = 200
+
+/** Injects faults by shell commands that the owner of a cluster gives. */
+export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
+  for (const command of Object.values(commands)) {
+    if (command.includes('{}')) continue
+    throw new UsageError(`"${command}" has no {} for the id of the node that it is about.`)
+  }
+  const given = Object.keys(commands).filter(isFault)
+  return {
+    bootstrapServers,
+    can: new Set(given.filter(fault => commands[remedyOf(fault)] !== undefined)),
+    async act(action, node) {
+      const command = commands[action]
+      if (command === undefined) throw new CliError(`There is no command for ${action}.`)
+      await runShell(command.replaceAll('{}', String(node)))
+    },
+  }
+}
+
+/**
+ * Returns the commands of a hooks file such as `deploy/chaos-hooks.sh`. `FILE can` prints the faults that it knows, and
+ * `FILE <fault or remedy> <node>` carries one out.
+ */
+export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
+  if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
+  const command = shellWord(resolve(file))
+  const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
+  const strange = words.filter(word => !isFault(word))
+  if (strange.length > 0 || words.length === 0) {
+    throw new UsageError(
+      `"${file} can" said "${words.join(' ')}"; it prints some of: ${faults.join(' ')}.`,
+    )
+  }
+  const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])
+  return Object.fromEntries(actions.map(action => [action, `${command} ${action} {}`]))
+}
+
+/**
+ * Runs a command in a process group of its own, so that Ctrl-C does not interrupt it, and returns the end of its
+ * output. It is over when the shell is: a process that the shell leaves in the background may keep the output open for
+ * as long as it lives.
+ */
+export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<string> {
+  return new Promise((settle, fail) => {
+    const child = spawn('/bin/sh', ['-c', text], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      detached: true,
+    })
+    let said = ''
+    let complained = ''
+    let isLate = false
+    const last = (words: string, chunk: Buffer): string => (words + chunk.toString()).slice(-2000)
+    child.stdout.on('data', (chunk: Buffer) => (said = last(said, chunk)))
+    child.stderr.on('data', (chunk: Buffer) => (complained = last(complained, chunk)))
+    const timer = setTimeout(() => {
+      isLate = true
+      // Kill the whole group. If only the shell died, the command that it waits for would go on.
+      if (child.pid !== undefined) signal(-child.pid, 'SIGKILL')
+    }, timeoutMs)
+    child.once('error', error => {
+      clearTimeout(timer)
+      fail(new CliError(`"${text}" cannot be run: ${error.message}`))
+    })
+    child.once('exit', () => {
+      clearTimeout(timer)
+      setTimeout(() => {
+        child.stdout.destroy()
+        child.stderr.destroy()
+      }, outputGraceMs).unref()
+    })
+    child.once('close', code => {
+      const how = isLate ? `did not end within ${timeoutMs / 1000} s` : `ended with ${String(code)}`
+      if (code === 0) settle(said)
+      else fail(new CliError(`"${text}" ${how}: ${complained.trim()}`))
+    })
+  })
+}

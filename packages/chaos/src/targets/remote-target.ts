@@ -1,0 +1,130 @@
+import { apis } from '@trimaran/protocol'
+import { ClusterClient } from '@trimaran/client'
+import { untilHealed, type Obstacle } from '@trimaran/cluster/processes/wait-until'
+import type { Action, Fault } from '../faults.ts'
+import type { Leaders, Target } from './target.ts'
+
+/** The means to inject faults into a cluster whose nodes are no processes of ours. */
+export interface Injector {
+  readonly bootstrapServers: string
+  /** The default is the brokers that are alive at the beginning. */
+  readonly nodes?: readonly number[]
+  readonly can: ReadonlySet<Fault>
+  act(action: Action, node: number): Promise<void>
+}
+
+/** A JVM may need this long to recover its log and return to the ISR. */
+const healTimeoutMs = 180_000
+/** Time limit of a question about the cluster's state, so that a hanging broker does not hang the run. */
+const askTimeoutMs = 1000
+
+/** Targets any Kafka cluster. An injector causes the faults, and Kafka's protocol tells the cluster's state. */
+export class RemoteTarget implements Target {
+  readonly nodes: readonly number[]
+  readonly can: ReadonlySet<Fault>
+  readonly electionTimeoutMs = 60_000
+  readonly #injector: Injector
+  readonly #topic: string
+  readonly #topics: readonly string[]
+  readonly #client: ClusterClient
+
+  private constructor(
+    injector: Injector,
+    topics: readonly string[],
+    client: ClusterClient,
+    nodes: readonly number[],
+  ) {
+    this.#injector = injector
+    this.#topic = topics[0] ?? ''
+    this.#topics = topics
+    this.#client = client
+    this.nodes = nodes
+    this.can = injector.can
+  }
+
+  /** `view` is about the first topic. A cluster is healed when the partitions of all topics are. */
+  static async open(injector: Injector, topics: readonly string[]): Promise<RemoteTarget> {
+    const client = new ClusterClient({
+      bootstrapServers: injector.bootstrapServers,
+      clientId: 'chaos-torture',
+      retryTimeoutMs: askTimeoutMs,
+      queryTimeoutMs: askTimeoutMs,
+    })
+    try {
+      const nodes =
+        injector.nodes ?? (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
+      return new RemoteTarget(
+        injector,
+        topics,
+        client,
+        nodes.toSorted((a, b) => a - b),
+      )
+    } catch (error) {
+      await client.close()
+      throw error
+    }
+  }
+
+  act(action: Action, node: number): Promise<void> {
+    return this.#injector.act(action, node)
+  }
+
+  healed(onWait?: (awaited: string) => void): Promise<void> {
+    return untilHealed(async () => {
+      const obstacle = await this.#obstacle().catch(({ message }: Error) => ({
+        awaited: 'a node to answer',
+        detail: message,
+      }))
+      if (obstacle !== null) onWait?.(obstacle.awaited)
+      return obstacle?.detail ?? null
+    }, healTimeoutMs)
+  }
+
+  async view(): Promise<Leaders> {
+    const leaders: number[] = []
+    try {
+      const { partitions } = await this.#client.topic(this.#topic)
+      for (const { partitionIndex, leaderId } of partitions) leaders[partitionIndex] = leaderId
+    } catch {
+      // No broker answers, so no leader is known.
+    }
+    return { leaders, controller: await this.#controllerNow() }
+  }
+
+  close(): Promise<void> {
+    return this.#client.close()
+  }
+
+  /** Metadata responses name any broker as the controller. The active controller is the leader of the quorum. */
+  async #controllerNow(): Promise<number> {
+    try {
+      const response = await this.#client.request(
+        apis.describeQuorum,
+        { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] },
+        askTimeoutMs,
+      )
+      return response.topics[0]?.partitions[0]?.leaderId ?? -1
+    } catch {
+      return -1
+    }
+  }
+
+  async #obstacle(): Promise<Obstacle | null> {
+    const { brokers, topics } = await this.#client.metadata(this.#topics)
+    const here = new Set(brokers.map(({ nodeId }) => nodeId))
+    const away = this.nodes.filter(node => !here.has(node))
+    if (away.length > 0)
+      return { awaited: `node ${away[0]} to serve`, detail: `node ${away.join(', ')} is away` }
+    for (const { name, partitions } of topics) {
+      for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of partitions) {
+        const behind = replicaNodes.find(node => !isrNodes.includes(node))
+        if (leaderId >= 0 && behind === undefined) continue
+        return {
+          awaited: leaderId < 0 ? 'a new leader' : `node ${behind} to rejoin ISRs`,
+          detail: `${name}-${partitionIndex} has leader ${leaderId} and ISR ${isrNodes.join()} of ${replicaNodes.join()}`,
+        }
+      }
+    }
+    return null
+  }
+}

@@ -1,0 +1,86 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { Progress } from '../src/progress.ts'
+import type { Target } from '../src/targets/target.ts'
+import { SimulatedTarget } from './simulated-target.ts'
+
+let said: string[]
+let shown: string[]
+let progress: Progress
+
+beforeEach(() => {
+  vi.useFakeTimers()
+  said = []
+  shown = []
+  progress = new Progress({ say: line => said.push(line), show: line => shown.push(line) })
+})
+afterEach(() => {
+  progress.close()
+  vi.useRealTimers()
+})
+
+const forever = new Promise<never>(() => {})
+
+async function nextLine(): Promise<string | undefined> {
+  shown.length = 0
+  await vi.advanceTimersByTimeAsync(1000)
+  return shown[0]
+}
+
+/** Returns a watched target that has told its leaders, and of which nothing else ever ends. */
+async function hangingTarget(partitions: number): Promise<Target> {
+  const target: Target = Object.assign(new SimulatedTarget(3, partitions), {
+    act: () => forever,
+    healed: (onWait?: (awaited: string) => void) => {
+      onWait?.('node 2 to rejoin ISRs')
+      return forever
+    },
+  })
+  const watched = progress.watch(target)
+  await watched.view()
+  return watched
+}
+
+test('the innermost wait is shown every second, and the outer one again after it', async () => {
+  const inner = Promise.withResolvers<void>()
+  void progress.waitFor('a leader', async () => {
+    await progress.waitFor('node 1 to start', () => inner.promise)
+    await forever
+  })
+  expect(await nextLine()).toBe('          waiting for node 1 to start')
+  expect(await nextLine()).toBe('          waiting for node 1 to start')
+  inner.resolve()
+  expect(await nextLine()).toBe('          waiting for a leader')
+})
+
+test('faults, remedies and healing each say what they wait for', async () => {
+  progress.measure({
+    nowMs: () => 12_340,
+    figures: () => ({ acknowledged: 1200, stalled: 0, partitions: 6 }),
+  })
+  const target = await hangingTarget(6)
+  void target.act('start', 2)
+  expect(await nextLine()).toBe(
+    '  12.3 s  1,200 acked · leaders 1 2 3 1 2 3 · waiting for node 2 to start',
+  )
+  void target.healed()
+  expect(await nextLine()).toMatch(/waiting for node 2 to rejoin ISRs$/)
+})
+
+test('figures give way so that a line fits 80 columns, and the wait never does', async () => {
+  progress.measure({
+    nowMs: () => 7_200_000,
+    figures: () => ({ acknowledged: 1_999_999, stalled: 100, partitions: 100 }),
+  })
+  void (await hangingTarget(100)).healed()
+  expect(await nextLine()).toBe('7200.0 s  1,999,999 acked · waiting for node 2 to rejoin ISRs')
+})
+
+test('a fault says what its node leads', async () => {
+  await hangingTarget(6)
+  progress.action('kill', 2)
+  progress.action('start', 2)
+  expect(said.map(line => line.trim())).toEqual([
+    'kill node 2, the leader of 2 of 6 partitions',
+    'start node 2',
+  ])
+})

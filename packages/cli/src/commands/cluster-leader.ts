@@ -1,0 +1,111 @@
+/** `cluster kill --leader-of` kills a node for what it leads, and says which node took that over. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  isLed,
+  look,
+  type ClusterView,
+  type PartitionView,
+} from '@trimaran/cluster/processes/cluster-view'
+import type { ManagedCluster } from '@trimaran/cluster/processes/managed-cluster'
+import { CliError, count, UsageError } from '@trimaran/common/tool'
+import { dirOption, requireCluster } from '../find-cluster.ts'
+import { dim, printJson, printLine } from '../output.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
+
+interface Wanted {
+  readonly topic: string
+  /** Null stands for the partition that holds most records. */
+  readonly partition: number | null
+}
+
+/** A node that vanishes without a refused connection is fenced when its session of 9 s has ended. */
+const takeoverTimeoutMs = 20_000
+const lookEveryMs = 100
+/** A longer wait is announced. */
+const quietMs = 2_000
+
+export async function killLeader(text: string, options: ClusterVerbOptions): Promise<void> {
+  const wanted = parseWanted(text)
+  const cluster = await requireCluster(options.dir)
+  const before = choosePartition(await look(cluster), wanted)
+  const { topic, partition, leader: id } = before
+  const name = `${topic}-${partition}`
+  const records = recordsOf(before)
+  await cluster.act('kill', id)
+  if (options.json !== true) {
+    const held = records === 0 ? 'no records yet' : count(records, 'record')
+    printLine(`Killed node ${id}, the leader of ${name} (${held}).`)
+  }
+  const next = await takeover(cluster, before)
+  if (options.json === true) {
+    const newLeader = typeof next === 'string' ? null : next.leader
+    printJson({ id, ...(await cluster.stateOf(id)), led: { topic, partition, records, newLeader } })
+    return
+  }
+  printLine(
+    typeof next === 'string'
+      ? `No node took over: ${next}.`
+      : `Node ${next.leader} leads it now, and has ${count(recordsOf(next, next.logEndOffset), 'record')}.`,
+  )
+  printLine(dim(`Back again: trimaran cluster restart ${id}${dirOption(options.dir)}`))
+}
+
+function parseWanted(text: string): Wanted {
+  const [, topic, partition] = /^([^:]+)(?::(\d+))?$/.exec(text) ?? []
+  if (topic === undefined)
+    throw new UsageError(
+      `--leader-of wants a topic or topic:partition, as in orders:0, not "${text}".`,
+    )
+  return { topic, partition: partition === undefined ? null : Number(partition) }
+}
+
+/** Counts offsets, so records that compaction has removed and the markers of transactions are among them. */
+const recordsOf = ({ logStartOffset, highWatermark }: PartitionView, end = highWatermark): number =>
+  (end ?? 0) - (logStartOffset ?? 0)
+
+function choosePartition(view: ClusterView, { topic, partition }: Wanted): PartitionView {
+  if (view.epoch < 0)
+    throw new CliError('No node answers, so no leader is known. See: trimaran cluster status')
+  const all = view.topics.find(({ name }) => name === topic)?.partitions
+  if (all === undefined)
+    throw new CliError(`There is no topic "${topic}". See: trimaran topics list`)
+  const named = all.filter(each => partition === null || each.partition === partition)
+  if (named.length === 0) {
+    const has = all.length === 1 ? 'only partition 0' : `partitions 0 to ${all.length - 1}`
+    throw new CliError(`There is no partition ${partition}; ${topic} has ${has}.`)
+  }
+  const [fullest] = named
+    .filter(each => isLed(each, view.nodes))
+    .toSorted((a, b) => recordsOf(b) - recordsOf(a) || a.partition - b.partition)
+  if (fullest !== undefined) return fullest
+  const what =
+    partition === null ? `No partition of ${topic} has a` : `${topic}-${partition} has no`
+  throw new CliError(`${what} leader that runs. See why: trimaran cluster status`)
+}
+
+/** Returns the partition as its new leader has it, or the reason why there is none. */
+async function takeover(
+  cluster: ManagedCluster,
+  { topic, partition, leader, isr }: PartitionView,
+): Promise<PartitionView | string> {
+  if (isr.length === 1) return 'no other replica was in sync'
+  const startedMs = performance.now()
+  let isAnnounced = false
+  for (;;) {
+    const { topics, quorum, nodes } = await look(cluster, name => name === topic)
+    const now = topics[0]?.partitions.find(each => each.partition === partition)
+    if (now !== undefined && now.leader !== leader && now.logEndOffset !== null) return now
+    const alive = nodes.filter(
+      ({ id, state }) => quorum.voters.includes(id) && state !== 'down' && state !== 'paused',
+    )
+    if (alive.length * 2 <= quorum.voters.length)
+      return `an election needs more than ${alive.length} of ${count(quorum.voters.length, 'voter')}`
+    const waitedMs = performance.now() - startedMs
+    if (waitedMs > takeoverTimeoutMs) return `none was elected in ${takeoverTimeoutMs / 1000} s`
+    if (waitedMs > quietMs && !isAnnounced) {
+      isAnnounced = true
+      process.stderr.write('Waiting for the other nodes to notice, and to elect a leader…\n')
+    }
+    await sleep(lookEveryMs)
+  }
+}

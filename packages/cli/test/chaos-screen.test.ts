@@ -1,0 +1,34 @@
+import { afterEach, expect, test, vi } from 'vitest'
+import { ChaosScreen, type Output } from '../src/commands/chaos-screen.ts'
+import { wrap } from '../src/output.ts'
+
+afterEach(() => void vi.unstubAllEnvs())
+
+function written(output: Omit<Output, 'write'>): string {
+  vi.stubEnv('TERM', 'xterm')
+  let text = ''
+  const screen = new ChaosScreen({ ...output, write: part => (text += part) })
+  screen.show('1 s waiting')
+  screen.show('2 s waiting')
+  screen.say('kill')
+  return text.replaceAll('\r\u001b[K', '<erase>')
+}
+
+test('a terminal has one line for the state, and a pipe gets every line without an escape', () => {
+  expect(written({ isTTY: true })).toBe('<erase>1 s waiting<erase>2 s waiting<erase>kill\n')
+  expect(written({})).toBe('1 s waiting\n2 s waiting\nkill\n')
+})
+
+test('a narrow terminal keeps the end of the state, which says what is waited for', () => {
+  expect(written({ isTTY: true, columns: 7 })).toBe('<erase>waiting<erase>waiting<erase>kill\n')
+})
+
+test('a long line goes on below its text, and neither colours nor long words confuse that', () => {
+  expect(wrap('  no progress   one two three', 24)).toEqual([
+    '  no progress   one two',
+    '                three',
+  ])
+  expect(wrap('\u001b[1mone\u001b[0m two three', 7)).toEqual(['\u001b[1mone\u001b[0m two', 'three'])
+  expect(wrap('history  /a/very/long/path', 12)).toEqual(['history  /a/very/long/path'])
+  expect(wrap('', 80)).toEqual([''])
+})

@@ -1,0 +1,202 @@
+import { must } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import type { NodeStatus } from '@trimaran/server'
+import type {
+  ManagedCluster,
+  NodeAction,
+  NodeObservation,
+  NodeProcessState,
+} from '../processes/managed-cluster.ts'
+import { fatalMessage, lastEventLinesMax } from '../processes/node-log.ts'
+import { until } from '../processes/wait-until.ts'
+import { addressesOf, inspect, type NodeContainer } from './compose-project.ts'
+import { docker, DockerError, dockerSync } from './docker.ts'
+
+/** The image's node serves HTTP here. The port is not published, so requests are made from inside the container. */
+const httpAddress = 'http://127.0.0.1:8080'
+/** A node on a busy machine may take so long to answer. */
+const responseTimeoutSeconds = 5
+/** A controlled shutdown gets as long as in the compose file. */
+const stopTimeoutSeconds = 20
+/** A node recovers its logs before it serves, or cuts them before it dies of a power cut. */
+const changeTimeoutMs = 60_000
+/** Each question starts a process in the container, which takes processor time from the node. */
+const pollPauseMs = 500
+
+/** The nodes of a compose project, which are watched and controlled with the `docker` client. */
+export class ComposeCluster implements ManagedCluster {
+  /** The containers as they were when they were found. */
+  readonly nodes: readonly NodeContainer[]
+
+  constructor(nodes: readonly NodeContainer[]) {
+    this.nodes = nodes
+  }
+
+  get project(): string {
+    return this.nodes[0]?.project ?? ''
+  }
+
+  get clusterId(): string {
+    return this.nodes[0]?.environment.get('CLUSTER_ID') ?? ''
+  }
+
+  get bootstrapServers(): string {
+    return addressesOf(this.nodes)
+  }
+
+  /** This is true if every node serves the routes of faults. */
+  get hasFaultRoutes(): boolean {
+    return this.nodes.every(({ environment }) => environment.get('KAFKA_TEST_FAULTS') === 'true')
+  }
+
+  async stateOf(id: number): Promise<NodeProcessState> {
+    const { state, pid } = await this.#inspect(id)
+    return { state, pid }
+  }
+
+  async observe(): Promise<readonly NodeObservation[]> {
+    const containers = await inspect(this.nodes.map(({ containerId }) => containerId))
+    return Promise.all(
+      containers.map(async ({ id, port, state, pid }) => ({
+        id,
+        port,
+        state,
+        pid,
+        status: state === 'running' ? await this.#status(id) : null,
+        lastWords: state === 'down' ? await this.#lastWords(id) : null,
+      })),
+    )
+  }
+
+  async act(action: NodeAction, id: number): Promise<void> {
+    const { containerId, state } = await this.#inspect(id)
+    if (state === 'down') throw await this.#ended(id)
+    // A paused node sees SIGTERM only after it runs again.
+    if (state === 'paused' && (action === 'resume' || action === 'stop'))
+      await docker(['unpause', containerId])
+    if (state === 'running' && action === 'pause') await docker(['pause', containerId])
+    if (action === 'stop') await docker(['stop', '-t', String(stopTimeoutSeconds), containerId])
+    if (action === 'kill') {
+      await docker(['kill', containerId])
+      await this.waitUntilGone(id)
+    }
+  }
+
+  async restart(id: number): Promise<void> {
+    if ((await this.stateOf(id)).state !== 'down') await this.act('stop', id)
+    await this.start(id)
+  }
+
+  /** Lets the node run, whether it is down, paused or unplugged. Resolves when it serves. */
+  async start(id: number): Promise<void> {
+    const container = await this.#inspect(id)
+    if (container.state === 'paused') await docker(['unpause', container.containerId])
+    if (!container.isConnected) await docker(connectCommand(container))
+    if (container.state === 'down') await docker(['start', container.containerId])
+    const serves = async (): Promise<boolean> => {
+      if ((await this.#request(id, 'GET', '/healthz')) !== null) return true
+      if ((await this.stateOf(id)).state === 'down') throw await this.#ended(id)
+      return false
+    }
+    await until(`node ${id} serves`, serves, changeTimeoutMs, pollPauseMs)
+  }
+
+  /**
+   * Ends a pause and a disconnection. It blocks, for a process that is ending and has no time to ask what the node
+   * needs: a command that does not apply fails, and changes nothing.
+   */
+  wakeSync(id: number): void {
+    const container = this.#node(id)
+    dockerSync(['unpause', container.containerId])
+    dockerSync(connectCommand(container))
+  }
+
+  /** Works like `wakeSync`, and starts the node anew. A mere start would miss a node that is still dying. */
+  restartSync(id: number): void {
+    this.wakeSync(id)
+    dockerSync(['restart', '-t', '0', this.#node(id).containerId])
+  }
+
+  /** Takes the container off its network, so that neither nodes nor clients reach it. */
+  async unplug(id: number): Promise<void> {
+    const { network, containerId } = this.#node(id)
+    await docker(['network', 'disconnect', network, containerId])
+  }
+
+  async reconnect(id: number): Promise<void> {
+    const container = await this.#inspect(id)
+    if (!container.isConnected) await docker(connectCommand(container))
+  }
+
+  /** Sends the node a request that injects or ends a fault. */
+  async post(id: number, path: string): Promise<void> {
+    if ((await this.#request(id, 'POST', path)) !== null) return
+    throw new CliError(`Node ${id} did not accept POST ${path}.`)
+  }
+
+  async waitUntilGone(id: number): Promise<void> {
+    const isGone = async (): Promise<boolean> => (await this.stateOf(id)).state === 'down'
+    await until(`node ${id} has ended`, isGone, changeTimeoutMs, pollPauseMs)
+  }
+
+  #node(id: number): NodeContainer {
+    return must(
+      this.nodes.find(node => node.id === id),
+      `the container of node ${id}`,
+    )
+  }
+
+  async #inspect(id: number): Promise<NodeContainer> {
+    const [container] = await inspect([this.#node(id).containerId])
+    return must(container, `the container of node ${id}`)
+  }
+
+  async #status(id: number): Promise<NodeStatus | null> {
+    const text = await this.#request(id, 'GET', '/status')
+    return text === null ? null : (JSON.parse(text) as NodeStatus)
+  }
+
+  /** Returns the body of the response, or null unless the node answers with success. */
+  async #request(id: number, method: 'GET' | 'POST', path: string): Promise<string | null> {
+    // Docker passes the proxy settings of its client on to containers.
+    const curl = [
+      'curl',
+      '-sf',
+      '--noproxy',
+      '*',
+      '-m',
+      String(responseTimeoutSeconds),
+      '-X',
+      method,
+    ]
+    try {
+      return await docker(['exec', this.#node(id).containerId, ...curl, `${httpAddress}${path}`])
+    } catch (error) {
+      if (error instanceof DockerError && error.reason === 'failed') return null
+      throw error
+    }
+  }
+
+  #lastWords(id: number): Promise<string | null> {
+    const command = ['logs', '--tail', String(lastEventLinesMax), this.#node(id).containerId]
+    // Some logging drivers cannot be read.
+    return docker(command).then(fatalMessage, () => null)
+  }
+
+  async #ended(id: number): Promise<CliError> {
+    const why = await this.#lastWords(id)
+    return new CliError(
+      `Node ${id} has ended${why === null ? '' : ` (${why})`}; see: docker logs ${this.#node(id).name}`,
+    )
+  }
+}
+
+/** The other nodes know the container by the name of its service, which a new connection would not have. */
+const connectCommand = ({ service, network, containerId }: NodeContainer): string[] => [
+  'network',
+  'connect',
+  '--alias',
+  service,
+  network,
+  containerId,
+]

@@ -1,0 +1,152 @@
+/** Finds the containers of a directory's compose project. No container is touched that has not been found here. */
+import { realpathSync } from 'node:fs'
+import { join } from 'node:path'
+import { CliError } from '@trimaran/common/tool'
+import type { NodeProcessState } from '../processes/managed-cluster.ts'
+import { docker, DockerError } from './docker.ts'
+
+/** The compose file gives each node this label, with the node's id as its value. */
+export const nodeLabel = 'trimaran.node.id'
+const composeLabels = {
+  project: 'com.docker.compose.project',
+  directory: 'com.docker.compose.project.working_dir',
+  service: 'com.docker.compose.service',
+  oneOff: 'com.docker.compose.oneoff',
+} as const
+const clientPort = '9092/tcp'
+const defaultPorts = [9092, 9093, 9094]
+
+/** The part of `docker inspect` that is read. */
+interface Inspection {
+  readonly Id: string
+  readonly Name: string
+  readonly State: { readonly Running: boolean; readonly Paused: boolean; readonly Pid: number }
+  readonly Config: {
+    readonly Labels: Readonly<Record<string, string>> | null
+    readonly Env: readonly string[] | null
+  }
+  readonly HostConfig: {
+    readonly NetworkMode: string
+    readonly PortBindings: Readonly<Record<string, readonly { HostPort: string }[] | null>> | null
+  }
+  readonly NetworkSettings: { readonly Networks: Readonly<Record<string, unknown>> | null }
+}
+
+export interface NodeContainer extends NodeProcessState {
+  /** The id of the node. */
+  readonly id: number
+  /** Commands name the container by this id: its name may pass to a container of another project. */
+  readonly containerId: string
+  readonly name: string
+  readonly project: string
+  readonly service: string
+  /** Compose started the container from a file in this directory; null if something else started it. */
+  readonly directory: string | null
+  /** The port for clients, on the host. */
+  readonly port: number
+  readonly network: string
+  readonly isConnected: boolean
+  readonly environment: ReadonlyMap<string, string>
+}
+
+/**
+ * Returns the nodes that compose has made from the file in `directory` or in its `deploy/`, ordered by id, whether they
+ * run or not. Each of the two questions to Docker may take `timeoutMs`.
+ */
+export async function findNodeContainers(
+  directory: string,
+  timeoutMs: number,
+): Promise<readonly NodeContainer[]> {
+  const listed = await docker(
+    ['ps', '--all', '--quiet', '--filter', `label=${nodeLabel}`],
+    timeoutMs,
+  )
+  const ids = listed.split('\n').filter(id => id !== '')
+  if (ids.length === 0) return []
+  const ownDirectories = [directory, join(directory, 'deploy')].map(realPath)
+  const own = (await inspect(ids, timeoutMs)).filter(
+    each =>
+      each.directory !== null &&
+      ownDirectories.includes(realPath(each.directory)) &&
+      Number.isInteger(each.id) &&
+      each.port > 0,
+  )
+  const projects = [...Map.groupBy(own, ({ project }) => project).values()]
+  const alive = projects.filter(nodes => nodes.some(({ state }) => state !== 'down'))
+  if (alive.length > 1) {
+    const names = alive.map(([first]) => first?.project).join(', ')
+    throw new CliError(
+      `Several compose projects of ${directory} run (${names}). Stop all but one with: docker-compose -p NAME down`,
+    )
+  }
+  return (alive[0] ?? projects[0] ?? []).toSorted((a, b) => a.id - b.id)
+}
+
+/**
+ * Returns the addresses of the directory's nodes, or null if none of them runs. If Docker does not tell, as for a user
+ * who runs it with sudo, they are those that the compose file would choose in this environment.
+ */
+export async function findBootstrapServers(
+  directory: string,
+  timeoutMs: number,
+): Promise<string | null> {
+  try {
+    const nodes = await findNodeContainers(directory, timeoutMs)
+    return nodes.some(({ state }) => state !== 'down') ? addressesOf(nodes) : null
+  } catch (error) {
+    if (!(error instanceof DockerError)) throw error
+    if (error.reason === 'absent') return null
+    const ports = defaultPorts.map(
+      (port, at) => Number(process.env[`TRIMARAN_PORT_${at + 1}`]) || port,
+    )
+    const guess = addressesOf(ports.map(port => ({ port })))
+    if (error.reason === 'timeout') process.stderr.write(`${error.message} Trying ${guess}.\n`)
+    return guess
+  }
+}
+
+export const addressesOf = (nodes: readonly { readonly port: number }[]): string =>
+  nodes.map(({ port }) => `localhost:${port}`).join(',')
+
+export async function inspect(
+  containerIds: readonly string[],
+  timeoutMs?: number,
+): Promise<readonly NodeContainer[]> {
+  const text = await docker(['inspect', '--type', 'container', ...containerIds], timeoutMs)
+  return (JSON.parse(text) as readonly Inspection[]).map(containerOf)
+}
+
+function containerOf(inspection: Inspection): NodeContainer {
+  const { Id, Name, State, Config, HostConfig, NetworkSettings } = inspection
+  const labels = Config.Labels ?? {}
+  // `docker compose run` makes containers with a service's labels, which are no nodes of the cluster.
+  const isService = labels[composeLabels.oneOff] === 'False'
+  return {
+    id: Number.parseInt(labels[nodeLabel] ?? '', 10),
+    containerId: Id,
+    name: Name.replace(/^\//, ''),
+    project: labels[composeLabels.project] ?? '',
+    service: labels[composeLabels.service] ?? '',
+    directory: isService ? (labels[composeLabels.directory] ?? null) : null,
+    state: State.Paused ? 'paused' : State.Running ? 'running' : 'down',
+    pid: State.Running ? State.Pid : null,
+    port: Number(HostConfig.PortBindings?.[clientPort]?.[0]?.HostPort ?? 0),
+    network: HostConfig.NetworkMode,
+    isConnected: Object.keys(NetworkSettings.Networks ?? {}).length > 0,
+    environment: new Map(
+      (Config.Env ?? []).map(line => [
+        line.split('=', 1)[0] ?? '',
+        line.slice(line.indexOf('=') + 1),
+      ]),
+    ),
+  }
+}
+
+/** Compose records the directory as the shell names it, which may be through a symbolic link. */
+function realPath(path: string): string {
+  try {
+    return realpathSync(path)
+  } catch {
+    return path
+  }
+}
