@@ -8,6 +8,7 @@ import { createTopics, topicsOf, untilAllLed } from './many-topics.ts'
  * third of its own.
  */
 const produceMs = { ours: [10_000, 5_000], beside: [60_000, 30_000] } as const
+const groupMembers = 3
 const metadataTopics = 100
 const metadataPartitions = 10
 
@@ -29,7 +30,8 @@ export async function warmUp(
         batchBytes,
         durationMs: produceMs[side][at] ?? 0,
       })
-      await consumeAll(addresses, topic, null)
+      // The first group of a cluster waits for `__consumer_offsets`, which no measured one should.
+      await consumeAll(addresses, topic, groupMembers)
     })
   }
 }
