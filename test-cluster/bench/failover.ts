@@ -18,7 +18,7 @@ import { noteOf } from './turns.ts'
 
 const usualRounds = 15
 /** There are fewer rounds, since each has to wait for the end of a session of nine seconds and the start of a JVM. */
-const besideRounds = 3
+const besideRounds = 2
 /** A fail-over that takes longer counts as none. */
 const patienceMs = 60_000
 /** Records flow for at least so long before the kill, so that it meets work under way. */

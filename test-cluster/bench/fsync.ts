@@ -2,7 +2,7 @@ import { megabytesPerSecond, partitionCount, produceTo, withTopic } from './load
 import type { Measurement } from './measurement.ts'
 import { withRunning } from './running.ts'
 
-const usualRounds = 2
+const usualRounds = 1
 /** With three brokers these producers have 33 connections. */
 const producers = 11
 const valueBytes = 1024

@@ -52,36 +52,27 @@ export const idle: Measurement = {
           must: [{ of: 'median', below: 2 }],
         },
       ],
-      settings: `by how much RSS grows, read ${settleMs / 1000} s after the last request, of a cluster that has just started: one node with ${connectionCount.toLocaleString('en-US')} connections that asked for ApiVersions, and three nodes with ${topicCount.toLocaleString('en-US')} topics of ${partitionCount} partitions, RF 3, without a record. What the work itself leaves in the heap counts.`,
+      settings: `by how much RSS grows, read ${settleMs / 1000} s after the last request, of a cluster that has just started: one node with ${connectionCount.toLocaleString('en-US')} connections that asked for ApiVersions; then three nodes with ${topicCount.toLocaleString('en-US')} topics of ${partitionCount} partitions, RF 3, without a record. What the work itself leaves in the heap counts.`,
     }
   },
 }
 
-/** The two readings mostly wait, and each has a cluster of its own, so they are taken at the same time. */
 async function costOf(context: BenchContext): Promise<Cost> {
-  const [connected, filled] = [new OwnCluster(context), new OwnCluster(context)]
-  for (const cluster of [connected, filled]) {
-    await cluster.launch()
-    await untilHealthy(cluster.addresses)
-  }
-  const [perConnection, perReplica] = await Promise.all([
-    connectionBytes(connected.address(1), connected.pid(1)),
-    replicaBytes(filled),
-  ])
-  await Promise.all([connected.stop(), filled.stop()])
-  return { connectionKilobytes: perConnection / 1000, replicaKilobytes: perReplica / 1000 }
-}
-
-async function replicaBytes(cluster: OwnCluster): Promise<number> {
+  const cluster = new OwnCluster(context)
+  await cluster.launch()
+  await untilHealthy(cluster.addresses)
   const { pids } = await cluster.processes()
   const resident = (): number => pids.reduce((sum, pid) => sum + residentBytes(pid), 0)
+  const perConnection = await connectionBytes(cluster.address(1), cluster.pid(1))
   await sleep(settleMs)
   const before = resident()
   const names = topicsOf('idle', topicCount)
   await createTopics(cluster.addresses, names, partitionCount)
   await untilAllLed(cluster.addresses, names)
   await sleep(settleMs)
-  return (resident() - before) / replicaCount
+  const perReplica = (resident() - before) / replicaCount
+  await cluster.stop()
+  return { connectionKilobytes: perConnection / 1000, replicaKilobytes: perReplica / 1000 }
 }
 
 async function connectionBytes(address: Address, pid: number): Promise<number> {

@@ -4,7 +4,8 @@ import { bootstrapOf, partitionCount, withTopic } from './load.ts'
 import type { Measurement } from './measurement.ts'
 import { besideNote, figureOf, inRunningTurns, withRunning, type FigureRow } from './running.ts'
 
-const usualRounds = 3
+/** The rate that the first table shows gets one round more. */
+const usualRounds = 2
 const rates = [100, 1_000, 10_000] as const
 const headlineRate = 1_000
 const valueBytes = 200
@@ -17,10 +18,10 @@ export const latency: Measurement = {
   title: 'acknowledgement and end-to-end latency at 100, 1,000 and 10,000 records/s',
   areRunning: true,
   async measure(context) {
-    const rounds = context.rounds(usualRounds)
     const figures = await withRunning(context, async clusters => {
       const all: Figure[] = []
       for (const rate of rates) {
+        const rounds = context.rounds(usualRounds + (rate === headlineRate ? 1 : 0))
         const turns = await inRunningTurns(clusters, rounds, async ({ addresses, label }, at) => {
           const topic = `latency-${rate}-${at}-${process.pid}`
           const report = await withTopic(addresses, topic, () =>

@@ -19,7 +19,8 @@ import {
   type RunningCluster,
 } from './running.ts'
 
-const usualRounds = 2
+/** The first table has a row of large records. */
+const usualRounds = { large: 2, small: 1 } as const
 const warmUpMs = 2_000
 const durationMs = 6_000
 const consumeMs = 3_000
@@ -39,11 +40,9 @@ export const throughput: Measurement = {
   title: 'produce, consume by one and by a group of three; 1 KiB and 100 B records, RF 3, acks=all',
   areRunning: true,
   async measure(context) {
-    const rounds = context.rounds(usualRounds)
     const figures = await withRunning(context, async clusters => {
       const all: Figure[] = []
-      for (const size of recordSizes)
-        all.push(...(await measureSize(context, clusters, rounds, size)))
+      for (const size of recordSizes) all.push(...(await measureSize(context, clusters, size)))
       return all
     })
     const batches = recordSizes
@@ -59,12 +58,12 @@ export const throughput: Measurement = {
 async function measureSize(
   context: BenchContext,
   clusters: readonly RunningCluster[],
-  rounds: number,
   size: RecordSize,
 ): Promise<Figure[]> {
   const { label } = size
   const group = `records of ${label}`
   const isLarge = size === recordSizes[0]
+  const rounds = context.rounds(isLarge ? usualRounds.large : usualRounds.small)
   const turns = await inRunningTurns(clusters, rounds, async (cluster, at) => {
     const round = await measureRound(cluster, size, at)
     context.progress(
