@@ -83,6 +83,7 @@ function runTests(stage: TestStage, tally: Tally): void {
     `--outputFile.json=${report}`,
     // A list of slow tests would push the results off the screen.
     '--slowTestThreshold=600000',
+    ...(stage.sharesModules ? ['--no-isolate'] : []),
     ...(stage.isSerial ? ['--no-file-parallelism'] : []),
     ...(stage.triesTwice ? ['--retry=1'] : []),
     ...filesOf(stage),

@@ -22,6 +22,8 @@ export interface TestStage extends Named {
   /** Patterns of test files, without `.test.ts`. */
   readonly files: readonly string[]
   readonly except?: readonly string[]
+  /** Loads each module once per worker. Loading takes longer than most tests of pure packages, which share no state. */
+  readonly sharesModules?: boolean
   /** One file at a time, for tests that fill the machine. */
   readonly isSerial?: boolean
   /**
@@ -87,6 +89,7 @@ export const stages: readonly Stage[] = [
     name: 'cores',
     about: 'the pure packages, and the tools of the repository',
     files: [purePackages, 'scripts/test/*'],
+    sharesModules: true,
   },
   {
     tier: 'test',
