@@ -81,9 +81,9 @@ export class ComposeCluster {
     })
   }
 
-  /** Runs the bundled CLI in the repository's root, where it has to find this cluster by itself. */
+  /** Runs the bundled CLI, which has to find this cluster by itself. In the root it might find that of `npm start`. */
   trimaran(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
-    return run(process.execPath, [cliMain, ...args], { cwd: repositoryRoot, ...options })
+    return run(process.execPath, [cliMain, ...args], { cwd: import.meta.dirname, ...options })
   }
 
   async build(): Promise<void> {

@@ -27,109 +27,103 @@ export const start = verb('start', {
   load: async () => (await import('../commands/start.ts')).start,
 })
 
-export const cluster = family(
-  'cluster',
-  'a cluster on this machine: processes, or the containers of compose',
-  [
-    verb('up', {
-      description: 'start the nodes and say how to connect; Ctrl-C stops them cleanly',
-      options: {
-        '-n, --nodes <count>': withDefault(3, wholeNumber('how many nodes a new cluster gets', 1)),
-        '-p, --port <port>': withDefault(
-          9092,
-          wholeNumber('node i listens on port + i − 1, for nodes on + 1000, for HTTP on + 2000', 1),
-        ),
-        '-d, --detach': 'leave the nodes running and return',
-        '-o, --override <key=value>': repeatable(
-          'a setting for every node, kept for later starts; a key alone restores its default',
-        ),
-        ...localOptions,
-      },
-      examples: [
-        'trimaran cluster up',
-        'trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach',
-        'trimaran cluster up --override num.io.threads=4    # kept for the next starts',
-        'trimaran cluster up --override num.io.threads      # back to its default',
-      ],
-      load: async () => (await import('../commands/cluster.ts')).up,
-    }),
-    verb('add', {
-      description:
-        'start one more node; it holds replicas, and votes once it is added to the quorum',
-      options: {
-        '-o, --override <key=value>': repeatable('a setting for this node'),
-        ...clusterOptions,
-      },
-      examples: ['trimaran cluster add', 'trimaran quorum add --id 4'],
-      load: async () => (await import('../commands/cluster.ts')).add,
-    }),
-    verb('remove', {
-      description: "move a node's partitions to the others, then remove its vote, process and data",
-      arguments: [['<id>', 'node id', nodeId]],
-      options: {
-        '--fewer-copies': 'where every other node has a copy already, keep one less',
-        ...clusterOptions,
-      },
-      examples: ['trimaran cluster remove 4'],
-      load: async () => (await import('../commands/cluster-remove.ts')).removeNode,
-    }),
-    verb('status', {
-      description:
-        'nodes, controller, partitions with leader, ISR, HW and LEO, and what is offline',
-      options: {
-        '-w, --watch [seconds]': 'draw it again every second, or at this interval',
-        '--exclude-internal': 'leave out topics such as __consumer_offsets',
-        '--check': 'exit code 4 unless every partition serves and has all its replicas in sync',
-        ...clusterOptions,
-      },
-      examples: [
-        'trimaran cluster status',
-        'trimaran cluster status --watch',
-        'trimaran cluster status --json | jq .controller',
-      ],
-      load: async () => (await import('../commands/cluster-status.ts')).status,
-    }),
-    verb('kill', {
-      description: 'SIGKILL: the node dies at once',
-      arguments: [['[id]', 'node id', nodeId]],
-      options: {
-        '--leader-of <topic[:partition]>':
-          'instead of an id: the leader of this partition, or of the one that holds most records of the topic',
-        ...clusterOptions,
-      },
-      examples: [
-        'trimaran cluster kill 1',
-        'trimaran cluster kill --leader-of orders',
-        'trimaran cluster kill --leader-of orders:0',
-      ],
-      load: async () => (await import('../commands/cluster-node.ts')).killNode,
-    }),
-    nodeVerb('pause', 'SIGSTOP: the node hangs with its connections open'),
-    nodeVerb('resume', 'SIGCONT: the paused node goes on'),
-    nodeVerb('stop', 'SIGTERM: controlled shutdown of one node'),
-    verb('restart', {
-      description:
-        'start the node again on its data (stops it cleanly first if it runs), and wait until it has every record',
-      arguments: [['[id]', 'node id', nodeId]],
-      options: {
-        '--rolling': 'every node in turn, each once the one before it has every record',
-        '--no-wait': 'return as soon as the node serves',
-        ...clusterOptions,
-      },
-      examples: ['trimaran cluster restart 1', 'trimaran cluster restart --rolling'],
-      load: async () => (await import('../commands/cluster-node.ts')).restartNodes,
-    }),
-    verb('down', {
-      description: 'stop every node cleanly; the data stays',
-      options: { '--wipe': 'remove the data as well', ...clusterOptions },
-      examples: ['trimaran cluster down', 'trimaran cluster down --dir /tmp/five --wipe'],
-      load: async () => (await import('../commands/cluster.ts')).down,
-    }),
-    verb('bundle', {
-      description: 'pack logs, status, metrics and settings of all nodes for a bug report',
-      arguments: [['[file]', 'the archive to write (default: trimaran-bundle.tar.gz)']],
-      options: clusterOptions,
-      load: async () => (await import('../commands/cluster-bundle.ts')).bundle,
-    }),
-  ],
-)
+export const cluster = family('cluster', 'a local cluster: processes, or containers of compose', [
+  verb('up', {
+    description: 'start the nodes and say how to connect; Ctrl-C stops them cleanly',
+    options: {
+      '-n, --nodes <count>': withDefault(3, wholeNumber('how many nodes a new cluster gets', 1)),
+      '-p, --port <port>': withDefault(
+        9092,
+        wholeNumber('node i listens on port + i − 1, for nodes on + 1000, for HTTP on + 2000', 1),
+      ),
+      '-d, --detach': 'leave the nodes running and return',
+      '-o, --override <key=value>': repeatable(
+        'a setting for every node, kept for later starts; a key alone restores its default',
+      ),
+      ...localOptions,
+    },
+    examples: [
+      'trimaran cluster up',
+      'trimaran cluster up --nodes 5 --port 19092 --dir /tmp/five --detach',
+      'trimaran cluster up --override num.io.threads=4    # kept for the next starts',
+      'trimaran cluster up --override num.io.threads      # back to its default',
+    ],
+    load: async () => (await import('../commands/cluster.ts')).up,
+  }),
+  verb('add', {
+    description: 'start one more node; it holds replicas, and votes once it is added to the quorum',
+    options: {
+      '-o, --override <key=value>': repeatable('a setting for this node'),
+      ...clusterOptions,
+    },
+    examples: ['trimaran cluster add', 'trimaran quorum add --id 4'],
+    load: async () => (await import('../commands/cluster.ts')).add,
+  }),
+  verb('remove', {
+    description: "move a node's partitions to the others, then remove its vote, process and data",
+    arguments: [['<id>', 'node id', nodeId]],
+    options: {
+      '--fewer-copies': 'where every other node has a copy already, keep one less',
+      ...clusterOptions,
+    },
+    examples: ['trimaran cluster remove 4'],
+    load: async () => (await import('../commands/cluster-remove.ts')).removeNode,
+  }),
+  verb('status', {
+    description: 'nodes, controller, partitions with leader, ISR, HW and LEO, and what is offline',
+    options: {
+      '-w, --watch [seconds]': 'draw it again every second, or at this interval',
+      '--exclude-internal': 'leave out topics such as __consumer_offsets',
+      '--check': 'exit code 4 unless every partition serves and has all its replicas in sync',
+      ...clusterOptions,
+    },
+    examples: [
+      'trimaran cluster status',
+      'trimaran cluster status --watch',
+      'trimaran cluster status --json | jq .controller',
+    ],
+    load: async () => (await import('../commands/cluster-status.ts')).status,
+  }),
+  verb('kill', {
+    description: 'SIGKILL: the node dies at once',
+    arguments: [['[id]', 'node id', nodeId]],
+    options: {
+      '--leader-of <topic[:partition]>':
+        'instead of an id: the leader of this partition, or of the one that holds most records of the topic',
+      ...clusterOptions,
+    },
+    examples: [
+      'trimaran cluster kill 1',
+      'trimaran cluster kill --leader-of orders',
+      'trimaran cluster kill --leader-of orders:0',
+    ],
+    load: async () => (await import('../commands/cluster-node.ts')).killNode,
+  }),
+  nodeVerb('pause', 'SIGSTOP: the node hangs with its connections open'),
+  nodeVerb('resume', 'SIGCONT: the paused node goes on'),
+  nodeVerb('stop', 'SIGTERM: controlled shutdown of one node'),
+  verb('restart', {
+    description:
+      'start the node again on its data (stops it cleanly first if it runs), and wait until it has every record',
+    arguments: [['[id]', 'node id', nodeId]],
+    options: {
+      '--rolling': 'every node in turn, each once the one before it has every record',
+      '--no-wait': 'return as soon as the node serves',
+      ...clusterOptions,
+    },
+    examples: ['trimaran cluster restart 1', 'trimaran cluster restart --rolling'],
+    load: async () => (await import('../commands/cluster-node.ts')).restartNodes,
+  }),
+  verb('down', {
+    description: 'stop every node cleanly; the data stays',
+    options: { '--wipe': 'remove the data as well', ...clusterOptions },
+    examples: ['trimaran cluster down', 'trimaran cluster down --dir /tmp/five --wipe'],
+    load: async () => (await import('../commands/cluster.ts')).down,
+  }),
+  verb('bundle', {
+    description: 'pack logs, status, metrics and settings of all nodes for a bug report',
+    arguments: [['[file]', 'the archive to write (default: trimaran-bundle.tar.gz)']],
+    options: clusterOptions,
+    load: async () => (await import('../commands/cluster-bundle.ts')).bundle,
+  }),
+])
