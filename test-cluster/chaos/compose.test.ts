@@ -13,7 +13,7 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
   beforeAll(async () => {
     await cluster.down('-v')
     await cluster.build()
-    await cluster.up()
+    await cluster.compose('up', '-d')
   }, buildTimeoutMs)
   afterAll(async () => {
     rmSync(scratch, { recursive: true, force: true })
@@ -29,15 +29,15 @@ describe.skipIf(!dockerIsThere)('docker-compose up', { timeout }, () => {
     return stdout
   }
 
-  test('the nodes log text for people', async () => {
-    expect(await docker('logs', 'trimaran-1')).toMatch(/^[\d:.]+ INFO +node started /m)
-  })
-
-  test('the CLI finds the nodes on their ports, and works inside a container too', async () => {
+  test('right after up -d the CLI finds the nodes on their ports, and it works inside a container too', async () => {
     await trimaran('topics create orders --partitions 6 --replication-factor 3')
     await trimaran('produce orders --partition 4', 'a\nb\nc\n')
     const consume = 'trimaran consume orders --from-beginning --exit-at-end'
     expect(await docker('exec', 'trimaran-1', ...consume.split(' '))).toBe('a\nb\nc')
+  })
+
+  test('the nodes log text for people', async () => {
+    expect(await docker('logs', 'trimaran-1')).toMatch(/^[\d:.]+ INFO +node started /m)
   })
 
   test('cluster kill --leader-of kills the container that leads the records, and none is lost', async () => {

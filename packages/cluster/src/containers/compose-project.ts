@@ -1,6 +1,7 @@
 /** Finds the containers of a directory's compose project. No container is touched that has not been found here. */
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import type { NodeProcessState } from '../processes/managed-cluster.ts'
 import { docker, DockerError } from './docker.ts'
@@ -15,12 +16,20 @@ const composeLabels = {
 } as const
 const clientPort = '9092/tcp'
 const defaultPorts = [9092, 9093, 9094]
+/** The compose file gives a node this long before its health check counts. */
+const startTimeoutMs = 20_000
+const startPauseMs = 300
 
 /** The part of `docker inspect` that is read. */
 interface Inspection {
   readonly Id: string
   readonly Name: string
-  readonly State: { readonly Running: boolean; readonly Paused: boolean; readonly Pid: number }
+  readonly State: {
+    readonly Running: boolean
+    readonly Paused: boolean
+    readonly Pid: number
+    readonly Health?: { readonly Status: string }
+  }
   readonly Config: {
     readonly Labels: Readonly<Record<string, string>> | null
     readonly Env: readonly string[] | null
@@ -46,6 +55,8 @@ export interface NodeContainer extends NodeProcessState {
   readonly port: number
   readonly network: string
   readonly isConnected: boolean
+  /** The container runs, and has not passed its first health check yet. */
+  readonly isStarting: boolean
   readonly environment: ReadonlyMap<string, string>
 }
 
@@ -92,7 +103,9 @@ export async function findBootstrapServers(
 ): Promise<string | null> {
   try {
     const nodes = await findNodeContainers(directory, timeoutMs)
-    return nodes.some(({ state }) => state !== 'down') ? addressesOf(nodes) : null
+    if (nodes.every(({ state }) => state === 'down')) return null
+    await waitWhileStarting(nodes, timeoutMs)
+    return addressesOf(nodes)
   } catch (error) {
     if (!(error instanceof DockerError)) throw error
     if (error.reason === 'absent') return null
@@ -103,6 +116,28 @@ export async function findBootstrapServers(
     if (error.reason === 'timeout') process.stderr.write(`${error.message} Trying ${guess}.\n`)
     return guess
   }
+}
+
+/**
+ * `up -d` returns before the nodes serve, and a topic with three replicas is refused until all three have registered.
+ * A cluster that lacks a node is not coming up, and is not waited for.
+ */
+async function waitWhileStarting(
+  found: readonly NodeContainer[],
+  timeoutMs: number,
+): Promise<void> {
+  const isComingUp = (nodes: readonly NodeContainer[]): boolean =>
+    nodes.every(({ state }) => state === 'running') && nodes.some(({ isStarting }) => isStarting)
+  if (!isComingUp(found)) return
+  process.stderr.write('Waiting for the containers to serve…\n')
+  const ids = found.map(({ containerId }) => containerId)
+  const deadlineMs = performance.now() + startTimeoutMs
+  do await sleep(startPauseMs)
+  // The addresses are known, so an engine that stops answering only ends the wait.
+  while (
+    performance.now() < deadlineMs &&
+    (await inspect(ids, timeoutMs).then(isComingUp, () => false))
+  )
 }
 
 export const addressesOf = (nodes: readonly { readonly port: number }[]): string =>
@@ -132,6 +167,7 @@ function containerOf(inspection: Inspection): NodeContainer {
     pid: State.Running ? State.Pid : null,
     port: Number(HostConfig.PortBindings?.[clientPort]?.[0]?.HostPort ?? 0),
     network: HostConfig.NetworkMode,
+    isStarting: State.Running && State.Health?.Status === 'starting',
     isConnected: Object.keys(NetworkSettings.Networks ?? {}).length > 0,
     environment: new Map(
       (Config.Env ?? []).map(line => [
