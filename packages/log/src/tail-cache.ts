@@ -42,7 +42,7 @@ const goneBatch: TailBatch = {
 /**
  * The batches just appended, so that followers and consumers at the end of the log read no file. They are copied once,
  * next to each other: readers then take any number of them as one view, and the buffers they came in, which hold
- * whole requests, are given back at once.
+ * whole requests, are freed at once.
  *
  * Invariant: contiguous, and the last one ends at the log's end.
  */

@@ -6,7 +6,7 @@
  */
 
 export interface LinkStream {
-  /** Sends a message. Its pieces must not change from then on; those that were passed on (`markOwned`) are given back. */
+  /** Sends a message. Its pieces must not change from then on; those that `markOwned` has marked are freed. */
   write(message: readonly Uint8Array[]): void
   /** Bytes written and not yet taken by the connection. */
   readonly queuedBytes: number
