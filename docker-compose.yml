@@ -10,6 +10,8 @@ services:
     extends:
       file: deploy/docker-compose.yml
       service: trimaran-1
+    # The image is built here, and is in no registry.
+    pull_policy: never
     # A person reads this log in the terminal.
     environment: &environment
       KAFKA_LOG_FORMAT: text
@@ -17,11 +19,13 @@ services:
     extends:
       file: deploy/docker-compose.yml
       service: trimaran-2
+    pull_policy: never
     environment: *environment
   trimaran-3:
     extends:
       file: deploy/docker-compose.yml
       service: trimaran-3
+    pull_policy: never
     environment: *environment
 
 volumes:

@@ -6,10 +6,11 @@
 #
 # The docker-compose.yml of the repository's root extends these services.
 
+# docker-compose before 1.27 wants to know it.
+version: '3.7'
+
 x-node: &node
   image: trimaran:latest
-  # The image is built here. One of this name in a registry would be somebody else's.
-  pull_policy: never
   restart: 'no'
   stop_grace_period: 20s
   # Healthy is a node that serves clients. The image's own check only asks whether the process lives, for engines that restart
