@@ -41,10 +41,10 @@ export interface Verdict {
 }
 
 /**
- * Every change of the product deals the seeds anew. A bug that one seed in 25 notices gets past this many once in ten
- * million times. A rarer bug needs a scripted test as well.
+ * Every change of the product deals the seeds anew. A bug that one seed in 60 notices gets past this many once in twenty
+ * million times. That leaves room for a poor estimate of how rare a bug is.
  */
-const seedsWithoutTest = 400
+const seedsWithoutTest = 1_000
 /** If a test stands behind the search, a miss only changes the score, and the time is better spent on other bugs. */
 const seedsBeforeTest = 20
 /** A seed of Raft's simulator takes milliseconds, and the rarest bug there needs some hundred. */

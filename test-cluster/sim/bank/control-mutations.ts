@@ -25,7 +25,6 @@ export const controlMutations = {
         'recovering: item.recovering, isActive: () => true,',
       ),
     ],
-    focus: 'failovers',
     test: alterPartitionTest(
       'a fenced or stopping replica does not get into the ISR (KIP-841, B08)',
     ),

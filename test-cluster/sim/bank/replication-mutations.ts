@@ -103,7 +103,6 @@ export const replicationMutations = {
         'return !this.leading || this.claimableEndOffset >= this.log.logEndOffset',
       ),
     ],
-    focus: 'failovers',
     test: fsyncTest(
       'a follower with flush.messages=1 syncs what an earlier process left in the page cache before it claims it',
     ),

@@ -147,7 +147,6 @@ export const transactionMutations = {
         'refuseAll(coordinatorError(errorCode))\n          this.#isWoken = true',
       ),
     ],
-    focus: 'coordinators',
     test: failoverTest('an id goes on after each kind of write has been refused once (KAFKA-5351)'),
   },
   B32: {
