@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { mayImport } from '../layers.ts'
 import { runStage } from '../tiers/run-stage.ts'
 import { filesOf, root, stages } from '../tiers/stages.ts'
@@ -35,6 +35,8 @@ test('pure packages, the simulator and chaos get no second try', () => {
 })
 
 test('a command that fails is counted, and the summary repeats its last words', async () => {
+  const output = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  onTestFinished(() => output.mockRestore())
   const tally = emptyTally()
   const stage = (name, code) => ({ tier: 'test', name, about: '', command: ['node', '-e', code] })
   await runStage(stage('good', '0'), tally)

@@ -51,7 +51,7 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 const purePackages =
   'packages/{common,protocol,raft,log,metadata,controller,coordinator,broker}/test/**/*'
 const cli = 'packages/cli/test/**/*'
-const memory = 'packages/cluster/test/{leaks,idle-replicas}'
+const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const compose = 'test-cluster/chaos/compose'
 const containers = 'test-cluster/chaos/containers'
@@ -96,7 +96,7 @@ export const stages: readonly Stage[] = [
     name: 'packages',
     about: 'the packages with sockets, files and processes',
     files: ['packages/*/test/**/*'],
-    except: [purePackages, cli, memory],
+    except: [purePackages, cli, measuring],
     triesTwice: true,
   },
   {
@@ -122,9 +122,9 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'ci',
-    name: 'memory',
-    about: 'what stopped clusters and idle replicas keep',
-    files: [memory],
+    name: 'measuring',
+    about: 'slow tests of memory and of the event loop',
+    files: [measuring],
     triesTwice: true,
   },
   {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { released } from './support/released.ts'
-import * as main from 'trimaran'
-import * as chaos from 'trimaran/chaos'
-import * as client from 'trimaran/client'
-import * as history from 'trimaran/history'
-import * as perf from 'trimaran/perf'
+import * as main from '@trimaran/cli'
+import * as chaos from '@trimaran/cli/chaos'
+import * as client from '@trimaran/cli/client'
+import * as history from '@trimaran/cli/history'
+import * as perf from '@trimaran/cli/perf'
 
 const modules: Record<string, object> = {
   trimaran: main,

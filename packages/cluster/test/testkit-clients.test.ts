@@ -1,6 +1,6 @@
 import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafka'
 import { Kafka } from 'kafkajs'
-import { type LocalCluster, startCluster } from 'trimaran'
+import { type LocalCluster, startCluster } from '@trimaran/cli'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { silentLog } from '../src/testkit/kafkajs-log.ts'
 

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import { testsFor } from 'trimaran/runner'
+import { testsFor } from '@trimaran/cli/runner'
 import { expect, test } from 'vitest'
 
 const failing = `
   import { Kafka } from 'kafkajs'
-  import { testWith } from 'trimaran/node-test'
+  import { testWith } from '@trimaran/cli/node-test'
   const test = testWith({ nodes: 1 })
   test('passes', { timeout: 20_000 }, async ({ cluster, context }) => {
     context.diagnostic(cluster.nodeIds.length + ' node')

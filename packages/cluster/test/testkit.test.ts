@@ -1,5 +1,5 @@
 import { Kafka } from 'kafkajs'
-import { Cluster, type LocalCluster, startCluster } from 'trimaran'
+import { Cluster, type LocalCluster, startCluster } from '@trimaran/cli'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 
 let cluster: LocalCluster
