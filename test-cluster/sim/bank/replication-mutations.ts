@@ -166,7 +166,7 @@ export const replicationMutations = {
     row: 'B10',
     rule: 'an ISR change whose answer is lost is never asked for again (KAFKA-14144)',
     edits: [isrChanges("    return 'afterPause'\n  }", '    return new Promise(() => {})\n  }')],
-    isBeyondSeeds: true,
+    focus: 'failovers',
     test: managerTest('an ISR change is asked for until a controller answers (B10)'),
   },
   B11: {
