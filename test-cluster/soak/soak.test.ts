@@ -124,7 +124,7 @@ test('a run that must lose and does not is a finding', async () => {
 
 test('npm run soak stops at a rule that the simulator breaks on purpose', async () => {
   const directory = join(scratch, 'bug')
-  const args = ['--for', '1s', '--seed', '1', '--bug', 'doubleVote', '--dir', directory]
+  const args = ['--for', '1s', '--seed', '1', '--bug', 'voteBeforeDurable', '--dir', directory]
   const { code, stdout } = await run(process.execPath, [
     join(import.meta.dirname, 'main.ts'),
     ...args,
