@@ -4,7 +4,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  readdirSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -111,9 +110,9 @@ describe.each([
     writeFileSync(join(directory, 'package.json'), '{ "private": true, "type": "module" }\n')
     const startedMs = performance.now()
     await shell(`${add} ${source}`)
-    const sizeMb = sizeOf(join(directory, 'node_modules')) / 1e6
+    const sizeMb = Number.parseInt(await shell('du -sk node_modules'), 10) / 1000
     measured(`${way}: ${seconds(performance.now() - startedMs)}, ${sizeMb.toFixed(0)} MB`)
-    expect(sizeMb).toBeLessThan(40)
+    expect(sizeMb).toBeLessThan(25)
     expect(await shell('node_modules/.bin/trimaran --version')).toContain(version)
   })
 
@@ -151,9 +150,3 @@ describe.each([
     expect(await shell(`npx tsc --noEmit --strict ${target} ${args}`)).toBe('')
   })
 })
-
-/** Returns the bytes of all files below a directory, without those behind links. */
-const sizeOf = (directory: string): number =>
-  readdirSync(directory, { recursive: true, withFileTypes: true })
-    .filter(entry => entry.isFile())
-    .reduce((bytes, entry) => bytes + statSync(join(entry.parentPath, entry.name)).size, 0)
