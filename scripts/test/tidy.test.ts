@@ -50,7 +50,9 @@ test.each([
   expect(checkIsSource({ path, text })).toHaveLength(problems)
 })
 
-test('a built file is seen once it is tracked, although git ignores its folder', () => {
+const hasGit = spawnSync('git', ['--version']).status === 0
+
+test.runIf(hasGit)('a built file in an ignored folder is seen once it is tracked', () => {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-tracked-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const git = (...args) => spawnSync('git', args, { cwd: directory })
