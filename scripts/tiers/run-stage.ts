@@ -84,7 +84,7 @@ function runTests(stage: TestStage, tally: Tally): void {
     // A list of slow tests would push the results off the screen.
     '--slowTestThreshold=600000',
     ...(stage.sharesModules ? ['--no-isolate'] : []),
-    ...(stage.isSerial ? ['--no-file-parallelism'] : []),
+    ...(stage.workers === undefined ? [] : [`--maxWorkers=${stage.workers}`]),
     ...(stage.triesTwice ? ['--retry=1'] : []),
     ...filesOf(stage),
   ]

@@ -24,8 +24,8 @@ export interface TestStage extends Named {
   readonly except?: readonly string[]
   /** Loads each module once per worker. Loading takes longer than most tests of pure packages, which share no state. */
   readonly sharesModules?: boolean
-  /** One file at a time, for tests that fill the machine. */
-  readonly isSerial?: boolean
+  /** Files at a time, in the place of two: one for tests that fill the machine, more for those that mostly wait. */
+  readonly workers?: number
   /**
    * For tests with real processes and sockets, which fail if the machine stands still for a second. A second try could
    * only hide a fault of a pure package, and whatever judges whether a record was lost never gets one.
@@ -53,6 +53,7 @@ const purePackages =
 const cli = 'packages/cli/test/**/*'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
+const everyFault = 'test-cluster/chaos/{faults,verb}'
 const compose = 'test-cluster/chaos/compose'
 const containers = 'test-cluster/chaos/containers'
 const kafkajs = compat('kafkajs')
@@ -97,6 +98,7 @@ export const stages: readonly Stage[] = [
     about: 'the packages with sockets, files and processes',
     files: ['packages/*/test/**/*'],
     except: [purePackages, cli, measuring],
+    workers: 3,
     triesTwice: true,
   },
   {
@@ -154,21 +156,14 @@ export const stages: readonly Stage[] = [
     except: [kafkajs, apacheTools, images, streams, wire],
     triesTwice: true,
   },
-  {
-    tier: 'ci',
-    name: 'chaos',
-    about: 'processes under every fault',
-    files: ['test-cluster/chaos/*'],
-    except: [leaderKill, compose, containers],
-  },
+  { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
+  // These two share a stage because each keeps only one core busy.
   {
     tier: 'ci',
     name: 'install',
-    about: 'the ways to install, and what earlier releases left',
-    files: [install],
-    triesTwice: true,
+    about: 'the ways to install, earlier releases, and the compose file',
+    files: [install, compose],
   },
-  { tier: 'ci', name: 'compose', about: "the README's three steps", files: [compose] },
 
   {
     tier: 'campaign',
@@ -184,8 +179,15 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'more-chaos',
+    about: 'groups, reassignments, voters and kcat under faults',
+    files: ['test-cluster/chaos/*'],
+    except: [leaderKill, everyFault, compose, containers],
+  },
+  {
+    tier: 'campaign',
     name: 'old-clients',
-    about: "Apache's Java clients back to 2.8, beside the others",
+    about: "every client, Apache's back to 2.8",
     files: [compat('clients')],
     triesTwice: true,
   },
@@ -194,7 +196,7 @@ export const stages: readonly Stage[] = [
     name: 'apache-tools',
     about: "Apache's own tools",
     files: [apacheTools],
-    isSerial: true,
+    workers: 1,
     triesTwice: true,
   },
   {
@@ -208,7 +210,7 @@ export const stages: readonly Stage[] = [
     name: 'images',
     about: 'published compose files, and testcontainers',
     files: [images],
-    isSerial: true,
+    workers: 1,
     triesTwice: true,
   },
   {
@@ -222,7 +224,6 @@ export const stages: readonly Stage[] = [
     name: 'installs',
     about: 'everything after every way to install',
     files: [install],
-    triesTwice: true,
   },
   {
     tier: 'campaign',

@@ -132,7 +132,7 @@ describe.skipIf(!anyToolchain)('clients of other languages', { timeout }, () => 
     expect(rows.filter(row => !written.includes(row))).toEqual([])
   })
 
-  // The old clients have rows, too, and CI does not run them.
+  // CI runs only some of the clients.
   if (isCiTier) return
 
   test('are all that this page lists', async ({ skip }) => {

@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { apacheVersions, copyJars, javaArguments } from '../../support/java.ts'
 import { installed, runOk } from '../../support/run.ts'
+import { isCiTier } from '../../support/tier.ts'
 
 /** One client: a command whose next argument is the bootstrap servers. */
 export interface Program {
@@ -23,7 +24,8 @@ const buildTimeoutMs = 600_000
 /** The programs of each test: folders of Go and files of Python by the id of their client, and releases of Java. */
 const suites = {
   steps: {
-    go: { 'franz-go': 'franz-go', 'kafka-go': 'kafka-go', sarama: 'sarama' },
+    // A bare machine compiles each client of Go for half a minute, so CI has one.
+    go: { 'franz-go': 'franz-go', ...(!isCiTier && { 'kafka-go': 'kafka-go', sarama: 'sarama' }) },
     python: { confluent: 'confluent', 'kafka-python': 'kafka_python' },
     java: apacheVersions,
   },
