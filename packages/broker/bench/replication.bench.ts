@@ -1,6 +1,13 @@
 import { closeSync, ftruncateSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { must, Prng, type BrokerEpoch, type BrokerId, type TopicId } from '@trimaran/common'
+import {
+  must,
+  Prng,
+  type BrokerEpoch,
+  type BrokerId,
+  type TopicId,
+  writeThrough,
+} from '@trimaran/common'
 import type { Contest, Lab, Measure } from '@trimaran/common/testing/measure'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, unwritten } from '@trimaran/log/testing'
@@ -51,7 +58,7 @@ class Trio {
     const { clock, disk } = lab
     const logEvent = (): void => {}
     const logs = LogDirectory.open({
-      disk,
+      disk: writeThrough(disk),
       directory: join(lab.directory, `${name}${brokerId}`),
       clock,
       logEvent,

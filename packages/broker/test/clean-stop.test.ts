@@ -1,4 +1,4 @@
-import { Prng } from '@trimaran/common'
+import { Prng, writeThrough } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
@@ -11,7 +11,7 @@ const clock = new SimClock()
 
 const open = (): LogDirectory =>
   LogDirectory.open({
-    disk,
+    disk: writeThrough(disk),
     directory: 'logs',
     clock,
     logEvent: () => {},

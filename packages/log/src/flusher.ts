@@ -99,7 +99,7 @@ export class Flusher {
         if (this.#needsSync(segment, target)) await this.#sync(segment)
       }
       if (this.#isAbandoned) return
-      if (this.writeEpochs()) await this.#context.disk.settled?.(this.#segments.directory)
+      if (this.writeEpochs()) await this.#context.disk.settled(this.#segments.directory)
       if (this.#isAbandoned) return
       this.#recoveryPoint = Math.max(this.#recoveryPoint, flush.end)
       this.#unflushedSinceMs = this.#recoveryPoint < this.#logEndOffset ? startedMs : null
@@ -132,25 +132,25 @@ export class Flusher {
   writeEpochs(): boolean {
     if (!this.#epochs.isDirty) return false
     const path = `${this.#segments.directory}/${epochsFileName}`
-    this.#context.disk.writeFileAtomic(path, formatEpochs(this.#epochs.starts))
+    this.#context.disk.replaceFile(path, formatEpochs(this.#epochs.starts))
     this.#epochs.written()
     return true
   }
 
-  /** Makes the names of the log's files durable, which takes a sync of their directory. */
+  /** Queues the syncs that make the names of the log's files durable before any later change of the log is written. */
   syncNames(): void {
     const { disk } = this.#context
     const { directory } = this.#segments
     if (this.#isNew) {
       const metadata = disk.open(`${directory}/${metadataFileName}`)
-      metadata.syncNow()
+      metadata.queueSync()
       metadata.close()
-      disk.syncDirectory(parentOf(directory))
-      disk.inOrder?.(directory)
+      disk.queueDirectorySync(parentOf(directory))
+      disk.inOrder(directory)
       this.#isNew = false
     }
     if (this.#isDirectoryDirty) {
-      disk.syncDirectory(directory)
+      disk.queueDirectorySync(directory)
       this.#isDirectoryDirty = false
     }
   }

@@ -109,5 +109,5 @@ function cutCaches(state: LogState, endOffset: Offset): void {
   // Recovery trusts the file of epochs and the checkpoints, so both are corrected before the next append.
   state.flusher.writeEpochs()
   context.events.recoveryPointFell(state.log)
-  context.disk.inOrder?.(segments.directory)
+  context.disk.inOrder(segments.directory)
 }

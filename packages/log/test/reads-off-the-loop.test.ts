@@ -139,9 +139,9 @@ test('compaction is planned and done off the loop', async () => {
 })
 
 test('a step of compaction ends only when the disk has done what it asked for', async () => {
-  const { log, disk } = await filled({ config: { cleanupCompact: true } })
+  const { log, bench } = await filled({ config: { cleanupCompact: true } })
   const { promise: writing, resolve: endWrite } = Promise.withResolvers<void>()
-  Object.assign(disk, { settled: () => writing })
+  Object.assign(bench.servingDisk, { settled: () => writing })
   const pass = must(log.startCompaction(50, firstMs), 'the whole log is dirty')
   let hasEnded = false
   const step = pass.stepAsync().then(() => (hasEnded = true))

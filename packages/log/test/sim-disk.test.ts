@@ -1,12 +1,21 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { diskSuite, SimDisk } from '../src/testing/index.ts'
+import { type CrashMode, diskSuite, SimDisk } from '../src/testing/index.ts'
 import { errorWith } from './support.ts'
 
 const make = (seed = 1): SimDisk => new SimDisk({ random: new Prng(seed) })
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
 
-for (const check of diskSuite(make)) {
+function underTest() {
+  const disk = make()
+  const after = (mode: CrashMode) => () => {
+    disk.crash(mode)
+    return disk
+  }
+  return { disk, kill: after('process'), cutPower: after('lose-all') }
+}
+
+for (const check of diskSuite(underTest)) {
   test(`the simulated disk: ${check.name}`, async () => {
     await expect(check.run()).resolves.toBeUndefined()
   })

@@ -1,4 +1,11 @@
-import { type ClusterErrorCode, must, type Offset, Prng } from '@trimaran/common'
+import {
+  type ClusterErrorCode,
+  must,
+  type Offset,
+  Prng,
+  type ServingDisk,
+  writeThrough,
+} from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   type BatchHeader,
@@ -80,6 +87,8 @@ export class Bench {
   readonly warmBytes: number | undefined
   readonly indexBytesMax: number | undefined
   directory!: LogDirectory
+  /** `disk` as the open directory sees it. */
+  servingDisk!: ServingDisk
 
   constructor(options: BenchOptions = {}) {
     this.warmBytes = options.warmBytes
@@ -91,8 +100,9 @@ export class Bench {
 
   open(): void {
     this.clock.forgetWakes()
+    this.servingDisk = writeThrough(this.disk)
     this.directory = LogDirectory.open({
-      disk: this.disk,
+      disk: this.servingDisk,
       directory: 'data',
       clock: this.clock,
       configFor: () => this.config,

@@ -177,7 +177,7 @@ export class NodeHost {
 
   /** Returns the size of the data disk and how full it is; null if that is unknown. */
   async volume(): Promise<VolumeSize | null> {
-    return (await this.#storage.disk.volume?.()) ?? null
+    return this.#storage.disk.volume()
   }
 
   start(voters: readonly VoterAddress[]): ClusterNode {

@@ -14,9 +14,9 @@ import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
 import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
-import { presentDisk } from './node/former-disk.ts'
-import { GuardedDisk } from './node/guarded-disk.ts'
-import { type WriteBehindDisk, writeBehindDiskFor } from './write-behind/write-behind-disk.ts'
+import { stackDisk } from './node/disk-stack.ts'
+import type { GuardedDisk } from './node/guarded-disk.ts'
+import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
 import { describeQuorum, nodeStatus, type NodeStatus } from './node/node-status.ts'
@@ -76,15 +76,15 @@ export class ClusterNode {
     this.#failStop = new FailStop(options, () => this.#haltParts())
     const { clock, logEvent } = this.#failStop
     this.#ports = { clock, random, logEvent }
-    const disk = presentDisk(options.disk)
-    this.#writeBehindDisk = writeBehindDiskFor(disk, {
+    const { guarded, writeBehind } = stackDisk(options.disk, {
       clock,
       logEvent,
       metrics: this.metrics,
       root: config.logDirectory,
       failed: this.#diskFailed,
     })
-    this.#disk = new GuardedDisk(this.#writeBehindDisk ?? disk, this.#diskFailed)
+    this.#disk = guarded
+    this.#writeBehindDisk = writeBehind
     const settings = new Settings(config.properties)
     this.#addresses = new AddressBook(config, options.links)
     this.raft = this.#makeRaft(settings)

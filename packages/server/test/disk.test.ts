@@ -1,8 +1,16 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { ClusterError, type Disk } from '@trimaran/common'
-import { diskSuite } from '@trimaran/log/testing'
+import { type AsyncDisk, ClusterError, Prng, writeThrough } from '@trimaran/common'
+import {
+  type CrashMode,
+  diskSuite,
+  type DiskUnderTest,
+  servingDiskSuite,
+  SimDisk,
+} from '@trimaran/log/testing'
+import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
+import { servingDiskOf } from '../src/node/former-disk.ts'
 import { GuardedDisk } from '../src/node/guarded-disk.ts'
 import { WriteBehindDisk } from '../src/write-behind/write-behind-disk.ts'
 import { MemoryDisk } from '../src/ports/memory-disk.ts'
@@ -10,40 +18,115 @@ import { NodeDisk } from '../src/ports/node-disk.ts'
 import { errorWith } from './support/errors.ts'
 import { scratchDirectory } from './support/scratch.ts'
 
-const writeBehindDisks: WriteBehindDisk[] = []
-
-function writeBehindDisk(disk: NodeDisk): WriteBehindDisk {
-  const late = new WriteBehindDisk({
-    disk,
-    root: '',
-    failed: error => {
-      throw error
-    },
-  })
-  late.startWriteBehind()
-  writeBehindDisks.push(late)
-  return late
-}
-
 const scratch = scratchDirectory()
 const newRoot = (): string => fs.mkdtempSync(join(scratch, 'disk-'))
 
-const kinds: readonly (readonly [name: string, make: () => Disk])[] = [
-  ['the file system', () => new NodeDisk(newRoot())],
-  ['the disk in memory', () => new MemoryDisk()],
-  ['a guarded disk', () => new GuardedDisk(new MemoryDisk(), () => {})],
-  ['a late disk', () => writeBehindDisk(new NodeDisk(newRoot()))],
-]
-describe.each(kinds)('%s', (_name, make) => {
-  test.each(diskSuite(make))('$name', async ({ run }) => {
-    await expect(run()).resolves.toBeUndefined()
-    await Promise.all(writeBehindDisks.map(disk => disk.settled()))
+const inMemory = () => ({ disk: new MemoryDisk() })
+
+function onFiles(): DiskUnderTest<AsyncDisk> {
+  const root = newRoot()
+  return { disk: new NodeDisk(root), kill: () => new NodeDisk(root) }
+}
+
+function faulty(): DiskUnderTest<AsyncDisk> {
+  const root = newRoot()
+  const disk = new FaultyDisk(new NodeDisk(root), root, new DiskTrouble(new Prng(1)))
+  const kill = () => new NodeDisk(root)
+  const cutPower = () => {
+    disk.unsynced.cutPower(new Prng(1))
+    return kill()
+  }
+  return { disk, kill, cutPower }
+}
+
+function simulated(): DiskUnderTest<AsyncDisk> {
+  const later = (complete: () => void) => void setImmediate(complete)
+  const disk = new SimDisk({ random: new Prng(1), afterSync: later, afterWork: later })
+  // The suite also reads on the event loop, which a node that serves must not.
+  disk.mayWait = () => {}
+  const after = (mode: CrashMode) => () => {
+    disk.crash(mode)
+    return disk
+  }
+  return { disk, kill: after('process'), cutPower: after('lose-all') }
+}
+
+const unsettled: WriteBehindDisk[] = []
+
+function writeBehind(disk: AsyncDisk): WriteBehindDisk {
+  const failed = (error: unknown): never => {
+    throw error
+  }
+  const serving = new WriteBehindDisk({ disk, root: '', failed })
+  serving.startWriteBehind()
+  unsettled.push(serving)
+  return serving
+}
+
+const guarded = disk => new GuardedDisk(writeBehind(disk), () => {})
+
+/** Returns the disk as a user could write it for 0.1.0: without the optional methods, and in the spelling of then. */
+function released(diskOrFile, isAsync: boolean) {
+  const left = /^(pageCacheId|modifiedAtMs|modifiedAtMsAsync|volume|readFileAsync)$/
+  const required = /^(read|syncDirectory)Async$/
+  const wrap = file => (file instanceof Promise ? file.then(wrap) : released(file, isAsync))
+  const copy = {}
+  for (const key of Object.getOwnPropertyNames(Object.getPrototypeOf(diskOrFile))) {
+    if (left.test(key) || (!isAsync && key.endsWith('Async') && !required.test(key))) continue
+    const call = (...args) =>
+      (key.startsWith('open') ? wrap : same => same)(diskOrFile[key](...args))
+    const get = () => (typeof diskOrFile[key] === 'function' ? call : diskOrFile[key])
+    Object.defineProperty(copy, key.replace(/Async$/, 'Later'), { get })
+  }
+  return copy
+}
+
+const adopted = (isAsync: boolean) => disk => servingDiskOf(released(disk, isAsync), writeBehind)
+
+const serving = (make, wrap) =>
+  servingDiskSuite(() => {
+    const below = make()
+    return { ...below, disk: wrap(below.disk) }
   })
+
+describe.each([
+  ['the file system', diskSuite(onFiles)],
+  ['the disk in memory', diskSuite(inMemory)],
+  ['a faulty disk with no fault switched on', diskSuite(faulty)],
+  ['write-through in memory', serving(inMemory, writeThrough)],
+  ['write-through on a simulated disk', serving(simulated, writeThrough)],
+  ['write-behind on the file system', serving(onFiles, writeBehind)],
+  ['write-behind on a simulated disk', serving(simulated, writeBehind)],
+  ['a guarded disk', serving(simulated, guarded)],
+  ['the least disk of 0.1.0', serving(simulated, adopted(false))],
+  ['the least asynchronous disk of 0.1.0', serving(simulated, adopted(true))],
+])('%s', (_name, checks) => {
+  test.each(checks)('$name', async ({ run }) => {
+    await expect(run()).resolves.toBeUndefined()
+    await Promise.all(unsettled.splice(0).map(disk => disk.settled()))
+  })
+})
+
+test("a user's disk that writes behind by itself is still waited for", async () => {
+  const written = Promise.resolve()
+  const calls: string[] = []
+  const disk = servingDiskOf(
+    {
+      open: () => ({ written }),
+      inOrder: path => calls.push(`inOrder ${path}`),
+      settled: async path => calls.push(`settled ${path}`),
+    },
+    writeBehind,
+  )
+  expect(disk.open('a').written).toBe(written)
+  disk.inOrder('x')
+  await disk.settled('x')
+  expect(calls).toEqual(['inOrder x', 'settled x'])
 })
 
 test('the disk of a halted node refuses further calls', async () => {
   const medium = new MemoryDisk()
-  const disk = new GuardedDisk(medium, () => {})
+  const disk = new GuardedDisk(writeThrough(medium), () => {})
   const file = disk.open('log', { create: true })
   file.append([Buffer.from('before')])
   disk.halt()
@@ -67,14 +150,16 @@ test('a copy of a file is not taken for the file that the page cache has', () =>
 })
 
 test('the disk tells when a file was written last', () => {
-  const disk = new GuardedDisk(new NodeDisk(newRoot()), () => {})
-  disk.writeFileAtomic('a', Buffer.from('one'))
+  const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), () => {})
+  disk.replaceFile('a', Buffer.from('one'))
   expect(Math.abs((disk.modifiedAtMs('a') ?? 0) - Date.now())).toBeLessThan(60_000)
 })
 
 test('a failed write is reported as a failure of the disk, a missing file is not', () => {
   const failures: string[] = []
-  const disk = new GuardedDisk(new NodeDisk(newRoot()), error => failures.push(error.code))
+  const disk = new GuardedDisk(writeThrough(new NodeDisk(newRoot())), error =>
+    failures.push(error.code),
+  )
   expect(() => disk.readFile('not-there')).toThrow(ClusterError)
   expect(() => disk.open('not-there')).toThrow(ClusterError)
   expect(failures).toEqual([])

@@ -1,9 +1,8 @@
 import * as fs from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { afterEach, describe, expect, test } from 'vitest'
-import { type Disk, Prng } from '@trimaran/common'
-import { diskSuite } from '@trimaran/log/testing'
+import { afterEach, expect, test } from 'vitest'
+import { Prng } from '@trimaran/common'
 import { loadConfig } from '../src/config/server-config.ts'
 import { DiskTrouble, FaultyDisk } from '../src/faults/faulty-disk.ts'
 import { FaultyQuorumStore } from '../src/faults/faulty-quorum-store.ts'
@@ -24,12 +23,6 @@ function faulty(seed = 1): { disk: FaultyDisk; trouble: DiskTrouble; root: strin
   const trouble = new DiskTrouble(new Prng(seed))
   return { disk: new FaultyDisk(new NodeDisk(root), root, trouble), trouble, root }
 }
-
-describe('a faulty disk with no fault switched on', () => {
-  test.each(diskSuite(() => faulty().disk as Disk))('$name', async ({ run }) => {
-    await expect(run()).resolves.toBeUndefined()
-  })
-})
 
 const seeds = Array.from({ length: 40 }, (_, at) => at + 1)
 

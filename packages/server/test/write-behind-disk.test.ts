@@ -1,4 +1,11 @@
-import { must, Prng, type Disk, type DiskFile } from '@trimaran/common'
+import {
+  must,
+  Prng,
+  type DiskCalls,
+  type ServingDisk,
+  type ServingFile,
+  writeThrough,
+} from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
@@ -28,7 +35,7 @@ function slowDisk(seed: number) {
   return { random, disk, late, failures, answerOne, waiting }
 }
 
-function contentOf(disk: Disk): Record<string, string> {
+function contentOf(disk: DiskCalls): Record<string, string> {
   const content: Record<string, string> = {}
   const visit = (directory: string): void => {
     for (const name of disk.list(directory)) {
@@ -44,8 +51,8 @@ function contentOf(disk: Disk): Record<string, string> {
 /** One step of what logs do, the same on both disks. */
 function step(
   random: Prng,
-  disks: readonly Disk[],
-  open: Map<string, DiskFile[]>,
+  disks: readonly ServingDisk[],
+  open: Map<string, ServingFile[]>,
   changed = (): void => {},
 ): void {
   const directory = directories[random.between(0, 2)] ?? ''
@@ -54,7 +61,7 @@ function step(
   const text = Buffer.from(String(random.between(0, 99_999)))
   const kind = random.between(0, 12)
   const isThere = disks[0]?.exists(path) === true
-  const each = (work: (disk: Disk) => void): void => {
+  const each = (work: (disk: ServingDisk) => void): void => {
     disks.forEach(disk => work(disk))
     changed()
   }
@@ -75,7 +82,7 @@ function step(
   } else if (kind === 7 && isThere && path !== other && !open.has(path) && !open.has(other)) {
     each(disk => disk.rename(path, other))
   } else if (kind === 8 && isThere && !open.has(path)) each(disk => disk.removeFile(path))
-  else if (kind === 9) each(disk => disk.writeFileAtomic(`${directory}/epochs.txt`, text))
+  else if (kind === 9) each(disk => disk.replaceFile(`${directory}/epochs.txt`, text))
   else if (kind === 12 && disks[0]?.exists(`${directory}/epochs.txt`) === true) {
     // Renames the file twice in a row, perhaps before its content is written, as happens to retired segments.
     each(disk => disk.rename(`${directory}/epochs.txt`, `${directory}/old.txt`))
@@ -85,7 +92,7 @@ function step(
       file?.append([Buffer.from('+')])
       file?.close()
     }
-  } else if (kind === 10) each(disk => disk.writeFileAtomic(`${root}/checkpoint.txt`, text))
+  } else if (kind === 10) each(disk => disk.replaceFile(`${root}/checkpoint.txt`, text))
   else if (kind === 11 && [...open.keys()].every(name => !name.startsWith(directory))) {
     const retired = `${directory}-${text}delete`
     each(disk => {
@@ -101,10 +108,10 @@ describe('a late disk', () => {
     async seed => {
       const { random, disk, late, failures, answerOne } = slowDisk(seed)
       const plain = new SimDisk({ random: new Prng(seed) })
-      const disks = [late, plain]
+      const disks = [late, writeThrough(plain)]
       for (const directory of directories) for (const each of disks) each.makeDirectory(directory)
       late.startWriteBehind()
-      const open = new Map<string, DiskFile[]>()
+      const open = new Map<string, ServingFile[]>()
       const reads: Promise<void>[] = []
       for (let steps = 0; steps < 120; steps++) {
         disk.offLoop(() => step(random, disks, open))
@@ -134,9 +141,9 @@ describe('a late disk', () => {
       const { random, disk, late, answerOne } = slowDisk(seed)
       for (const directory of directories) late.makeDirectory(directory)
       late.startWriteBehind()
-      const open = new Map<string, DiskFile[]>()
+      const open = new Map<string, ServingFile[]>()
       const seen = new Map(directories.map(directory => [directory, new Set<string>()]))
-      const look = (of: Disk, directory: string): string =>
+      const look = (of: DiskCalls, directory: string): string =>
         JSON.stringify(
           Object.entries(disk.offLoop(() => contentOf(of))).filter(([path]) =>
             path.startsWith(`${directory}/`),
@@ -163,7 +170,7 @@ describe('a late disk', () => {
     disk.open('logs/a-0/0.log', { create: true }).close()
     late.startWriteBehind()
     // This keeps the disk busy, so that the directory moves later.
-    late.syncDirectory('logs/a-0')
+    late.queueDirectorySync('logs/a-0')
     late.rename('logs/a-0', 'logs/a-0-delete')
     expect(late.exists('logs/a-0/0.log')).toBe(false)
     expect(late.list('logs/a-0')).toEqual([])
@@ -203,7 +210,7 @@ describe('a late disk', () => {
     file.append([Buffer.from('x')])
     let isWritten = false
     void file.written?.then(() => (isWritten = true))
-    late.writeFileAtomic(`${root}/a`, Buffer.from('y'))
+    late.replaceFile(`${root}/a`, Buffer.from('y'))
     while (await answerOne());
     expect(failures).toMatchObject([{ code: 'DISK_FULL' }])
     expect(isWritten).toBe(false)
@@ -216,7 +223,7 @@ describe('checkpoints on a late disk', () => {
   const config = { ...defaultLogConfig, cleanupCompact: true }
   const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0 }
   const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
-  const open = (disk: Disk) =>
+  const open = (disk: ServingDisk) =>
     LogDirectory.open({
       disk,
       directory: root,
@@ -234,14 +241,14 @@ describe('checkpoints on a late disk', () => {
       late.startWriteBehind()
       // The next checkpoint waits for this work in another directory.
       late.makeDirectory('logs/b-0')
-      for (let count = 0; count < 20; count++) late.syncDirectory('logs/b-0')
+      for (let count = 0; count < 20; count++) late.queueDirectorySync('logs/b-0')
       logs.delete(identity.topicId, 0)
       logs.checkpointHighWatermarks([])
       const log = logs.create({ ...identity, config })
       log.appendAsLeader(encodeBatch({ records }), 0)
       while (log.writtenEndOffset === 0) await answerOne()
       disk.crash('process')
-      expect(open(disk).highWatermark('a', 0)).toBe(0)
+      expect(open(writeThrough(disk)).highWatermark('a', 0)).toBe(0)
     }
   })
 
@@ -259,7 +266,7 @@ describe('checkpoints on a late disk', () => {
       while (!disk.exists(`${root}/cleaner-offset-checkpoint`)) await answerOne()
       // Recovery takes a short segment below the checkpoint for a compacted one, and not for one that lost its end.
       disk.crash('process')
-      const recovered = open(disk).log(identity.topicId, 0)
+      const recovered = open(writeThrough(disk)).log(identity.topicId, 0)
       expect(recovered?.logEndOffset).toBe(3)
       expect(recovered?.sizeBytes).toBe(log.sizeBytes)
     }
@@ -277,12 +284,12 @@ test('nothing keeps the unfinished work of a failed disk in memory', async () =>
 test('the time of a file is asked for after the rename that gives it its name', async () => {
   const { disk, late, answerOne } = slowDisk(1)
   late.makeDirectory('logs/a-0')
-  late.writeFileAtomic('logs/a-0/old.log', new Uint8Array(1))
+  late.replaceFile('logs/a-0/old.log', new Uint8Array(1))
   Object.assign(disk, {
     modifiedAtMsAsync: (path: string) => Promise.resolve(disk.exists(path) ? 7 : null),
   })
   late.startWriteBehind()
-  late.writeFileAtomic('logs/a-0/earlier.log', new Uint8Array(1))
+  late.replaceFile('logs/a-0/earlier.log', new Uint8Array(1))
   late.rename('logs/a-0/old.log', 'logs/a-0/new.log')
   const modifiedAtMs = late.modifiedAtMsAsync('logs/a-0/new.log')
   while (await answerOne());

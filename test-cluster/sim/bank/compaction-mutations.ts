@@ -35,7 +35,7 @@ export const compactionMutations = {
   remainsNotSynced: {
     row: null,
     rule: 'a compacted segment takes the place of others before it is durable',
-    edits: [compaction('      cleaned.file.syncNow()\n', '')],
+    edits: [compaction('      cleaned.file.queueSync()\n', '')],
   },
   swapForgotten: {
     row: null,

@@ -115,7 +115,7 @@ export const logMutations = {
     rule: 'checkpoints are written without an fsync (KAFKA-15046)',
     edits: [
       checkpoints(
-        'this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()))',
+        'this.#disk.replaceFile(this.#path, formatOffsets(this.#entries()))',
         'const file = this.#disk.open(this.#path, { create: true })\n    file.truncate(0)\n    file.append([formatOffsets(this.#entries())])\n    file.close()',
       ),
     ],

@@ -1,4 +1,4 @@
-import { Prng } from '@trimaran/common'
+import { Prng, writeThrough } from '@trimaran/common'
 import { LogDirectory } from '@trimaran/log'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
@@ -17,7 +17,7 @@ function open() {
   })
   const config = { ...defaultLogConfig, flushMessages: 1 }
   const directory = LogDirectory.open({
-    disk,
+    disk: writeThrough(disk),
     directory: 'logs',
     clock: new SimClock(),
     logEvent: () => {},

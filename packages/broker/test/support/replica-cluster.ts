@@ -56,7 +56,7 @@ class ClusterNode {
     const logEvent: LogEvent = (_level, phrase) => this.phrases.push(phrase)
     const configFor = () => defaultLogConfig
     this.logs = LogDirectory.open({
-      disk: this.disk,
+      disk: this.disk.serving(),
       directory: 'data',
       clock,
       logEvent,

@@ -1,4 +1,4 @@
-import type { AsyncFile } from '@trimaran/common'
+import { type ServingDisk, writeThrough } from '@trimaran/common'
 import { SimDisk } from '@trimaran/log/testing'
 
 /** A simulated disk whose writes or fsyncs take as long as a test wants. */
@@ -15,9 +15,14 @@ export class SlowDisk extends SimDisk {
     }
   }
 
-  override open(...args: Parameters<SimDisk['open']>): AsyncFile {
+  /** Returns the disk as a log directory takes it. */
+  serving(): ServingDisk {
+    const disk = writeThrough(this)
     const get = () => this.#held.get('writes') ?? null
-    return Object.defineProperty(super.open(...args), 'written', { get })
+    return {
+      ...disk,
+      open: (...args) => Object.defineProperty(disk.open(...args), 'written', { get }),
+    }
   }
 
   override afterSync(complete: () => void): void {

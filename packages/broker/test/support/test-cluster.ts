@@ -1,4 +1,11 @@
-import { type BrokerId, ClusterError, type LogEvent, must, Prng } from '@trimaran/common'
+import {
+  type BrokerId,
+  ClusterError,
+  type LogEvent,
+  must,
+  Prng,
+  writeThrough,
+} from '@trimaran/common'
 import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
@@ -131,7 +138,7 @@ export class TestCluster {
       },
     )
     const logs = LogDirectory.open({
-      disk: new SimDisk({ random: new Prng(nodeId) }),
+      disk: writeThrough(new SimDisk({ random: new Prng(nodeId) })),
       directory: 'data',
       clock,
       configFor: name => topicReplicaConfig(controller.image, config, nodeId, name).log,

@@ -140,7 +140,7 @@ export class Compaction implements CompactionPass {
     let next = this.#goOn({ value: undefined })
     while (typeof next !== 'boolean') next = this.#goOn(await outcomeAsync(next))
     // On a slow disk the copies would otherwise pile up in memory, and the appends of the log would wait behind them.
-    await context.disk.settled?.(segments.directory)
+    await context.disk.settled(segments.directory)
     return next
   }
 
@@ -205,7 +205,7 @@ export class Compaction implements CompactionPass {
     // one that compaction has shortened. So they must be durable, which they nearly always are already.
     const last = segments.all.indexOf(sources.at(-1) as Segment)
     if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
-      for (const source of sources) source.file.syncNow()
+      for (const source of sources) source.file.queueSync()
     }
     segments.replace(sources, cleaned, atEnd)
     state.tail?.clear()
@@ -282,7 +282,7 @@ export class Compaction implements CompactionPass {
         const epoch = Math.max(last.partitionLeaderEpoch, epochs.epochAt(lastOffset))
         append([closingBatch(lastOffset, epoch, last.maxTimestampMs)])
       }
-      cleaned.file.syncNow()
+      cleaned.file.queueSync()
       isWhole = true
     } finally {
       if (!isWhole) segments.discard(cleaned)

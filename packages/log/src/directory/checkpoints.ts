@@ -3,7 +3,7 @@ import type { EpochStart } from '../leader-epochs.ts'
 
 /**
  * An entry of Kafka's text checkpoints: a version line "0", a count, then one entry a line. They are written whole,
- * through `writeFileAtomic`, and a damaged one is ignored as a whole.
+ * through `replaceFile`, and a damaged one is ignored as a whole.
  */
 export interface CheckpointEntry {
   readonly topicName: string

@@ -1,7 +1,7 @@
 import {
   type Clock,
   ClusterError,
-  type Disk,
+  type ServingDisk,
   type LogEvent,
   type Offset,
   Slots,
@@ -32,7 +32,7 @@ const tailBytesMax = 64 * 1024 * 1024
 const nameSyncsAtOnce = 4
 
 export interface LogDirectoryOptions {
-  readonly disk: Disk
+  readonly disk: ServingDisk
   readonly directory: string
   readonly clock: Clock
   readonly logEvent: LogEvent
@@ -78,7 +78,7 @@ interface DirectoryEvents {
 
 /** What all logs of one data directory share: its ports, its budgets and its health. */
 export class LogContext {
-  readonly disk: Disk
+  readonly disk: ServingDisk
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly events: DirectoryEvents

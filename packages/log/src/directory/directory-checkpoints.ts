@@ -1,4 +1,4 @@
-import type { Disk, LogEvent, Offset } from '@trimaran/common'
+import type { ServingDisk, LogEvent, Offset } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type CheckpointEntry, formatOffsets, parseOffsets } from './checkpoints.ts'
@@ -12,7 +12,7 @@ import {
 
 /** One checkpoint file with an offset per partition, and its content in memory. */
 class OffsetsFile {
-  readonly #disk: Disk
+  readonly #disk: ServingDisk
   readonly #path: string
   /** The keys are "topic partition", as in the file. */
   #offsets = new Map<string, Offset>()
@@ -22,7 +22,7 @@ class OffsetsFile {
   /** The partitions that each write under way removes. The file names them until the disk has done that write. */
   readonly #deletionsUnderWay = new Set<ReadonlySet<string>>()
 
-  constructor(disk: Disk, path: string, logEvent: LogEvent) {
+  constructor(disk: ServingDisk, path: string, logEvent: LogEvent) {
     this.#disk = disk
     this.#path = path
     if (!disk.exists(path)) return
@@ -58,19 +58,17 @@ class OffsetsFile {
   write(): void {
     if (!this.#isDirty) return
     // Recovery trusts a checkpoint, so it must not overtake the compaction or the deletion that it tells of.
-    this.#disk.inOrder?.(this.#path)
-    this.#disk.writeFileAtomic(this.#path, formatOffsets(this.#entries()))
+    this.#disk.inOrder(this.#path)
+    this.#disk.replaceFile(this.#path, formatOffsets(this.#entries()))
     this.#isDirty = false
     const keys = this.#deletedKeys
     if (keys.size === 0) return
     this.#deletedKeys = new Set()
-    const settled = this.#disk.settled?.(this.#path)
-    if (settled === undefined) return
     this.#deletionsUnderWay.add(keys)
-    void settled.then(() => this.#deletionsUnderWay.delete(keys))
+    void this.#disk.settled(this.#path).then(() => this.#deletionsUnderWay.delete(keys))
   }
 
-  /** Removes a partition from the file, durably. Returns whether the file on the disk may still name it. */
+  /** Queues a write of the file without a partition. Returns whether the file on the disk may still name it. */
   deleteDurably(topicName: string, partition: number): boolean {
     this.delete(topicName, partition)
     const key = keyOf(topicName, partition)
@@ -99,7 +97,7 @@ export class DirectoryCheckpoints {
   readonly #logStartOffsets: OffsetsFile
   readonly #firstDirtyOffsets: OffsetsFile
 
-  constructor(disk: Disk, directory: string, logEvent: LogEvent) {
+  constructor(disk: ServingDisk, directory: string, logEvent: LogEvent) {
     const file = (name: string): OffsetsFile =>
       new OffsetsFile(disk, `${directory}/${name}`, logEvent)
     this.#recoveryPoints = file(recoveryPointsFileName)

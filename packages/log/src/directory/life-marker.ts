@@ -1,4 +1,4 @@
-import { type BrokerEpoch, ClusterError, type Disk } from '@trimaran/common'
+import { type BrokerEpoch, ClusterError, type ServingDisk } from '@trimaran/common'
 import { bytesOf, textOf } from './checkpoints.ts'
 import { lifeFileName } from './file-names.ts'
 
@@ -9,13 +9,13 @@ import { lifeFileName } from './file-names.ts'
  *
  * The file is never synced, because it is of use only as long as the page cache is there.
  */
-export function writeLife(disk: Disk, directory: string, brokerEpoch: BrokerEpoch): void {
+export function writeLife(disk: ServingDisk, directory: string, brokerEpoch: BrokerEpoch): void {
   const path = `${directory}/${lifeFileName}`
   forgetLife(disk, directory)
   const file = disk.open(path, { create: true })
   const identify = (): void => {
     try {
-      const pageCacheId = disk.pageCacheId?.(path) ?? null
+      const pageCacheId = disk.pageCacheId(path)
       if (pageCacheId === null) return
       file.append([bytesOf(JSON.stringify({ version: 0, brokerEpoch, pageCacheId }))])
     } finally {
@@ -23,7 +23,7 @@ export function writeLife(disk: Disk, directory: string, brokerEpoch: BrokerEpoc
     }
   }
   const { written } = file
-  if (written === undefined || written === null) identify()
+  if (written === null) identify()
   else void written.then(identify).catch(ignoreFailure)
 }
 
@@ -33,22 +33,22 @@ function ignoreFailure(error: unknown): void {
 }
 
 /** Returns the broker epoch of the last process if nothing that it wrote can be lost, or else null. */
-export function readLife(disk: Disk, directory: string): BrokerEpoch | null {
+export function readLife(disk: ServingDisk, directory: string): BrokerEpoch | null {
   const path = `${directory}/${lifeFileName}`
   if (!disk.exists(path)) return null
   const life = parseLife(textOf(disk.readFile(path)))
-  const isIntact = life !== null && life.pageCacheId === disk.pageCacheId?.(path)
+  const isIntact = life !== null && life.pageCacheId === disk.pageCacheId(path)
   return isIntact ? life.brokerEpoch : null
 }
 
 /** Removes the marker. After a failed write or fsync, the page cache may differ from the device. */
-function forgetLife(disk: Disk, directory: string): void {
+function forgetLife(disk: ServingDisk, directory: string): void {
   const path = `${directory}/${lifeFileName}`
   if (disk.exists(path)) disk.removeFile(path)
 }
 
 /** Works like `forgetLife`, but accepts that a failing disk may refuse this, too. */
-export function forgetLifeIfPossible(disk: Disk, directory: string): void {
+export function forgetLifeIfPossible(disk: ServingDisk, directory: string): void {
   try {
     forgetLife(disk, directory)
   } catch (error) {

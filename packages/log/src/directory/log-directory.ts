@@ -3,7 +3,7 @@ import {
   type BrokerEpoch,
   ByPartition,
   ClusterError,
-  type Disk,
+  type ServingDisk,
   noEpoch,
   type Offset,
   partitionKey,
@@ -53,7 +53,7 @@ export class LogDirectory {
     return this.#previousBrokerEpoch
   }
   #previousBrokerEpoch: BrokerEpoch
-  readonly #disk: Disk
+  readonly #disk: ServingDisk
   readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
   readonly #logs = new ByPartition<PartitionLog>()
@@ -83,7 +83,7 @@ export class LogDirectory {
 
   /** Returns the volume that holds this directory; null if the disk cannot tell its size. */
   async volume(): Promise<VolumeSize | null> {
-    return (await this.#disk.volume?.()) ?? null
+    return this.#disk.volume()
   }
 
   /**
@@ -166,7 +166,7 @@ export class LogDirectory {
   #makeDirectory(path: string, log: LogIdentity): void {
     // The directory is left from an earlier topic of this name that was never deleted here.
     if (this.#disk.exists(path)) this.#retire(path, log, 'stray')
-    if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder?.(path)
+    if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#disk.makeDirectory(path)
     const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
     metadata.append([bytesOf(names.formatPartitionMetadata(log.topicId))])
@@ -249,8 +249,8 @@ export class LogDirectory {
       if (this.failed === null) {
         this.checkpointRecoveryPoints()
         // The marker says that everything is durable, so the disk must have finished before.
-        await this.#disk.settled?.()
-        this.#disk.writeFileAtomic(
+        await this.#disk.settled()
+        this.#disk.replaceFile(
           this.#path(names.cleanShutdownFileName),
           formatCleanShutdown(brokerEpoch),
         )
@@ -345,26 +345,26 @@ export class LogDirectory {
 }
 
 /** Creates the data directory and its missing parents, durably, so that a power loss cannot take it as a whole. */
-function makeDurable(disk: Disk, directory: string): void {
+function makeDurable(disk: ServingDisk, directory: string): void {
   const isThere = disk.exists(directory)
   const parent = names.parentOf(directory)
   if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
   disk.makeDirectory(directory)
-  if (!isThere) disk.syncDirectory(parent)
+  if (!isThere) disk.queueDirectorySync(parent)
 }
 
 /** Removes the marker durably. Returns its broker epoch, −1 if it names none; null if there is no marker. */
-function takeMarker(disk: Disk, directory: string): BrokerEpoch | null {
+function takeMarker(disk: ServingDisk, directory: string): BrokerEpoch | null {
   const path = `${directory}/${names.cleanShutdownFileName}`
   if (!disk.exists(path)) return null
   const brokerEpoch = parseCleanShutdown(disk.readFile(path))
   disk.removeFile(path)
-  disk.syncDirectory(directory)
+  disk.queueDirectorySync(directory)
   return brokerEpoch
 }
 
 /** The Disk port has no call that tells this, but it fails to open anything else than a file. */
-function isFile(disk: Disk, path: string): boolean {
+function isFile(disk: ServingDisk, path: string): boolean {
   try {
     disk.open(path).close()
     return true

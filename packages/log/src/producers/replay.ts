@@ -1,4 +1,4 @@
-import type { Disk, Offset } from '@trimaran/common'
+import type { ServingDisk, Offset } from '@trimaran/common'
 import { type BatchHeader, decodeMarkerBatch, type StoredMarker } from '@trimaran/protocol'
 import type { ScannedBatch } from '../segment/batch-scan.ts'
 import type { Reading } from '../segment/reading.ts'
@@ -37,7 +37,7 @@ export function applyScanned(
 
 /** Returns the producer state at `endOffset`: the newest good snapshot up to there, and the batches after it. */
 export function* replayProducers(
-  disk: Disk,
+  disk: ServingDisk,
   directory: string,
   segments: readonly Segment[],
   endOffset: Offset,

@@ -1,4 +1,4 @@
-import type { Disk, Offset } from '@trimaran/common'
+import type { ServingDisk, Offset } from '@trimaran/common'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { openCutTo } from '../segment/file-pool.ts'
 import { type Reading, readWholeFile } from '../segment/reading.ts'
@@ -16,7 +16,7 @@ function pathOf(directory: string, offset: Offset): string {
 
 /** Returns null if the snapshot is missing or damaged. */
 export function* readSnapshot(
-  disk: Disk,
+  disk: ServingDisk,
   directory: string,
   offset: Offset,
 ): Reading<ProducerSnapshot | null> {
@@ -34,7 +34,7 @@ export interface KeptSnapshot {
 
 /** Returns null if the snapshot is missing or damaged. */
 export function* keptOfSnapshot(
-  disk: Disk,
+  disk: ServingDisk,
   directory: string,
   offset: Offset,
 ): Reading<KeptSnapshot | null> {
@@ -47,7 +47,7 @@ export function* keptOfSnapshot(
 
 /** The file is not synced: a lost snapshot is rebuilt, and a torn one fails its checksum. */
 export function writeSnapshot(
-  disk: Disk,
+  disk: ServingDisk,
   target: { readonly directory: string; readonly offset: Offset },
   states: ProducerStates,
   vouched: Vouched,
@@ -61,15 +61,15 @@ export function writeSnapshot(
 }
 
 /** Makes a snapshot vouch for no segment, durably. Its producers stay. */
-export function disclaimSegment(disk: Disk, kept: KeptSnapshot): void {
+export function disclaimSegment(disk: ServingDisk, kept: KeptSnapshot): void {
   const path = pathOf(kept.directory, kept.offset)
   if (!disk.exists(path)) return
   const bytes = encodeProducerSnapshot(kept.states, { summary: null, epochsCrc: kept.epochsCrc })
-  disk.writeFileAtomic(path, bytes)
+  disk.replaceFile(path, bytes)
 }
 
 /** Returns the offsets of the snapshot files, newest first. */
-export function snapshotOffsets(disk: Disk, directory: string): Offset[] {
+export function snapshotOffsets(disk: ServingDisk, directory: string): Offset[] {
   const offsets: Offset[] = []
   for (const name of disk.list(directory)) {
     const parsed = parseSegmentFileName(name)
@@ -80,11 +80,11 @@ export function snapshotOffsets(disk: Disk, directory: string): Offset[] {
 
 /** Removes snapshots durably, so that no power loss brings back one of a history that was cut off. */
 export function removeSnapshots(
-  disk: Disk,
+  disk: ServingDisk,
   directory: string,
   isUnwanted: (offset: Offset) => boolean,
 ): void {
   const unwanted = snapshotOffsets(disk, directory).filter(isUnwanted)
   for (const offset of unwanted) disk.removeFile(pathOf(directory, offset))
-  if (unwanted.length > 0) disk.syncDirectory(directory)
+  if (unwanted.length > 0) disk.queueDirectorySync(directory)
 }

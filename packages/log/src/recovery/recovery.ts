@@ -1,4 +1,4 @@
-import { ClusterError, type Disk, type Offset } from '@trimaran/common'
+import { ClusterError, type ServingDisk, type Offset } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import type { LogContext, LogOwner } from '../directory/context.ts'
 import {
@@ -144,7 +144,7 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
  * Finishes a replacement that a crash has interrupted: the compacted segment is durable, but does not have its name
  * yet. Sources within its offsets are removed. A source behind its last batch stays and is compacted again.
  */
-function completeSwap(disk: Disk, directory: string, name: string): void {
+function completeSwap(disk: ServingDisk, directory: string, name: string): void {
   const target = name.slice(0, -swapSuffix.length)
   const base = parseSegmentFileName(target)?.baseOffset
   if (base === undefined) return
@@ -165,7 +165,7 @@ function completeSwap(disk: Disk, directory: string, name: string): void {
     if (other !== target) disk.removeFile(`${directory}/${other}`)
   }
   disk.rename(`${directory}/${name}`, `${directory}/${target}`)
-  disk.syncDirectory(directory)
+  disk.queueDirectorySync(directory)
   const following = disk.list(directory).flatMap(other => {
     const parsed = parseSegmentFileName(other)
     return parsed?.kind === 'log' && parsed.baseOffset > base ? [parsed.baseOffset] : []

@@ -22,7 +22,7 @@ export function whileMarked(segments: Segments, cut: () => void): void {
 export function syncInterruptedTruncation(segments: Segments): void {
   const { disk } = segments.context
   if (!disk.exists(pathOf(segments))) return
-  segments.active.file.syncNow()
-  disk.syncDirectory(segments.directory)
+  segments.active.file.queueSync()
+  disk.queueDirectorySync(segments.directory)
   disk.removeFile(pathOf(segments))
 }

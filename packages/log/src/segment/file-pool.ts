@@ -1,4 +1,4 @@
-import { assert, type Disk, type DiskFile } from '@trimaran/common'
+import { assert, type ServingDisk, type ServingFile } from '@trimaran/common'
 import { type FileCreation, PendingFile } from './pending-files.ts'
 
 /**
@@ -6,19 +6,19 @@ import { type FileCreation, PendingFile } from './pending-files.ts'
  * thousands of idle partitions hold no descriptors.
  */
 export class FilePool {
-  readonly #disk: Disk
+  readonly #disk: ServingDisk
   readonly #openCountMax: number
   /** The least recently used file comes first: a Map keeps insertion order, and each use inserts the file anew. */
-  readonly #open = new Map<PooledFile, DiskFile>()
+  readonly #open = new Map<PooledFile, ServingFile>()
   #newest: PooledFile | null = null
 
-  constructor(disk: Disk, openCountMax: number) {
+  constructor(disk: ServingDisk, openCountMax: number) {
     assert(openCountMax >= 1, 'a file pool holds at least one open file')
     this.#disk = disk
     this.#openCountMax = openCountMax
   }
 
-  handle(file: PooledFile): DiskFile {
+  handle(file: PooledFile): ServingFile {
     let handle = this.#open.get(file)
     if (handle !== undefined) {
       if (this.#newest !== file) {
@@ -33,7 +33,7 @@ export class FilePool {
     return handle
   }
 
-  adopt(file: PooledFile, handle: DiskFile): void {
+  adopt(file: PooledFile, handle: ServingFile): void {
     this.#open.set(file, handle)
     this.#newest = file
     if (this.#open.size > this.#openCountMax) this.#closeOldest()
@@ -78,7 +78,7 @@ export class PooledFile {
     this.#sizeBytes = sizeBytes
   }
 
-  static openExisting(pool: FilePool, disk: Disk, path: string): PooledFile {
+  static openExisting(pool: FilePool, disk: ServingDisk, path: string): PooledFile {
     const handle = disk.open(path)
     const file = new PooledFile(pool, path, handle.sizeBytes)
     // The file was opened only to learn its size.
@@ -86,7 +86,7 @@ export class PooledFile {
     return file
   }
 
-  static create(pool: FilePool, disk: Disk, path: string): PooledFile {
+  static create(pool: FilePool, disk: ServingDisk, path: string): PooledFile {
     const file = new PooledFile(pool, path, 0)
     pool.adopt(file, openCutTo(disk, path, 0))
     return file
@@ -98,7 +98,7 @@ export class PooledFile {
       pool.adopt(file, handle)
       if (parts.length > 0) handle.append(parts)
       file.#pending = null
-      file.#written = handle.written ?? null
+      file.#written = handle.written
       return file.#written
     })
     return file
@@ -118,7 +118,7 @@ export class PooledFile {
     return this.#pending !== null
   }
 
-  get #handle(): DiskFile {
+  get #handle(): ServingFile {
     this.ensureCreated()
     return this.#pool.handle(this)
   }
@@ -131,7 +131,7 @@ export class PooledFile {
     if (this.#pending === null || !this.#pending.hold(parts, sizeBytes)) {
       const handle = this.#handle
       handle.append(parts)
-      this.#written = handle.written ?? null
+      this.#written = handle.written
     }
     this.#sizeBytes += sizeBytes
   }
@@ -144,11 +144,11 @@ export class PooledFile {
     return this.#underWay(handle => handle.readAsync(position, lengthBytes))
   }
 
-  /** The cut is durable when this returns, so that no crash can leave later appends next to what was cut off. */
+  /** The cut is durable before a later append is written, so that no crash leaves one next to what was cut off. */
   truncate(sizeBytes: number): void {
     const handle = this.#handle
     handle.truncate(sizeBytes)
-    handle.syncNow()
+    handle.queueSync()
     this.#sizeBytes = sizeBytes
   }
 
@@ -156,7 +156,7 @@ export class PooledFile {
     return this.#underWay(handle => handle.sync())
   }
 
-  async #underWay<T>(call: (handle: DiskFile) => Promise<T>): Promise<T> {
+  async #underWay<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {
     const handle = this.#handle
     this.callsUnderWay++
     try {
@@ -167,8 +167,8 @@ export class PooledFile {
     }
   }
 
-  syncNow(): void {
-    this.#handle.syncNow()
+  queueSync(): void {
+    this.#handle.queueSync()
   }
 
   close(): void {
@@ -188,7 +188,7 @@ export class PooledFile {
 }
 
 /** Opens or creates a file with this size. Asking an existing file for its size would wait for the disk, so it is cut. */
-export function openCutTo(disk: Disk, path: string, sizeBytes: number): DiskFile {
+export function openCutTo(disk: ServingDisk, path: string, sizeBytes: number): ServingFile {
   const needsCut = sizeBytes > 0 || disk.exists(path)
   const file = disk.open(path, { create: true })
   try {

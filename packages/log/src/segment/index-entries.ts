@@ -1,4 +1,4 @@
-import { assert, type Disk } from '@trimaran/common'
+import { assert, type ServingDisk } from '@trimaran/common'
 import { openCutTo } from './file-pool.ts'
 
 /** The first buffer holds this many entries, and doubles from there. */
@@ -102,7 +102,7 @@ export class IndexEntries {
   }
 
   /** Brings the file up to date, without a sync. */
-  write(disk: Disk): void {
+  write(disk: ServingDisk): void {
     if (!this.isDirty) return
     if (this.#count === 0 && !this.#isWrittenEmpty && !disk.exists(this.path)) {
       this.#fileHoldsMore = false

@@ -1,4 +1,4 @@
-import { type Clock, ClusterError, type DiskFile } from '@trimaran/common'
+import { type Clock, ClusterError, type ServingFile } from '@trimaran/common'
 
 /** New logs that get their directory and files in one turn of the event loop. */
 export const newLogsPerTurn = 16
@@ -87,13 +87,13 @@ export class PendingFiles {
 
 export interface FileCreation {
   readonly queue: PendingFiles
-  open(): DiskFile
+  open(): ServingFile
   /** Fails the data directory, and returns the error to throw. */
   fail(error: unknown): ClusterError
 }
 
 /** Writes the held appends into the new file. The promise resolves when they are in it; null if they are already. */
-type FirstWrite = (handle: DiskFile, parts: readonly Uint8Array[]) => Promise<void> | null
+type FirstWrite = (handle: ServingFile, parts: readonly Uint8Array[]) => Promise<void> | null
 
 /** The first file of a log until it exists. It holds appends in memory while it waits for its turn. */
 export class PendingFile {

@@ -1,4 +1,4 @@
-import type { Disk } from '@trimaran/common'
+import type { ServingDisk } from '@trimaran/common'
 
 /** One call that may wait for the device, in both of its forms. */
 export interface DiskRead<T = unknown> {
@@ -38,11 +38,11 @@ export function readBytes(
 }
 
 /** Returns null if there is no such file. */
-export function* readWholeFile(disk: Disk, path: string): Reading<Uint8Array | null> {
+export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Array | null> {
   if (!disk.exists(path)) return null
   return yield* fromDisk({
     now: () => disk.readFile(path),
-    later: async () => (await disk.readFileAsync?.(path)) ?? disk.readFile(path),
+    later: () => disk.readFileAsync(path),
   })
 }
 

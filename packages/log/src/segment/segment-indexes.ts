@@ -1,4 +1,4 @@
-import type { Disk, Offset } from '@trimaran/common'
+import type { ServingDisk, Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import { type SegmentFileKind, segmentFilePath } from '../directory/file-names.ts'
 import { IndexEntries } from './index-entries.ts'
@@ -44,7 +44,7 @@ export function emptyIndexes(directory: string, baseOffset: Offset): SegmentInde
 
 /** Returns null if one of the files does not match the summary. */
 export function* loadIndexes(
-  disk: Disk,
+  disk: ServingDisk,
   directory: string,
   summary: SegmentSummary,
 ): Reading<SegmentIndexes | null> {
@@ -66,7 +66,7 @@ export function* loadIndexes(
   return { offsets, times, aborted }
 }
 
-export function writeIndexes(disk: Disk, indexes: SegmentIndexes): void {
+export function writeIndexes(disk: ServingDisk, indexes: SegmentIndexes): void {
   indexes.offsets.write(disk)
   indexes.times.write(disk)
   indexes.aborted.write(disk)

@@ -333,9 +333,8 @@ export class Segments implements SegmentOwner {
     const { disk } = this.context
     const { file } = segment
     if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs
-    const now = (): number | null => disk.modifiedAtMs?.(file.path) ?? null
-    const later = async (): Promise<number | null> =>
-      disk.modifiedAtMsAsync ? disk.modifiedAtMsAsync(file.path) : now()
+    const now = (): number | null => disk.modifiedAtMs(file.path)
+    const later = (): Promise<number | null> => disk.modifiedAtMsAsync(file.path)
     const modifiedAtMs = yield* fromDisk({ file, now, later })
     segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs
     return segment.writtenAtWallMs
@@ -407,12 +406,12 @@ export class Segments implements SegmentOwner {
     disclaimSegment(disk, atEnd)
     const path = this.#pathOf(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
-    disk.syncDirectory(this.directory)
+    disk.queueDirectorySync(this.directory)
     const paths: string[] = []
     for (const source of sources) this.#retire(source, paths, source === sources[0])
     disk.rename(`${path}${swapSuffix}`, path)
     cleaned.file.path = path
-    disk.syncDirectory(this.directory)
+    disk.queueDirectorySync(this.directory)
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
@@ -431,7 +430,7 @@ export class Segments implements SegmentOwner {
     this.context.removeLater(paths, delayMs)
   }
 
-  /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Durable when it returns. */
+  /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Queues a sync of that. */
   removeFrom(number: number, delayMs: number): void {
     const paths: string[] = []
     this.#version++
@@ -439,7 +438,7 @@ export class Segments implements SegmentOwner {
     // The indexes of the segment that is the last one now must stay in memory.
     if (number > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
-    if (paths.length > 0) this.context.disk.syncDirectory(this.directory)
+    if (paths.length > 0) this.context.disk.queueDirectorySync(this.directory)
   }
 
   #retire(segment: Segment, paths: string[], keepSnapshot = false): void {

@@ -1,18 +1,54 @@
-import { assert, ClusterError, concatBytes, type Disk, equalBytes } from '@trimaran/common'
+import { assert, ClusterError, concatBytes } from '@trimaran/common'
+import type { Disk, DiskCalls, ServingDisk } from '@trimaran/common'
+import {
+  blockingPromises,
+  bytes,
+  expectBytes,
+  type Promises,
+  servingPromises,
+} from './disk-promises.ts'
 
 export interface DiskCheck {
   readonly name: string
   readonly run: () => Promise<void>
 }
 
-const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
-
-/** Checks what every Disk must do, simulated or real, without a test framework. `make` returns an empty disk. */
-export function diskSuite(make: () => Disk): DiskCheck[] {
-  return Object.entries(checks).map(([name, check]) => ({ name, run: async () => check(make()) }))
+/** An empty disk. Each event that can be played on it returns the files as the next process finds them. */
+export interface DiskUnderTest<D> {
+  readonly disk: D
+  readonly kill?: () => DiskCalls
+  readonly cutPower?: () => DiskCalls
 }
 
-const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
+/** Checks what every Disk must do, simulated or real, without a test framework. */
+export const diskSuite = (make: () => DiskUnderTest<Disk>): DiskCheck[] =>
+  suite(make, blockingPromises)
+
+/** Does the same for a ServingDisk whose log directory is its root. */
+export const servingDiskSuite = (make: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
+  suite(make, servingPromises)
+
+function suite<D extends DiskCalls>(
+  make: () => DiskUnderTest<D>,
+  promises: Promises<D>,
+): DiskCheck[] {
+  const visible = Object.entries(checks).map(([name, check]) => ({
+    name,
+    run: async () => check(make().disk),
+  }))
+  // Without the event that a promise is about, the next weaker one is played: what is durable is written and visible.
+  const kept = (event: 'kill' | 'cutPower'): DiskCheck[] =>
+    Object.entries(promises[event]).map(([name, check]) => ({
+      name,
+      run: async () => {
+        const subject = make()
+        await check(subject.disk, subject[event] ?? subject.kill ?? (() => subject.disk))
+      },
+    }))
+  return [...visible, ...kept('kill'), ...kept('cutPower')]
+}
+
+const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
   'what is appended is read back in order'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1, 2), bytes(3)])
@@ -80,10 +116,9 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
     expectFailure(() => disk.readFile('a'))
     assert(!disk.exists('a'), 'trying did not create it')
   },
-  'syncs resolve, and the file stays usable'(disk) {
+  'a sync resolves, and the file stays usable'(disk) {
     const file = disk.open('a', { create: true })
     file.append([bytes(1)])
-    file.syncNow()
     file.append([bytes(2)])
     return file.sync().then(() => {
       expectBytes(file.read(0, 9), bytes(1, 2))
@@ -99,7 +134,6 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
     assert(disk.list('nowhere').length === 0, 'what is not there lists as empty')
     assert(disk.list('x/a').length === 0, 'a file lists as empty')
     assert(disk.exists('x/y') && disk.exists('x/a') && !disk.exists('x/z'), 'just these exist')
-    disk.syncDirectory('x')
   },
   'a rename moves files and directories and replaces a file'(disk) {
     disk.makeDirectory('x')
@@ -123,36 +157,33 @@ const checks: Record<string, (disk: Disk) => void | Promise<void>> = {
     file.close()
     expectFailure(() => disk.removeFile('a'))
   },
-  'a directory is removed with all that is in it'(disk) {
+  async 'a directory is removed with all that is in it'(disk) {
     disk.makeDirectory('x/y')
     disk.open('x/y/a', { create: true }).close()
-    return disk.removeDirectory('x').then(async () => {
-      assert(!disk.exists('x'), 'it is gone')
-      await disk.removeDirectory('x')
-    })
+    await disk.syncDirectoryAsync('x/y')
+    await disk.removeDirectory('x')
+    assert(!disk.exists('x'), 'it is gone')
+    await disk.removeDirectory('x')
   },
   'a file is in the same page cache as long as nothing is lost, whatever its name is'(disk) {
     disk.makeDirectory('x')
     const file = disk.open('x/a', { create: true })
-    return (file.written ?? Promise.resolve()).then(() => {
-      const before = disk.pageCacheId?.('x/a') ?? null
+    return file.sync().then(() => {
+      const before = disk.pageCacheId('x/a')
       file.append([bytes(1)])
       file.close()
       disk.rename('x', 'y')
-      assert(before === (disk.pageCacheId?.('y/a') ?? null), 'a write and a rename change nothing')
+      assert(before === disk.pageCacheId('y/a'), 'a write and a rename change nothing')
     })
   },
-  'an atomic write replaces the whole file and leaves nothing beside it'(disk) {
-    disk.makeDirectory('x')
-    disk.writeFileAtomic('x/a', bytes(1, 2, 3))
-    disk.writeFileAtomic('x/a', bytes(4))
-    expectBytes(disk.readFile('x/a'), bytes(4))
-    assert(disk.list('x').join() === 'a', 'no temporary file is left')
+  async 'a whole file is read off the loop with what was appended before the call'(disk) {
+    const file = disk.open('a', { create: true })
+    file.append([bytes(1, 2)])
+    file.close()
+    expectBytes(await disk.readFileAsync('a'), bytes(1, 2))
+    const modifiedAtMs = await disk.modifiedAtMsAsync('a')
+    assert(modifiedAtMs === disk.modifiedAtMs('a'), 'both calls give one time of modification')
   },
-}
-
-function expectBytes(actual: Uint8Array, expected: Uint8Array): void {
-  assert(equalBytes(actual, expected), `read ${actual.join()}, expected ${expected.join()}`)
 }
 
 function expectFailure(work: () => unknown): void {

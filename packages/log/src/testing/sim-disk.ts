@@ -192,6 +192,10 @@ export class SimDisk implements AsyncDisk {
     return this.#file(path).cache.slice()
   }
 
+  async readFileAsync(path: string): Promise<Uint8Array> {
+    return this.offLoop(() => this.readFile(path))
+  }
+
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.check('writeFileAtomic', path)
     if (content.length > this.#roomBytes()) throw full(path)
@@ -223,6 +227,18 @@ export class SimDisk implements AsyncDisk {
 
   pageCacheId(_path: string): string {
     return String(this.#losses)
+  }
+
+  modifiedAtMs(_path: string): number | null {
+    return null
+  }
+
+  async modifiedAtMsAsync(path: string): Promise<number | null> {
+    return this.modifiedAtMs(path)
+  }
+
+  volume(): Promise<null> {
+    return Promise.resolve(null)
   }
 
   #begin(): void {

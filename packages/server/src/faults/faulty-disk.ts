@@ -188,6 +188,10 @@ export class FaultyDisk implements AsyncDisk {
     return this.#disk.readFile(path)
   }
 
+  readFileAsync(path: string): Promise<Uint8Array> {
+    return this.#disk.readFileAsync(path)
+  }
+
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.#trouble.requireRoom('write', path)
     this.#trouble.stall()
@@ -215,19 +219,19 @@ export class FaultyDisk implements AsyncDisk {
    * synced, and so damages the marker that contains this id (`life-marker.ts`).
    */
   pageCacheId(path: string): string | null {
-    return this.#disk.pageCacheId?.(path) ?? null
+    return this.#disk.pageCacheId(path)
   }
 
   async volume(): Promise<VolumeSize | null> {
-    return (await this.#disk.volume?.()) ?? null
+    return this.#disk.volume()
   }
 
   modifiedAtMs(path: string): number | null {
-    return this.#disk.modifiedAtMs?.(path) ?? null
+    return this.#disk.modifiedAtMs(path)
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    return (await this.#disk.modifiedAtMsAsync?.(path)) ?? null
+    return this.#disk.modifiedAtMsAsync(path)
   }
 
   #full(path: string): string {

@@ -1,18 +1,79 @@
-/** A program written against 0.1.0 may give a node its own disk, whose asynchronous methods end in `Later`. */
-import type { Disk, DiskFile } from '@trimaran/common'
+/**
+ * A program may give a node its own disk in the shape that was released: it may lack some methods, its asynchronous
+ * ones may end in `Later`, and it may write behind by itself.
+ */
+import { writeThrough, WriteThroughFile } from '@trimaran/common'
+import type { AsyncDisk, Disk, DiskFile, ServingDisk } from '@trimaran/common'
 
 type Respelled<T> = {
   [K in keyof T as K extends `${infer Verb}Async` ? `${Verb}Later` : K]: T[K]
 }
 
-/** A disk in the spelling of 0.1.0. */
-export type FormerDisk = Omit<Respelled<Disk>, 'open'> & {
-  open(...args: Parameters<Disk['open']>): Respelled<DiskFile>
+type Optional = 'readFileAsync' | 'pageCacheId' | 'modifiedAtMs' | 'modifiedAtMsAsync' | 'volume'
+
+type LooseFile = DiskFile & { readonly written?: Promise<void> | null }
+
+type LooseCalls = Omit<Disk, Optional | 'open'> &
+  Partial<Pick<Disk, Optional> & Pick<ServingDisk, 'inOrder' | 'settled'>>
+
+type LooseDisk = LooseCalls & { open(...args: Parameters<Disk['open']>): LooseFile }
+
+/** A disk in one of the shapes that were released. */
+export type FormerDisk =
+  | LooseDisk
+  | (Respelled<LooseCalls> & { open(...args: Parameters<Disk['open']>): Respelled<LooseFile> })
+
+/**
+ * Returns the disk that a node serves from. One that can work off the event loop goes to `writeBehind`; any other is
+ * called directly.
+ */
+export function servingDiskOf(
+  given: Disk | FormerDisk,
+  writeBehind: (disk: AsyncDisk) => ServingDisk,
+): ServingDisk {
+  const loose = ('syncDirectoryAsync' in given ? given : respelled(given)) as LooseDisk
+  const disk = completed(loose)
+  if ('openAsync' in disk) return writeBehind(disk as AsyncDisk)
+  return {
+    ...writeThrough(disk),
+    open: (path, options) => new FormerFile(loose.open(path, options)),
+    inOrder: path => loose.inOrder?.(path),
+    settled: async path => loose.settled?.(path),
+  }
 }
 
-/** Returns the disk itself, unless it needs its methods under their present names. */
-export const presentDisk = (disk: Disk | FormerDisk): Disk =>
-  'syncDirectoryAsync' in disk ? disk : (respelled(disk) as Disk)
+class FormerFile extends WriteThroughFile {
+  readonly #file: LooseFile
+
+  constructor(file: LooseFile) {
+    super(file)
+    this.#file = file
+  }
+
+  override get written(): Promise<void> | null {
+    return this.#file.written ?? null
+  }
+}
+
+/** Returns the disk itself, unless it lacks a method. */
+function completed(disk: LooseDisk): Disk {
+  const defaults: Pick<Disk, Optional> = {
+    readFileAsync: async path => disk.readFile(path),
+    pageCacheId: () => null,
+    modifiedAtMs: () => null,
+    modifiedAtMsAsync: async path => disk.modifiedAtMs?.(path) ?? null,
+    volume: () => Promise.resolve(null),
+  }
+  if (Object.keys(defaults).every(key => Reflect.get(disk, key) !== undefined)) return disk as Disk
+  // The target is not the disk, because a proxy may not return a bound method in place of a frozen one.
+  return new Proxy(defaults, {
+    has: (_, key) => key in disk || key in defaults,
+    get(_, key) {
+      const value: unknown = Reflect.get(disk, key) ?? Reflect.get(defaults, key)
+      return typeof value === 'function' ? value.bind(disk) : value
+    },
+  }) as Disk
+}
 
 const formerName = (key: string | symbol): string | symbol =>
   typeof key === 'string' ? key.replace(/Async$/, 'Later') : key

@@ -1,5 +1,5 @@
 import { ClusterError } from '@trimaran/common'
-import type { Disk, DiskFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { ServingDisk, ServingFile, OpenOptions, VolumeSize } from '@trimaran/common'
 
 /**
  * A node's disk, whose use ends in two cases. When the node is halted, its open files are closed and later calls fail.
@@ -7,13 +7,13 @@ import type { Disk, DiskFile, OpenOptions, VolumeSize } from '@trimaran/common'
  * and let others lead (docs/decisions.md, 14). A failed read does not stop the node, because the file may just not
  * exist.
  */
-export class GuardedDisk implements Disk {
-  readonly #disk: Disk
+export class GuardedDisk implements ServingDisk {
+  readonly #disk: ServingDisk
   readonly #onFailure: (error: ClusterError) => void
-  readonly #open = new Set<DiskFile>()
+  readonly #open = new Set<ServingFile>()
   #halted = false
 
-  constructor(disk: Disk, onFailure: (error: ClusterError) => void) {
+  constructor(disk: ServingDisk, onFailure: (error: ClusterError) => void) {
     this.#disk = disk
     this.#onFailure = onFailure
   }
@@ -30,7 +30,7 @@ export class GuardedDisk implements Disk {
     this.#open.clear()
   }
 
-  open(path: string, options?: OpenOptions): DiskFile {
+  open(path: string, options?: OpenOptions): ServingFile {
     const file = this.#live.open(path, options)
     this.#open.add(file)
     return new GuardedFile(file, {
@@ -70,17 +70,17 @@ export class GuardedDisk implements Disk {
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
-    const bytes = (await this.#live.readFileAsync?.(path)) ?? this.#live.readFile(path)
+    const bytes = await this.#live.readFileAsync(path)
     this.#check()
     return bytes
   }
 
-  writeFileAtomic(path: string, content: Uint8Array): void {
-    this.#write(() => this.#disk.writeFileAtomic(path, content))
+  replaceFile(path: string, content: Uint8Array): void {
+    this.#write(() => this.#disk.replaceFile(path, content))
   }
 
-  syncDirectory(directory: string): void {
-    this.#write(() => this.#disk.syncDirectory(directory))
+  queueDirectorySync(directory: string): void {
+    this.#write(() => this.#disk.queueDirectorySync(directory))
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
@@ -93,31 +93,30 @@ export class GuardedDisk implements Disk {
   }
 
   inOrder(directory: string): void {
-    this.#live.inOrder?.(directory)
+    this.#live.inOrder(directory)
   }
 
   async settled(directory?: string): Promise<void> {
-    await this.#disk.settled?.(directory)
+    await this.#disk.settled(directory)
   }
 
   pageCacheId(path: string): string | null {
-    return this.#live.pageCacheId?.(path) ?? null
+    return this.#live.pageCacheId(path)
   }
 
   async volume(): Promise<VolumeSize | null> {
-    return (await this.#live.volume?.()) ?? null
+    return this.#live.volume()
   }
 
   modifiedAtMs(path: string): number | null {
-    return this.#live.modifiedAtMs?.(path) ?? null
+    return this.#live.modifiedAtMs(path)
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    const disk = this.#live
-    return disk.modifiedAtMsAsync ? disk.modifiedAtMsAsync(path) : this.modifiedAtMs(path)
+    return this.#live.modifiedAtMsAsync(path)
   }
 
-  get #live(): Disk {
+  get #live(): ServingDisk {
     this.#check()
     return this.#disk
   }
@@ -144,11 +143,11 @@ export class GuardedDisk implements Disk {
 
 const writeFailures: ReadonlySet<string> = new Set(['DISK_FULL', 'DISK_FAILED'])
 
-class GuardedFile implements DiskFile {
-  readonly #file: DiskFile
+class GuardedFile implements ServingFile {
+  readonly #file: ServingFile
   readonly #guards: FileGuards
 
-  constructor(file: DiskFile, guards: FileGuards) {
+  constructor(file: ServingFile, guards: FileGuards) {
     this.#file = file
     this.#guards = guards
   }
@@ -162,7 +161,7 @@ class GuardedFile implements DiskFile {
   }
 
   get written(): Promise<void> | null {
-    return this.#file.written ?? null
+    return this.#file.written
   }
 
   append(parts: readonly Uint8Array[]): void {
@@ -203,8 +202,8 @@ class GuardedFile implements DiskFile {
     this.#guards.check()
   }
 
-  syncNow(): void {
-    this.#guards.write(() => this.#file.syncNow())
+  queueSync(): void {
+    this.#guards.write(() => this.#file.queueSync())
   }
 
   close(): void {

@@ -70,6 +70,10 @@ export class MemoryDisk implements Disk {
     return content.read(0, content.sizeBytes)
   }
 
+  async readFileAsync(path: string): Promise<Uint8Array> {
+    return this.readFile(path)
+  }
+
   writeFileAtomic(path: string, bytes: Uint8Array): void {
     const content = new MemoryContent()
     content.append(bytes)
@@ -85,6 +89,18 @@ export class MemoryDisk implements Disk {
   /** What is written here outlasts every node of the process. */
   pageCacheId(_path: string): string {
     return 'memory'
+  }
+
+  modifiedAtMs(_path: string): number | null {
+    return null
+  }
+
+  async modifiedAtMsAsync(path: string): Promise<number | null> {
+    return this.modifiedAtMs(path)
+  }
+
+  volume(): Promise<null> {
+    return Promise.resolve(null)
   }
 
   #put(name: string, content: MemoryContent): void {

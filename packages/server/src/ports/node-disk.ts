@@ -132,6 +132,11 @@ export class NodeDisk implements AsyncDisk {
     return attempt('read', full, () => fs.readFileSync(full))
   }
 
+  readFileAsync(path: string): Promise<Uint8Array> {
+    const full = this.#resolve(path)
+    return attemptAsync('read', full, () => fs.promises.readFile(full))
+  }
+
   writeFileAtomic(path: string, content: Uint8Array): void {
     const full = this.#resolve(path)
     attempt('write', full, () => {

@@ -1,16 +1,13 @@
 import { assert, ClusterError } from '@trimaran/common'
 import type {
-  Clock,
-  Disk,
-  DiskFile,
+  ServingDisk,
+  ServingFile,
   AsyncDisk,
   AsyncFile,
-  LogEvent,
   OpenOptions,
   VolumeSize,
 } from '@trimaran/common'
-import type { MetricsRegistry } from '@trimaran/common/metrics'
-import { DiskWatch } from './disk-watch.ts'
+import type { DiskWatch } from './disk-watch.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { KnownNames } from './known-names.ts'
@@ -24,7 +21,7 @@ import { entriesAt, isBelow, PendingNames, parentOf } from './pending-names.ts'
  * directory as it was a moment earlier. Files directly below the root are checkpoints, each with an order of its own.
  * `inOrder` makes a directory or a checkpoint wait for all others.
  */
-export class WriteBehindDisk implements Disk {
+export class WriteBehindDisk implements ServingDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #queue: KeyedQueue
@@ -73,7 +70,7 @@ export class WriteBehindDisk implements Disk {
     this.#queue.waitForAll(path)
   }
 
-  open(path: string, options: OpenOptions = {}): DiskFile {
+  open(path: string, options: OpenOptions = {}): ServingFile {
     const file = this.#files.get(path) ?? this.#find(path, options)
     return new WriteBehindHandle(this, file)
   }
@@ -211,11 +208,7 @@ export class WriteBehindDisk implements Disk {
   }
 
   modifiedAtMsAsync(path: string): Promise<number | null> {
-    return this.#look(
-      'look at',
-      path,
-      async () => (await this.#disk.modifiedAtMsAsync?.(path)) ?? null,
-    )
+    return this.#look('look at', path, () => this.#disk.modifiedAtMsAsync(path))
   }
 
   /** Looks at a file between the earlier and the later changes of its directory. A failure is not one of the disk. */
@@ -227,7 +220,7 @@ export class WriteBehindDisk implements Disk {
     })
   }
 
-  writeFileAtomic(path: string, content: Uint8Array): void {
+  replaceFile(path: string, content: Uint8Array): void {
     if (!this.#isWriteBehind) this.#disk.writeFileAtomic(path, content)
     this.#known.made(path)
     if (!this.#isWriteBehind) return undefined
@@ -244,7 +237,7 @@ export class WriteBehindDisk implements Disk {
     return undefined
   }
 
-  syncDirectory(directory: string): void {
+  queueDirectorySync(directory: string): void {
     if (this.#isWriteBehind) void this.syncDirectoryAsync(directory)
     else this.#disk.syncDirectory(directory)
   }
@@ -256,15 +249,15 @@ export class WriteBehindDisk implements Disk {
   }
 
   pageCacheId(path: string): string | null {
-    return this.#whereItIs(path, real => this.#disk.pageCacheId?.(real) ?? null)
+    return this.#whereItIs(path, real => this.#disk.pageCacheId(real))
   }
 
   modifiedAtMs(path: string): number | null {
-    return this.#whereItIs(path, real => this.#disk.modifiedAtMs?.(real) ?? null)
+    return this.#whereItIs(path, real => this.#disk.modifiedAtMs(real))
   }
 
   async volume(): Promise<VolumeSize | null> {
-    return (await this.#disk.volume?.()) ?? null
+    return this.#disk.volume()
   }
 
   append(file: WriteBehindFile, parts: readonly Uint8Array[]): void {
@@ -348,7 +341,7 @@ export class WriteBehindDisk implements Disk {
   }
 
   /** Later changes in the directory wait until the file is durable. */
-  syncNow(file: WriteBehindFile): void {
+  queueSync(file: WriteBehindFile): void {
     if (this.#isWriteBehind)
       void this.#change('sync', file, async path => (await this.#real(file, path)).sync())
     else this.#realNow(file).syncNow()
@@ -420,7 +413,7 @@ export class WriteBehindDisk implements Disk {
   }
 }
 
-class WriteBehindHandle implements DiskFile {
+class WriteBehindHandle implements ServingFile {
   readonly #disk: WriteBehindDisk
   readonly #file: WriteBehindFile
   #isOpen = true
@@ -463,8 +456,8 @@ class WriteBehindHandle implements DiskFile {
     return this.#disk.sync(this.#open)
   }
 
-  syncNow(): void {
-    this.#disk.syncNow(this.#open)
+  queueSync(): void {
+    this.#disk.queueSync(this.#open)
   }
 
   close(): void {
@@ -497,19 +490,4 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   both.set(first)
   both.set(second, first.length)
   return both
-}
-
-/** Returns null for a disk whose calls never wait for anything. */
-export function writeBehindDiskFor(
-  disk: Disk,
-  options: {
-    readonly root: string
-    readonly failed: (error: unknown) => void
-    readonly clock: Clock
-    readonly logEvent: LogEvent
-    readonly metrics: MetricsRegistry
-  },
-): WriteBehindDisk | null {
-  if (!('openAsync' in disk)) return null
-  return new WriteBehindDisk({ ...options, disk: disk as AsyncDisk, watch: new DiskWatch(options) })
 }

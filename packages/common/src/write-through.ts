@@ -1,0 +1,76 @@
+import type { Disk, DiskFile, ServingDisk, ServingFile } from './ports.ts'
+
+/**
+ * Returns a `ServingDisk` that queues nothing: each change is done when its call returns. It is for a disk in memory,
+ * which never waits, and for tools, which may.
+ */
+export function writeThrough(disk: Disk): ServingDisk {
+  return {
+    open: (path, options) => new WriteThroughFile(disk.open(path, options)),
+    exists: path => disk.exists(path),
+    list: directory => disk.list(directory),
+    makeDirectory: directory => disk.makeDirectory(directory),
+    rename: (from, to) => disk.rename(from, to),
+    removeFile: path => disk.removeFile(path),
+    removeDirectory: directory => disk.removeDirectory(directory),
+    readFile: path => disk.readFile(path),
+    readFileAsync: path => disk.readFileAsync(path),
+    syncDirectoryAsync: directory => disk.syncDirectoryAsync(directory),
+    pageCacheId: path => disk.pageCacheId(path),
+    modifiedAtMs: path => disk.modifiedAtMs(path),
+    modifiedAtMsAsync: path => disk.modifiedAtMsAsync(path),
+    volume: () => disk.volume(),
+    replaceFile: (path, content) => disk.writeFileAtomic(path, content),
+    queueDirectorySync: directory => disk.syncDirectory(directory),
+    inOrder: () => {},
+    settled: () => Promise.resolve(),
+  }
+}
+
+export class WriteThroughFile implements ServingFile {
+  readonly #file: DiskFile
+
+  constructor(file: DiskFile) {
+    this.#file = file
+  }
+
+  get path(): string {
+    return this.#file.path
+  }
+
+  get sizeBytes(): number {
+    return this.#file.sizeBytes
+  }
+
+  get written(): Promise<void> | null {
+    return null
+  }
+
+  append(parts: readonly Uint8Array[]): void {
+    this.#file.append(parts)
+  }
+
+  read(position: number, lengthBytes: number): Uint8Array {
+    return this.#file.read(position, lengthBytes)
+  }
+
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#file.readAsync(position, lengthBytes)
+  }
+
+  truncate(sizeBytes: number): void {
+    this.#file.truncate(sizeBytes)
+  }
+
+  sync(): Promise<void> {
+    return this.#file.sync()
+  }
+
+  queueSync(): void {
+    this.#file.syncNow()
+  }
+
+  close(): void {
+    this.#file.close()
+  }
+}
