@@ -47,5 +47,9 @@ function replicaConfig(topic: TopicConfig, config: BrokerConfig): TopicReplicaCo
     minCompactionLagMs: topic.minCompactionLagMs,
     maxCompactionLagMs: topic.maxCompactionLagMs,
   }
-  return { log, minInsyncReplicas: topic.minInsyncReplicas }
+  return {
+    log,
+    minInsyncReplicas: topic.minInsyncReplicas,
+    allowsUncleanElection: topic.uncleanLeaderElectionEnable,
+  }
 }

@@ -16,3 +16,6 @@ export {
 } from './fetching.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
+export type { CutTerms, KeptTail } from './set-aside/kept-tail.ts'
+export type { Stray } from './set-aside/stray-folders.ts'
+export { isLoss, type StrayReason } from './set-aside/stray-note.ts'

@@ -45,6 +45,7 @@ import { abortedBetween } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, type RecordPosition } from './segment/lookups.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
+import { type CutTerms, type KeptTail, keepTail } from './set-aside/kept-tail.ts'
 import { TailCache } from './tail-cache.ts'
 import { cutAt, prepareCut, startOver } from './truncation.ts'
 
@@ -399,9 +400,9 @@ export class PartitionLog {
 
   /**
    * Drops everything at or after `offset`, and all of a batch that holds `offset`. The caller must have found by leader
-   * epochs that the logs diverge there.
+   * epochs that the logs diverge there. Without `kept`, the records are destroyed.
    */
-  truncateTo(offset: Offset): void {
+  truncateTo(offset: Offset, kept: KeptTail | null = null): void {
     if (this.#state.segments === null) return
     if (offset >= this.logEndOffset) {
       // An epoch that begins at `offset` has no records here, and the leader may never have had it.
@@ -410,7 +411,7 @@ export class PartitionLog {
     }
     assert(offset >= this.logStartOffset, `truncation to ${offset} below the log's start`)
     const state = this.#writable()
-    guarded(state, () => cutAt(state, offset))
+    guarded(state, () => cutAt(state, offset, kept?.commit()))
   }
 
   /** Reads what `truncateTo` needs. Returns null if that can be called now; otherwise ask again after the promise. */
@@ -419,10 +420,16 @@ export class PartitionLog {
     return state.segments === null ? null : prepareCut(state, offset)
   }
 
-  /** Drops everything, because the leader's log begins after this one ends. */
-  truncateFullyAndStartAt(offset: Offset): void {
+  /** Begins to set aside what a prepared cut will drop. Returns null if that is no record. */
+  keepTail(terms: CutTerms): KeptTail | null {
+    const state = this.#state
+    return state.segments === null ? null : guarded(state, () => keepTail(state, terms))
+  }
+
+  /** Drops everything, because the leader's log does not continue this one. */
+  truncateFullyAndStartAt(offset: Offset, kept: KeptTail | null = null): void {
     const state = this.#writable()
-    guarded(state, () => startOver(state, offset))
+    guarded(state, () => startOver(state, offset, kept?.commit()))
   }
 
   /** Returns the first record at or after the timestamp; null if there is none. One batch is decoded. */

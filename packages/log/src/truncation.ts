@@ -5,6 +5,7 @@ import { removeSnapshots } from './producers/snapshots.ts'
 import { whileMarked } from './recovery/truncation-marker.ts'
 import { type Reading, readNow } from './segment/reading.ts'
 import type { Segment, SegmentCut } from './segment/segment.ts'
+import type { SegmentsAside } from './segment/segments.ts'
 
 /** Everything that a truncation has to read. It holds as long as the log stays as it is. */
 export interface Cut {
@@ -60,14 +61,18 @@ export function prepareCut(state: LogState, offset: Offset): Promise<void> | nul
   return done ?? null
 }
 
+/** Returns the cut at `offset`, which lies within the log. It waits for the disk unless it was prepared. */
+export const cutFor = (state: LogState, offset: Offset): Cut =>
+  preparedCut(state, offset) ?? readNow(planCut(state, offset))
+
 /** Drops the batches that reach `offset`, which lies within the log. */
-export function cutAt(state: LogState, offset: Offset): void {
+export function cutAt(state: LogState, offset: Offset, aside?: SegmentsAside): void {
   const { segments } = state
-  const cut = preparedCut(state, offset) ?? readNow(planCut(state, offset))
+  const cut = cutFor(state, offset)
   if (state.nextCut === cut) state.nextCut = null
-  if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset)
+  if (cut.endOffset < state.logStartOffset) return startOver(state, state.logStartOffset, aside)
   whileMarked(segments, () => {
-    segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs)
+    segments.removeFrom(segments.floor(cut.offset) + 1, state.log.config.fileDeleteDelayMs, aside)
     cut.segment.cut(cut.ofSegment)
     state.producers = cut.producers ?? state.producers
     cutCaches(state, cut.endOffset)
@@ -75,10 +80,10 @@ export function cutAt(state: LogState, offset: Offset): void {
 }
 
 /** Drops all batches. The log then begins and ends at `offset`. */
-export function startOver(state: LogState, offset: Offset): void {
+export function startOver(state: LogState, offset: Offset, aside?: SegmentsAside): void {
   const { context, segments } = state
   whileMarked(segments, () => {
-    segments.removeFrom(0, state.log.config.fileDeleteDelayMs)
+    segments.removeFrom(0, state.log.config.fileDeleteDelayMs, aside)
     segments.create(offset)
     state.flusher.namesChanged()
     state.flusher.syncNames()

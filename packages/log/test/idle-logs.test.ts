@@ -36,7 +36,7 @@ test('a log without a record costs the disk nothing: not when it is made, flushe
     expect(log).toMatchObject({ isOnDisk: false, sizeBytes: 0, recoveryPoint: 0, latestEpoch: -1 })
   }
   bench.directory.delete(topicId, 0)
-  bench.directory.strays((_id, partition) => partition !== 1)
+  bench.directory.setAside(topicId, 1, 'unknownTopic')
   expect([...bench.directory.logs()]).toHaveLength(logCount - 2)
   bench.directory.checkpointRecoveryPoints()
   expect(counts).toEqual(new Map())

@@ -141,10 +141,10 @@ export const logMutations = {
     rule: 'a new topic inherits the log of a deleted topic with the same name (KAFKA-12257)',
     edits: [
       directory(
-        'return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix))',
+        'return this.#guarded(log.directory, () => this.#retire(log.directory, log, reason))',
         'return null',
       ),
-      directory("if (this.#disk.exists(path)) this.#retire(path, log, 'stray')", ''),
+      directory("if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')", ''),
       mayReadOnLoop,
     ],
   },

@@ -35,6 +35,7 @@ import { ReplicaFetches } from './leader/replica-fetch.ts'
 import { PartitionEvents } from './partition-events.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
+import { fateOfRemoved } from './removal.ts'
 import { Turns } from './turns.ts'
 import type {
   DeleteRecordsResult,
@@ -181,7 +182,9 @@ export class ReplicaManager {
     for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) {
       hosted.add(partitionKey(topicId, partition.partition))
     }
-    this.#options.logs.strays((topicId, partition) => hosted.has(partitionKey(topicId, partition)))
+    for (const { topicId, partition } of Array.from(this.#options.logs.logs())) {
+      if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
+    }
     this.#housekeeping.start()
     yield* this.#apply(changes, new Set(), false)
   }
@@ -333,12 +336,15 @@ export class ReplicaManager {
   }
 
   #delete(topicId: TopicId, number: number): void {
+    const known = { image: this.#table.image, brokerId: this.#context.brokerId }
+    const fate = fateOfRemoved(known, topicId, this.#table.get(topicId, number))
     this.#table.damaged.delete(partitionKey(topicId, number))
     this.#leaderless.forget(topicId, number)
     this.#damage.forget(topicId, number)
     this.#unhost(topicId, number)
     const { logs } = this.#options
-    if (logs.log(topicId, number)) logs.delete(topicId, number)
+    if (fate !== 'delete') logs.setAside(topicId, number, fate)
+    else if (logs.log(topicId, number)) logs.delete(topicId, number)
     else logs.setAside(topicId, number)
   }
 

@@ -60,6 +60,7 @@ export interface TopicReplicaConfig {
   readonly log: LogConfig
   /** The configured min.insync.replicas. The replication factor caps the value that is in force. */
   readonly minInsyncReplicas: number
+  readonly allowsUncleanElection?: boolean
 }
 
 export interface PartitionName {

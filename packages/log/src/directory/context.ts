@@ -13,6 +13,7 @@ import { newLogsPerTurn, PendingFiles } from '../segment/pending-files.ts'
 import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
+import { StrayFolders } from '../set-aside/stray-folders.ts'
 import { SharedSync } from '../shared-sync.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { parentOf, partitionDirectoryName } from './file-names.ts'
@@ -95,9 +96,11 @@ export class LogContext {
   readonly nameSyncs = new Slots(nameSyncsAtOnce)
   /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
   readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.#directory))
+  readonly strays: StrayFolders
   readonly #directory: string
   readonly #waiting = new Set<() => void>()
   #trashCount = 0
+  #isStopped = false
   #failed: ClusterError | null = null
 
   constructor(options: LogDirectoryOptions, events: DirectoryEvents) {
@@ -113,7 +116,12 @@ export class LogContext {
     )
     this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax)
     this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? newLogsPerTurn)
+    this.strays = new StrayFolders(this, options.directory)
     this.#directory = options.directory
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped
   }
 
   directoryOf({ topicName, partition }: LogIdentity): string {
@@ -198,6 +206,7 @@ export class LogContext {
 
   /** Cancels everything that waits. Renamed files are found and removed at the next start. */
   stop(): void {
+    this.#isStopped = true
     this.pendingFiles.stop()
     for (const cancel of this.#waiting) cancel()
     this.#waiting.clear()

@@ -12,6 +12,8 @@ import {
 } from '@trimaran/common'
 import { PartitionLog } from '../partition-log.ts'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
+import type { Stray } from '../set-aside/stray-folders.ts'
+import type { StrayReason } from '../set-aside/stray-note.ts'
 import {
   bytesOf,
   type CheckpointEntry,
@@ -140,6 +142,11 @@ export class LogDirectory {
     return this.#damaged.values()
   }
 
+  /** Returns the folders `…-stray` that have records. */
+  strayFolders(): Iterable<Stray> {
+    return this.#context.strays.all()
+  }
+
   /** `listener` is called each time a read of an open log meets damage. It must not change logs before it returns. */
   onDamage(listener: DamageListener): void {
     this.#onDamage = listener
@@ -165,7 +172,7 @@ export class LogDirectory {
 
   #makeDirectory(path: string, log: LogIdentity): void {
     // The directory is left from an earlier topic of this name that was never deleted here.
-    if (this.#disk.exists(path)) this.#retire(path, log, 'stray')
+    if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')
     if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
     this.#disk.makeDirectory(path)
     const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
@@ -182,28 +189,17 @@ export class LogDirectory {
     this.#context.later(log.config.fileDeleteDelayMs, () => this.#context.removeDirectory(retired))
   }
 
-  /** Logs that the metadata does not know are renamed aside and never served. Returns where they are now. */
-  strays(known: (topicId: TopicId, partition: number) => boolean): string[] {
-    const moved: string[] = []
-    for (const log of Array.from(this.#logs.values())) {
-      if (known(log.topicId, log.partition)) continue
-      const retired = this.#removeLog(log, 'stray')
-      if (retired !== null) moved.push(retired)
-    }
-    return moved
-  }
-
-  /** Renames a damaged log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */
-  setAside(topicId: TopicId, partition: number): void {
+  /** Renames a log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */
+  setAside(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
     const open = this.log(topicId, partition)
     if (open !== undefined) {
-      this.#removeLog(open, 'stray')
+      this.#removeLog(open, reason)
       return
     }
     const key = partitionKey(topicId, partition)
     const damaged = this.#damaged.get(key)
     if (damaged === undefined) return
-    this.#guarded(damaged.directory, () => this.#retire(damaged.directory, damaged, 'stray'))
+    this.#guarded(damaged.directory, () => this.#retire(damaged.directory, damaged, reason))
     this.#damaged.delete(key)
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
@@ -267,12 +263,12 @@ export class LogDirectory {
     const path = this.#path(name)
     if (names.isRetiredForDeletion(name)) return this.#context.removeDirectory(path)
     const parsed = names.parsePartitionDirectoryName(name)
-    if (parsed === null) return
+    if (parsed === null) return this.#context.strays.open(name)
     const topicId = this.#topicIdIn(path)
     if (topicId === null) return this.#retireUnidentified(path, parsed)
     const log = { ...parsed, topicId, config: options.configFor(parsed.topicName) }
     if (this.log(topicId, parsed.partition) !== undefined) {
-      this.#retire(path, log, 'stray')
+      this.#retire(path, log, 'replaced')
       return
     }
     try {
@@ -302,21 +298,22 @@ export class LogDirectory {
       file.close()
       return sizeBytes > 0
     })
-    const suffix = hasRecords ? 'stray' : 'delete'
-    const retired = this.#retire(path, { ...parsed, topicId: 'unknown' }, suffix)
+    const reason = hasRecords ? 'unidentified' : 'delete'
+    const retired = this.#retire(path, { ...parsed, topicId: 'unknown' }, reason)
     if (!hasRecords) this.#context.removeDirectory(retired)
   }
 
   /** Returns the new path of the log's directory, null if the log was never on the disk. */
-  #removeLog(log: PartitionLog, suffix: 'delete' | 'stray'): string | null {
+  #removeLog(log: PartitionLog, reason: 'delete' | StrayReason): string | null {
     this.#logs.delete(log.topicId, log.partition)
     log.abandon()
     this.#checkpoints.forget(log.topicName, log.partition)
     if (!log.isOnDisk) return null
-    return this.#guarded(log.directory, () => this.#retire(log.directory, log, suffix))
+    return this.#guarded(log.directory, () => this.#retire(log.directory, log, reason))
   }
 
-  #retire(path: string, log: LogIdentity, suffix: 'delete' | 'stray'): string {
+  #retire(path: string, log: LogIdentity, reason: 'delete' | StrayReason): string {
+    const suffix = reason === 'delete' ? reason : 'stray'
     let retired: string
     let attempt = 0
     do {
@@ -324,10 +321,8 @@ export class LogDirectory {
       retired = this.#path(names.retiredDirectoryName({ ...log, unique, suffix }))
       attempt++
     } while (this.#disk.exists(retired))
-    this.#disk.rename(path, retired)
-    if (suffix === 'stray') {
-      this.#context.logEvent('warn', 'log set aside', { directory: path, now: retired })
-    }
+    if (reason === 'delete') this.#disk.rename(path, retired)
+    else this.#context.strays.moveAside({ from: path, to: retired }, log, reason)
     return retired
   }
 

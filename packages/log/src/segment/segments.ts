@@ -32,6 +32,12 @@ import { type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
 /** Readers of damaged records retry all the time, and one log line a minute tells as much. */
 const damageReportIntervalMs = 60_000
 
+/** Segments that begin at or after `fromOffset` are renamed into `directory` instead of being deleted. */
+export interface SegmentsAside {
+  readonly directory: string
+  readonly fromOffset: Offset
+}
+
 /** The segments of one log, oldest first. Invariant: never empty once opened; the last one is the active one. */
 export class Segments implements SegmentOwner {
   readonly directory: string
@@ -408,7 +414,8 @@ export class Segments implements SegmentOwner {
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.queueDirectorySync(this.directory)
     const paths: string[] = []
-    for (const source of sources) this.#retire(source, paths, source === sources[0])
+    for (const source of sources)
+      this.#retire(source, paths, { keepSnapshot: source === sources[0] })
     disk.rename(`${path}${swapSuffix}`, path)
     cleaned.file.path = path
     disk.queueDirectorySync(this.directory)
@@ -431,17 +438,29 @@ export class Segments implements SegmentOwner {
   }
 
   /** Removes the last segment first, so that a crash leaves a log that is merely shorter. Queues a sync of that. */
-  removeFrom(number: number, delayMs: number): void {
+  removeFrom(number: number, delayMs: number, aside?: SegmentsAside): void {
+    const { disk } = this.context
     const paths: string[] = []
+    const isAnyOnDisk = this.#list[number]?.file.isPending === false
     this.#version++
-    while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths)
+    while (this.#list.length > number) this.#retire(this.#list.pop() as Segment, paths, { aside })
     // The indexes of the segment that is the last one now must stay in memory.
     if (number > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
-    if (paths.length > 0) this.context.disk.queueDirectorySync(this.directory)
+    if (!isAnyOnDisk) return
+    if (aside !== undefined) {
+      // The new names are durable before the old ones are durably gone.
+      disk.queueDirectorySync(aside.directory)
+      disk.inOrder(this.directory)
+    }
+    disk.queueDirectorySync(this.directory)
   }
 
-  #retire(segment: Segment, paths: string[], keepSnapshot = false): void {
+  #retire(
+    segment: Segment,
+    paths: string[],
+    { keepSnapshot, aside }: { keepSnapshot?: boolean; aside?: SegmentsAside | undefined } = {},
+  ): void {
     const { disk, indexes } = this.context
     indexes.forget(segment)
     if (segment.file.isPending) return segment.file.close()
@@ -449,10 +468,13 @@ export class Segments implements SegmentOwner {
       const path = segmentFilePath(this.directory, segment.baseOffset, kind)
       if (kind !== 'log' && !disk.exists(path)) continue
       if (kind === 'snapshot' && keepSnapshot) continue
-      const retired = `${path}${deletedSuffix}`
+      const isKept = kind === 'log' && aside !== undefined && segment.baseOffset >= aside.fromOffset
+      const retired = isKept
+        ? segmentFilePath(aside.directory, segment.baseOffset, kind)
+        : `${path}${deletedSuffix}`
       disk.rename(path, retired)
       if (kind === 'log') segment.file.path = retired
-      paths.push(retired)
+      if (!isKept) paths.push(retired)
     }
     segment.file.close()
   }

@@ -7,6 +7,7 @@ import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { type Applied, ReplicaFetcher } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
+import { type LogCut, LogCuts } from './log-cuts.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
 
 /** Runs the partitions that this broker follows. It keeps one fetcher per leader, and applies the answers to the logs. */
@@ -15,6 +16,7 @@ export class FollowerSide {
   readonly #peers: ReplicaFetchChannel
   readonly #consumers: FetchPurgatory
   readonly #flusher: Flusher
+  readonly #cuts: LogCuts
   readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
 
   constructor(
@@ -27,6 +29,7 @@ export class FollowerSide {
     this.#consumers = consumers
     this.#flusher = flusher
     this.#peers = peers
+    this.#cuts = new LogCuts(context, partition => this.renew(partition))
   }
 
   /** Follows the leader that `partition.image` names. The caller calls `send` after the last partition. */
@@ -42,6 +45,7 @@ export class FollowerSide {
     const { following } = partition
     if (!following) return
     partition.following = null
+    this.#cuts.forget(partition)
     this.#fetchers.get(following.leader)?.remove(partition)
   }
 
@@ -70,6 +74,7 @@ export class FollowerSide {
   stop(): void {
     for (const fetcher of this.#fetchers.values()) fetcher.stop()
     this.#fetchers.clear()
+    this.#cuts.stop()
   }
 
   #fetcher(leader: BrokerId): ReplicaFetcher {
@@ -114,44 +119,32 @@ export class FollowerSide {
         return 'again'
       case 'error':
         return 'backOff'
-      case 'truncate': {
-        if (!this.#isReadyToTruncate(partition, follower, action.toOffset)) return 'idle'
-        this.#logIfCommitted(partition, action.toOffset)
-        const endBefore = partition.logEndOffset
-        partition.log.truncateTo(action.toOffset)
-        this.#afterTruncation(partition, endBefore)
-        return 'again'
-      }
-      case 'restart': {
-        this.#logIfCommitted(partition, action.atOffset)
-        const endBefore = partition.logEndOffset
-        partition.log.truncateFullyAndStartAt(action.atOffset)
-        this.#afterTruncation(partition, endBefore)
-        return 'again'
-      }
+      case 'truncate':
+        return this.#cut(partition, follower, {
+          kind: 'truncate',
+          offset: action.toOffset,
+          leaderLogStartOffset: action.leaderLogStartOffset,
+        })
+      case 'restart':
+        return this.#cut(partition, follower, {
+          kind: 'restart',
+          offset: action.atOffset,
+          leaderLogStartOffset: action.atOffset,
+        })
       case 'append':
         return this.#append(partition, follower, action)
     }
   }
 
-  /**
-   * A truncation reads the log, which is done off the event loop first. Afterwards the follower asks its leader again, as
-   * if this answer had been lost, so that it never acts on an old one.
-   * @throws ClusterError if those reads have failed
-   */
-  #isReadyToTruncate(partition: Partition, follower: FollowerState, toOffset: number): boolean {
-    const failure = follower.truncationFailure
-    follower.truncationFailure = null
-    if (failure !== null) throw failure
-    const reading = partition.log.prepareTruncation(toOffset)
-    if (reading === null) return true
-    void reading
-      .catch((error: unknown) => {
-        if (!(error instanceof ClusterError)) throw error
-        follower.truncationFailure = error
-      })
-      .then(() => this.renew(partition))
-    return false
+  #cut(partition: Partition, follower: FollowerState, cut: LogCut): Applied {
+    follower.agreesWithLeader = false
+    const from = partition.logEndOffset
+    const outcome = this.#cuts.cut(partition, follower, cut)
+    if (outcome !== 'done') return outcome
+    partition.clampHighWatermark()
+    this.#log('info', 'follower truncated its log', partition, { from, to: partition.logEndOffset })
+    this.#consumers.wake(partition)
+    return 'again'
   }
 
   #append(
@@ -160,20 +153,23 @@ export class FollowerSide {
     action: FollowerAction & { readonly kind: 'append' },
   ): Applied {
     const { log } = partition
-    const { records } = action
+    const { records, leaderLogStartOffset } = action
+    follower.agreesWithLeader = true
     if (records.length > 0) {
       // Records that begin below the log's end are in the log already: they answer a fetch from an earlier position. An
       // empty log is different, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
       const missed = this.#missedDeletion(partition, follower, records)
-      if (missed !== null) return this.#beginAnew(partition, action.leaderLogStartOffset, missed)
+      if (missed !== null)
+        return this.#beginAnew(partition, follower, { leaderLogStartOffset, missed })
       log.appendAsFollower(records)
     } else {
       // A leader answers without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
+    this.#cuts.forget(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
-    const startOffset = Math.min(action.leaderLogStartOffset, partition.highWatermark)
+    const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
     const startMoves = startOffset > log.logStartOffset
     if (startMoves) {
       // The last stable offset moves along if the log now starts inside an open transaction.
@@ -215,14 +211,22 @@ export class FollowerSide {
   }
 
   /** The leader has compacted records that this replica lacks, so the replica is not in sync and may be emptied. */
-  #beginAnew(partition: Partition, leaderLogStartOffset: number, missed: string): Applied {
-    const { logStartOffset, logEndOffset } = partition
+  #beginAnew(
+    partition: Partition,
+    follower: FollowerState,
+    { leaderLogStartOffset, missed }: { leaderLogStartOffset: number; missed: string },
+  ): Applied {
+    const offset = Math.max(partition.logStartOffset, leaderLogStartOffset)
+    const applied = this.#cut(partition, follower, {
+      kind: 'copyAnew',
+      offset,
+      leaderLogStartOffset,
+    })
+    if (applied !== 'again') return applied
     this.#log('warn', 'follower copies its log anew', partition, {
       reason: `compaction may have removed ${missed}`,
     })
-    partition.log.truncateFullyAndStartAt(Math.max(logStartOffset, leaderLogStartOffset))
-    this.#afterTruncation(partition, logEndOffset)
-    return 'again'
+    return applied
   }
 
   /** An answer without a divergence shows that the log was the leader's up to there. Within an epoch it stays so. */
@@ -243,28 +247,8 @@ export class FollowerSide {
     if (partition.raiseHighWatermark(raised)) this.#consumers.wake(partition)
   }
 
-  #afterTruncation(partition: Partition, endBefore: number): void {
-    partition.clampHighWatermark()
-    this.#log('info', 'follower truncated its log', partition, {
-      from: endBefore,
-      to: partition.logEndOffset,
-    })
-    this.#consumers.wake(partition)
-  }
-
-  /**
-   * Everything below the follower's high watermark was committed. A leader that lacks some of it was elected uncleanly,
-   * or the whole ISR has lost it. The follower has to truncate all the same, but it logs the loss.
-   */
-  #logIfCommitted(partition: Partition, toOffset: number): void {
-    const { highWatermark, image } = partition
-    if (toOffset >= highWatermark) return
-    const level = image.recovering ? 'warn' : 'error'
-    this.#log(level, 'committed records are lost', partition, { highWatermark, to: toOffset })
-  }
-
   #log(
-    level: 'info' | 'warn' | 'error',
+    level: 'info' | 'warn',
     phrase: string,
     partition: Partition,
     fields: Readonly<Record<string, unknown>>,

@@ -14,7 +14,7 @@ export type FollowerAction =
   /** The answer is to another epoch, or to a position that the log has since left, so it does not apply. */
   | { readonly kind: 'discard' }
   /** The two logs end differently. The follower truncates, then fetches again: there may be more to remove. */
-  | { readonly kind: 'truncate'; readonly toOffset: Offset }
+  | { readonly kind: 'truncate'; readonly toOffset: Offset; readonly leaderLogStartOffset: Offset }
   /** The leader's log does not continue this one, which begins anew, empty, at the leader's log start. */
   | { readonly kind: 'restart'; readonly atOffset: Offset }
   /** `records` may be empty. `highWatermark` is the leader's. */
@@ -37,6 +37,8 @@ export class FollowerState {
   lag = 0
   /** Transactions that began below this offset may miss their marker. It is null until this leader has sent records. */
   doubtfulBelow: Offset | null = null
+  /** Whether the leader has every record of this log, by its last answer. It is null before the first. */
+  agreesWithLeader: boolean | null = null
   /** Why the reads before a truncation have failed. It is handled with the next answer. */
   truncationFailure: Error | null = null
 
@@ -68,7 +70,7 @@ export class FollowerState {
       const toOffset = truncationOffset(result.diverging, log)
       return toOffset < 0
         ? { kind: 'restart', atOffset: result.logStartOffset }
-        : { kind: 'truncate', toOffset }
+        : { kind: 'truncate', toOffset, leaderLogStartOffset: result.logStartOffset }
     }
     return {
       kind: 'append',

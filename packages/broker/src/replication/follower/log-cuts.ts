@@ -1,0 +1,125 @@
+import { ClusterError, type Offset } from '@trimaran/common'
+import type { CutTerms, KeptTail } from '@trimaran/log'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import type { FollowerState } from './follower-state.ts'
+
+/** What a leader's answer demands of a follower's log. */
+export interface LogCut {
+  /** `truncate` drops the records from `offset` on. The others drop all, and the log begins anew at `offset`. */
+  readonly kind: 'truncate' | 'restart' | 'copyAnew'
+  readonly offset: Offset
+  readonly leaderLogStartOffset: Offset
+}
+
+/** A follower without room tries again every second, and one log line a minute tells as much. */
+const noRoomReportIntervalMs = 60_000
+
+/**
+ * Every cut of a follower's log is made here, and none destroys a record: what is cut goes into a folder `…-stray`.
+ * Records below the high watermark are reported as lost. Those above it are kept too, for a time, because a follower
+ * hears late of what is committed, and after a restart knows only its last checkpoint.
+ *
+ * Reads and copies come first, off the event loop. Afterwards the follower asks its leader again, as if the answer had
+ * been lost, so that it never acts on an old one.
+ */
+export class LogCuts {
+  readonly #context: ReplicationContext
+  readonly #askAgain: (partition: Partition) => void
+  readonly #kept = new Map<Partition, KeptTail>()
+  #noRoomReportedMs = -Infinity
+
+  constructor(context: ReplicationContext, askAgain: (partition: Partition) => void) {
+    this.#context = context
+    this.#askAgain = askAgain
+  }
+
+  /** @throws ClusterError if the log cannot be read or changed */
+  cut(partition: Partition, follower: FollowerState, cut: LogCut): 'done' | 'idle' | 'backOff' {
+    const isPartial = cut.kind === 'truncate'
+    if (isPartial && !this.#isReadyToTruncate(partition, follower, cut.offset)) return 'idle'
+    const terms = termsOf(partition, cut)
+    const kept = this.#keep(partition, terms)
+    const status = kept?.statusFor(terms) ?? 'durable'
+    if (kept !== null && status === 'noRoom') return this.#waitForRoom(partition, kept)
+    if (status !== 'durable') return 'idle'
+    this.#kept.delete(partition)
+    if (isPartial) partition.log.truncateTo(cut.offset, kept)
+    else partition.log.truncateFullyAndStartAt(cut.offset, kept)
+    if (kept !== null) this.#report(partition, kept)
+    return 'done'
+  }
+
+  /** The cut is not wanted any more. The log still has the records, so their copy goes. */
+  forget(partition: Partition): void {
+    if (this.#kept.size === 0) return
+    this.#kept.get(partition)?.abandon()
+    this.#kept.delete(partition)
+  }
+
+  stop(): void {
+    for (const partition of this.#kept.keys()) this.forget(partition)
+  }
+
+  #isReadyToTruncate(partition: Partition, follower: FollowerState, toOffset: Offset): boolean {
+    const failure = follower.truncationFailure
+    follower.truncationFailure = null
+    if (failure !== null) throw failure
+    const reading = partition.log.prepareTruncation(toOffset)
+    if (reading === null) return true
+    void reading
+      .catch((error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        follower.truncationFailure = error
+      })
+      .then(() => this.#askAgain(partition))
+    return false
+  }
+
+  /** Returns the copy for these terms, which may just have begun; null if the cut takes no record. */
+  #keep(partition: Partition, terms: CutTerms): KeptTail | null {
+    const known = this.#kept.get(partition)
+    if (known !== undefined && known.statusFor(terms) !== 'outdated') return known
+    this.forget(partition)
+    const kept = partition.log.keepTail(terms)
+    if (kept === null) return null
+    this.#kept.set(partition, kept)
+    void kept.done.then(() => this.#askAgain(partition))
+    return kept
+  }
+
+  #waitForRoom(partition: Partition, { note }: KeptTail): 'backOff' {
+    this.forget(partition)
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs - this.#noRoomReportedMs < noRoomReportIntervalMs) return 'backOff'
+    this.#noRoomReportedMs = nowMs
+    this.#context.logEvent('error', 'no room to set records aside', {
+      ...note,
+      hint: 'the leader lacks these records; this replica stays behind until its disk has room for a copy',
+    })
+    return 'backOff'
+  }
+
+  #report({ leader, leaderEpoch }: Partition, { path, note }: KeptTail): void {
+    const { logEvent } = this.#context
+    const { topic, partition, reason, firstOffset, endOffset, highWatermark } = note
+    const place = { topic, partition, leader, leaderEpoch }
+    const fields = { ...place, firstOffset, endOffset, highWatermark, keptIn: path }
+    if (reason === 'tail' || reason === 'outdated')
+      return logEvent('info', 'cut records are kept for a time', fields)
+    logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
+      ...fields,
+      hint: 'the leader lacks them, as after an unclean election; trimaran strays restore takes them back',
+    })
+  }
+}
+
+function termsOf({ highWatermark, image, config }: Partition, cut: LogCut): CutTerms {
+  const mayLose = image.recovering || config.allowsUncleanElection === true
+  return {
+    toOffset: cut.kind === 'truncate' ? cut.offset : null,
+    leaderLogStartOffset: cut.leaderLogStartOffset,
+    highWatermark,
+    reason: cut.kind === 'copyAnew' ? 'outdated' : mayLose ? 'uncleanElection' : 'cut',
+  }
+}

@@ -1,0 +1,26 @@
+import type { BrokerId, TopicId } from '@trimaran/common'
+import type { StrayReason } from '@trimaran/log'
+import { deletionKey, type Image } from '@trimaran/metadata'
+import type { Partition } from './partition.ts'
+
+/**
+ * Decides what becomes of a log that the metadata do not place on this broker. It may be the last copy, so it is deleted
+ * only if somebody has deleted its topic, or if the partition's other replicas are known to have its records.
+ * `replica` is absent if the log has not been in use since the start.
+ */
+export function fateOfRemoved(
+  { image, brokerId }: { readonly image: Image; readonly brokerId: BrokerId },
+  topicId: TopicId,
+  replica?: Partition,
+): 'delete' | StrayReason {
+  if (image.deletions.has(deletionKey(topicId, brokerId))) return 'delete'
+  const topic = image.topicsById.get(topicId)
+  if (topic === undefined) return 'unknownTopic'
+  if (replica === undefined || topic.partitions[replica.partition]?.recovering !== false)
+    return 'moved'
+  const { isr, addingReplicas } = replica.image
+  const isCopy =
+    replica.following?.agreesWithLeader ??
+    (isr.includes(brokerId) || addingReplicas.includes(brokerId))
+  return isCopy || replica.sizeBytes === 0 ? 'delete' : 'moved'
+}

@@ -1,0 +1,180 @@
+import { assert, ClusterError, type Offset } from '@trimaran/common'
+import { segmentFilePath } from '../directory/file-names.ts'
+import type { LogState } from '../log-state.ts'
+import type { SegmentsAside } from '../segment/segments.ts'
+import { type Cut, cutFor } from '../truncation.ts'
+import {
+  draftNoteFileName,
+  formatStrayNote,
+  type StrayNote,
+  strayNoteFileName,
+} from './stray-note.ts'
+
+/** What a follower is about to cut, and what it knows of those records. */
+export interface CutTerms {
+  /** The argument of `truncateTo`; null for `truncateFullyAndStartAt`. */
+  readonly toOffset: Offset | null
+  /** Records below this offset were deleted on purpose, so they need not be kept. */
+  readonly leaderLogStartOffset: Offset
+  readonly highWatermark: Offset
+  /** The first two become `tail` if no record lies below the high watermark. */
+  readonly reason: 'cut' | 'uncleanElection' | 'outdated'
+}
+
+const chunkBytes = 1024 * 1024
+/** A copy leaves this much of the volume to the other logs, because a write that does not fit ends the node. */
+const spareBytes = 1024 * 1024
+
+/** See PartitionLog.keepTail. */
+export function keepTail(state: LogState, terms: CutTerms): KeptTail | null {
+  const { toOffset, leaderLogStartOffset } = terms
+  if (toOffset !== null && toOffset >= state.logEndOffset) return null
+  const cut = toOffset === null ? null : cutFor(state, toOffset)
+  const firstOffset = Math.max(cut?.endOffset ?? 0, state.logStartOffset, leaderLogStartOffset)
+  return firstOffset < state.logEndOffset ? new KeptTail(state, terms, cut, firstOffset) : null
+}
+
+/**
+ * The records that a cut is about to take from a log, on their way into a folder `…-stray`. Off the event loop, the
+ * folder gets its note and a copy of the part of the segment that is cut. Once all that is durable, the cut itself
+ * renames the later segments into the folder. So after any crash each record is in the log, in the folder, or in both.
+ */
+export class KeptTail {
+  readonly path: string
+  readonly note: StrayNote
+  /** Resolves when the work has ended, in whichever way. */
+  readonly done: Promise<void>
+  readonly #state: LogState
+  readonly #terms: CutTerms
+  readonly #cut: Cut | null
+  readonly #version: number
+  /** Segments that begin at or after this offset are renamed. */
+  readonly #renamedFrom: Offset
+  readonly #copyBytes: number
+  #status: 'copying' | 'durable' | 'noRoom' | 'over' = 'copying'
+  #failure: ClusterError | null = null
+
+  constructor(state: LogState, terms: CutTerms, cut: Cut | null, firstOffset: Offset) {
+    const { segments, context, log } = state
+    this.#state = state
+    this.#terms = terms
+    this.#cut = cut
+    this.#version = segments.version
+    this.#renamedFrom =
+      cut === null
+        ? segments.at(Math.max(0, segments.floor(firstOffset))).baseOffset
+        : cut.segment.baseOffset + 1
+    this.#copyBytes = cut === null ? 0 : cut.segment.sizeBytes - cut.ofSegment.position
+    const renamed = segments.all.filter(({ baseOffset }) => baseOffset >= this.#renamedFrom)
+    const isTail = terms.reason !== 'outdated' && terms.highWatermark <= firstOffset
+    this.note = {
+      reason: isTail ? 'tail' : terms.reason,
+      topic: log.topicName,
+      topicId: log.topicId,
+      partition: log.partition,
+      setAsideAtMs: context.clock.wallMs(),
+      firstOffset,
+      endOffset: state.logEndOffset,
+      highWatermark: terms.highWatermark,
+      sizeBytes: renamed.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#copyBytes),
+    }
+    this.path = context.strays.newPath(log)
+    context.disk.makeDirectory(this.path)
+    this.done = this.#keep(renamed.length > 0)
+  }
+
+  /**
+   * Says whether the cut with these terms may be made. With `outdated`, the log or the terms have changed meanwhile.
+   * @throws ClusterError if the disk has failed
+   */
+  statusFor(terms: CutTerms): 'copying' | 'durable' | 'noRoom' | 'outdated' {
+    if (this.#failure !== null) throw this.#failure
+    const own = this.#terms
+    const isSame =
+      terms.toOffset === own.toOffset &&
+      (terms.reason === 'outdated') === (own.reason === 'outdated') &&
+      terms.leaderLogStartOffset >= own.leaderLogStartOffset
+    return isSame && this.#status !== 'over' && this.#isOfThisLog ? this.#status : 'outdated'
+  }
+
+  /** Removes the folder, unless the cut has been made. */
+  abandon(): void {
+    const wasCopying = this.#status === 'copying'
+    if (this.#status === 'over') return
+    this.#status = 'over'
+    if (!wasCopying) this.#state.context.removeDirectory(this.path)
+  }
+
+  /** The cut calls this before its first change. It then has to rename the segments that the result names. */
+  commit(): SegmentsAside {
+    assert(this.#status === 'durable' && this.#isOfThisLog, 'records are kept before they are cut')
+    this.#status = 'over'
+    this.#state.context.strays.add(this.path, this.note)
+    return { directory: this.path, fromOffset: this.#renamedFrom }
+  }
+
+  get #isOfThisLog(): boolean {
+    const { segments, logEndOffset } = this.#state
+    const isRetained = this.#cut?.segment.file.isClosed !== true
+    return segments.version === this.#version && logEndOffset === this.note.endOffset && isRetained
+  }
+
+  get #isWanted(): boolean {
+    return this.#status === 'copying' && this.#isOfThisLog
+  }
+
+  async #keep(renamesSegments: boolean): Promise<void> {
+    const { context, flusher } = this.#state
+    try {
+      const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
+      if (this.#isWanted && usableBytes < this.#copyBytes + spareBytes) {
+        this.#status = 'noRoom'
+        return
+      }
+      if (this.#isWanted && renamesSegments) await flusher.flush()
+      await context.strays.copies.run(() => this.#fill())
+      if (this.#isWanted) await context.namesOfLogs.request()
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      if (this.#isWanted) this.#failure = context.fail(error, this.path)
+    }
+    this.#status = this.#isWanted && this.#failure === null ? 'durable' : 'over'
+    if (this.#status === 'over') context.removeDirectory(this.path)
+  }
+
+  async #fill(): Promise<void> {
+    if (!this.#isWanted) return
+    const { disk } = this.#state.context
+    const draftPath = `${this.path}/${draftNoteFileName}`
+    const draft = disk.open(draftPath, { create: true })
+    try {
+      draft.append([formatStrayNote(this.note)])
+      await Promise.all([draft.sync(), this.#cut && this.#copy(this.#cut)])
+    } finally {
+      draft.close()
+    }
+    if (!this.#isWanted) return
+    disk.rename(draftPath, `${this.path}/${strayNoteFileName}`)
+    await disk.syncDirectoryAsync(this.path)
+  }
+
+  async #copy({ segment, ofSegment, endOffset }: Cut): Promise<void> {
+    if (this.#copyBytes === 0) return
+    const { disk } = this.#state.context
+    const copy = disk.open(segmentFilePath(this.path, endOffset, 'log'), { create: true })
+    try {
+      for (let at = 0; at < this.#copyBytes; at += chunkBytes) {
+        const lengthBytes = Math.min(chunkBytes, this.#copyBytes - at)
+        // A file that has shrunk behind the node's back gives fewer bytes. Those are all that there is to keep.
+        const bytes = await segment.file.readAsync(ofSegment.position + at, lengthBytes)
+        if (!this.#isWanted) return
+        copy.append([bytes])
+        await copy.written
+        if (!this.#isWanted) return
+      }
+      await copy.sync()
+    } finally {
+      copy.close()
+    }
+  }
+}
