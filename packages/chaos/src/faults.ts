@@ -25,17 +25,41 @@ const faultTable = {
   'fill-disk': { remedy: 'start', by: 'route' },
   /** The node dies, and loses what it had not synced. */
   'cut-power': { remedy: 'start', by: 'route' },
+  /** Folders of partitions vanish. This fault and the following ones strike a node that is down. */
+  'remove-partitions': { remedy: 'start', by: 'files' },
+  /** Segments lose all their bytes. */
+  'empty-segments': { remedy: 'start', by: 'files' },
+  /** Segments lose their ends. */
+  'shorten-segments': { remedy: 'start', by: 'files' },
+  /** Segments have zeros in the place of a page. */
+  'zero-pages': { remedy: 'start', by: 'files' },
+  /** The files `partition.metadata` lose all their bytes. */
+  'empty-topic-ids': { remedy: 'start', by: 'files' },
+  /** The quorum's folder vanishes, and the partitions stay. */
+  'remove-quorum': { remedy: 'start', by: 'files' },
+  /** Everything vanishes. */
+  'new-disk': { remedy: 'start', by: 'files' },
+  /** Everything but the quorum's folder comes back from the node's backup. */
+  'restore-data': { remedy: 'start', by: 'files' },
+  /** The quorum's folder alone comes back from the node's backup. */
+  'restore-quorum': { remedy: 'start', by: 'files' },
 } as const
 
 export type Fault = keyof typeof faultTable
 export type Remedy = (typeof faultTable)[Fault]['remedy']
 type Means = (typeof faultTable)[Fault]['by']
-export type Action = Fault | Remedy
+/** A fault that destroys files. */
+export type Harm = { [F in Fault]: (typeof faultTable)[F]['by'] extends 'files' ? F : never }[Fault]
+export type Action = Fault | Remedy | 'back-up'
 
 export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (word: string): word is Fault => Object.hasOwn(faultTable, word)
 export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const meansOf = (fault: Fault): Means => faultTable[fault].by
+export const isHarm = (word: string): word is Harm => isFault(word) && meansOf(word) === 'files'
+export const harms: readonly Harm[] = faults.filter(isHarm)
+/** These need a `back-up` of the node before. */
+export const restores: readonly Harm[] = ['restore-data', 'restore-quorum']
 
 /** A node with `test.faults=true` serves these routes. */
 export const routes = {

@@ -13,6 +13,7 @@ export class Nemesis {
   readonly #target: Target
   readonly #report: (what: Action, node: number) => void
   readonly #faults = new Map<number, Set<Fault>>()
+  readonly #backedUp = new Set<number>()
 
   constructor(target: Target, report: (what: Action, node: number) => void) {
     this.#target = target
@@ -48,6 +49,17 @@ export class Nemesis {
 
   reconnect(node: number): Promise<void> {
     return this.help('reconnect', node)
+  }
+
+  /** Copies the files of a node that is down, for `restore-data` and `restore-quorum`. */
+  async backUp(node: number): Promise<void> {
+    this.#report('back-up', node)
+    await this.#target.act('back-up', node)
+    this.#backedUp.add(node)
+  }
+
+  hasBackup(node: number): boolean {
+    return this.#backedUp.has(node)
   }
 
   /** Waits until the partition has a leader. */

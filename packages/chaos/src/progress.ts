@@ -1,5 +1,5 @@
 import { count } from '@trimaran/common/tool'
-import { isFault, type Action } from './faults.ts'
+import { isFault, isHarm, type Action } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /** Where the progress of a run is shown. */
@@ -84,7 +84,7 @@ export class Progress {
   action(what: Action, node: number): void {
     const led = this.#leaders.filter(leader => leader === node).length
     const role = `, the leader of ${led} of ${count(this.#leaders.length, 'partition')}`
-    this.event(`${what} node ${node}${isFault(what) && led > 0 ? role : ''}`)
+    this.event(`${what} node ${node}${isFault(what) && !isHarm(what) && led > 0 ? role : ''}`)
   }
 
   /** Reports that a round is over. */

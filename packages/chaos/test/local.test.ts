@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
-import { faults, remedyOf, routes } from '../src/faults.ts'
+import { faults, isHarm, remedyOf, routes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/cluster/processes/node-config'
 import { newCluster } from '@trimaran/cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
@@ -26,7 +26,7 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
   const switches = ['cut-power', 'fill-disk', 'kill', 'pause', 'slow-disk', 'stop']
   expect(can(null)).toEqual(switches)
   const network = await LinkNetwork.open(state)
-  expect(can(network)).toEqual(faults.toSorted())
+  expect(can(network)).toEqual(faults.filter(fault => !isHarm(fault)).toSorted())
   network.close()
 })
 
@@ -35,6 +35,11 @@ test('a fault for a node that has died by itself fails with an error', async () 
   const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
   await expect(target.act('kill', 1)).rejects.toThrow('Node 1 has died by itself')
   await expect(target.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
+})
+
+test("a target that was not given the cluster's files harms none", async () => {
+  const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, 23_710)), ['t'], null)
+  await expect(target.act('new-disk', 1)).rejects.toThrow('only for a temporary cluster')
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {

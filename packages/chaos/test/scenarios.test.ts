@@ -5,7 +5,7 @@ import { scenarios } from '../src/scenarios/index.ts'
 import type { Scenario } from '../src/scenarios/scenario.ts'
 import { SimulatedTarget } from './simulated-target.ts'
 import { Nemesis } from '../src/nemesis.ts'
-import { faults, type Fault } from '../src/faults.ts'
+import { faults, harms, isHarm, type Fault } from '../src/faults.ts'
 
 /** Returns the faults of a scenario in a simulated cluster of three nodes, with the times that it waits. */
 async function played(
@@ -92,6 +92,25 @@ test('a rolling restart touches every node once', async () => {
   const events = await played(named('rolling-restart'), 1, 1)
   const stopped = events.filter(event => event.startsWith('stop'))
   expect(stopped.toSorted()).toEqual(['stop 1', 'stop 2', 'stop 3'])
+})
+
+test('an operator harms one node in a round, in every way, alone or as the last of all', async () => {
+  const seen = new Set<string>()
+  for (let seed = 0; seed < 200; seed++) {
+    const events = (await played(named('operator'), seed, 1)).filter(
+      event => !event.endsWith(' ms'),
+    )
+    const harmed = events.filter(event => isHarm(event.split(' ')[0]))
+    expect(harmed).toHaveLength(1)
+    const [harm, node] = harmed[0].split(' ')
+    const at = events.indexOf(harmed[0])
+    expect([`stop ${node}`, `kill ${node}`]).toContain(events[at - 1])
+    expect(events[at + 1]).toBe(`start ${node}`)
+    seen.add(`${harm} with ${events.length - at - 1} down`)
+  }
+  expect(seen).toEqual(
+    new Set(harms.flatMap(harm => [1, 3].map(down => `${harm} with ${down} down`))),
+  )
 })
 
 test('the faults that a scenario leaves in place are ended after its round', async () => {

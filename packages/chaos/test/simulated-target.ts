@@ -1,4 +1,12 @@
-import { faults, isFault, remedyOf, type Action, type Fault } from '../src/faults.ts'
+import {
+  faults,
+  isFault,
+  isHarm,
+  remedyOf,
+  restores,
+  type Action,
+  type Fault,
+} from '../src/faults.ts'
 import type { Leaders, Target } from '../src/targets/target.ts'
 
 /** A stand-in for a cluster. When a node is away, the next node that is there takes over its leaderships. */
@@ -8,6 +16,7 @@ export class SimulatedTarget implements Target {
   readonly electionTimeoutMs = 0
   readonly #away = new Map<number, Fault>()
   readonly #leaders: number[]
+  readonly #backedUp = new Set<number>()
   #controller = 1
 
   constructor(nodes: number, partitions: number, can: readonly Fault[] = faults) {
@@ -18,7 +27,12 @@ export class SimulatedTarget implements Target {
 
   async act(action: Action, node: number): Promise<void> {
     const fault = this.#away.get(node)
-    if (isFault(action)) {
+    if (action === 'back-up' || isHarm(action)) {
+      if (fault !== 'kill' && fault !== 'stop') throw new Error(`node ${node} is not down`)
+      if (action === 'back-up') this.#backedUp.add(node)
+      else if (restores.includes(action) && !this.#backedUp.has(node))
+        throw new Error(`node ${node} has no backup`)
+    } else if (isFault(action)) {
       if (!this.can.has(action)) throw new Error(`there is no ${action} here`)
       if (fault !== undefined && remedyOf(fault) === 'start') {
         throw new Error(`node ${node} is dead already`)

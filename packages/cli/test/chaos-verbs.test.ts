@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { run } from '../src/program.ts'
 import { scratchDirectory, closedPort } from './support/fixtures.ts'
 import { kill, lossy, ok, poll, readToEnd, send } from '../../chaos/test/history-lines.ts'
@@ -53,4 +53,15 @@ test.each([
   [['--here', '--override', 'a=b']],
 ])('chaos run reports wrong usage, case %#', async args => {
   expect(await run(['node', 'trimaran', 'chaos', 'run', ...args])).toBe(2)
+})
+
+test.each([
+  [['--here']],
+  [['--dir', scratch]],
+  [['-b', gone, '--kill-command', 'true {}', '--heal-command', 'true {}']],
+])("chaos run refuses to destroy files of a user's cluster, case %#", async args => {
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => stderr.mockRestore())
+  expect(await run(['node', 'trimaran', 'chaos', 'run', '--scenario', 'operator', ...args])).toBe(2)
+  expect(stderr.mock.calls.join()).toContain('operator destroys files of nodes')
 })

@@ -3,6 +3,7 @@ import { controllerKill } from './controller-kill.ts'
 import { blackout, diskFull, powerLoss, slowDisk } from './disk.ts'
 import { leaderKill } from './leader-kill.ts'
 import { mixOf } from './mix.ts'
+import { operator } from './operator.ts'
 import { controllerPartition, oneWayPartition, partition, slowLinks } from './partition.ts'
 import { pause } from './pause.ts'
 import { rollingRestart } from './rolling-restart.ts'
@@ -29,4 +30,10 @@ const single: readonly Scenario[] = [
 ]
 
 /** To add a scenario, write a file like its neighbours and list it here, or run it with `--scenario ./file.ts`. */
-export const scenarios: readonly Scenario[] = [...single, mixOf(single), blackout, uncleanElection]
+export const scenarios: readonly Scenario[] = [
+  ...single,
+  mixOf(single),
+  blackout,
+  uncleanElection,
+  operator,
+]

@@ -24,6 +24,8 @@ export interface Scenario {
   readonly needs: readonly Fault[]
   /** Faults that it uses only if the cluster supports them; it asks `torture.can`. */
   readonly wants?: readonly Fault[]
+  /** With fewer nodes the scenario would destroy the only copy, or the majority. */
+  readonly nodesMin?: number
   /** Settings that each node of a temporary cluster gets. */
   readonly settings?: Settings
   /** Settings that all topics get. */

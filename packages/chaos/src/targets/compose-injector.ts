@@ -5,7 +5,7 @@ import type { Injector } from './remote-target.ts'
 
 /** Injects faults into the containers of a compose project. */
 export function composeInjector(cluster: ComposeCluster): Injector {
-  const has = { signal: true, proxy: false, route: cluster.hasFaultRoutes }
+  const has = { signal: true, proxy: false, files: false, route: cluster.hasFaultRoutes }
   // Docker can take a container off its network, but cannot cut single links.
   const isPossible = (fault: Fault): boolean => fault === 'unplug' || has[meansOf(fault)]
   return {
@@ -39,10 +39,7 @@ async function act(cluster: ComposeCluster, action: Action, node: number): Promi
       // The node dies before it has answered.
       await cluster.post(node, routes[action]).catch(() => {})
       return cluster.waitUntilGone(node)
-    case 'cut':
-    case 'mute':
-    case 'deafen':
-    case 'slow-links':
+    default:
       throw new CliError(`Containers cannot be given ${action}; a temporary cluster can.`)
   }
 }

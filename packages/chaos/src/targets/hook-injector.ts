@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { signal } from '@trimaran/cluster/processes/processes'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { faults, isFault, remedyOf, type Action } from '../faults.ts'
+import { faults, isFault, isHarm, remedyOf, type Action } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
 export interface Hooks {
@@ -44,10 +44,10 @@ export async function commandsOfFile(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
   const command = shellWord(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
-  const strange = words.filter(word => !isFault(word))
+  const strange = words.filter(word => !isFault(word) || isHarm(word))
   if (strange.length > 0 || words.length === 0) {
     throw new UsageError(
-      `"${file} can" said "${words.join(' ')}"; it prints some of: ${faults.join(' ')}.`,
+      `"${file} can" said "${words.join(' ')}"; it prints some of: ${faults.filter(fault => !isHarm(fault)).join(' ')}.`,
     )
   }
   const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])

@@ -6,9 +6,11 @@ import { waitUntilReady } from '@trimaran/cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import type { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
-import { untilHealed } from '@trimaran/cluster/processes/wait-until'
+import { untilHealed, type Obstacle } from '@trimaran/cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
 import { faults, meansOf, routes, type Action, type Fault } from '../faults.ts'
+import type { NodeFiles } from './node-files.ts'
+import { quorumObstacle } from './quorum-obstacle.ts'
 import type { Leaders, Target } from './target.ts'
 
 /** A killed process disappears from the process table within moments. */
@@ -32,14 +34,22 @@ export class LocalTarget implements Target {
   readonly #topics: readonly string[]
   /** The network is null if the nodes are linked without proxies, so that no link can be cut. */
   readonly #network: LinkNetwork | null
+  /** This is null unless the cluster's files may be destroyed. */
+  readonly #files: NodeFiles | null
 
-  constructor(cluster: ProcessCluster, topics: readonly string[], network: LinkNetwork | null) {
+  constructor(
+    cluster: ProcessCluster,
+    topics: readonly string[],
+    network: LinkNetwork | null,
+    files: NodeFiles | null = null,
+  ) {
+    this.#files = files
     this.#cluster = cluster
     this.#topics = topics
     this.#network = network
     this.nodes = cluster.nodeIds
     const route = this.nodes.every(node => hasFaultRoutes(cluster.directory, node))
-    const has = { signal: true, proxy: network !== null, route }
+    const has = { signal: true, proxy: network !== null, route, files: files !== null }
     this.can = new Set(faults.filter(fault => has[meansOf(fault)]))
   }
 
@@ -74,16 +84,28 @@ export class LocalTarget implements Target {
         // The node dies before it has answered.
         await this.#post(node, routes[action]).catch(() => {})
         return this.#mustEnd(node, action, powerCutTimeoutMs)
+      default:
+        if (this.#files === null)
+          throw new CliError(`${action} is only for a temporary cluster whose scenario needs it.`)
+        return action === 'back-up' ? this.#files.backUp(node) : this.#files.harm(action, node)
     }
   }
 
-  healed(onWait?: (awaited: string) => void): Promise<void> {
+  async healed(onWait?: (awaited: string) => void): Promise<void> {
     const problem = async (): Promise<string | null> => {
-      const obstacle = await this.#cluster.obstacle({ topics: this.#topics })
+      const obstacle = await this.#obstacle()
       if (obstacle !== null) onWait?.(obstacle.awaited)
       return obstacle?.detail ?? null
     }
-    return untilHealed(problem, healTimeoutMs, healLongestMs)
+    do await untilHealed(problem, healTimeoutMs, healLongestMs)
+    while (await this.#files?.fillHoles())
+  }
+
+  async #obstacle(): Promise<Obstacle | null> {
+    const cluster = this.#cluster
+    if (this.#files === null) return cluster.obstacle({ topics: this.#topics })
+    // Harm also strikes the internal topics and the quorum.
+    return (await cluster.obstacle()) ?? quorumObstacle(cluster.bootstrapServers, this.nodes)
   }
 
   async view(): Promise<Leaders> {

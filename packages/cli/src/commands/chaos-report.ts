@@ -123,10 +123,11 @@ function progressLines({ progress }: Verdict): string[] {
 function faultLines(costs: readonly FaultCost[]): string[] {
   const kinds = Map.groupBy(costs, ({ fault }) => fault.what)
   if (kinds.size < 2) return []
+  const width = Math.max(11, ...[...kinds.keys()].map(what => what.length))
   return [...kinds].map(([what, each]) => {
     const silencesMs = each.map(({ silenceMs }) => silenceMs)
     const most = Math.max(...silencesMs)
-    return `    ${what.padEnd(11)} ${secondsText(median(silencesMs))} median, ${secondsText(most)} at most, in ${each.length}`
+    return `    ${what.padEnd(width)} ${secondsText(median(silencesMs))} median, ${secondsText(most)} at most, in ${each.length}`
   })
 }
 

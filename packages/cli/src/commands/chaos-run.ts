@@ -67,18 +67,14 @@ export async function runVerb(options: ChaosRunOptions): Promise<void> {
     options.partitions,
     scenario.topicConfigs ?? {},
   )
+  const names = topics.map(({ name }) => name)
   let outcome: Outcome = 'unstarted'
   let stage: Stage | null = null
   let verdict: Verdict | null = null
   let notes: readonly string[] = []
   try {
     try {
-      stage = await stageOf(options, {
-        scenario,
-        topics: topics.map(({ name }) => name),
-        progress,
-        say,
-      })
+      stage = await stageOf(options, { scenario, seed, topics: names, progress, say })
       requireFaults(scenario, stage)
       say(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
       say(`          ${dim(scenario.words)}`)
@@ -129,7 +125,12 @@ function requireJudgeable(
     throw new UsageError('Transactions are written with --acks all; leave out --acks 1.')
 }
 
-function requireFaults({ name, needs }: Scenario, { target, diskAdvice }: Stage): void {
+function requireFaults(
+  { name, needs, nodesMin = 1 }: Scenario,
+  { target, diskAdvice }: Stage,
+): void {
+  if (target.nodes.length < nodesMin)
+    throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
   const missing = needs.filter(need => !target.can.has(need))
   if (missing.length === 0) return
   const isOfDisks = missing.every(need => isFault(need) && meansOf(need) === 'route')

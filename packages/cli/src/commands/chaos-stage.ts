@@ -7,10 +7,11 @@ import { deleteTopics } from '@trimaran/client/delete-topics'
 import type { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
 import { respawnSync, stopNodes } from '@trimaran/cluster/processes/processes'
+import { Prng } from '@trimaran/common'
 import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/cluster/processes/process-cluster'
 import { newCluster, startNodes } from '@trimaran/cluster/processes/startup'
-import { isFault, meansOf } from '@trimaran/chaos/faults'
+import { isFault, isHarm, meansOf } from '@trimaran/chaos/faults'
 import { cleaningSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import { LinkNetwork } from '@trimaran/chaos/network/link-network'
@@ -20,6 +21,7 @@ import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { composeInjector } from '@trimaran/chaos/targets/compose-injector'
 import { commandsOfFile, hookInjector } from '@trimaran/chaos/targets/hook-injector'
 import { LocalTarget } from '@trimaran/chaos/targets/local-target'
+import { NodeFiles } from '@trimaran/chaos/targets/node-files'
 import { RemoteTarget, type Injector } from '@trimaran/chaos/targets/remote-target'
 import type { Target } from '@trimaran/chaos/targets/target'
 import {
@@ -66,6 +68,7 @@ export type Outcome = 'unstarted' | 'kept' | 'evidence'
 
 export interface StageContext {
   readonly scenario: Scenario
+  readonly seed: number
   /** The names of the topics that the run is going to create. */
   readonly topics: readonly string[]
   readonly progress: Progress
@@ -80,6 +83,7 @@ const temporaryDefaults = { nodes: 3, port: 29_092 }
  */
 export async function stageOf(options: StageOptions, context: StageContext): Promise<Stage> {
   requireOneCluster(options)
+  requireOwnFiles(options, context.scenario)
   const { scenario, here = false, dir, bootstrapServer, nodes, port, override } = options
   const isShaped = (nodes ?? port) !== undefined || override.length > 0
   if (isShaped && (dir ?? bootstrapServer) !== undefined)
@@ -121,6 +125,18 @@ function requireOneCluster(options: StageOptions): void {
   }
   if (here === true && (options.nodes ?? options.port) !== undefined)
     throw new UsageError('--nodes and --port shape a temporary cluster; leave them out, or --here.')
+}
+
+/** Refuses before any cluster is asked. No setting lets a run destroy files that it has not made. */
+function requireOwnFiles(
+  { here, dir, bootstrapServer }: StageOptions,
+  { name, needs }: Scenario,
+): void {
+  if ((here ?? dir ?? bootstrapServer) !== undefined && needs.some(isHarm)) {
+    throw new UsageError(
+      `${name} destroys files of nodes, those of other topics too, so it is played only on a temporary cluster. Leave out --here, --dir and -b; --nodes and --override make that one like yours.`,
+    )
+  }
 }
 
 function announce({ say }: StageContext, what: string, bootstrapServers: string): void {
@@ -229,7 +245,7 @@ async function temporaryStage(
   context: StageContext,
   note: string | null,
 ): Promise<Stage> {
-  const { scenario, topics, progress, say } = context
+  const { scenario, seed, topics, progress, say } = context
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   const means = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(meansOf)
   const settings = [
@@ -243,6 +259,7 @@ async function temporaryStage(
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-chaos-'))
   const cluster = new ProcessCluster(directory, state)
   cluster.killOnExit()
+  const files = means.includes('files') ? new NodeFiles(directory, new Prng(seed)) : null
   let network: LinkNetwork | null = null
   const stop = async (keepsFiles: boolean): Promise<void> => {
     await progress.waitFor('the nodes to stop', () => stopNodes(directory, cluster.nodeIds))
@@ -273,7 +290,7 @@ async function temporaryStage(
     return {
       kind: 'temporary',
       bootstrapServers,
-      target: new LocalTarget(cluster, topics, links),
+      target: new LocalTarget(cluster, topics, links, files),
       leave: async outcome => {
         await stop(outcome === 'evidence')
         return outcome === 'evidence' ? [dim(`The nodes' data and logs are in ${directory}.`)] : []

@@ -55,6 +55,7 @@ export const chaos = family('chaos', 'inject faults into a cluster, and check it
       'trimaran chaos run --scenario pause --here',
       'trimaran chaos run --scenario mix --duration 600 --seed 7',
       'trimaran chaos run --scenario power-loss --transactions',
+      'trimaran chaos run --scenario operator --transactions --duration 300',
       'trimaran chaos run --scenario rolling-restart --dir .trimaran/cluster',
       'trimaran chaos run --scenario partition -b localhost:9092 --hooks deploy/chaos-hooks.sh',
       "trimaran chaos run --scenario leader-kill -b localhost:9092 --kill-command 'docker kill trimaran-{}' --heal-command 'docker start trimaran-{}'",

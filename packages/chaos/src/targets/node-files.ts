@@ -1,0 +1,230 @@
+import { appendFile, cp, open, readdir, rm, stat, truncate } from 'node:fs/promises'
+import { join, relative } from 'node:path'
+import { nodeDirectory, readPid } from '@trimaran/cluster/processes/state'
+import { equalBytes, type Prng } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import type { Harm } from '../faults.ts'
+
+const quorumFolder = 'quorum'
+const partitionFolder = /^[\w.-]+-\d+$/
+const segmentFile = /^\d{20}\.log$/
+const pageBytes = 4096
+
+interface Segment {
+  readonly path: string
+  readonly sizeBytes: number
+}
+
+/** Bytes that were replaced by zeros. */
+interface Hole {
+  readonly node: number
+  readonly path: string
+  readonly position: number
+  readonly bytes: Uint8Array
+}
+
+/**
+ * Harms the files of nodes that are down. It destroys data, so it is only for a cluster that the run has made itself.
+ * Every path is below that cluster's directory, whatever the nodes' settings say, and no link is followed.
+ */
+export class NodeFiles {
+  readonly #directory: string
+  readonly #random: Prng
+  readonly #holes: Hole[] = []
+
+  constructor(directory: string, random: Prng) {
+    this.#directory = directory
+    this.#random = random
+  }
+
+  /** Copies the node's data and its quorum folder, in the place of its former backup. */
+  async backUp(node: number): Promise<void> {
+    this.#requireDown(node, 'back-up')
+    await rm(this.#backup(node), { recursive: true, force: true })
+    await copy(this.#data(node), this.#backup(node))
+    await this.#note(node, 'back-up', [this.#data(node)])
+  }
+
+  async harm(harm: Harm, node: number): Promise<void> {
+    this.#requireDown(node, harm)
+    const places = await this.#harm(harm, node)
+    if (places.length === 0) throw new CliError(`Node ${node} has no files for ${harm}.`)
+    await this.#note(node, harm, places)
+  }
+
+  /**
+   * Puts back the bytes of holes that are still there, and returns whether there were any. A node finds a hole in an
+   * old segment only when it reads there. Until then the cluster is not whole, and the next fault would be a second one.
+   */
+  async fillHoles(): Promise<boolean> {
+    let hasFilled = false
+    for (const hole of this.#holes.splice(0)) {
+      if (!(await fill(hole))) continue
+      await this.#note(hole.node, 'filled again', [`${hole.path} at byte ${hole.position}`])
+      hasFilled = true
+    }
+    return hasFilled
+  }
+
+  /** Returns the places that it has harmed. */
+  async #harm(harm: Harm, node: number): Promise<readonly string[]> {
+    const data = this.#data(node)
+    switch (harm) {
+      case 'remove-partitions':
+        return each(this.#some(await partitionsIn(data)), remove)
+      case 'empty-topic-ids':
+        return each(this.#some(await topicIdFilesIn(data)), path => cut(path, 0))
+      case 'empty-segments':
+        return each(await this.#someSegments(data), ({ path }) => cut(path, 0))
+      case 'shorten-segments':
+        return each(await this.#someSegments(data), ({ path, sizeBytes }) =>
+          cut(path, this.#random.between(1, sizeBytes - 1)),
+        )
+      case 'zero-pages':
+        return each(await this.#someSegments(data), segment => this.#zeroPage(node, segment))
+      case 'remove-quorum':
+        return each((await namesIn(data)).filter(isQuorum), name => remove(join(data, name)))
+      case 'new-disk':
+        return each(await namesIn(data), name => remove(join(data, name)))
+      case 'restore-data':
+        return this.#restore(node, name => !isQuorum(name))
+      case 'restore-quorum':
+        return this.#restore(node, isQuorum)
+    }
+  }
+
+  /** Returns one of the items, about half of them, or all. */
+  #some<T>(items: readonly T[]): readonly T[] {
+    if (items.length === 0) return []
+    const one = this.#random.pick(items)
+    const halves = this.#random.between(0, 2)
+    return items.filter(item => item === one || this.#random.chance(halves, 2))
+  }
+
+  /** Returns a segment of each of some partitions: the last one with records, or any. */
+  async #someSegments(data: string): Promise<readonly Segment[]> {
+    const logs = await Promise.all((await partitionsIn(data)).map(segmentsIn))
+    return this.#some(logs.filter(segments => segments.length > 0)).map(segments =>
+      this.#random.pick(this.#random.chance(1, 2) ? segments.slice(-1) : segments),
+    )
+  }
+
+  async #zeroPage(node: number, { path, sizeBytes }: Segment): Promise<string> {
+    const bytes = new Uint8Array(Math.min(pageBytes, sizeBytes))
+    const position = this.#random.between(0, Math.floor(sizeBytes / bytes.length) - 1) * pageBytes
+    const file = await open(path, 'r+')
+    try {
+      await file.read(bytes, 0, bytes.length, position)
+      await file.write(new Uint8Array(bytes.length), 0, bytes.length, position)
+    } finally {
+      await file.close()
+    }
+    this.#holes.push({ node, path, position, bytes })
+    return `${path} at byte ${position}`
+  }
+
+  async #restore(node: number, isMeant: (name: string) => boolean): Promise<readonly string[]> {
+    const [data, backup] = [this.#data(node), this.#backup(node)]
+    const saved = (await namesIn(backup)).filter(isMeant)
+    if (saved.length === 0)
+      throw new CliError(`Node ${node} has no backup to restore; call torture.backUp first.`)
+    await each((await namesIn(data)).filter(isMeant), name => remove(join(data, name)))
+    return each(saved, name => copy(join(backup, name), join(data, name)))
+  }
+
+  #requireDown(node: number, doing: string): void {
+    if (readPid(this.#directory, node) !== null)
+      throw new CliError(`Node ${node} runs; stop or kill it before ${doing}.`)
+  }
+
+  /** The history names the fault, and this file beside the node's log says where it struck. */
+  #note(node: number, doing: string, places: readonly string[]): Promise<void> {
+    const own = nodeDirectory(this.#directory, node)
+    const time = new Date().toISOString()
+    const lines = places.map(place => `${time} ${doing} ${relative(own, place)}\n`)
+    return appendFile(join(own, 'faults.log'), lines.join(''))
+  }
+
+  #data(node: number): string {
+    return join(nodeDirectory(this.#directory, node), 'data')
+  }
+
+  #backup(node: number): string {
+    return join(nodeDirectory(this.#directory, node), 'backup')
+  }
+}
+
+const isQuorum = (name: string): boolean => name === quorumFolder
+
+/** Works on one item after the other, so that a seed gives its draws to the same items. */
+async function each<T>(items: readonly T[], work: (item: T) => Promise<string>): Promise<string[]> {
+  const places: string[] = []
+  for (const item of items) places.push(await work(item))
+  return places
+}
+
+async function remove(path: string): Promise<string> {
+  await rm(path, { recursive: true })
+  return path
+}
+
+async function cut(path: string, sizeBytes: number): Promise<string> {
+  await truncate(path, sizeBytes)
+  return `${path} to ${sizeBytes} bytes`
+}
+
+async function copy(from: string, to: string): Promise<string> {
+  await cp(from, to, { recursive: true, preserveTimestamps: true })
+  return to
+}
+
+/** Returns false if the node has removed the file, cut it, or written other bytes there. */
+async function fill({ path, position, bytes }: Hole): Promise<boolean> {
+  const file = await open(path, 'r+').catch(nullIfMissing)
+  if (file === null) return false
+  try {
+    const found = new Uint8Array(bytes.length)
+    const { bytesRead } = await file.read(found, 0, found.length, position)
+    if (bytesRead < found.length || !equalBytes(found, new Uint8Array(found.length))) return false
+    await file.write(bytes, 0, bytes.length, position)
+    return true
+  } finally {
+    await file.close()
+  }
+}
+
+function nullIfMissing(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null
+  throw error
+}
+
+/** Returns the names of plain files and folders, sorted. Links are left out, since they may lead anywhere. */
+async function namesIn(directory: string, kind?: 'isFile' | 'isDirectory'): Promise<string[]> {
+  const entries = (await readdir(directory, { withFileTypes: true }).catch(nullIfMissing)) ?? []
+  return entries
+    .filter(entry => (kind === undefined ? !entry.isSymbolicLink() : entry[kind]()))
+    .map(({ name }) => name)
+    .toSorted()
+}
+
+const partitionsIn = async (data: string): Promise<string[]> =>
+  (await namesIn(data, 'isDirectory'))
+    .filter(name => partitionFolder.test(name))
+    .map(name => join(data, name))
+
+const filesIn = async (folder: string, isMeant: (name: string) => boolean): Promise<string[]> =>
+  (await namesIn(folder, 'isFile')).filter(isMeant).map(name => join(folder, name))
+
+async function topicIdFilesIn(data: string): Promise<string[]> {
+  const found = (await partitionsIn(data)).map(folder =>
+    filesIn(folder, name => name === 'partition.metadata'),
+  )
+  return (await Promise.all(found)).flat()
+}
+
+/** Returns the segments that have something to lose. */
+async function segmentsIn(folder: string): Promise<Segment[]> {
+  const paths = await filesIn(folder, name => segmentFile.test(name))
+  const sized = paths.map(async path => ({ path, sizeBytes: (await stat(path)).size }))
+  return (await Promise.all(sized)).filter(({ sizeBytes }) => sizeBytes > 1)
+}
