@@ -61,6 +61,7 @@ const apacheTools = compat('{apache-*,scripts-*,consoles,transactions/apache-*}'
 const images = compat('{images/*,testcontainers}')
 const streams = compat('transactions/streams')
 const wire = compat('wire-differences')
+const recipes = 'test-cluster/recipes/*'
 const install = 'test-cluster/install/*'
 
 export const stages: readonly Stage[] = [
@@ -157,6 +158,12 @@ export const stages: readonly Stage[] = [
     triesTwice: true,
   },
   { tier: 'ci', name: 'chaos', about: 'processes under every fault', files: [everyFault] },
+  {
+    tier: 'ci',
+    name: 'take-back',
+    about: 'the recipe that takes back what was set aside',
+    files: ['test-cluster/recipes/take-back'],
+  },
   // These two share a stage because each keeps only one core busy.
   {
     tier: 'ci',
@@ -183,6 +190,13 @@ export const stages: readonly Stage[] = [
     about: 'groups, reassignments, voters and kcat under faults',
     files: ['test-cluster/chaos/*'],
     except: [leaderKill, everyFault, compose, containers],
+  },
+  {
+    tier: 'campaign',
+    name: 'recipes',
+    about: 'the recipes for recovery in docs/operations.md',
+    files: [recipes],
+    workers: 1,
   },
   {
     tier: 'campaign',

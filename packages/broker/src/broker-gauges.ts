@@ -3,6 +3,7 @@ import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { GroupCoordinator } from '@trimaran/coordinator'
 import type { ConsumerSessions } from './consumer-sessions.ts'
 import type { LifecycleState } from './lifecycle.ts'
+import type { StrayStatus } from './replication/strays.ts'
 import type { ReplicationStatus } from './replication/types.ts'
 import type { TransactionStatus } from './transactions/transactions.ts'
 
@@ -60,6 +61,7 @@ export function registerBrokerGauges(
   read: {
     readonly state: () => LifecycleState
     readonly replication: () => ReplicationStatus
+    readonly strays: () => readonly StrayStatus[]
     readonly groups: () => GroupStatus
     readonly transactions: () => TransactionStatus
     readonly consumerSessions: () => Pick<ConsumerSessions, 'size' | 'partitionCount'>
@@ -119,8 +121,26 @@ export function registerBrokerGauges(
     ),
     () => stateNumbers[read.state()],
   )
+  registerStrayGauges(registry, oncePerMoment(clock, read.strays))
   registerGroupGauges(registry, oncePerMoment(clock, read.groups))
   registerTransactionGauges(registry, oncePerMoment(clock, read.transactions))
+}
+
+function registerStrayGauges(
+  registry: MetricsRegistry,
+  strays: () => readonly StrayStatus[],
+): void {
+  const gauge = (name: string, help: string, read: () => number): void =>
+    registry.gauge(bean('kafka.server', 'ReplicaManager', name, help), read)
+  gauge('StrayPartitionsCount', 'Folders with records that were set aside', () => strays().length)
+  gauge('StrayPartitionsTotalSize', 'Bytes of records in them', () =>
+    strays().reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0),
+  )
+  gauge(
+    'StrayLossCount',
+    'Of these folders, those with committed records that the cluster lacks',
+    () => strays().filter(({ isLoss }) => isLoss).length,
+  )
 }
 
 function registerTransactionGauges(

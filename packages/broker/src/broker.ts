@@ -132,6 +132,7 @@ export class Broker implements MetadataPublisher {
     registerBrokerGauges(this.metrics.registry, clock, {
       state: () => this.#lifecycle.state,
       replication: () => this.#replicas.status(),
+      strays: () => this.#replicas.strays(),
       consumerSessions: () => services.consumerSessions,
       groups: () => this.#groups.coordinator.status(),
       transactions: () => this.transactions.status(),

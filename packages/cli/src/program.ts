@@ -9,6 +9,7 @@ import { groups } from './program/groups.ts'
 import { perf } from './program/perf.ts'
 import { reassign } from './program/reassign.ts'
 import { script, scripts } from './program/scripts.ts'
+import { strays } from './program/strays.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { Verb } from './program/verb.ts'
@@ -28,6 +29,7 @@ const verbs: readonly Verb[] = [
   quorum,
   elect,
   reassign,
+  strays,
   dumpLog,
   scripts,
   script,

@@ -8,3 +8,4 @@ export {
 } from './directory/file-names.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { abortedEntryBytes } from './segment/transaction-index.ts'
+export * from './set-aside/stray-note.ts'

@@ -132,6 +132,6 @@ export const withoutCounterpart: readonly string[] = words(`
   kafka_server_raftmetrics_append_records_rate kafka_server_raftmetrics_commit_latency
   kafka_server_raftmetrics_current_vote kafka_server_raftmetrics_fetch_records_rate
   kafka_server_raftchannelmetrics_ kafka_server_replicafetchermanager_minfetchrate
-  kafka_server_replicamanager_straypartitions kafka_server_sessionexpirelistener_
+  kafka_server_sessionexpirelistener_
   kafka_server_socketservermetrics_connections kafka_server_transaction_coordinator_metrics_
   kafka_server_zookeeperclientmetrics_ kafka_tier_`)

@@ -36,6 +36,7 @@ import { PartitionEvents } from './partition-events.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { fateOfRemoved } from './removal.ts'
+import { type StrayStatus, strayStatuses } from './strays.ts'
 import { Turns } from './turns.ts'
 import type {
   DeleteRecordsResult,
@@ -396,6 +397,10 @@ export class ReplicaManager {
 
   partitions(): Iterable<HostedPartition> {
     return this.#table
+  }
+
+  strays(): StrayStatus[] {
+    return strayStatuses(this.#options.logs, this.#table.image)
   }
 
   /** Applies retention now, as the next periodic check would. */

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
+import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import {
   isLed,
@@ -11,7 +12,7 @@ import {
 import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { count, exitCodes } from '@trimaran/common/tool'
-import { requireCluster, type FoundCluster } from '../find-cluster.ts'
+import { dirOption, requireCluster, type FoundCluster } from '../find-cluster.ts'
 import { bold, dim, green, printJson, red, table, yellow } from '../output.ts'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
@@ -36,7 +37,8 @@ export async function status(options: StatusOptions): Promise<void> {
     const view = await see()
     if (options.json === true) printJson(view)
     else process.stdout.write(`${draw(view, cluster).join('\n')}\n`)
-    if (options.check === true && faultsOf(view).length > 0) process.exitCode = exitCodes.partly
+    if (options.check === true && faultsOf(view, cluster).length > 0)
+      process.exitCode = exitCodes.partly
     return
   }
   const pauseMs = (typeof options.watch === 'string' ? Number(options.watch) : 1) * 1000
@@ -56,7 +58,7 @@ function fitted(lines: readonly string[]): readonly string[] {
 }
 
 /** Returns what is wrong with the cluster, the worst first. */
-function faultsOf(view: ClusterView): readonly string[] {
+function faultsOf(view: ClusterView, cluster: FoundCluster): readonly string[] {
   const partitions = view.topics.flatMap(topic => topic.partitions)
   const stateOf = (id: number): string => view.nodes.find(node => node.id === id)?.state ?? 'gone'
   const quorum = quorumFault(view.quorum, stateOf)
@@ -66,6 +68,7 @@ function faultsOf(view: ClusterView): readonly string[] {
   const total = count(partitions.length, 'partition')
   return [
     ...(quorum === null ? [] : [red(quorum)]),
+    ...lossFaults(view, cluster),
     ...(offline.length === 0
       ? []
       : [red(`OFFLINE: ${offline.length} of ${total}${named(offline)}`)]),
@@ -82,6 +85,22 @@ function faultsOf(view: ClusterView): readonly string[] {
       ),
     ...(short.length === 0 ? [] : [yellow(`${count(short.length, 'partition')} under-replicated`)]),
   ]
+}
+
+function lossFaults({ nodes }: ClusterView, cluster: FoundCluster): readonly string[] {
+  const [heading, ...folders] = lossLines(nodes)
+  if (heading === undefined) return []
+  const commands =
+    cluster instanceof ComposeCluster
+      ? nodes.flatMap(node => {
+          const directory = directoryOfLosses(node)
+          const name = cluster.nodes.find(({ id }) => id === node.id)?.name
+          return directory === null
+            ? []
+            : `docker exec -it ${name} trimaran strays restore ${directory}`
+        })
+      : [`trimaran strays restore${dirOption(cluster.directory)}`]
+  return [red(heading), ...folders, ...commands.map(each => `  To take them back: ${each}`)]
 }
 
 function named(partitions: readonly PartitionView[]): string {
@@ -126,7 +145,7 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
     (a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)),
   )
   const partitions = topics.flatMap(topic => topic.partitions)
-  const faults = faultsOf(view)
+  const faults = faultsOf(view, cluster)
   const controller = view.controller < 0 ? red('none') : view.controller
   const body =
     partitions.length > partitionRowsMax
@@ -149,6 +168,7 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
     '',
     partitions.length === 0 ? dim('no topics yet') : body,
     ...(leaderless.length === 0 ? [] : ['', ...leaderless]),
+    ...otherStrayLines(view.nodes).flatMap(line => ['', dim(`${line}; see trimaran strays list`)]),
   ].flatMap(part => part.split('\n'))
 }
 

@@ -1,6 +1,8 @@
+import { isAbsolute } from 'node:path'
 import type { NodeId, Offset } from '@trimaran/common'
 import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
+import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
@@ -176,6 +178,7 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
   )
   return [
     `Cluster ${clusterId}: ${led}.`,
+    ...strayLines(nodes),
     '',
     ...table(
       ['NODE', 'STATE', 'QUORUM', 'EPOCH', 'BROKER', 'METADATA', 'CLIENTS', 'ADDRESS'],
@@ -197,6 +200,18 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
       ? []
       : [`The clock is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}.`]),
   ].join('\n')
+}
+
+function strayLines(reports: readonly NodeReport[]): string[] {
+  const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
+  // No command reaches a disk in memory.
+  const directories = nodes.flatMap(node => directoryOfLosses(node) ?? []).filter(isAbsolute)
+  const command = `trimaran strays restore ${directories.join(' ')} -b ${bootstrapServersOf(reports)}`
+  return [
+    ...lossLines(nodes),
+    ...(directories.length === 0 ? [] : [`  To take them back: ${command}`]),
+    ...otherStrayLines(nodes),
+  ]
 }
 
 function nodeRow({ nodeId, state, address, clients, status }: NodeReport): string[] {

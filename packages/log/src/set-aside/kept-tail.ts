@@ -75,8 +75,10 @@ export class KeptTail {
       setAsideAtMs: context.clock.wallMs(),
       firstOffset,
       endOffset: state.logEndOffset,
+      cutToOffset: cut?.endOffset ?? terms.leaderLogStartOffset,
       highWatermark: terms.highWatermark,
       sizeBytes: renamed.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#copyBytes),
+      restoredAtMs: null,
     }
     this.path = context.strays.newPath(log)
     context.disk.makeDirectory(this.path)

@@ -30,14 +30,17 @@ const expiringAgeMaxMs = 7 * 24 * 3_600_000
 /** Beyond either of these bounds, the oldest of such folders go earlier. */
 const expiringBytesMax = 1024 * 1024 * 1024
 const expiringCountMax = 1000
-/** A tail may have acknowledged records, so it stays this long even beyond the bounds. */
-const tailAgeMinMs = 24 * 3_600_000
-/** Operators remove folders while the node runs. It looks for some of the losses this often, and for all in a minute. */
+/** A tail may have acknowledged records, and a restore may have gone wrong. Both stay this long even beyond the bounds. */
+const expiringAgeMinMs = 24 * 3_600_000
+/** Operators restore and remove folders while the node runs. It looks at some this often, and at all once a minute. */
 const lookIntervalMs = 1000
-const lossesPerLook = 200
+const foldersPerLook = 200
 const looksPerSweep = 60
 /** Tails that are copied at a time. Each holds three descriptors and a chunk of 1 MiB. */
 const copiesAtOnce = 8
+
+const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
+  restoredAtMs ?? setAsideAtMs ?? 0
 
 /** The folders `…-stray` of one data directory. Only those that `expires` names are removed without an operator. */
 export class StrayFolders {
@@ -45,6 +48,8 @@ export class StrayFolders {
   readonly #context: LogContext
   readonly #directory: string
   readonly #byPath = new Map<string, Stray>()
+  /** A note is read again only if its folder has changed. */
+  readonly #modifiedAtMs = new WeakMap<Stray, number | null>()
   #lookCount = 0
   #isWatching = false
 
@@ -112,8 +117,10 @@ export class StrayFolders {
       setAsideAtMs: clock.wallMs(),
       firstOffset: log.logStartOffset ?? null,
       endOffset: log.logEndOffset ?? null,
+      cutToOffset: null,
       highWatermark: null,
       sizeBytes: log.sizeBytes ?? null,
+      restoredAtMs: null,
     }
     // Something else than a folder may be in the way of a new log.
     const hasFiles = disk.list(from).length > 0
@@ -144,13 +151,32 @@ export class StrayFolders {
     const isSweep = ++this.#lookCount % looksPerSweep === 0
     if (isSweep) this.#expire()
     const all = [...this.all()]
-    for (const { path } of isSweep ? all : all.filter(isLoss).slice(0, lossesPerLook)) {
-      try {
-        await this.#context.disk.modifiedAtMsAsync(path)
-      } catch (error) {
-        if (!(error instanceof ClusterError)) throw error
-        this.#byPath.delete(path)
-      }
+    const lasting = all.filter(stray => !expires(stray))
+    const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
+    for (const stray of isSweep ? all : lossesFirst.slice(0, foldersPerLook))
+      await this.#lookAt(stray)
+  }
+
+  async #lookAt(stray: Stray): Promise<void> {
+    const { disk } = this.#context
+    const { path } = stray
+    const notePath = `${path}/${strayNoteFileName}`
+    try {
+      const modifiedAtMs = await disk.modifiedAtMsAsync(path)
+      if (modifiedAtMs === this.#modifiedAtMs.get(stray)) return
+      this.#modifiedAtMs.set(stray, modifiedAtMs)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#byPath.delete(path)
+      return
+    }
+    try {
+      if (!disk.exists(notePath)) return
+      const { restoredAtMs } = parseStrayNote(await disk.readFileAsync(notePath), stray)
+      if (restoredAtMs !== stray.restoredAtMs) this.#byPath.set(path, { ...stray, restoredAtMs })
+    } catch (error) {
+      // A folder whose note cannot be read any more stays what it was.
+      if (!(error instanceof ClusterError)) throw error
     }
   }
 
@@ -158,13 +184,13 @@ export class StrayFolders {
     const nowMs = this.#context.clock.wallMs()
     const newestFirst = [...this.all()]
       .filter(expires)
-      .sort((a, b) => (b.setAsideAtMs ?? 0) - (a.setAsideAtMs ?? 0))
+      .sort((a, b) => expiringSinceMs(b) - expiringSinceMs(a))
     let sizeBytes = 0
     for (const [number, stray] of newestFirst.entries()) {
       sizeBytes += stray.sizeBytes ?? 0
-      const ageMs = nowMs - (stray.setAsideAtMs ?? 0)
+      const ageMs = nowMs - expiringSinceMs(stray)
       const isBeyond = sizeBytes > expiringBytesMax || number >= expiringCountMax
-      const mayGoEarly = stray.reason !== 'tail' || ageMs >= tailAgeMinMs
+      const mayGoEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
       if (ageMs < expiringAgeMaxMs && !(isBeyond && mayGoEarly)) continue
       this.#byPath.delete(stray.path)
       this.#context.removeDirectory(stray.path)

@@ -42,18 +42,24 @@ export interface StrayNote {
   /** The first segment may have records below this offset. Retention or DeleteRecords had deleted those. */
   readonly firstOffset: Offset | null
   readonly endOffset: Offset | null
+  /** Where the log ended after a cut. The partition has given the offsets from there on to other records. */
+  readonly cutToOffset: Offset | null
   /** Records below this offset were committed. Later ones may have been, because a follower hears of it late. */
   readonly highWatermark: Offset | null
   readonly sizeBytes: number | null
+  /** When an operator took the records back. `trimaran strays restore` writes this, while the node may run. */
+  readonly restoredAtMs: number | null
 }
 
 /** Returns true if the cluster lacks committed records that the folder has. */
-export const isLoss = ({ reason, sizeBytes }: StrayNote): boolean =>
-  sizeBytes !== 0 && (reason === 'cut' || reason === 'uncleanElection' || reason === 'unknownTopic')
+export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean =>
+  restoredAtMs === null &&
+  sizeBytes !== 0 &&
+  (reason === 'cut' || reason === 'uncleanElection' || reason === 'unknownTopic')
 
 /** Returns true if the node removes the folder by itself after some time. */
-export const expires = ({ reason }: StrayNote): boolean =>
-  reason === 'tail' || reason === 'outdated'
+export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
+  restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
 export const formatStrayNote = (note: StrayNote): Uint8Array =>
   bytesOf(`${JSON.stringify(note, null, 2)}\n`)
@@ -80,14 +86,18 @@ export function parseStrayNote(
   }
   const { topic } = fields
   return {
-    ...found,
+    topicId: found.topicId,
+    partition: found.partition,
+    sizeBytes: found.sizeBytes,
     reason: reasons.find(reason => reason === fields['reason']) ?? 'unknown',
     // The folder's name has only the beginning of a very long topic name.
     topic: typeof topic === 'string' && topic.startsWith(found.topic) ? topic : found.topic,
     setAsideAtMs: number('setAsideAtMs'),
     firstOffset: number('firstOffset'),
     endOffset: number('endOffset'),
+    cutToOffset: number('cutToOffset'),
     highWatermark: number('highWatermark'),
+    restoredAtMs: number('restoredAtMs'),
   }
 }
 

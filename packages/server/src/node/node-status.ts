@@ -1,6 +1,12 @@
 import { partitionKey, zeroUuid } from '@trimaran/common'
 import type { BrokerId, Clock, HostPort, NodeId, Offset, TopicId, Voter } from '@trimaran/common'
-import type { Broker, HostedPartition, LifecycleState, ReplicationStatus } from '@trimaran/broker'
+import type {
+  Broker,
+  HostedPartition,
+  LifecycleState,
+  ReplicationStatus,
+  StrayStatus,
+} from '@trimaran/broker'
 import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
@@ -41,7 +47,11 @@ export interface NodeStatus {
     readonly endpoints: readonly string[]
   }[]
   readonly partitions: readonly PartitionStatus[]
+  /** The folders `…-stray` of this node's data directory. */
+  readonly strays: readonly StrayStatus[]
 }
+
+export type { StrayStatus }
 
 /** The state of a partition on one node. */
 export interface PartitionStatus {
@@ -130,6 +140,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
         endpoints: endpoints.map(({ listener, host, port }) => `${listener}://${host}:${port}`),
       })),
     partitions: partitionParts(image, broker),
+    strays: broker?.replicas.strays() ?? [],
   }
 }
 

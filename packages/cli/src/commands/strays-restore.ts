@@ -1,0 +1,199 @@
+import type { Command } from 'commander'
+import type { ClusterClient } from '@trimaran/client'
+import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
+import { isLoss } from '@trimaran/log/formats'
+import { withClient } from '../admin/client.ts'
+import { confirmed } from '../confirm.ts'
+import { printJson, printLine } from '../output.ts'
+import type { ClientVerbOptions } from '../program/options.ts'
+import type { Verdict } from '../strays/comparison.ts'
+import { copiesOf, type Copy } from '../strays/copy.ts'
+import {
+  clusterIdOf,
+  type FindOptions,
+  findFolders,
+  type Folder,
+  markRestored,
+  untilNoticed,
+} from '../strays/folders.ts'
+import {
+  carryOut,
+  type Plan,
+  planFor,
+  type PlanOptions,
+  type Progress,
+  tallyOf,
+} from '../strays/plan.ts'
+import { planJson, planLines } from '../strays/plan-text.ts'
+import { makeRoom, rangeOf, type Target, targetOf } from '../strays/target.ts'
+import { type ConfirmOptions, nothingAside } from './strays.ts'
+
+interface RestoreOptions extends ClientVerbOptions, FindOptions, ConfirmOptions, PlanOptions {
+  readonly all?: boolean
+  readonly to?: string
+}
+
+/** Clients cannot write to these, and their records name offsets and producers of a past that is gone. */
+const coordinatorTopics = new Set(['__consumer_offsets', '__transaction_state'])
+
+export async function restore(
+  paths: string[],
+  options: RestoreOptions,
+  command: Command,
+): Promise<void> {
+  const found = await findFolders(paths, options)
+  const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
+  const bootstrapServer =
+    (isBrokerNamed ? null : found.cluster?.bootstrapServers) ?? options.bootstrapServer
+  const say = (line: string): void => void (options.json !== true && printLine(line))
+  const chosen = copiesOf(found.folders).filter(({ folders }) =>
+    folders.some(each => isChosen(each, options)),
+  )
+  const isInternal = ({ note }: Copy): boolean => coordinatorTopics.has(options.to ?? note.topic)
+  const copies = chosen.filter(copy => !isInternal(copy))
+  if (options.to !== undefined && new Set(copies.map(({ note }) => note.topic)).size > 1)
+    throw new UsageError('--to takes the records of one topic. Choose it with --topic.')
+  if (chosen.length === 0) say(found.folders.length === 0 ? nothingAside : nothingChosen)
+  const done: Folder[] = []
+  if (copies.length === 0 && options.json === true) printJson([])
+  if (copies.length > 0) {
+    await withClient({ bootstrapServer }, async client => {
+      if (!isBrokerNamed) await requireSameCluster(client, copies, bootstrapServer)
+      const plans = await plansFor(client, copies, options)
+      if (options.json === true) printJson(plans.map(planJson))
+      else for (const line of planLines(plans)) printLine(line)
+      if (options.dryRun === true) return
+      const question = `This writes ${count(tallyOf(plans).lacking, 'record')}.`
+      if (options.yes !== true && !(await confirmed(question)))
+        throw new CliError('Nothing was restored.')
+      const restoredCount = await carryOutAll(client, plans, options, done)
+      say(`Restored ${count(restoredCount, 'record')}.`)
+    })
+  }
+  await untilNoticed(found, done)
+  if (done.length > 0)
+    say(`Done with ${count(done.length, 'folder')}. Their nodes remove them within a week.`)
+  for (const topic of new Set(chosen.filter(isInternal).map(({ note }) => note.topic)))
+    process.stderr.write(`${internalAdvice(topic)}\n`)
+  const leftCount = chosen.flatMap(({ folders }) => folders).length - done.length
+  if (leftCount === 0 || options.dryRun === true) return
+  const left = count(leftCount, 'folder stays', 'folders stay')
+  process.stderr.write(
+    `${left}, with records that are not back. To give them up: trimaran strays delete\n`,
+  )
+  process.exitCode = exitCodes.partly
+}
+
+const nothingChosen =
+  'No folder is known as a loss. trimaran strays list shows the others; name one, or give --all.'
+
+const internalAdvice = (topic: string): string =>
+  `Records of ${topic} cannot be restored. trimaran dump-log FOLDER --print-data shows them; ` +
+  (topic === '__consumer_offsets'
+    ? 'trimaran groups reset sets the offsets of a group.'
+    : 'trimaran transactions list --hanging finds the transactions that they would have ended.')
+
+function isChosen({ note, isNamed }: Folder, { all }: RestoreOptions): boolean {
+  if (isNamed) return true
+  // An outdated copy has nothing that the partition lacks, but for keys that were deleted.
+  if (note.restoredAtMs !== null || note.reason === 'outdated') return false
+  return all === true || isLoss(note) || note.reason === 'unidentified'
+}
+
+/** The default address may be that of any cluster on this machine. */
+async function requireSameCluster(
+  client: ClusterClient,
+  copies: readonly Copy[],
+  address: string,
+): Promise<void> {
+  const { clusterId } = await client.metadata([])
+  for (const folder of copies.flatMap(({ folders }) => folders)) {
+    const own = clusterIdOf(folder)
+    if (own === null || own === clusterId) continue
+    throw new UsageError(
+      `${folder.path} is of cluster ${own}, but ${address} is cluster ${clusterId}. Name the cluster to write to with -b.`,
+    )
+  }
+}
+
+async function plansFor(
+  client: ClusterClient,
+  copies: readonly Copy[],
+  options: RestoreOptions,
+): Promise<Plan[]> {
+  const plans: Plan[] = []
+  const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
+  for (const [name, ofTopic] of Map.groupBy(copies, ({ note }) => options.to ?? note.topic)) {
+    const target = await targetOf(client, name)
+    const byPartition = [...Map.groupBy(ofTopic, ({ note }) => note.partition)]
+    for (const [partition, some] of byPartition.sort(([a], [b]) => a - b))
+      plans.push(await planFor(client, { target, partition, copies: some }, options, onRecord))
+  }
+  return plans
+}
+
+/** Returns the number of records written. Each folder that is done with is marked at once, and added to `done`. */
+async function carryOutAll(
+  client: ClusterClient,
+  plans: readonly Plan[],
+  options: RestoreOptions,
+  done: Folder[],
+): Promise<number> {
+  const total = tallyOf(plans).lacking
+  const onRecord = progress(written => `Writing: ${written} of ${count(total, 'record')}`)
+  let restoredCount = 0
+  for (const [target, ofTopic] of Map.groupBy(plans, plan => plan.target)) {
+    await makeRoomFor(client, target, ofTopic)
+    for (const planned of ofTopic) {
+      const plan = await refreshed(client, planned, options)
+      await carryOut(client, plan, onRecord)
+      restoredCount += tallyOf([plan]).lacking
+      // A record counts in the first copy that has it, so one that retention threatens keeps them all.
+      if (tallyOf([plan]).pastRetention > 0) continue
+      for (const folder of plan.verdicts.filter(isComplete).flatMap(({ copy }) => copy.folders)) {
+        markRestored(folder)
+        done.push(folder)
+      }
+    }
+  }
+  return restoredCount
+}
+
+const isComplete = ({ tally }: Verdict): boolean => tally.open === 0
+
+function makeRoomFor(client: ClusterClient, target: Target, plans: readonly Plan[]): Promise<void> {
+  const needed = { partitionCount: 0, batchBytesMax: 0 }
+  for (const { partition, verdicts } of plans) {
+    for (const { copy } of verdicts.filter(({ tally }) => tally.lacking > 0)) {
+      needed.partitionCount = Math.max(needed.partitionCount, partition + 1)
+      needed.batchBytesMax = Math.max(needed.batchBytesMax, copy.survey.batchBytesMax)
+    }
+  }
+  return makeRoom(client, target, needed)
+}
+
+/** Compares again if a compacted partition has got values while the user read the plan. */
+async function refreshed(
+  client: ClusterClient,
+  plan: Plan,
+  options: RestoreOptions,
+): Promise<Plan> {
+  const { target, partition, range, verdicts } = plan
+  if (!target.isCompacted) return plan
+  if ((await rangeOf(client, target, partition)).endOffset === range.endOffset) return plan
+  const copies = verdicts.map(({ copy }) => copy)
+  return planFor(client, { target, partition, copies }, options, () => {})
+}
+
+const progressIntervalMs = 2000
+
+/** Prints a line now and then, and none if the work is short. */
+function progress(lineOf: (done: number) => string): Progress {
+  let done = 0
+  let dueMs = performance.now() + progressIntervalMs
+  return () => {
+    if (++done % 1024 !== 0 || performance.now() < dueMs) return
+    dueMs = performance.now() + progressIntervalMs
+    process.stderr.write(`${lineOf(done)}\n`)
+  }
+}

@@ -1,0 +1,73 @@
+import { rmSync } from 'node:fs'
+import { CliError, count, UsageError } from '@trimaran/common/tool'
+import { expires, isLoss, type StrayNote } from '@trimaran/log/formats'
+import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
+import { confirmed } from '../confirm.ts'
+import { ago, printJson, printLine, red, table } from '../output.ts'
+import { type FindOptions, findFolders, type Folder, untilNoticed } from '../strays/folders.ts'
+import { sizeText } from './topic-sizes.ts'
+
+export interface ConfirmOptions {
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+}
+
+export const nothingAside = 'No records are set aside.'
+
+export async function list(paths: string[], options: FindOptions): Promise<void> {
+  const { folders } = await findFolders(paths, options)
+  if (options.json === true) printJson(folders.map(jsonOf))
+  else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
+}
+
+export async function remove(
+  paths: string[],
+  options: FindOptions & ConfirmOptions & { readonly all?: boolean },
+): Promise<void> {
+  const found = await findFolders(paths, options)
+  const { folders } = found
+  if (options.all !== true && options.topic === undefined && folders.some(each => !each.isNamed))
+    throw new UsageError('Name the folders to delete, or give --topic or --all.')
+  const losses = folders.filter(({ note }) => isLoss(note)).length
+  const warning = `${count(losses, 'folder has', 'folders have')} committed records that may be nowhere else.`
+  if (options.json === true) printJson(folders.map(jsonOf))
+  else printLine(folders.length === 0 ? nothingAside : foldersTable(folders))
+  if (losses > 0) process.stderr.write(`${warning}\n`)
+  if (options.dryRun === true || folders.length === 0) return
+  const question = `This deletes ${count(folders.length, 'folder')} for good.`
+  if (options.yes !== true && !(await confirmed(question)))
+    throw new CliError('Nothing was deleted.')
+  for (const { path } of folders) rmSync(path, { recursive: true, force: true })
+  await untilNoticed(found, folders)
+  if (options.json !== true) printLine(`Deleted ${count(folders.length, 'folder')}.`)
+}
+
+const jsonOf = ({ path, note }: Folder) => ({
+  path,
+  ...note,
+  isLoss: isLoss(note),
+  expires: expires(note),
+})
+
+function stateOf(note: StrayNote): string {
+  if (note.restoredAtMs !== null) return 'restored'
+  if (isLoss(note)) return red('LOSS')
+  return expires(note) ? 'expires' : 'kept'
+}
+
+function foldersTable(folders: readonly Folder[]): string {
+  const nowMs = Date.now()
+  return table(
+    ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'SET ASIDE', 'STATE', 'WHY', 'FOLDER'],
+    folders.map(({ path, note }) => [
+      note.topic,
+      note.partition,
+      offsetsText(note) ?? '-',
+      sizeText(note.sizeBytes ?? 0),
+      ago(note.setAsideAtMs ?? -1, nowMs),
+      stateOf(note),
+      strayReasonTexts[note.reason],
+      path,
+    ]),
+  )
+}

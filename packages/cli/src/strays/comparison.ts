@@ -1,0 +1,239 @@
+/**
+ * Finds the records of copies that their partition lacks. Offsets cannot tell, because the partition has given them to
+ * other records, and a record that was restored, or that its producer has sent again, has a new one. So records are
+ * compared by their content, and equal ones are counted.
+ */
+import type { DecodedRecord } from '@trimaran/protocol'
+import type { Copy, Outcome } from './copy.ts'
+import { contentDigest, Digests, keyDigest } from './digests.ts'
+
+export interface Terms {
+  /** Only the newest value of a key is taken, and none that would overwrite a newer one. */
+  readonly isCompacted: boolean
+  /** This is false if the topic gives each record a new timestamp. */
+  readonly keepsTimestamps: boolean
+  /** Retention would soon delete records that are older. */
+  readonly retainedSinceMs: number
+  readonly withOpenTransactions: boolean
+  /** Returns the offset below which the records of a copy were deleted on purpose. */
+  readonly deletedBelow: (copy: Copy) => number
+  /** Reads the records of the partition among which those of the copies may be. */
+  readonly readPartition: () => AsyncIterable<readonly DecodedRecord[]>
+  readonly onRecord: () => void
+  /** Tests set it low. */
+  readonly recordsPerPass?: number
+}
+
+/** Counts of records. One that several copies have counts in the first, unless it is aborted, open or deleted. */
+export interface Tally {
+  lacking: number
+  present: number
+  aborted: number
+  open: number
+  deleted: number
+  /** The key has a newer value, or the record has no key, in a compacted topic. */
+  superseded: number
+  /** Retention will delete this many of the lacking ones again. */
+  pastRetention: number
+}
+
+export const emptyTally = (): Tally => ({
+  lacking: 0,
+  present: 0,
+  aborted: 0,
+  open: 0,
+  deleted: 0,
+  superseded: 0,
+  pastRetention: 0,
+})
+
+/** A record takes up to 49 bytes of the tables, so they have 200 MB at most. More records are compared in passes. */
+const recordsPerPass = 4_000_000
+
+/** What is to become of the records of one copy. */
+export class Verdict {
+  readonly copy: Copy
+  readonly tally = emptyTally()
+  /** One bit for each record, in the order of `Copy.records`. */
+  readonly #lacking: Uint8Array
+
+  constructor(copy: Copy) {
+    this.copy = copy
+    this.#lacking = new Uint8Array(Math.ceil(copy.survey.recordCount / 8))
+  }
+
+  markLacking(number: number): void {
+    const at = Math.floor(number / 8)
+    this.#lacking[at] = (this.#lacking[at] as number) | (1 << (number % 8))
+    this.tally.lacking++
+  }
+
+  *lackingRecords(): Generator<DecodedRecord> {
+    if (this.tally.lacking === 0) return
+    let number = 0
+    for (const [record] of this.copy.records()) {
+      if (((this.#lacking[Math.floor(number / 8)] as number) >> (number % 8)) & 1) yield record
+      number++
+    }
+  }
+}
+
+export async function compare(copies: readonly Copy[], terms: Terms): Promise<Verdict[]> {
+  const verdicts = copies.map(copy => new Verdict(copy))
+  const recordCount = copies.reduce((sum, { survey }) => sum + survey.recordCount, 0)
+  const passCount = Math.ceil(recordCount / (terms.recordsPerPass ?? recordsPerPass))
+  for (let pass = 0; pass < passCount; pass++)
+    await new Pass(verdicts, terms, { pass, passCount }).run()
+  return verdicts
+}
+
+interface Digested {
+  readonly content: bigint
+  /** This is null unless the topic is compacted and the record has a key. */
+  readonly key: bigint | null
+}
+
+interface Candidate extends Digested {
+  readonly verdict: Verdict
+  readonly number: number
+  readonly timestampMs: number
+  readonly standing: Outcome | 'deleted'
+}
+
+/** Compares the records whose digests fall into one class. Equal records, and those of one key, are in the same. */
+class Pass {
+  readonly #verdicts: readonly Verdict[]
+  readonly #terms: Terms
+  readonly #pass: bigint
+  readonly #passCount: bigint
+  readonly #contents = new Digests()
+  readonly #keys = new Digests()
+
+  constructor(verdicts: readonly Verdict[], terms: Terms, of: { pass: number; passCount: number }) {
+    this.#verdicts = verdicts
+    this.#terms = terms
+    this.#pass = BigInt(of.pass)
+    this.#passCount = BigInt(of.passCount)
+  }
+
+  async run(): Promise<void> {
+    for (const { content, key } of this.#candidates()) {
+      this.#contents.add(content)
+      if (key !== null) this.#keys.add(key)
+    }
+    const newest = new NewestValues(this.#keys)
+    if (this.#terms.isCompacted) for (const each of this.#candidates()) newest.offer(each)
+    /** How often the partition has each content. */
+    const stored = new Uint32Array(this.#contents.size)
+    for await (const records of this.#terms.readPartition()) {
+      for (const record of records) {
+        const digested = this.#digest(record)
+        if (digested === null) continue
+        const number = this.#contents.numberOf(digested.content)
+        if (number >= 0) stored[number] = (stored[number] as number) + 1
+        newest.noteStored(digested, number >= 0)
+      }
+    }
+    this.#judge(stored, newest)
+  }
+
+  #judge(stored: Uint32Array, newest: NewestValues): void {
+    const seen = new Uint32Array(stored.length)
+    /** How often each content has been counted, in whichever copy. */
+    const counted = new Uint32Array(stored.length)
+    let current: Verdict | null = null
+    for (const candidate of this.#candidates()) {
+      const { verdict, standing } = candidate
+      if (verdict !== current) seen.fill(0)
+      current = verdict
+      const number = this.#contents.numberOf(candidate.content)
+      // A producer may have sent the same record again after an abort, and that one counts by itself.
+      if (standing === 'aborted') {
+        verdict.tally.aborted++
+        continue
+      }
+      const occurrence = (seen[number] = (seen[number] as number) + 1)
+      const isPresent = occurrence <= (stored[number] as number)
+      if (standing !== 'committed' && !isPresent) {
+        verdict.tally[standing]++
+        continue
+      }
+      if (occurrence <= (counted[number] as number)) continue
+      counted[number] = occurrence
+      if (this.#terms.isCompacted ? newest.take(candidate) : !isPresent) {
+        verdict.markLacking(candidate.number)
+        if (candidate.timestampMs < this.#terms.retainedSinceMs) verdict.tally.pastRetention++
+      } else verdict.tally[isPresent ? 'present' : 'superseded']++
+    }
+  }
+
+  *#candidates(): Generator<Candidate> {
+    const { withOpenTransactions, deletedBelow } = this.#terms
+    for (const verdict of this.#verdicts) {
+      const startOffset = deletedBelow(verdict.copy)
+      let number = -1
+      for (const [record, outcome] of verdict.copy.records()) {
+        number++
+        const digested = this.#digest(record)
+        if (digested === null) continue
+        const decided = outcome === 'open' && withOpenTransactions ? 'committed' : outcome
+        const standing = record.offset < startOffset ? 'deleted' : decided
+        yield { ...digested, verdict, number, timestampMs: record.timestampMs, standing }
+      }
+    }
+  }
+
+  /** Returns null for a record of another pass. */
+  #digest(record: DecodedRecord): Digested | null {
+    const { isCompacted, keepsTimestamps, onRecord } = this.#terms
+    onRecord()
+    const content = contentDigest(record, keepsTimestamps)
+    const key = isCompacted && record.key !== null ? keyDigest(record.key) : null
+    return (key ?? content) % this.#passCount === this.#pass ? { content, key } : null
+  }
+}
+
+/** The newest record of each key in the copies, and whether the partition wants it. */
+class NewestValues {
+  readonly #keys: Digests
+  readonly #contents: BigUint64Array
+  readonly #timestampsMs: Float64Array
+  readonly #verdicts: Verdict[] = []
+  /** 1 if the partition's last record of the key is that one, or is newer. */
+  readonly #isSettled: Uint8Array
+
+  constructor(keys: Digests) {
+    this.#keys = keys
+    this.#contents = new BigUint64Array(keys.size)
+    this.#timestampsMs = new Float64Array(keys.size).fill(-Infinity)
+    this.#isSettled = new Uint8Array(keys.size)
+    this.#verdicts.length = keys.size
+  }
+
+  /** Within a copy the later record is the newer one. Between copies only timestamps can tell. */
+  offer({ key, content, timestampMs, standing, verdict }: Candidate): void {
+    if (key === null || standing !== 'committed') return
+    const number = this.#keys.numberOf(key)
+    const isOlder = timestampMs < (this.#timestampsMs[number] as number)
+    if (isOlder && this.#verdicts[number] !== verdict) return
+    this.#contents[number] = content
+    this.#timestampsMs[number] = timestampMs
+    this.#verdicts[number] = verdict
+  }
+
+  /** A record that no copy has was written after them. */
+  noteStored({ key, content }: Digested, isInCopies: boolean): void {
+    const number = key === null ? -1 : this.#keys.numberOf(key)
+    if (number >= 0)
+      this.#isSettled[number] = Number(!isInCopies || content === this.#contents[number])
+  }
+
+  /** Returns true once for each key whose newest record the partition lacks. */
+  take({ key, content }: Candidate): boolean {
+    const number = key === null ? -1 : this.#keys.numberOf(key)
+    if (number < 0 || this.#isSettled[number] === 1 || content !== this.#contents[number])
+      return false
+    this.#isSettled[number] = 1
+    return true
+  }
+}

@@ -1,0 +1,50 @@
+import { hash } from 'node:crypto'
+import type { DecodedRecord } from '@trimaran/protocol'
+
+/** Two of ten million records share a digest of 64 bits in one of 300,000 restores. */
+const digestOf = (bytes: Uint8Array): bigint => hash('sha1', bytes, 'buffer').readBigUInt64BE()
+
+export const keyDigest = (key: Uint8Array): bigint => digestOf(key)
+
+export function contentDigest(record: DecodedRecord, withTimestamp: boolean): bigint {
+  const { key, value, headers, timestampMs } = record
+  const parts = [key, value, ...headers.flatMap(each => [Buffer.from(each.key), each.value])]
+  const sizes = parts.map(part => part?.length ?? -1)
+  const head = Buffer.from(`${withTimestamp ? timestampMs : ''}:${sizes.join()}:`)
+  return digestOf(Buffer.concat([head, ...parts.filter(part => part !== null)]))
+}
+
+/** A set of digests that takes 8 bytes for each, and numbers them. It is filled first, and then only asked. */
+export class Digests {
+  #digests = new BigUint64Array(1024)
+  #size = 0
+  #isSorted = false
+
+  /** Numbers lie below this. */
+  get size(): number {
+    return this.#size
+  }
+
+  add(digest: bigint): void {
+    if (this.#size === this.#digests.length) {
+      const grown = new BigUint64Array(this.#size * 2)
+      grown.set(this.#digests)
+      this.#digests = grown
+    }
+    this.#digests[this.#size++] = digest
+  }
+
+  /** Returns −1 for a digest that was not added. */
+  numberOf(digest: bigint): number {
+    const digests = this.#digests
+    if (!this.#isSorted) digests.subarray(0, this.#size).sort()
+    this.#isSorted = true
+    let low = 0
+    for (let high = this.#size; low < high;) {
+      const middle = (low + high) >>> 1
+      if ((digests[middle] as bigint) < digest) low = middle + 1
+      else high = middle
+    }
+    return low < this.#size && digests[low] === digest ? low : -1
+  }
+}

@@ -1,0 +1,111 @@
+/** Finds the folders `…-stray` in the files of nodes, which may run meanwhile. */
+import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
+import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import { UsageError } from '@trimaran/common/tool'
+import {
+  draftNoteFileName,
+  formatStrayNote,
+  parseSegmentFileName,
+  parseStrayName,
+  parseStrayNote,
+  type StrayNote,
+  strayNoteFileName,
+} from '@trimaran/log/formats'
+import { attempt } from '../dump/read-only-file.ts'
+import { requireLocalNodes } from '../find-cluster.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
+
+export interface Folder {
+  readonly path: string
+  readonly note: StrayNote
+  /** The paths of its segments, by their offsets. */
+  readonly segments: readonly string[]
+  /** The user has named this folder itself, not its data directory. */
+  readonly isNamed: boolean
+}
+
+export interface FindOptions extends ClusterVerbOptions {
+  readonly topic?: string
+}
+
+export interface Found {
+  readonly folders: readonly Folder[]
+  /** This is null if paths were named. */
+  readonly cluster: LocalNodes | null
+}
+
+export async function findFolders(paths: readonly string[], options: FindOptions): Promise<Found> {
+  const instead = (): string =>
+    'Run the command in a container, on its data directory: docker exec -it trimaran-1 trimaran strays list /var/lib/trimaran'
+  const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, instead)
+  const places =
+    cluster?.nodes
+      .map(({ id }) => join(nodeDirectory(cluster.directory, id), 'data'))
+      .filter(path => existsSync(path)) ?? paths
+  const byPath = new Map(places.flatMap(foldersAt).map(each => [resolve(each.path), each]))
+  const { topic } = options
+  const folders = [...byPath.values()].filter(({ note }) => (topic ?? note.topic) === note.topic)
+  return { folders, cluster }
+}
+
+function foldersAt(path: string): Folder[] {
+  if (!attempt(path, () => statSync(path)).isDirectory())
+    throw new UsageError(`${path} is a file. Name a folder …-stray, or a data directory.`)
+  if (parseStrayName(basename(resolve(path))) !== null) return folderAt(path, true)
+  const names = attempt(path, () => readdirSync(path)).toSorted()
+  const strays = names.filter(name => parseStrayName(name) !== null)
+  if (strays.length === 0 && !names.includes('meta.properties'))
+    throw new UsageError(`${path} is neither a folder …-stray nor the data directory of a node.`)
+  return strays.flatMap(name => folderAt(join(path, name), false))
+}
+
+/** Returns nothing for a folder without records, or one that its node is still filling. */
+function folderAt(path: string, isNamed: boolean): Folder[] {
+  const named = parseStrayName(basename(resolve(path)))
+  if (named === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return []
+  const names = attempt(path, () => readdirSync(path)).toSorted()
+  const segments = names
+    .filter(name => parseSegmentFileName(name)?.kind === 'log')
+    .map(name => join(path, name))
+  const sizeBytes = segments.reduce(
+    (sum, each) => sum + attempt(each, () => statSync(each)).size,
+    0,
+  )
+  if (sizeBytes === 0 || names.includes(draftNoteFileName)) return []
+  const notePath = join(path, strayNoteFileName)
+  const bytes = existsSync(notePath) ? attempt(notePath, () => readFileSync(notePath)) : null
+  return [{ path, segments, isNamed, note: parseStrayNote(bytes, { ...named, sizeBytes }) }]
+}
+
+/** Returns the id of the cluster that the folder's data directory belongs to; null if it lies elsewhere. */
+export function clusterIdOf({ path }: Folder): string | null {
+  const file = join(dirname(resolve(path)), 'meta.properties')
+  if (!existsSync(file)) return null
+  return /^cluster\.id=(.+)$/m.exec(attempt(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
+}
+
+/** The node then stops reporting the folder, and removes it later. Until then a restore that went wrong can be redone. */
+export function markRestored({ path, note }: Folder): void {
+  const file = join(path, strayNoteFileName)
+  writeFileSync(`${file}.new`, formatStrayNote({ ...note, restoredAtMs: Date.now() }))
+  renameSync(`${file}.new`, file)
+}
+
+/** A node looks at its folders every second. */
+const noticeTimeoutMs = 5000
+const noticePauseMs = 100
+
+/** Waits until the running nodes have stopped reporting these folders, so that the next `cluster status` is true. */
+export async function untilNoticed({ cluster }: Found, folders: readonly Folder[]): Promise<void> {
+  if (cluster === null) return
+  const paths = new Set(folders.map(({ path }) => resolve(path)))
+  const deadlineMs = performance.now() + noticeTimeoutMs
+  while (performance.now() < deadlineMs) {
+    const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
+    if (!strays.some(({ path, isLoss }) => isLoss && paths.has(resolve(path)))) return
+    await sleep(noticePauseMs)
+  }
+}

@@ -1,0 +1,120 @@
+/** The topic that records are restored into. */
+import {
+  type ClusterClient,
+  earliest,
+  latest,
+  listOffsets,
+  PartitionReader,
+} from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { type DecodedRecord, errorCodes } from '@trimaran/protocol'
+import { requireSuccess } from '../admin/client.ts'
+import { describeConfigs, topicResource } from '../admin/configs.ts'
+import { createPartitions, createTopics } from '../admin/topics.ts'
+
+export interface Target {
+  readonly name: string
+  /** This is null if there is no such topic. */
+  readonly topicId: string | null
+  readonly partitionCount: number
+  readonly isCompacted: boolean
+  readonly keepsTimestamps: boolean
+  /** −1 if records are not deleted by their age. */
+  readonly retentionMs: number
+  readonly batchBytesMax: number
+}
+
+/** Kafka's default of max.message.bytes. */
+const defaultBatchBytesMax = 1_048_588
+/** A transaction's default timeout, and a moment for its abort. */
+const stallTimeoutMs = 75_000
+
+export async function targetOf(client: ClusterClient, name: string): Promise<Target> {
+  const [listed] = (await client.metadata([name])).topics
+  if (listed?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+    const settings = { isCompacted: false, keepsTimestamps: true, retentionMs: -1 }
+    return {
+      name,
+      topicId: null,
+      partitionCount: 0,
+      batchBytesMax: defaultBatchBytesMax,
+      ...settings,
+    }
+  }
+  const { topicId, partitions } = await client.topic(name)
+  const [described] = await describeConfigs(client, [topicResource(name)])
+  if (described !== undefined) requireSuccess(described)
+  const setting = (key: string): string =>
+    described?.configs.find(each => each.name === key)?.value ?? ''
+  const policy = setting('cleanup.policy')
+  return {
+    name,
+    topicId,
+    partitionCount: partitions.length,
+    isCompacted: policy.includes('compact'),
+    keepsTimestamps: setting('message.timestamp.type') !== 'LogAppendTime',
+    retentionMs: policy.includes('delete') ? Number(setting('retention.ms')) : -1,
+    batchBytesMax: Number(setting('max.message.bytes')),
+  }
+}
+
+/** Creates the topic, or the partitions that it lacks. A new topic deletes nothing, because its settings are not known. */
+export async function makeRoom(
+  client: ClusterClient,
+  target: Target,
+  needed: { readonly partitionCount: number; readonly batchBytesMax: number },
+): Promise<void> {
+  const { name } = target
+  if (needed.partitionCount <= target.partitionCount) return
+  const configs = [
+    ['cleanup.policy', 'delete'],
+    ['retention.ms', '-1'],
+    ['retention.bytes', '-1'],
+    ['message.timestamp.type', 'CreateTime'],
+    ['max.message.bytes', String(Math.max(target.batchBytesMax, needed.batchBytesMax))],
+  ] as const
+  const outcomes =
+    target.topicId === null
+      ? await createTopics(client, [{ name, partitions: needed.partitionCount, configs }])
+      : await createPartitions(client, [{ name, count: needed.partitionCount, assignments: null }])
+  for (const outcome of outcomes) requireSuccess(outcome)
+}
+
+export interface Range {
+  readonly startOffset: number
+  readonly endOffset: number
+}
+
+export async function rangeOf(
+  client: ClusterClient,
+  target: Target,
+  partition: number,
+): Promise<Range> {
+  if (partition >= target.partitionCount) return { startOffset: 0, endOffset: 0 }
+  const offsetAt = async (timestamp: number): Promise<number> =>
+    (await listOffsets(client, target.name, [partition], timestamp)).get(partition) ?? 0
+  return { startOffset: await offsetAt(earliest), endOffset: await offsetAt(latest) }
+}
+
+/** Reads what a read_committed consumer gets, and waits for transactions that are open within the range. */
+export async function* readRange(
+  client: ClusterClient,
+  { topic, partition }: { readonly topic: string; readonly partition: number },
+  { startOffset, endOffset }: Range,
+): AsyncGenerator<readonly DecodedRecord[]> {
+  const whenGone = { to: earliest, tell: () => {} } as const
+  const reader = new PartitionReader(client, { readCommitted: true, whenGone })
+  const position = { topic, partition, nextOffset: startOffset, highWatermark: -1 }
+  reader.assign([position])
+  let movedAtMs = performance.now()
+  while (position.nextOffset < endOffset) {
+    const before = position.nextOffset
+    yield await reader.poll()
+    if (position.nextOffset !== before) movedAtMs = performance.now()
+    if (performance.now() - movedAtMs < stallTimeoutMs) continue
+    throw new CliError(
+      `${topic}-${partition} cannot be read beyond offset ${before}, so it is not known what it lacks. ` +
+        `It may have no leader, or an open transaction: trimaran transactions list --topic ${topic}`,
+    )
+  }
+}

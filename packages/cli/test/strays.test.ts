@@ -1,0 +1,237 @@
+/** `trimaran strays` on folders that are written here, against a cluster in this process. */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { join } from 'node:path'
+import { Producer } from '@trimaran/client'
+import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { createTopics } from '../src/admin/topics.ts'
+import { compare } from '../src/strays/comparison.ts'
+import { copiesOf } from '../src/strays/copy.ts'
+import { findFolders } from '../src/strays/folders.ts'
+import { rangeOf, readRange, targetOf } from '../src/strays/target.ts'
+import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
+import { trimaran } from './support/local-cli.ts'
+
+const { cluster, client } = await sharedCluster(1)
+const scratch = scratchDirectory()
+const nowMs = Date.now()
+const otherId = 'AAAAAAAAAAAAAAAAAAAAAQ'
+
+/** `key=value`, where an empty value is a tombstone. */
+function recordOf(text: string) {
+  const [key, value] = text.split('=')
+  const headers = [{ key: 'from', value: Buffer.from(key) }]
+  return {
+    key: Buffer.from(key),
+    value: value ? Buffer.from(value) : null,
+    headers,
+    timestampMs: nowMs,
+  }
+}
+
+const batch = (texts: string, producerId = -1): Uint8Array =>
+  encodeBatch({
+    records: texts.split(' ').map(recordOf),
+    producerId,
+    isTransactional: producerId >= 0,
+  })
+
+const marker = (producerId: number, isCommit: boolean): Uint8Array =>
+  encodeMarkerBatch({ producerId, producerEpoch: 0, coordinatorEpoch: 0, isCommit }, nowMs)
+
+const dataDirectory = (): string => mkdtempSync(join(scratch, 'data-'))
+
+let stamp = 0
+
+/** Writes a folder with one segment. Without a reason it has no note, as those of earlier releases. */
+function setAside(directory: string, name: string, batches: Uint8Array[], note = {}): string {
+  const { firstOffset = 0, reason } = note
+  let endOffset = firstOffset
+  for (const bytes of batches) {
+    stampBatch(bytes, 0, endOffset, 0)
+    endOffset = decodeBatch(bytes).header.lastOffset + 1
+  }
+  const path = join(directory, `${name}.${++stamp}-stray`)
+  mkdirSync(path)
+  writeFileSync(join(path, `${String(firstOffset).padStart(20, '0')}.log`), Buffer.concat(batches))
+  const whole = {
+    firstOffset,
+    endOffset,
+    cutToOffset: firstOffset,
+    setAsideAtMs: nowMs + stamp,
+    ...note,
+  }
+  if (reason !== undefined) writeFileSync(join(path, 'stray.json'), JSON.stringify(whole))
+  return path
+}
+
+/** Returns how folders of its partition 0 begin. */
+async function topicWith(name: string, texts: string, configs = {}): Promise<string> {
+  await createTopics(client, [{ name, partitions: 1, configs: Object.entries(configs) }])
+  const producer = new Producer(client, { topic: name, acks: -1 })
+  await producer.open()
+  for (const text of texts.split(' ')) await producer.send(recordOf(text), 0)
+  await producer.flush()
+  return `${name}-0.${(await client.topic(name)).topicId}`
+}
+
+async function recordsIn(topic: string, partition = 0) {
+  const range = await rangeOf(client, await targetOf(client, topic), partition)
+  return (await Array.fromAsync(readRange(client, { topic, partition }, range))).flat()
+}
+
+const textOf = ({ key, value }): string => `${Buffer.from(key)}=${Buffer.from(value ?? '')}`
+const contentOf = async (topic: string, partition = 0): Promise<string> =>
+  (await recordsIn(topic, partition)).map(textOf).join(' ')
+
+const restore = (...args: string[]) =>
+  trimaran('strays', 'restore', ...args, '-b', cluster.bootstrapServers)
+
+test('cut tails of two nodes come back once, after what the partition has got since', async () => {
+  // The producer has sent d=4 again. The record a=1 is twice in the tail, and once before it.
+  const name = await topicWith('moved-on', 'a=1 b=2 x=9 d=4')
+  const [one, two] = [dataDirectory(), dataDirectory()]
+  const cut = { reason: 'cut', firstOffset: 2 }
+  const folder = setAside(one, name, [batch('a=1 a=1'), batch('d=4 e=5')], cut)
+  setAside(two, name, [batch('a=1 a=1')], cut)
+  const dry = await restore(one, two, '--dry-run')
+  expect(dry.stdout).toMatch(/moved-on +0 +2 +3 +1\n[^]*new offsets/)
+  expect(await contentOf('moved-on')).toBe('a=1 b=2 x=9 d=4')
+  expect(await restore(one, two)).toMatchObject({ code: 0, stderr: '' })
+  expect((await restore(folder)).stdout).toContain('Restored 0 records.')
+  expect(await contentOf('moved-on')).toBe('a=1 b=2 x=9 d=4 a=1 a=1 e=5')
+  const last = (await recordsIn('moved-on')).at(-1)
+  expect([last.timestampMs, last.headers[0].key]).toEqual([nowMs, 'from'])
+  expect((await trimaran('strays', 'list', one)).stdout).toMatch(/2 to 5 .* restored/)
+})
+
+test('aborted transactions are left out, and open ones keep their folder until they are asked for', async () => {
+  const name = await topicWith('txn', 'a=1')
+  const data = dataDirectory()
+  // The follower has cut twice, and the markers are in the folder of the first cut.
+  setAside(data, name, [marker(1, true), marker(2, false), batch('open=1', 2)], {
+    reason: 'tail',
+    firstOffset: 3,
+  })
+  setAside(data, name, [batch('yes=1', 1), batch('no=1', 2)], { reason: 'cut', firstOffset: 1 })
+  const first = await restore(data)
+  expect(first).toMatchObject({ code: 4, stdout: expect.stringContaining('1 record of aborted') })
+  expect(await contentOf('txn')).toBe('a=1 yes=1')
+  expect((await restore(data, '--with-open-transactions')).code).toBe(0)
+  expect(await contentOf('txn')).toBe('a=1 yes=1 open=1')
+})
+
+test('in a compacted topic no old value overwrites a newer one', async () => {
+  const name = await topicWith('table', 'a=0 b=0 gone=0 b=new c=2 gone=', {
+    'cleanup.policy': 'compact',
+  })
+  const batches = [batch('a=1 b=1 c=1 gone=1'), batch('a=2 c=2 d=1 d=')]
+  const folder = setAside(dataDirectory(), name, batches, { reason: 'cut', firstOffset: 3 })
+  for (let run = 0; run < 2; run++) await restore(folder)
+  expect(await contentOf('table')).toBe('a=0 b=0 gone=0 b=new c=2 gone= a=2 d=')
+})
+
+test('a topic that the metadata do not know is created, and internal ones are left alone', async () => {
+  const data = dataDirectory()
+  setAside(data, `lost-1.${otherId}`, [batch('a=1 b=2')], { reason: 'unknownTopic' })
+  setAside(data, `__consumer_offsets-3.${otherId}`, [batch('a=1')], { reason: 'unknownTopic' })
+  const { code, stdout, stderr } = await restore(data)
+  expect(stdout).toContain('lost is created with 2 partitions')
+  expect([code, stderr]).toEqual([4, expect.stringContaining('trimaran groups reset')])
+  expect(await contentOf('lost', 1)).toBe('a=1 b=2')
+  expect(await targetOf(client, 'lost')).toMatchObject({ retentionMs: -1 })
+})
+
+test('a damaged copy without a note or a topic id gives what is whole, but not what was deleted', async () => {
+  await topicWith('rotten', 'a=1 b=2')
+  const partitions = [{ partitionIndex: 0, offset: 1 }]
+  await client.request(apis.deleteRecords, {
+    topics: [{ name: 'rotten', partitions }],
+    timeoutMs: 5000,
+  })
+  const data = dataDirectory()
+  const folder = setAside(
+    data,
+    'rotten-0.unknown',
+    ['a=1', 'b=2', 'c=3', 'd=4'].map(each => batch(each)),
+  )
+  const segment = join(folder, `${'0'.repeat(20)}.log`)
+  const bytes = readFileSync(segment)
+  writeFileSync(segment, bytes.fill(7, (bytes.length / 4) * 3 - 4, (bytes.length / 4) * 3))
+  expect((await restore(data)).stdout).toContain('No folder is known as a loss')
+  expect((await restore(data, '--all')).stdout).toMatch(
+    /1 record below the log start[^]*1 damaged place/,
+  )
+  expect(await contentOf('rotten')).toBe('b=2 d=4')
+  await restore(folder, '--to', 'salvage')
+  expect(await contentOf('salvage')).toBe('a=1 b=2 d=4')
+})
+
+test('records that retention would delete again keep their folder', async () => {
+  const name = await topicWith('short', 'a=1', { 'retention.ms': '1' })
+  const data = dataDirectory()
+  setAside(data, name, [batch('b=2')], { reason: 'cut', firstOffset: 1 })
+  expect(await restore(data)).toMatchObject({
+    code: 4,
+    stdout: expect.stringContaining('Retention will soon'),
+  })
+})
+
+test('the folders of another cluster are not written to the default one', async () => {
+  const data = dataDirectory()
+  writeFileSync(join(data, 'meta.properties'), 'cluster.id=another\n')
+  setAside(data, `foreign-0.${otherId}`, [batch('a=1')], { reason: 'cut' })
+  const nodes = [{ id: 1, port: Number(cluster.bootstrapServers.split(':')[1]) }]
+  const local = dataDirectory()
+  writeFileSync(join(local, 'cluster.json'), JSON.stringify({ clusterId: 'another', nodes }))
+  mkdirSync(join(local, 'node-1'))
+  symlinkSync(data, join(local, 'node-1/data'))
+  const { code, stderr } = await trimaran('strays', 'restore', '--dir', local)
+  expect([code, stderr]).toEqual([2, expect.stringContaining('is of cluster another')])
+})
+
+test('delete takes only what is named', async () => {
+  const data = dataDirectory()
+  const [one, two] = ['one', 'two'].map(topic =>
+    setAside(data, `${topic}-0.${otherId}`, [batch('a=1')], { reason: 'cut' }),
+  )
+  expect((await trimaran('strays', 'delete', data)).code).toBe(2)
+  await trimaran('strays', 'delete', data, '--all', '--dry-run')
+  const { stderr } = await trimaran('strays', 'delete', data, '--topic', 'one')
+  expect(stderr).toContain('1 folder has committed records')
+  expect([existsSync(one), existsSync(two)]).toEqual([false, true])
+})
+
+test.each([false, true])(
+  'a comparison in passes finds what one pass finds (compacted: %s)',
+  async isCompacted => {
+    const texts = Array.from({ length: 200 }, (_, at) => `k${at % 70}=${at % 90}`)
+    const data = dataDirectory()
+    setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
+    const copies = copiesOf((await findFolders([data], {})).folders)
+    const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
+      const [verdict] = await compare(copies, {
+        isCompacted,
+        keepsTimestamps: true,
+        retainedSinceMs: 0,
+        withOpenTransactions: false,
+        deletedBelow: () => 0,
+        async *readPartition() {
+          yield texts.slice(0, 150).map(recordOf)
+        },
+        onRecord: () => {},
+        recordsPerPass,
+      })
+      return Array.from(verdict.lackingRecords(), textOf)
+    }
+    expect(await lackingWith(1000)).toEqual(texts.slice(150))
+    expect(await lackingWith(30)).toEqual(texts.slice(150))
+  },
+)

@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest'
+import { allClear, Operator, seq } from './operator.ts'
+
+async function withOrders(): Promise<Operator> {
+  const operator = new Operator(23_850)
+  await operator.run(`
+    trimaran cluster up --detach
+    trimaran topics create orders --replica-assignment 2:1:3
+    seq 1 100 | trimaran produce orders`)
+  return operator
+}
+
+test('a node that is restored from a backup gets what is newer, and votes again', async () => {
+  const operator = await withOrders()
+  await operator.follow('Back up')
+  await operator.run('seq 101 200 | trimaran produce orders')
+  await operator.follow('Restore one node')
+  await operator.untilStatus(allClear)
+  const hasPlace = (): Promise<string> => operator.run('trimaran quorum status')
+  await expect.poll(hasPlace, { timeout: 60_000 }).not.toMatch(/observer/i)
+  await operator.run(
+    'trimaran elect; trimaran cluster kill 1; seq 201 300 | trimaran produce orders',
+  )
+  expect(await operator.values('orders')).toEqual(seq(1, 300))
+}, 240_000)
+
+test('a cluster that is restored from a backup is what it was then, and goes on', async () => {
+  const operator = await withOrders()
+  await operator.follow('Back up', 1)
+  await operator.run('seq 101 200 | trimaran produce orders; trimaran topics create later')
+  await operator.follow('Restore the whole cluster')
+  await operator.untilStatus(allClear)
+  expect(await operator.run('trimaran topics list')).not.toContain('later')
+  await operator.run('seq 201 300 | trimaran produce orders')
+  expect(await operator.values('orders')).toEqual([...seq(1, 100), ...seq(201, 300)])
+}, 240_000)
