@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { allClear, Operator, seq } from './operator.ts'
 
 async function withOrders(): Promise<Operator> {
-  const operator = new Operator(23_850)
+  const operator = new Operator(23_930)
   await operator.run(`
     trimaran cluster up --detach
     trimaran topics create orders --replica-assignment 2:1:3

@@ -70,6 +70,8 @@ export interface ReplicaFetchResult {
   readonly logStartOffset: Offset
   /** The leader's largest epoch up to the follower's last one, and its end, where the follower truncates. */
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
+  /** The leader was elected uncleanly after the follower's last record, so it may lack committed ones. */
+  readonly wasElectedUncleanly: boolean
   /** The records are whole batches, as they are on disk. */
   readonly records: Uint8Array
 }

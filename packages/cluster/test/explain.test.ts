@@ -92,3 +92,20 @@ test('a partition without a leader says which node it waits for, and what an unc
     `  To go on with what node ${follower} has, and without what only node ${leader} has: ${command}`,
   )
 })
+
+test('records that an unclean election has lost are named, with the node that has kept them', async () => {
+  const cluster = await start({ config: { 'unclean.leader.election.enable': 'true' } })
+  await cluster.createTopic({ name: 'orders', partitions: 1, replicationFactor: 2 })
+  const leader = cluster.leaderOf('orders', 0) as NodeId
+  const follower = cluster.explain().partitions[0]?.replicas.find(id => id !== leader) as NodeId
+  await cluster.stop(follower)
+  await produceSomewhere(cluster, 'orders', 0, 'one has it')
+  await cluster.stop(leader)
+  await cluster.restart(follower)
+  await until(() => cluster.leaderOf('orders', 0) === follower)
+  await cluster.restart(leader)
+  await until(() => String(cluster.explain()).includes('RECORDS SET ASIDE'))
+  expect(String(cluster.explain())).toContain(
+    `orders-0, offsets 0 to 0, on node ${leader}: lost in an unclean election`,
+  )
+})

@@ -35,6 +35,7 @@ const fetchResult: FieldsOf<ReplicaFetchResult> = {
   logStartOffset: int(6),
   diverging: nullable(message(7, { epoch: int(1), endOffset: int(2) })),
   records: bytes(8),
+  wasElectedUncleanly: bool(9),
 }
 
 const request: FieldsOf<ReplicaFetchRequest> = {

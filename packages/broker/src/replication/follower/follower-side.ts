@@ -99,6 +99,7 @@ export class FollowerSide {
     result: ReplicaFetchResult,
   ): Applied {
     const action = follower.decide(asked, result, partition.log)
+    if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     try {
       return this.#perform(partition, follower, action)
     } catch (error) {

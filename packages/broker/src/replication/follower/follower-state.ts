@@ -39,6 +39,8 @@ export class FollowerState {
   doubtfulBelow: Offset | null = null
   /** Whether the leader has every record of this log, by its last answer. It is null before the first. */
   agreesWithLeader: boolean | null = null
+  /** This is true once the leader has said so. */
+  isLeaderUnclean = false
   /** Why the reads before a truncation have failed. It is handled with the next answer. */
   truncationFailure: Error | null = null
 

@@ -38,7 +38,7 @@ export class LogCuts {
   cut(partition: Partition, follower: FollowerState, cut: LogCut): 'done' | 'idle' | 'backOff' {
     const isPartial = cut.kind === 'truncate'
     if (isPartial && !this.#isReadyToTruncate(partition, follower, cut.offset)) return 'idle'
-    const terms = termsOf(partition, cut)
+    const terms = termsOf(partition, follower, cut)
     const kept = this.#keep(partition, terms)
     const status = kept?.statusFor(terms) ?? 'durable'
     if (kept !== null && status === 'noRoom') return this.#waitForRoom(partition, kept)
@@ -109,13 +109,19 @@ export class LogCuts {
       return logEvent('info', 'cut records are kept for a time', fields)
     logEvent(reason === 'cut' ? 'error' : 'warn', 'committed records are lost', {
       ...fields,
-      hint: 'the leader lacks them, as after an unclean election; trimaran strays restore takes them back',
+      hint: 'the leader lacks them; trimaran strays restore takes them back',
     })
   }
 }
 
-function termsOf({ highWatermark, image, config }: Partition, cut: LogCut): CutTerms {
-  const mayLose = image.recovering || config.allowsUncleanElection === true
+function termsOf(
+  { highWatermark, image, config }: Partition,
+  follower: FollowerState,
+  cut: LogCut,
+): CutTerms {
+  // The metadata say `recovering` only for a moment, which a follower that was down has missed.
+  const mayLose =
+    image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
   return {
     toOffset: cut.kind === 'truncate' ? cut.offset : null,
     leaderLogStartOffset: cut.leaderLogStartOffset,

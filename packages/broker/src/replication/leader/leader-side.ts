@@ -68,6 +68,7 @@ export class LeaderSide {
     const context = this.#context
     const { log } = partition
     partition.image = image
+    if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
     partition.leading = new LeaderState({
       context: this.#leaderContext,
       image,

@@ -184,6 +184,7 @@ function resultOf(
     highWatermark: partition?.highWatermark ?? -1,
     logStartOffset: partition?.logStartOffset ?? -1,
     diverging: found.diverging ?? null,
+    wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
     records: found.records ?? emptyBytes,
   }
 }
