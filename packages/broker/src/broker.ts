@@ -155,6 +155,12 @@ export class Broker implements MetadataPublisher {
     return this.brokerEpoch === noEpoch ? this.#options.logs.previousBrokerEpoch : this.brokerEpoch
   }
 
+  /** True if the metadata here say that this very process may serve. So they have all that was committed at its start. */
+  get isAdmitted(): boolean {
+    const registered = this.#image.brokers.get(this.#options.nodeId)
+    return registered?.epoch === this.brokerEpoch && !registered.fenced
+  }
+
   get state(): LifecycleState {
     return this.#lifecycle.state
   }

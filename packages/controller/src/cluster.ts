@@ -1,4 +1,12 @@
-import type { BrokerId, Offset, Random, TopicId, VoterChange, VoterRefusal } from '@trimaran/common'
+import type {
+  BrokerId,
+  NodeId,
+  Offset,
+  Random,
+  TopicId,
+  VoterChange,
+  VoterRefusal,
+} from '@trimaran/common'
 import { errorCodes } from '@trimaran/common/error-codes'
 import {
   type ControllerRequests,
@@ -25,6 +33,8 @@ export interface ControllerConfig {
   readonly leaderImbalanceCheckIntervalMs: number
   readonly deleteTopicEnable: boolean
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
+  /** The newest format that each voter and observer of the quorum reads; 0 for one that has not said it. */
+  readonly formatVersions: () => ReadonlyMap<NodeId, number>
   /** Changes the voters of the quorum. Returns the end of the appended entry, or the reason for a refusal. */
   readonly changeVoters: (change: VoterChange) => { readonly endOffset: Offset } | VoterRefusal
 }

@@ -43,6 +43,7 @@ import { ClusterIndex } from './cluster-index.ts'
 import { alterConfigs } from './configs.ts'
 import { replicasDeleted } from './deletion.ts'
 import { electLeaders, rebalanceLeaders, reportReplicas } from './elections.ts'
+import { assertReadable, raiseFormatVersion } from './format-version.ts'
 import { BrokerSessions } from './broker-sessions.ts'
 import { ReportedCopies } from './reported-copies.ts'
 import { type ControllerMetrics, metricsOf, metricsWhenInactive } from './metrics.ts'
@@ -379,6 +380,7 @@ export class Controller {
         this.#writePart(term, withBroker(this.#cluster(term), brokerId))
       }
     }
+    this.#write(term, raiseFormatVersion(this.#cluster(term)))
     const decision = heartbeat(this.#cluster(term), term.sessions, request)
     const { isFenced, shouldShutDown } = decision.response
     if (before !== undefined && before.fenced !== isFenced) {
@@ -472,7 +474,10 @@ export class Controller {
     if (this.#term !== term) return false
     if (records.length === 0) return true
     const delta = new Delta(term.view)
-    for (const record of records) delta.replay(record)
+    for (const record of records) {
+      assertReadable(term.view.formatVersion, record)
+      delta.replay(record)
+    }
     let endOffset = term.pendingEnd
     for (let at = 0; at < records.length; at += entryMax) {
       const entry = records.slice(at, at + entryMax)

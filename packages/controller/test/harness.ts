@@ -84,6 +84,7 @@ export class TestCluster {
           observers: [],
         }),
         changeVoters: () => 'notLeading',
+        formatVersions: () => new Map(),
         ...options.config,
       },
       logEvent: (_level, phrase, fields) => this.events.push(`${phrase} ${JSON.stringify(fields)}`),

@@ -21,6 +21,7 @@ import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 /** The image in the making: the base and everything replayed so far. Reads are as cheap as on an image. */
 class LiveView implements Image {
   endOffset: Offset
+  formatVersion: number
   readonly brokers: MapEditor<BrokerId, BrokerImage>
   readonly topicsById: MapEditor<TopicId, TopicImage>
   readonly topicsByName: MapEditor<string, TopicImage>
@@ -30,6 +31,7 @@ class LiveView implements Image {
 
   constructor(base: Image) {
     this.endOffset = base.endOffset
+    this.formatVersion = base.formatVersion
     this.brokers = editorOf(base.brokers)
     this.topicsById = editorOf(base.topicsById)
     this.topicsByName = editorOf(base.topicsByName)
@@ -41,6 +43,7 @@ class LiveView implements Image {
   freeze(endOffset: Offset): Image {
     return Object.freeze({
       endOffset,
+      formatVersion: this.formatVersion,
       brokers: this.brokers.freeze(),
       topicsById: this.topicsById.freeze(),
       topicsByName: this.topicsByName.freeze(),
@@ -136,6 +139,10 @@ export class Delta {
         return
       case 'replicaDeletion':
         return this.#changeDeletion(record)
+      case 'formatVersion':
+        assert(record.version > this.#live.formatVersion, 'the format only rises')
+        this.#live.formatVersion = record.version
+        return
       case 'noOp':
         return
       default:

@@ -80,6 +80,8 @@ export interface ReplicaDeletionImage {
 /** The metadata of the cluster after all entries below `endOffset`. Immutable. */
 export interface Image {
   readonly endOffset: Offset
+  /** All nodes read records of this format. */
+  readonly formatVersion: number
   readonly brokers: ImageMap<BrokerId, BrokerImage>
   readonly topicsById: ImageMap<TopicId, TopicImage>
   readonly topicsByName: ImageMap<string, TopicImage>

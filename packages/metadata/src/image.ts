@@ -11,6 +11,7 @@ import { type MapEditor, type MapKey, PersistentMap } from './persistent-map.ts'
 
 export const emptyImage: Image = Object.freeze({
   endOffset: 0,
+  formatVersion: 1,
   brokers: PersistentMap.empty<number, BrokerImage>(),
   topicsById: PersistentMap.empty<string, TopicImage>(),
   topicsByName: PersistentMap.empty<string, TopicImage>(),

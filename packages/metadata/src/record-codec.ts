@@ -1,6 +1,7 @@
 import { AssertionError, ClusterError } from '@trimaran/common'
 import { codecsOf, ProtocolError, Reader, Writer } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
+import { newestFormatVersion } from './format-version.ts'
 import * as schemas from './record-schemas.ts'
 import type { Endpoint, MetadataRecord, ReplicaDeletionRecord } from './records.ts'
 
@@ -171,6 +172,11 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       state: known(deletionStates, value.state, 'deletion state'),
     }),
   ),
+  formatVersion: codec<'formatVersion', (typeof schemas.formatVersion)['request']>(
+    schemas.formatVersion,
+    record => record,
+    value => ({ kind: 'formatVersion', ...value }),
+  ),
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
     () => ({}),
@@ -202,7 +208,7 @@ export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
   return writer.finishOne()
 }
 
-/** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write. */
+/** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write, BAD_CONFIG for a later format. */
 export function decodeRecords(payload: Uint8Array): MetadataRecord[] {
   // No element takes less than a byte, so the payload's size bounds their number.
   const reader = new Reader(payload, 0, payload.length, payload.length)
@@ -211,13 +217,22 @@ export function decodeRecords(payload: Uint8Array): MetadataRecord[] {
     const count = reader.uvarint()
     if (count > reader.remaining) throw new ProtocolError(`${count} records do not fit`)
     const records: MetadataRecord[] = []
-    for (let at = 0; at < count; at++) records.push(decodeRecord(reader))
+    for (let at = 0; at < count; at++) records.push(ofKnownFormat(decodeRecord(reader)))
     if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} bytes too many`)
     return records
   } catch (error) {
-    if (error instanceof AssertionError) throw error
+    if (error instanceof AssertionError || error instanceof ClusterError) throw error
     throw new ClusterError('CORRUPT', 'a metadata entry cannot be read', { cause: error })
   }
+}
+
+/** The format comes before any record of it, also in a snapshot. So a node that is too old can say so. */
+function ofKnownFormat(record: MetadataRecord): MetadataRecord {
+  if (record.kind !== 'formatVersion' || record.version <= newestFormatVersion) return record
+  throw new ClusterError(
+    'BAD_CONFIG',
+    `the cluster has format ${record.version}, and this release reads up to ${newestFormatVersion}; run the release that the other nodes run`,
+  )
 }
 
 function decodeRecord(reader: Reader): MetadataRecord {

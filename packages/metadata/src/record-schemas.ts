@@ -110,3 +110,6 @@ export const replicaDeletion = record(100, 'ReplicaDeletion', {
 })
 
 export const noOp = record(20, 'NoOp', {})
+
+/** The key is that of Kafka's FeatureLevelRecord. */
+export const formatVersion = record(12, 'FormatVersion', { version: int32 })

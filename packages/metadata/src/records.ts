@@ -26,6 +26,8 @@ export type MetadataRecord =
   | ConfigRecord
   | { readonly kind: 'producerIds'; readonly brokerId: BrokerId; readonly nextProducerId: number }
   | ReplicaDeletionRecord
+  /** All nodes have said that they read this format, and records of it may follow. */
+  | { readonly kind: 'formatVersion'; readonly version: number }
   | { readonly kind: 'noOp' }
 
 export interface Endpoint {

@@ -36,7 +36,8 @@ function* configRecords(
 }
 
 /** Returns the records that build the image from an empty one, in an order that depends on the image alone. */
-function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
+export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
+  if (image.formatVersion > 1) yield { kind: 'formatVersion', version: image.formatVersion }
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
   const topics = [...image.topicsById.values()].toSorted((a, b) => byText(a.id, b.id))

@@ -11,10 +11,20 @@ import type {
   VoterRefusal,
 } from '@trimaran/common'
 import type { Envelope, Input, Notice } from './effects.ts'
+import type { HistoryName } from './history-name.ts'
+import { isFounding } from './history.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
 import { describe as describeMajority } from './majority.ts'
 import type { Message, SnapshotId } from './messages.ts'
-import type { DurableState, QuorumStore, RaftConfig, RaftListener, RaftNetwork } from './ports.ts'
+import type {
+  DurableState,
+  QuorumCheckpoint,
+  QuorumStore,
+  RaftConfig,
+  RaftListener,
+  RaftNetwork,
+} from './ports.ts'
+import type { StandingAside } from './quorum.ts'
 import { Raft } from './raft.ts'
 import type { Role } from './roles.ts'
 
@@ -39,6 +49,19 @@ export interface Proposal {
 }
 
 export interface RaftStatus {
+  /** Null until the node knows that a founding is committed. */
+  readonly history: HistoryName | null
+  /** The node is a voter of a quorum that has yet to be founded. */
+  readonly isFounding: boolean
+  /** The node's identity as a voter. It changes when the store has lost what it had promised. */
+  readonly directoryId: Uuid
+  readonly isVoter: boolean
+  /** The node has led, or a leader has answered it, since its start. */
+  readonly hasHeardLeader: boolean
+  /** Null unless the node takes no part in any quorum. */
+  readonly asideBecause: StandingAside | null
+  /** Peers of another history, with its name. */
+  readonly strangers: ReadonlyMap<NodeId, HistoryName>
   readonly epoch: QuorumEpoch
   readonly leaderId: NodeId | null
   readonly role: Role['kind']
@@ -47,6 +70,8 @@ export interface RaftStatus {
   readonly logStartOffset: Offset
   readonly snapshot: SnapshotId | null
   readonly voters: readonly Voter[]
+  /** Former voters that get their place back when they have caught up. */
+  readonly lostVoters: readonly Voter[]
   /** The leader lists all replicas, itself included, and other nodes list none. Times are monotonic. */
   readonly replicas: readonly ReplicaStatus[]
 }
@@ -60,6 +85,8 @@ export interface ReplicaStatus {
   readonly hasFetched: boolean
   readonly lastFetchMs: number
   readonly lastCaughtUpMs: number
+  /** See `RaftConfig`; 0 until the replica has said it. */
+  readonly formatVersion: number
 }
 
 type Committed = Extract<Notice, { kind: 'committed' }>
@@ -91,11 +118,16 @@ export class RaftDriver {
   #resigning: (() => void)[] = []
   #lastRole = ''
   #lastVoters: readonly Voter[] | null = null
+  #lastCheckpoint: QuorumCheckpoint | null = null
+  #lastTrouble: string
+  #lastDirectoryId: Uuid
 
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#raft = new Raft(options)
     this.#bytesLeft = this.#bytesPerTurn
+    this.#lastTrouble = this.#trouble
+    this.#lastDirectoryId = this.#raft.state.directoryId
   }
 
   get #bytesPerTurn(): number {
@@ -116,6 +148,11 @@ export class RaftDriver {
 
   peerReachable(nodeId: NodeId): void {
     this.#feed({ kind: 'peerReachable', nodeId })
+  }
+
+  /** The peer has refused the link, because it has another cluster id. */
+  peerOfOtherCluster(nodeId: NodeId): void {
+    this.#feed({ kind: 'peerOfOtherCluster', nodeId })
   }
 
   /** Returns null if this node does not lead, or if no entry of its epoch is committed yet. */
@@ -175,6 +212,13 @@ export class RaftDriver {
   get status(): RaftStatus {
     const q = this.#raft.state
     return {
+      history: q.history,
+      isFounding: isFounding(q),
+      directoryId: q.directoryId,
+      isVoter: q.isVoter,
+      hasHeardLeader: q.hasHeardLeader,
+      asideBecause: q.aside,
+      strangers: q.strangers,
       epoch: q.epoch,
       leaderId: q.leaderId,
       role: q.role.kind,
@@ -183,8 +227,23 @@ export class RaftDriver {
       logStartOffset: q.log.startOffset,
       snapshot: q.snapshot?.id ?? null,
       voters: q.voters.current,
+      lostVoters: q.voters.currentSet.lost,
       replicas: this.#replicas(),
     }
+  }
+
+  /** This and `standsAside` are parts of `status` that cost nothing, for every request. */
+  get history(): HistoryName | null {
+    return this.#raft.state.history
+  }
+
+  get standsAside(): boolean {
+    return this.#raft.state.aside !== null
+  }
+
+  /** What is durable in the store, to be recorded beside it; null while the store names no history. */
+  get checkpoint(): QuorumCheckpoint | null {
+    return this.#raft.state.checkpoint
   }
 
   /** Tests and tools may read the core, but must not change its state. */
@@ -203,6 +262,7 @@ export class RaftDriver {
     const { clock, network, store } = this.#options
     const effects = this.#raft.step(input, clock.monotonicMs())
     this.#reportChanges()
+    this.#reportHistory()
     this.#notices.push(...effects.notices)
     for (const { to, message } of effects.send) network.send(to, message)
     const { write, sendAfterWrite } = effects
@@ -324,18 +384,45 @@ export class RaftDriver {
     this.#options.logEvent?.('info', 'quorum role changed', fields)
   }
 
+  get #trouble(): string {
+    const { aside, strangers, directoryId } = this.#raft.state
+    return `${aside?.cause} ${strangers.size} ${directoryId}`
+  }
+
+  #reportHistory(): void {
+    const { listener } = this.#options
+    const [before, now] = [this.#lastCheckpoint, this.checkpoint]
+    this.#lastCheckpoint = now
+    const isSame =
+      now?.history === before?.history &&
+      now?.epoch === before?.epoch &&
+      now?.committedOffset === before?.committedOffset
+    if (!isSame) listener.checkpointChanged?.()
+    const { directoryId } = this.#raft.state
+    if (directoryId !== this.#lastDirectoryId) {
+      this.#lastDirectoryId = directoryId
+      const reason = 'it has lost entries or a vote, or is of a quorum that was recovered since'
+      this.#options.logEvent?.('warn', 'metadata log counts as a new disk', { directoryId, reason })
+    }
+    const trouble = this.#trouble
+    if (trouble === this.#lastTrouble) return
+    this.#lastTrouble = trouble
+    listener.troubleChanged?.()
+  }
+
   #replicas(): readonly ReplicaStatus[] {
     const q = this.#raft.state
     if (q.role.kind !== 'leader') return []
     const nowMs = this.#options.clock.monotonicMs()
     const self: ReplicaStatus = {
       nodeId: q.nodeId,
-      directoryId: q.config.directoryId,
+      directoryId: q.directoryId,
       isVoter: q.isVoter,
       endOffset: q.log.endOffset,
       hasFetched: true,
       lastFetchMs: nowMs,
       lastCaughtUpMs: nowMs,
+      formatVersion: q.config.formatVersion,
     }
     const others = [...q.role.replicas.values()].map(replica => ({
       nodeId: replica.nodeId,
@@ -345,6 +432,7 @@ export class RaftDriver {
       hasFetched: replica.hasFetched,
       lastFetchMs: replica.lastFetchMs,
       lastCaughtUpMs: replica.lastCaughtUpMs,
+      formatVersion: replica.formatVersion,
     }))
     return [self, ...others]
   }

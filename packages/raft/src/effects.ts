@@ -12,6 +12,8 @@ export type Input =
   | { readonly kind: 'persisted'; readonly writeId: number }
   | { readonly kind: 'peerGone'; readonly nodeId: NodeId }
   | { readonly kind: 'peerReachable'; readonly nodeId: NodeId }
+  /** The peer has refused the link, because it has another cluster id. */
+  | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }
   | { readonly kind: 'saveSnapshot'; readonly state: Uint8Array; readonly endOffset: Offset }
   | { readonly kind: 'resign' }
   | { readonly kind: 'deadline' }

@@ -1,6 +1,8 @@
 import type { NodeId } from '@trimaran/common'
+import { compareLogs } from './history-name.ts'
+import { waitsToFound } from './history.ts'
 import { deferenceMs, lostRoundBackoffMs, refusedRoundMs, staggerMs } from './limits.ts'
-import type { Message } from './messages.ts'
+import type { Message, MessageBody } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import {
   askForVote,
@@ -32,14 +34,14 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
     becomeUnattached(q)
   } else if (granted) deferOwnRound(q)
   else if (!upToDate) standSoon(q)
-  const response: Message = {
+  const response: MessageBody = {
     kind: 'voteResponse',
     epoch: q.epoch,
     preVote: request.preVote,
     granted,
     // A candidate that is told of a leader follows it, so a leader that this node does not hear is not named.
     leaderId: granted || (request.preVote && !hearsLeader(q, from)) ? null : q.vouchedLeaderId,
-    voterDirectoryId: q.config.directoryId,
+    voterDirectoryId: q.directoryId,
   }
   if (!granted || request.preVote) q.send(from, response)
   else q.sendWhenDurable(from, response)
@@ -68,8 +70,8 @@ export function countVotes(q: Quorum): void {
   if (role.kind === 'candidate' && q.epochIsDurable) role.granted.add(q.nodeId)
   const votes = q.voters.current.filter(voter => role.granted.has(voter.nodeId)).length
   if (votes < q.majority) return
-  if (role.kind === 'prospective') becomeCandidate(q)
-  else becomeLeader(q)
+  if (role.kind === 'candidate') becomeLeader(q)
+  else if (!waitsToFound(q, id => role.granted.has(id) || role.refused.has(id))) becomeCandidate(q)
 }
 
 export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoch): void {
@@ -99,10 +101,14 @@ export function onPeerGone(q: Quorum, nodeId: NodeId): void {
   }
 }
 
-/** Repeats at once what the peer may have missed while its link was broken. */
 export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   q.unreachable.delete(nodeId)
   q.linked.add(nodeId)
+  repeatTo(q, nodeId)
+}
+
+/** Sends again what the peer has not got, or has not taken. */
+export function repeatTo(q: Quorum, nodeId: NodeId): void {
   const { role } = q
   const isPeer = q.peers.includes(nodeId)
   switch (role.kind) {
@@ -147,11 +153,7 @@ export function onElectionTime(q: Quorum): void {
   }
 }
 
-/** Raft §5.4.1: the log with the later last epoch is more up to date, then the longer one. */
-function isUpToDate(q: Quorum, { lastEpoch, endOffset }: VoteRequest): boolean {
-  if (lastEpoch !== q.log.lastEpoch) return lastEpoch > q.log.lastEpoch
-  return endOffset >= q.log.endOffset
-}
+const isUpToDate = (q: Quorum, request: VoteRequest): boolean => compareLogs(request, q.log) >= 0
 
 /**
  * The candidate may be a voter by an entry that this node has not seen yet, so a candidate that this log does not name

@@ -1,6 +1,8 @@
 import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
+import { unnamedHistory } from './history-name.ts'
+import { standAside } from './history.ts'
 import { askLeaderMs, lostRoundBackoffMs } from './limits.ts'
-import type { Message, SnapshotId } from './messages.ts'
+import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import { parkedFetchMs } from './replication.ts'
 import type { Follower } from './roles.ts'
@@ -43,6 +45,7 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
 /** The leader has answered, so it is alive and the next request is due. */
 export function noteLeaderAlive(q: Quorum, role: Follower): void {
   q.losses = 0
+  q.hasHeardLeader = true
   role.hasFetched = true
   role.timesOutAtMs = q.nowMs + role.patienceMs
   role.fetchesAtMs = q.nowMs
@@ -107,7 +110,11 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
   if (target >= q.log.endOffset) retryLater(q, role)
-  else q.truncate(target)
+  else if (target < q.committedOffset) {
+    // Only voters that have come back from a backup elect such a leader. This log may be the last with those entries.
+    const history = q.history ?? unnamedHistory
+    standAside(q, { cause: 'committedEntriesLost', peer: role.leaderId, history })
+  } else q.truncate(target)
 }
 
 /**
@@ -139,14 +146,16 @@ function askWhoLeads(q: Quorum): void {
   if (to !== undefined) q.sendWhenDurable(to, fetchRequest(q, q.nextFetchId(), -1))
 }
 
-function fetchRequest(q: Quorum, fetchId: number, highWatermark: Offset): Message {
+function fetchRequest(q: Quorum, fetchId: number, highWatermark: Offset): MessageBody {
   return {
     kind: 'fetchRequest',
     fetchId,
     epoch: q.epoch,
-    replicaDirectoryId: q.config.directoryId,
+    replicaDirectoryId: q.directoryId,
     fetchOffset: q.log.endOffset,
     lastFetchedEpoch: q.log.lastEpoch,
+    lastFetchedIncarnationId: q.log.incarnationOf(q.log.lastEpoch),
+    formatVersion: q.config.formatVersion,
     highWatermark,
   }
 }

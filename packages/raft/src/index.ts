@@ -1,4 +1,6 @@
 export * from './driver.ts'
+export * from './history-name.ts'
 export * from './messages.ts'
 export * from './ports.ts'
+export type { StandingAside } from './quorum.ts'
 export { decodeVoters, encodeVoters } from './voters.ts'

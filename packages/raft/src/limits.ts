@@ -19,6 +19,8 @@ export const defaultLimits = {
    * larger: some 600 records of the metadata, which take it about 10 ms.
    */
   committedBytesPerTurn: 64 * 1024,
+  /** How long empty voters wait for the other configured ones before a majority of them founds the quorum. */
+  foundingPatienceMs: 5_000,
 }
 
 export type Limits = Readonly<typeof defaultLimits>

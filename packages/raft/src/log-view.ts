@@ -1,6 +1,15 @@
-import { assert, must, type Offset, ownBytes, type QuorumEpoch } from '@trimaran/common'
+import { assert, must, type Offset, ownBytes, type QuorumEpoch, type Uuid } from '@trimaran/common'
+import { type HistoryName, unnamedHistory } from './history-name.ts'
 import type { Entry, SnapshotId } from './messages.ts'
 import { entryOverheadBytes } from './limits.ts'
+import { decodeLeaderChange, type LeaderChange } from './voters.ts'
+
+interface EpochStart {
+  readonly epoch: QuorumEpoch
+  readonly startOffset: Offset
+  /** Null if the epoch's first entry was in a snapshot when this log was loaded. */
+  readonly change: LeaderChange | null
+}
 
 /**
  * The log's entries after the snapshot, in memory. Knows where each epoch starts, which is all that divergence needs.
@@ -13,7 +22,7 @@ export class LogView {
   #startEpoch: QuorumEpoch
   #entries: Entry[]
   /** First offset of each epoch that has entries here, rising. */
-  #epochStarts: { readonly epoch: QuorumEpoch; readonly startOffset: Offset }[] = []
+  #epochStarts: EpochStart[] = []
 
   constructor(snapshot: SnapshotId | null, entries: readonly Entry[]) {
     this.#startOffset = snapshot?.endOffset ?? 0
@@ -34,10 +43,22 @@ export class LogView {
     return this.#epochStarts.at(-1)?.epoch ?? this.#startEpoch
   }
 
+  /** The history that the first leader has named, committed or not; null if the log has no entry of a leader. */
+  get proposedHistory(): HistoryName | null {
+    if (this.lastEpoch === 0) return null
+    return this.#epochStarts.find(({ epoch }) => epoch > 0)?.change?.history ?? unnamedHistory
+  }
+
+  /** The process that led the epoch; null if this log does not say. */
+  incarnationOf(epoch: QuorumEpoch): Uuid | null {
+    return this.#epochStarts.findLast(start => start.epoch === epoch)?.change?.incarnationId ?? null
+  }
+
   append(entry: Entry): void {
     assert(entry.epoch >= this.lastEpoch, 'epochs never decrease along the log')
     if (this.#epochStarts.at(-1)?.epoch !== entry.epoch) {
-      this.#epochStarts.push({ epoch: entry.epoch, startOffset: this.endOffset })
+      const change = entry.kind === 'leaderChange' ? decodeLeaderChange(entry.payload) : null
+      this.#epochStarts.push({ epoch: entry.epoch, startOffset: this.endOffset, change })
     }
     // The entry stays until the next snapshot, so it must not keep the whole message that it came in.
     const payload = ownBytes(entry.payload)
@@ -63,7 +84,7 @@ export class LogView {
     if (first === undefined) return
     if (this.#entries.length === 0) starts.shift()
     else if (first.startOffset < snapshot.endOffset) {
-      starts[0] = { epoch: first.epoch, startOffset: snapshot.endOffset }
+      starts[0] = { ...first, startOffset: snapshot.endOffset }
     }
   }
 
@@ -91,7 +112,7 @@ export class LogView {
   endOffsetForEpoch(epoch: QuorumEpoch): SnapshotId | null {
     let endOffset = this.endOffset
     for (let at = this.#epochStarts.length - 1; at >= 0; at--) {
-      const start = this.#epochStarts[at] as { epoch: QuorumEpoch; startOffset: Offset }
+      const start = this.#epochStarts[at] as EpochStart
       if (start.epoch <= epoch) return { epoch: start.epoch, endOffset }
       endOffset = start.startOffset
     }

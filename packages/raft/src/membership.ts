@@ -91,7 +91,7 @@ function withDirectories(q: Quorum, role: Leader): VoterSet | null {
     if (voter.directoryId !== null) return voter
     const directoryId =
       voter.nodeId === q.nodeId
-        ? q.config.directoryId
+        ? q.directoryId
         : (role.replicas.get(voter.nodeId)?.directoryId ?? null)
     return directoryId === null ? voter : { ...voter, directoryId }
   })

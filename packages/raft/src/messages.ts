@@ -1,4 +1,5 @@
 import type { HostPort, NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimaran/common'
+import type { HistoryName } from './history-name.ts'
 
 /**
  * An entry of the quorum's log. The quorum writes `voters` and `leaderChange` for itself, and never looks into `data`.
@@ -25,11 +26,18 @@ export interface SnapshotId {
   readonly epoch: QuorumEpoch
 }
 
+export type Message = MessageBody & {
+  /** The sender's history; empty while it has none. A node of format 1 sends null. */
+  readonly history: HistoryName | null
+}
+
 /**
  * These messages are KRaft's dialect of Raft: followers and observers fetch from the leader (KIP-595, KIP-630, KIP-853,
  * KIP-996, KIP-1166).
  */
-export type Message =
+export type MessageBody =
+  /** Answers a request from a node of another history, or of none. */
+  | { readonly kind: 'history'; readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
   | {
       readonly kind: 'voteRequest'
       readonly epoch: QuorumEpoch
@@ -62,6 +70,10 @@ export type Message =
       /** The follower's durable end offset: everything below is acknowledged. */
       readonly fetchOffset: Offset
       readonly lastFetchedEpoch: QuorumEpoch
+      /** The process that led that epoch, if the follower's log says so. */
+      readonly lastFetchedIncarnationId: Uuid | null
+      /** See `RaftConfig`. A node of format 1 sends 0. */
+      readonly formatVersion: number
       /** The follower's own high watermark. The leader answers at once if it knows a higher one (KIP-1166). */
       readonly highWatermark: Offset
     }

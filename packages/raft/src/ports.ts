@@ -1,4 +1,5 @@
 import type { NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimaran/common'
+import type { HistoryName } from './history-name.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
 /** A voter must not forget this. It is durable before any response that relies on it leaves the node. */
@@ -7,6 +8,18 @@ export interface DurableVote {
   readonly votedFor: NodeId | null
   /** True once this node led `epoch`: a restarted leader never leads again in the same epoch. */
   readonly led: boolean
+  /** The node's history, once it knows that the founding is committed. */
+  readonly history?: HistoryName
+  /** The voter's identity, if it is not the configured one any more. */
+  readonly directoryId?: Uuid
+}
+
+/** What a node has recorded of its store in another place. The store is never behind it, unless it has lost something. */
+export interface QuorumCheckpoint {
+  /** Null if all that is known is that the node has been in a quorum. */
+  readonly history: HistoryName | null
+  readonly epoch: QuorumEpoch
+  readonly committedOffset: Offset
 }
 
 export interface Snapshot {
@@ -64,6 +77,10 @@ export interface RaftListener {
   leaderChanged(epoch: QuorumEpoch, leaderId: NodeId | null): void
   /** The log names other voters, committed or not. Their addresses tell how to reach the new ones. */
   votersChanged?(voters: readonly Voter[]): void
+  /** `RaftDriver.checkpoint` has changed. */
+  checkpointChanged?(): void
+  /** The node has met another history, stands aside, or is another voter than it was: see `RaftStatus`. */
+  troubleChanged?(): void
 }
 
 export interface CommittedEntry {
@@ -75,6 +92,15 @@ export interface CommittedEntry {
 export interface RaftConfig {
   readonly nodeId: NodeId
   readonly directoryId: Uuid
+  /** This is new with every start of the process. */
+  readonly incarnationId: Uuid
+  /** The name of the history, should this node found it. */
+  readonly newHistory: HistoryName
+  /** A node that could found the quorum waits this long, so that the nodes of a quorum that it was in can find it. */
+  readonly foundingDelayMs: number
+  readonly recorded: QuorumCheckpoint | null
+  /** The newest format of entries that the listener reads. Leaders collect these; the quorum does not look at them. */
+  readonly formatVersion: number
   readonly electionTimeoutMs: number
   readonly fetchTimeoutMs: number
   readonly electionBackoffMaxMs: number

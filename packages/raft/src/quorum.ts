@@ -1,13 +1,32 @@
-import { assert, backoffMs } from '@trimaran/common'
-import type { HostPort, NodeId, Offset, QuorumEpoch, Random } from '@trimaran/common'
+import { assert, backoffMs, randomUuid } from '@trimaran/common'
+import type { HostPort, NodeId, Offset, QuorumEpoch, Random, Uuid, Voter } from '@trimaran/common'
 import { type Effects, Outbox } from './effects.ts'
+import { type HistoryName, unnamedHistory } from './history-name.ts'
 import { type Limits, lostRoundBackoffMs } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
-import type { Entry, Message } from './messages.ts'
-import type { CommittedEntry, DurableState, RaftConfig, Snapshot } from './ports.ts'
+import type { Entry, Message, MessageBody } from './messages.ts'
+import type {
+  CommittedEntry,
+  DurableState,
+  QuorumCheckpoint,
+  RaftConfig,
+  Snapshot,
+} from './ports.ts'
 import type { Role } from './roles.ts'
 import { decodeVoters, encodeVoters, noVoters, VoterHistory } from './voters.ts'
+
+/** Why a node takes no part in any quorum. */
+export interface StandingAside {
+  /**
+   * - `otherHistory`: the peer's history prevails over this node's, and has a leader.
+   * - `aheadOfRecovery`: the quorum was founded anew from a survivor with a shorter log than this node's.
+   * - `committedEntriesLost`: the peer leads this node's history without entries that this node knows to be committed.
+   */
+  readonly cause: 'otherHistory' | 'aheadOfRecovery' | 'committedEntriesLost'
+  readonly peer: NodeId
+  readonly history: HistoryName
+}
 
 /**
  * The state of a node of the quorum, and the few ways to change it. Every durable change goes through here, and so do
@@ -25,6 +44,18 @@ export class Quorum {
   readonly unreachable = new Set<NodeId>()
   /** Peers whose link is known to be up. A node that knows nothing else of the cluster asks them who leads. */
   readonly linked = new Set<NodeId>()
+  /** Peers of another history, with its name. */
+  readonly strangers = new Map<NodeId, HistoryName>()
+  /** Null until the node knows that a founding is committed. */
+  history: HistoryName | null
+  /** The node's identity as a voter. */
+  directoryId: Uuid
+  aside: StandingAside | null = null
+  hasHeardLeader = false
+  /** From this time on, a majority of empty voters founds the quorum without the others. */
+  foundsAloneAtMs = Infinity
+  /** The entries below this offset were committed before the node started. */
+  knownCommittedOffset: Offset = 0
   /** The monotonic time of the current step. */
   nowMs = 0
   role: Role = { kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 }
@@ -50,10 +81,15 @@ export class Quorum {
   leaving = false
   /** The latest epoch on disk. No message may name a later one, because a crash would take that epoch back. */
   #durableEpoch: QuorumEpoch
+  #durableHistory: HistoryName | null
   #nextWriteId = 1
   /** Writes that are not durable yet, oldest first. They complete in this order. */
-  readonly #outstanding: { readonly id: number; readonly epoch: QuorumEpoch; endOffset: Offset }[] =
-    []
+  readonly #outstanding: {
+    readonly id: number
+    readonly epoch: QuorumEpoch
+    readonly history: HistoryName | null
+    endOffset: Offset
+  }[] = []
   #nextFetchId = 1
   /** The epoch and the leader that the listener was told last. */
   #announced: { readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
@@ -83,6 +119,12 @@ export class Quorum {
     this.durableEndOffset = this.log.endOffset
     this.#durableEpoch = this.epoch
     this.#announced = { epoch: this.epoch, leaderId: null }
+    this.directoryId = durable.vote.directoryId ?? config.directoryId
+    // A store of format 1 does not say what is committed. Its entries are taken to be, which keeps them.
+    const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === unnamedHistory
+    this.history =
+      durable.vote.history ?? (isUnnamed ? (config.recorded?.history ?? unnamedHistory) : null)
+    this.#durableHistory = this.history
   }
 
   get nodeId(): NodeId {
@@ -90,7 +132,30 @@ export class Quorum {
   }
 
   get isVoter(): boolean {
-    return this.voters.has(this.config.nodeId, this.config.directoryId)
+    return this.#isNamedIn(this.voters.current)
+  }
+
+  /** True if the node is not the voter that it was configured as. */
+  get isRenewed(): boolean {
+    return this.directoryId !== this.config.directoryId
+  }
+
+  /** A log that names no directory for this node means its first one, and not one that has forgotten since. */
+  #isNamedIn(voters: readonly Voter[]): boolean {
+    const named = voters.find(({ nodeId }) => nodeId === this.nodeId)?.directoryId
+    return named === this.directoryId || (named === null && !this.isRenewed)
+  }
+
+  /** What is durable in the store; null while the store names no history. */
+  get checkpoint(): QuorumCheckpoint | null {
+    const history = this.#durableHistory
+    if (history === null) return null
+    const committedOffset = Math.min(this.committedOffset, this.durableEndOffset)
+    return { history, epoch: this.#durableEpoch, committedOffset }
+  }
+
+  get committedOffset(): Offset {
+    return Math.max(this.highWatermark, this.knownCommittedOffset)
   }
 
   /**
@@ -99,9 +164,8 @@ export class Quorum {
    */
   get mayStand(): boolean {
     if (this.isVoter) return true
-    const { nodeId, directoryId } = this.config
     const isPending = this.voters.lastChangeOffset >= this.highWatermark
-    return isPending && this.voters.had(nodeId, directoryId)
+    return isPending && this.#isNamedIn(this.voters.formerSet.voters)
   }
 
   get peers(): readonly NodeId[] {
@@ -134,14 +198,31 @@ export class Quorum {
   }
 
   /** Sends a message as soon as its epoch is durable, which is usually at once. */
-  send(to: NodeId, message: Message): void {
-    if (message.epoch <= this.#durableEpoch) this.out.send(to, message)
-    else this.out.sendAfterWrite(to, message)
+  send(to: NodeId, message: MessageBody): void {
+    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#signed(message))
+    else this.out.sendAfterWrite(to, this.#signed(message))
   }
 
   /** Sends a message after all writes so far, because it promises that a vote or entries are durable. */
-  sendWhenDurable(to: NodeId, message: Message): void {
-    this.out.sendAfterWrite(to, message)
+  sendWhenDurable(to: NodeId, message: MessageBody): void {
+    this.out.sendAfterWrite(to, this.#signed(message))
+  }
+
+  #signed(message: MessageBody): Message {
+    return { ...message, history: this.history ?? '' }
+  }
+
+  setHistory(history: HistoryName): void {
+    this.history = history
+    this.#persistVote()
+  }
+
+  /** The node becomes another voter, as if it had a new disk. No leader counts it until the log names it. */
+  renewDirectoryId(): void {
+    this.directoryId = randomUuid(this.random)
+    // A checkpoint of the store as it is would let the next start forget the loss, if this write were lost.
+    this.#durableHistory = null
+    this.#persistVote()
   }
 
   setEpoch(epoch: QuorumEpoch): void {
@@ -165,6 +246,7 @@ export class Quorum {
     assert(this.votedFor === this.nodeId, 'a leader has voted for itself')
     assert(!this.led, 'a node never leads an epoch twice')
     this.led = true
+    this.hasHeardLeader = true
     this.leaderOfEpoch = this.nodeId
     this.#persistVote()
   }
@@ -178,7 +260,7 @@ export class Quorum {
     if (before.announced) this.out.notice({ kind: 'resigned', epoch: before.epoch })
   }
 
-  notLeader(fetchId: number): Message {
+  notLeader(fetchId: number): MessageBody {
     return {
       kind: 'fetchResponse',
       fetchId,
@@ -226,6 +308,8 @@ export class Quorum {
     assert(this.role.kind !== 'leader', 'a leader never replaces its log')
     assert(id.endOffset > this.highWatermark, 'a snapshot never takes back what was applied')
     const voters = decodeVoters(snapshot.voters)
+    // Only a leader of format 1 gives a snapshot to a node without a history.
+    if (this.history === null) this.setHistory(unnamedHistory)
     this.snapshot = snapshot
     this.log.restartAfter(id)
     this.voters.restart(voters)
@@ -245,6 +329,8 @@ export class Quorum {
       if (kind === 'data') entries.push({ offset: this.highWatermark + at, epoch, payload })
     })
     this.highWatermark = offset
+    const { proposedHistory } = this.log
+    if (this.history === null && proposedHistory !== null) this.setHistory(proposedHistory)
     this.out.notice({ kind: 'committed', entries, endOffset: offset })
   }
 
@@ -267,7 +353,8 @@ export class Quorum {
   /** Notes that this write and all earlier ones are durable. An id that was reported before changes nothing. */
   notePersisted(writeId: number): void {
     while (this.#outstanding[0] !== undefined && this.#outstanding[0].id <= writeId) {
-      const { epoch, endOffset } = this.#outstanding[0]
+      const { epoch, history, endOffset } = this.#outstanding[0]
+      this.#durableHistory = history
       this.#durableEpoch = Math.max(this.#durableEpoch, epoch)
       this.durableEndOffset = endOffset
       this.#outstanding.shift()
@@ -287,7 +374,8 @@ export class Quorum {
     }
     const effects = this.out.take(this.#nextWriteId)
     if (effects.write !== null) {
-      this.#outstanding.push({ id: this.#nextWriteId++, epoch, endOffset: this.log.endOffset })
+      const { history, log } = this
+      this.#outstanding.push({ id: this.#nextWriteId++, epoch, history, endOffset: log.endOffset })
     }
     return effects
   }
@@ -298,7 +386,14 @@ export class Quorum {
   }
 
   #persistVote(): void {
-    this.out.persistVote({ epoch: this.epoch, votedFor: this.votedFor, led: this.led })
+    const { epoch, votedFor, led, history, directoryId } = this
+    this.out.persistVote({
+      epoch,
+      votedFor,
+      led,
+      ...(history !== null && { history }),
+      ...(this.isRenewed && { directoryId }),
+    })
   }
 
   #noteVoters(offset: Offset, entry: Entry): void {

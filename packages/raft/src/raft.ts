@@ -9,8 +9,10 @@ import {
   onPeerReachable,
   onVoteRequest,
   onVoteResponse,
+  repeatTo,
 } from './election.ts'
 import { fetchIfDue, onFetchResponse } from './following.ts'
+import { admits, checkStore, isFounding, onPeerOfOtherCluster } from './history.ts'
 import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
 import { refusalOf } from './membership.ts'
 import type { Message } from './messages.ts'
@@ -29,8 +31,8 @@ import { encodeVoters } from './voters.ts'
 
 /**
  * The quorum as a pure core: `step` takes one input and returns all that is to be done. It sees no clock, disk or
- * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts`, `membership.ts`
- * and `snapshot.ts`.
+ * network. This file only dispatches; the rules are in `election.ts`, `replication.ts`, `following.ts`, `membership.ts`,
+ * `history.ts` and `snapshot.ts`.
  *
  * The words are those of KRaft, Kafka's dialect of Raft. An epoch is Raft's term, and the high watermark is the offset
  * after the last committed entry. Voters elect the leader and count for a majority, while observers only copy the log. A
@@ -136,13 +138,16 @@ export class Raft {
       case 'peerReachable':
         onPeerReachable(q, input.nodeId)
         break
+      case 'peerOfOtherCluster':
+        onPeerOfOtherCluster(q, input.nodeId)
+        break
       case 'saveSnapshot':
         saveSnapshot(q, input.state, input.endOffset)
         break
       case 'resign':
         q.leaving = true
         if (q.role.kind === 'leader') becomeResigned(q)
-        else if (q.role.kind !== 'follower') becomeUnattached(q)
+        else if (q.role.kind !== 'follower' && q.aside === null) becomeUnattached(q)
         break
       case 'deadline':
         break
@@ -153,22 +158,30 @@ export class Raft {
 }
 
 function start(q: Quorum): void {
-  const { bootstrapVoters, nodeId } = q.config
+  const { bootstrapVoters, nodeId, foundingDelayMs } = q.config
+  checkStore(q)
   if (q.snapshot !== null) q.out.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
   // The configured voters of a new cluster all write the same entry 0, so that their logs name voters before any election.
-  if (q.log.endOffset === 0 && bootstrapVoters.some(voter => voter.nodeId === nodeId)) {
+  const isNew = q.log.endOffset === 0 && q.history === null && !q.isRenewed
+  if (isNew && bootstrapVoters.some(voter => voter.nodeId === nodeId)) {
     const voters = bootstrapVoters.map(voter => ({ directoryId: null, ...voter }))
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
+  q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
+  const delayMs = isFounding(q) && q.peers.length === 0 ? foundingDelayMs : 0
   // Even a former leader starts without a role. It may have sent entries that it lost in the crash, and leading on would
   // write other entries with the same epoch and offsets.
-  becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max))
+  becomeUnattached(q, q.random.between(coldStartMs.min, coldStartMs.max) + delayMs)
 }
 
 function onMessage(q: Quorum, from: NodeId, message: Message): void {
   q.unreachable.delete(from)
+  if (!admits(q, from, message)) return
   adoptEpoch(q, from, message)
   switch (message.kind) {
+    case 'history':
+      repeatTo(q, from)
+      break
     case 'voteRequest':
       onVoteRequest(q, from, message)
       break
@@ -220,6 +233,7 @@ function leaderNamedBy(from: NodeId, message: Message): NodeId | null {
   switch (message.kind) {
     case 'beginQuorumEpoch':
       return from
+    case 'history':
     case 'voteResponse':
     case 'fetchResponse':
     case 'fetchSnapshotResponse':

@@ -36,12 +36,14 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     return
   }
   const replica = noteContact(q, role, from, request.replicaDirectoryId)
+  replica.formatVersion = request.formatVersion
   const { fetchId, fetchOffset } = request
   // A replica has one parked fetch at most. The leader cannot tell which of two the replica awaits, so it answers both.
   if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
   else answerParked(q, role, from)
   const divergence =
     divergenceAtEntryZero(q, from, request) ??
+    divergenceInSameEpoch(q, request) ??
     q.log.divergenceOf(fetchOffset, request.lastFetchedEpoch)
   if (divergence !== null) {
     respond(q, from, { fetchId, fetchOffset, outcome: 'diverging', hint: divergence })
@@ -161,8 +163,19 @@ function noteProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset):
  */
 function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
   const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request
+  // A node that has joined a history has dropped its own entry then.
+  if (request.history) return null
   if (fetchOffset !== 1 || lastFetchedEpoch !== 0 || highWatermark > 0) return null
   return q.voters.has(from, replicaDirectoryId) ? null : { epoch: 0, endOffset: 0 }
+}
+
+/** Voters that have come back from a backup hold an epoch a second time. The two logs share nothing of it. */
+function divergenceInSameEpoch(q: Quorum, request: FetchRequest): SnapshotId | null {
+  const { lastFetchedEpoch, lastFetchedIncarnationId: theirs } = request
+  const own = q.log.incarnationOf(lastFetchedEpoch)
+  if (own === null || theirs === null || own === theirs) return null
+  const epoch = lastFetchedEpoch - 1
+  return q.log.endOffsetForEpoch(epoch) ?? { epoch, endOffset: q.log.startOffset }
 }
 
 function needsSnapshot(q: Quorum, { fetchOffset, lastFetchedEpoch }: FetchRequest): boolean {

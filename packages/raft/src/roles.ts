@@ -100,6 +100,8 @@ export interface ReplicaProgress {
   downloadingSinceMs: number | null
   /** The replica has fetched in this epoch, so it knows the leader. */
   hasFetched: boolean
+  /** What its last fetch has said: see `RaftConfig`. */
+  formatVersion: number
 }
 
 /** The replica counts as heard at `nowMs`, so that a new leader gives it a full timeout for its first fetch. */
@@ -117,6 +119,7 @@ export const newProgress = (
   lastProgressMs: 0,
   downloadingSinceMs: null,
   hasFetched: false,
+  formatVersion: 0,
 })
 
 export interface ParkedFetch {

@@ -75,7 +75,7 @@ export function askForVote(q: Quorum, peer: NodeId): void {
     kind: 'voteRequest',
     epoch: q.epoch,
     preVote,
-    candidateDirectoryId: q.config.directoryId,
+    candidateDirectoryId: q.directoryId,
     lastEpoch: q.log.lastEpoch,
     endOffset: q.log.endOffset,
   } as const
@@ -102,7 +102,10 @@ export function becomeLeader(q: Quorum): void {
     remindsVotersAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
   })
   // Entries of older epochs commit only together with one of this epoch, so the leader writes one at once.
-  q.append({ epoch: q.epoch, kind: 'leaderChange', payload: encodeLeaderChange(q.nodeId) })
+  const { nodeId: leaderId, incarnationId, newHistory } = q.config
+  const history = q.history ?? q.log.proposedHistory ?? newHistory
+  const payload = encodeLeaderChange({ leaderId, history, incarnationId })
+  q.append({ epoch: q.epoch, kind: 'leaderChange', payload })
   for (const peer of q.peers) q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })
 }
 

@@ -1,4 +1,5 @@
 import { ClusterError, type NodeId, type Offset, type Uuid, type Voter } from '@trimaran/common'
+import type { HistoryName } from './history-name.ts'
 import type { VoterSet } from './messages.ts'
 
 /**
@@ -58,16 +59,7 @@ export class VoterHistory {
 
   /** `directoryId` is null if the caller does not know it; then any directory matches. */
   has(nodeId: NodeId, directoryId: Uuid | null): boolean {
-    return this.#names(this.current, nodeId, directoryId)
-  }
-
-  /** Answers like `has`, but for the set before the last change. */
-  had(nodeId: NodeId, directoryId: Uuid | null): boolean {
-    return this.#names(this.formerSet.voters, nodeId, directoryId)
-  }
-
-  #names(voters: readonly Voter[], nodeId: NodeId, directoryId: Uuid | null): boolean {
-    const voter = voters.find(each => each.nodeId === nodeId)
+    const voter = this.current.find(each => each.nodeId === nodeId)
     if (voter === undefined) return false
     return voter.directoryId === null || directoryId === null || voter.directoryId === directoryId
   }
@@ -101,8 +93,17 @@ export function decodeVoters(bytes: Uint8Array): VoterSet {
 const isVoters = (value: unknown): value is readonly Voter[] =>
   Array.isArray(value) && value.every(isVoter)
 
-/** The payload only helps people who read a dump. The quorum itself needs only the entry's epoch. */
-export const encodeLeaderChange = (leaderId: NodeId): Uint8Array => encodeJson({ leaderId })
+/** The first entry of an epoch. One of format 1 has only the leader's id. */
+export interface LeaderChange {
+  readonly leaderId: NodeId
+  readonly history?: HistoryName
+  readonly incarnationId?: Uuid
+}
+
+export const encodeLeaderChange = (change: LeaderChange): Uint8Array => encodeJson(change)
+
+export const decodeLeaderChange = (bytes: Uint8Array): LeaderChange =>
+  decodeJson(bytes) as LeaderChange
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null

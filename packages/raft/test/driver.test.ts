@@ -64,6 +64,11 @@ function rig(
         directoryId: `directory-${nodeId}`,
       })),
       bootstrapNodeIds: voters,
+      incarnationId: 'process',
+      newHistory: 'history',
+      foundingDelayMs: 0,
+      recorded: null,
+      formatVersion: 2,
     },
     durable: disk.load(),
     clock,
@@ -71,9 +76,11 @@ function rig(
     network: { send: (to, message) => made.sent.push({ to, message }) },
     store: options.store?.(disk) ?? instant,
     listener,
-    ...(options.committedBytesPerTurn !== undefined && {
-      limits: { ...defaultLimits, committedBytesPerTurn: options.committedBytesPerTurn },
-    }),
+    limits: {
+      ...defaultLimits,
+      committedBytesPerTurn: options.committedBytesPerTurn ?? defaultLimits.committedBytesPerTurn,
+      foundingPatienceMs: 0,
+    },
     logEvent: (level, phrase, fields) => made.roles.push([level, phrase, fields]),
   })
   made.driver.start()
@@ -273,6 +280,7 @@ test('an idle leader’s status shows every replica and when it was caught up', 
       replicaDirectoryId: 'directory-2',
       fetchOffset,
       lastFetchedEpoch: fetchOffset === 1 ? 0 : 1,
+      lastFetchedIncarnationId: null,
       highWatermark,
     })
   fetch(1, 1, 0)

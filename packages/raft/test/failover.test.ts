@@ -38,6 +38,11 @@ class Cluster {
         electionBackoffMaxMs: 1000,
         bootstrapVoters: voters.map(id => ({ nodeId: id, host: `node-${id}`, port: 9093 })),
         bootstrapNodeIds: voters,
+        incarnationId: `process-${nodeId}`,
+        newHistory: `history-${nodeId}`,
+        foundingDelayMs: 0,
+        recorded: null,
+        formatVersion: 2,
       },
       durable: store.durable.load(),
       clock: this.clock,
@@ -132,15 +137,15 @@ test('three nodes that start within 100 ms have a leader 200 ms after the last, 
   expect(at(times, 100)).toBeLessThan(600)
 })
 
-test('two of three nodes elect a leader without waiting for the third', () => {
+test('two of three new nodes wait five seconds for the third, and then elect a leader', () => {
   const times = sample(seed => {
     const cluster = new Cluster(seed)
     cluster.start(1)
     cluster.start(2)
     return cluster.untilLeading()
   })
-  expect(at(times, 50)).toBeLessThan(150)
-  expect(at(times, 95)).toBeLessThan(400)
+  expect(Math.min(...times)).toBeGreaterThanOrEqual(5000)
+  expect(at(times, 95)).toBeLessThan(7000)
 })
 
 test('a leader that is killed and back at once does not hold up the next election', () => {

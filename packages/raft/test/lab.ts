@@ -2,7 +2,7 @@ import type { NodeId, Random, VoterChange, VoterRefusal } from '@trimaran/common
 import type { Effects, Envelope, Input, Notice } from '../src/effects.ts'
 import { defaultLimits, type Limits } from '../src/limits.ts'
 import type { Message } from '../src/messages.ts'
-import type { QuorumWrite } from '../src/ports.ts'
+import type { QuorumCheckpoint, QuorumWrite } from '../src/ports.ts'
 import { Raft } from '../src/raft.ts'
 import { DurableLog } from '../src/testing/simulated-store.ts'
 
@@ -36,6 +36,9 @@ export class Lab {
   readonly trace: string[] = []
   /** The network delivers the parcels that pass this test, and loses the rest. */
   passes: (parcel: Parcel) => boolean = () => true
+  /** What each node finds recorded beside its store when it starts. */
+  readonly recorded = new Map<NodeId, QuorumCheckpoint>()
+  #starts = 0
   readonly #voters: readonly NodeId[]
   readonly #configured: ReadonlyMap<NodeId, readonly NodeId[]>
   readonly #knowsDirectories: boolean
@@ -238,6 +241,11 @@ export class Lab {
           ...(this.#knowsDirectories && { directoryId: `directory-${id}` }),
         })),
         bootstrapNodeIds: this.#voters,
+        incarnationId: `process-${++this.#starts}`,
+        newHistory: `${String(this.nowMs).padStart(9, '0')}_${nodeId}`,
+        foundingDelayMs: 0,
+        recorded: this.recorded.get(nodeId) ?? null,
+        formatVersion: 2,
       },
       durable: disk.load(),
       random: fixedRandom(nodeId),
@@ -273,7 +281,7 @@ export const decode = (bytes: Uint8Array): string => String.fromCharCode(...byte
 
 const fixedRandom = (nodeId: NodeId): Random => ({
   between: (min, max) => Math.min(max, min + 10 * (nodeId - 1)),
-  bytes: count => new Uint8Array(count),
+  bytes: count => new Uint8Array(count).fill(nodeId),
 })
 
 function drawMessage(m: Message): string {
@@ -283,6 +291,8 @@ function drawMessage(m: Message): string {
       return `${head}${m.preVote ? ' pre' : ''} end=${m.endOffset}@${m.lastEpoch}`
     case 'voteResponse':
       return `${head}${m.preVote ? ' pre' : ''} ${m.granted ? 'granted' : 'refused'} leader=${m.leaderId}`
+    case 'history':
+      return `${head} leader=${m.leaderId}`
     case 'beginQuorumEpoch':
       return head
     case 'endQuorumEpoch':

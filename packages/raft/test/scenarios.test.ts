@@ -53,7 +53,10 @@ const isNewEntry = ({ message }: Parcel): boolean =>
   message.kind === 'fetchResponse' && message.entries.some(entry => entry.epoch === 3)
 
 test('an entry of an older epoch on a majority is not committed by counting (figure 8)', () => {
-  const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { fetchResponseBytesMax: 1 } })
+  const lab = new Lab({
+    voters: [1, 2, 3, 4, 5],
+    limits: { fetchResponseBytesMax: 1, foundingPatienceMs: 0 },
+  })
   figure8(lab)
   // The leader knows that three of five have the entry, so counting alone would commit it.
   const { role } = lab.state(1)
@@ -210,7 +213,7 @@ test('a follower whose own link broke does not disturb a leader that the others 
 })
 
 test('logs that diverge over several epochs become the leader’s', () => {
-  const lab = new Lab({ voters: [1, 2, 3, 4, 5] })
+  const lab = new Lab({ voters: [1, 2, 3, 4, 5], limits: { foundingPatienceMs: 0 } })
   lab.settle()
   // Each epoch's leader writes its first entry for itself alone; node 1 leads 1, 3, 5, node 2 leads 2, 4.
   for (const [leader, voters] of [
@@ -260,13 +263,14 @@ function deliverDivergence(responses: 'an old fetch' | 'the awaited fetch'): Lab
 }
 
 test('a late, repeated answer about divergence cuts nothing that was fetched since', () => {
-  expect(deliverDivergence('an old fetch').state(2).log.endOffset).toBe(4)
+  const { aside, log } = deliverDivergence('an old fetch').state(2)
+  expect({ aside, endOffset: log.endOffset }).toEqual({ aside: null, endOffset: 4 })
 })
 
-test('a follower that is told to cut what is committed stops instead', () => {
-  expect(() => deliverDivergence('the awaited fetch')).toThrow(
-    'nothing below the high watermark is truncated',
-  )
+test('a follower that is told to cut what is committed stands aside instead', () => {
+  const { aside, log } = deliverDivergence('the awaited fetch').state(2)
+  expect(aside).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
+  expect(log.endOffset).toBe(4)
 })
 
 test('a node that does not know that it is a voter votes for a good candidate all the same', () => {
@@ -284,7 +288,7 @@ test('a node that does not know that it is a voter votes for a good candidate al
     },
   })
   lab.settle()
-  expect(lab.node(9).disk.vote).toEqual({ epoch: 7, votedFor: 1, led: false })
+  expect(lab.node(9).disk.vote).toMatchObject({ epoch: 7, votedFor: 1, led: false })
   expect(lab.trace).toContain('9>1 voteResponse epoch=7 granted leader=null')
 })
 

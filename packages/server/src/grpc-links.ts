@@ -256,6 +256,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #refused(peer: Peer, reason: string): void {
+    if (reason.includes(otherClusterText)) this.#receiver?.ofOtherCluster?.(peer.nodeId)
     if (peer.refusal === reason) return
     peer.refusal = reason
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
@@ -349,7 +350,7 @@ export class GrpcLinks implements PeerLinks {
   #objection(hello: Hello, expected: NodeId | null): string | null {
     const { clusterId, nodeId } = this.#options
     if (hello.clusterId !== clusterId) {
-      return `cluster id ${hello.clusterId} of node ${hello.nodeId} is not ${clusterId} of node ${nodeId}`
+      return `${otherClusterText}${hello.clusterId} of node ${hello.nodeId} is not ${clusterId} of node ${nodeId}`
     }
     if (hello.nodeId === nodeId) return `node id ${nodeId} is used by another process, too`
     if (expected !== null && hello.nodeId !== expected) {
@@ -414,3 +415,5 @@ export class GrpcLinks implements PeerLinks {
 
 /** Begins the gRPC status text of a refusal by name, so that the dialling node can tell it from a dead peer. */
 const refusalPrefix = 'refused: '
+/** Begins the reason of a refusal for the cluster id, in every release. */
+const otherClusterText = 'cluster id '

@@ -50,6 +50,8 @@ export interface NodeHostOptions {
   /** The node has halted itself. Its sockets and its storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
   readonly faults?: PortFaults
+  /** See NodeConfig. */
+  readonly foundingDelayMs?: number
 }
 
 /**
@@ -192,6 +194,7 @@ export class NodeHost {
         roles: config.roles,
         voters,
         bootstrapServers: config.bootstrapServers,
+        foundingDelayMs: this.#options.foundingDelayMs ?? 0,
         endpoints: this.endpoints,
         controllerListenerName: controllerNames(config.properties)[0] ?? '',
         nodeHost: host,

@@ -24,6 +24,10 @@ import { Activation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
+import { QuorumCheckpointWriter, recordedBeside } from './node/quorum-checkpoint.ts'
+import { QuorumWatch } from './node/quorum-watch.ts'
+import { raftConfigOf } from './node/raft-config.ts'
+import { StartGate } from './node/start-gate.ts'
 import { brokerServers, PeerBrokerChannel } from './rpc/broker-channel.ts'
 import { checkSender } from './rpc/check-sender.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
@@ -65,6 +69,9 @@ export class ClusterNode {
   readonly #imageWaiters: ImageWaiters
   readonly #activation: Activation
   readonly #addresses: AddressBook
+  readonly #checkpoint: QuorumCheckpointWriter
+  readonly #watch: QuorumWatch
+  readonly #gate: StartGate
   readonly #gone = new Set<NodeId>()
   #abandonHandOver: () => void = () => {}
   #stopping: Promise<void> | null = null
@@ -87,17 +94,21 @@ export class ClusterNode {
     this.#writeBehindDisk = writeBehind
     const settings = new Settings(config.properties)
     this.#addresses = new AddressBook(config, options.links)
+    this.#gate = new StartGate(clock)
+    this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
+    this.#watch = new QuorumWatch(config, this.#ports, () => this.raft.status)
     this.raft = this.#makeRaft(settings)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }] })
     this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, settings)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#makeController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
-    registerNodeGauges(this.metrics, this.raft, this.controller)
+    registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = new PeerRpc({
       ...this.#ports,
       send: (to, frame) => !this.#failStop.isHalted && options.links.send(to, frame),
       serve: (from, call, request) => this.#serve(from, call, request),
+      history: () => this.raft.history,
     })
     this.#channel = new PeerControllerChannel({
       clock,
@@ -110,6 +121,7 @@ export class ClusterNode {
     const own = config.roles.broker ? brokerConfig(config.properties, config) : null
     const metrics = new BrokerMetrics()
     this.#logs = own === null ? null : this.#openLogs(own, metrics)
+    if (own === null) this.#disk.makeDirectory(config.logDirectory)
     this.#writeBehindDisk?.startWriteBehind()
     this.broker =
       own === null || this.#logs === null
@@ -150,9 +162,14 @@ export class ClusterNode {
       frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
       gone: nodeId => failStop.guard(() => this.#peerGone(nodeId)),
       reachable: nodeId => failStop.guard(() => this.#peerReachable(nodeId)),
+      ofOtherCluster: nodeId => {
+        this.#watch.metOtherCluster(nodeId)
+        failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
+      },
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
+    this.#watch.start()
   }
 
   /** Handles a client's request, without its size field. An async function would keep the frame until the response. */
@@ -161,6 +178,10 @@ export class ClusterNode {
     const part = isAtController ? this.#endpoint : this.broker
     if (this.#failStop.isHalted || part === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
+    if (this.raft.standsAside) return Promise.reject(new CloseConnection('the node stands aside'))
+    if (!isAtController && !this.#gate.isOpen) {
+      return this.#gate.hold(() => this.handle(connection, frame))
+    }
     return part.handle(connection, frame).then(response => {
       // The response may be wrong for the same reason for which the node has halted.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
@@ -195,6 +216,7 @@ export class ClusterNode {
       raft,
       image,
       broker,
+      warnings: this.#watch.warnings,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
     })
   }
@@ -205,6 +227,7 @@ export class ClusterNode {
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
+    this.#gate.refuseAll()
     this.#abandonHandOver()
   }
 
@@ -212,6 +235,7 @@ export class ClusterNode {
     if (this.#failStop.isHalted) return
     if (handOver) await this.#handOver(this.broker?.controlledShutdown())
     await this.broker?.stop()
+    this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
     await this.diskSettled()
     if (handOver) await this.#handOver(this.raft.resign())
@@ -248,17 +272,9 @@ export class ClusterNode {
 
   #makeRaft(settings: Settings): RaftDriver {
     const { config, durable, store, links } = this.#options
-    const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
+    const recorded = recordedBeside(durable, this.#disk, config)
     return new RaftDriver({
-      config: {
-        nodeId: config.nodeId,
-        directoryId: config.directoryId,
-        electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),
-        fetchTimeoutMs: settings.number('controller.quorum.fetch.timeout.ms'),
-        electionBackoffMaxMs: settings.number('controller.quorum.election.backoff.max.ms'),
-        bootstrapVoters: config.roles.controller && isVoter ? config.voters : [],
-        bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId),
-      },
+      config: raftConfigOf(config, settings, recorded, this.#ports),
       durable,
       ...this.#ports,
       network: {
@@ -291,6 +307,8 @@ export class ClusterNode {
             this.#addresses.addressOf(nodeId),
           ),
         changeVoters: change => this.raft.changeVoters(change),
+        formatVersions: () =>
+          new Map(this.raft.status.replicas.map(each => [each.nodeId, each.formatVersion])),
       },
     })
   }
@@ -334,6 +352,7 @@ export class ClusterNode {
     this.controller?.committed(image)
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
+    if (!this.#gate.isOpen && this.broker?.isAdmitted === true) this.#gate.open()
   }
 
   #raftListener(): RaftListener {
@@ -351,6 +370,8 @@ export class ClusterNode {
         if (leaderId !== null) this.broker?.controllerMoved()
       },
       votersChanged: voters => this.#addresses.learnVoters(voters),
+      checkpointChanged: () => this.#checkpoint.update(this.raft.checkpoint),
+      troubleChanged: () => this.#watch.log(),
     }
   }
 

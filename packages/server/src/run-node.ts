@@ -5,7 +5,7 @@ import { errorCodes } from '@trimaran/common/error-codes'
 import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
-import type { HostPort, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import type { DiskSpaceOptions } from './disk-space.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
@@ -44,6 +44,8 @@ const shutdownDeadlineMs = 30_000
  * recovery is given up.
  */
 const openingGraceMs = 5_000
+/** The nodes of a quorum dial a voter that they miss every 200 ms at least. This leaves them two attempts. */
+const foundingDelayMs = 500
 
 /**
  * Runs one node in this process until SIGTERM or SIGINT. Resolves after a clean stop. A broken invariant, a failed
@@ -161,8 +163,12 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     import('level'),
   ])
   const random = systemRandom()
-  requireClusterId(config, storedClusterId(config.dataDirectory))
-  const { clusterId } = claimDirectory(config.dataDirectory, config, random)
+  const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
+  const { clusterId } = claimDirectory(
+    config.dataDirectory,
+    { ...config, clusterId: wanted },
+    random,
+  )
   const faults = config.testFaults ? await openFaults(logger, die, random) : null
   let host: NodeHost | null = null
   // This comes first: a supervisor that restarts what hangs must hear from a node that recovers its logs for minutes.
@@ -174,17 +180,12 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     random,
     logEvent,
     openStorage: async () => {
-      const storage = await openDiskStorage({
-        dataDirectory: config.dataDirectory,
-        metadataDirectory: config.metadataDirectory,
-        clusterId,
-        nodeId: config.nodeId,
-        random,
-        onFailure: die,
-      })
+      const storage = await openDiskStorage({ ...config, clusterId, random, onFailure: die })
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
+    // A cluster id that is drawn now cannot be that of other nodes.
+    foundingDelayMs: config.clusterId === null ? 0 : foundingDelayMs,
   })
   const node = host.start(config.voters)
   await watchDiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() })
@@ -200,16 +201,15 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     metadataOffset: node.image.endOffset,
   })
   const { endpoints } = host
-  const whenServing = (): Promise<void> => unfenced(node, config.nodeId)
+  const whenServing = (): Promise<void> => unfenced(node)
   onStarted?.({ config, clusterId, endpoints, logEvent, whenServing })
   if (config.initialTopics.length > 0) void createInitialTopics(config, node, logEvent)
   return host
 }
 
 /** Resolves when the controller lets clients come to this broker; at once where there is none. */
-async function unfenced(node: ClusterNode, nodeId: NodeId): Promise<void> {
-  if (node.broker === null) return
-  await node.whenImage(({ brokers }) => brokers.get(nodeId)?.fenced === false)
+async function unfenced(node: ClusterNode): Promise<void> {
+  await node.whenImage(() => node.broker?.isAdmitted ?? true)
 }
 
 interface HttpOptions {
@@ -245,12 +245,13 @@ async function tuneV8(random: Random): Promise<void> {
   releaseMemoryWhenQuiet(random)
 }
 
-/** A node that joins a cluster cannot make up an id: the cluster would refuse it. */
-function requireClusterId(
-  { bootstrapServers, clusterId }: ServerConfig,
+/** Returns null if any id will do. A node that joins a cluster cannot make one up: the cluster would refuse it. */
+function clusterIdToClaim(
+  { bootstrapServers, clusterId, isClusterIdGiven }: ServerConfig,
   stored: string | null,
-): void {
-  if (bootstrapServers.length === 0 || clusterId !== null || stored !== null) return
+): string | null {
+  const known = isClusterIdGiven ? clusterId : (stored ?? clusterId)
+  if (bootstrapServers.length === 0 || known !== null) return known
   throw new ClusterError(
     'BAD_CONFIG',
     'cluster.id is missing: a node that joins a cluster needs its id; `trimaran quorum status` tells it, set it as CLUSTER_ID or cluster.id',

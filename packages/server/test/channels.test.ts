@@ -38,6 +38,7 @@ class Side {
           : Promise.reject(new ClusterError('NOT_CONTROLLER', 'not me'))
       },
       logEvent: () => {},
+      history: () => null,
     })
   }
 

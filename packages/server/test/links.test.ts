@@ -74,6 +74,7 @@ async function peer(
     },
     gone: from => note(`gone ${from}`),
     reachable: from => note(`reachable ${from}`),
+    ofOtherCluster: from => note(`other cluster ${from}`),
   })
   return {
     links,
@@ -87,7 +88,7 @@ async function peer(
 }
 
 const frame = (epoch: number): readonly Uint8Array[] =>
-  encodeEnvelope({ kind: 'quorum', message: { kind: 'beginQuorumEpoch', epoch } })
+  encodeEnvelope({ kind: 'quorum', message: { kind: 'beginQuorumEpoch', epoch, history: '' } })
 
 async function linkedPair(): Promise<[Peer, Peer]> {
   const [a, b] = [await peer(1), await peer(2)]
@@ -249,6 +250,7 @@ test('a node of another cluster is refused, and both sides say so once', async (
   await Promise.all(told)
   expect(String(a.log[0]?.fields?.['reason'])).toContain('cluster-a')
   expect(String(b.log[0]?.fields?.['reason'])).toContain('cluster-b')
+  expect(a.seen).toContain('other cluster 2')
   expect(a.links.send(2, frame(1))).toBe(false)
 })
 

@@ -28,7 +28,7 @@ if (import.meta.filename.endsWith('.ts')) {
 const { runNode } = await import('@trimaran/server/run-node')
 await runNode({
   configFile: process.argv[2] ?? null,
-  overrides: {},
+  overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
   environment: process.env,
 }).catch((error: unknown) => {
   process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`)

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { closeSync, openSync } from 'node:fs'
+import { closeSync, existsSync, openSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -38,17 +38,41 @@ const nodeEnvironment = {
 /** A controlled shutdown moves leaderships and flushes. A node that takes longer than this is killed. */
 const stopTimeoutMs = 20_000
 
+/**
+ * A founder whose disk is lost must not found the quorum again, even if all others are down. If another node has been
+ * in a quorum, this one gets the settings of a node that joins.
+ */
+function joinArguments(directory: string, { nodes }: LocalCluster, id: number): string[] {
+  const wasInQuorum = (nodeId: number): boolean =>
+    ['meta.properties', '.trimaran_quorum'].every(name =>
+      existsSync(join(nodeDirectory(directory, nodeId), 'data', name)),
+    )
+  const others = nodes.filter(node => node.id !== id)
+  if (wasInQuorum(id) || !others.some(node => wasInQuorum(node.id))) return []
+  const servers = others.map(({ nodePort }) => `127.0.0.1:${nodePort}`).join(',')
+  return [
+    JSON.stringify({
+      'controller.quorum.voters': '',
+      'controller.quorum.bootstrap.servers': servers,
+    }),
+  ]
+}
+
 /** Starts the node in a process group of its own, so that a terminal's Ctrl-C does not reach it directly. */
 export function spawnNode(directory: string, state: LocalCluster, id: number): number {
   const own = nodeDirectory(directory, id)
   rotateLog(directory, id)
   const log = openSync(logFile(directory, id), 'a')
   try {
-    const child = spawn(process.execPath, [nodeProcess, resolve(own, 'server.properties')], {
-      detached: true,
-      stdio: ['ignore', log, log],
-      env: { ...nodeEnvironment, ...shellEnvironment(), CLUSTER_ID: state.clusterId },
-    })
+    const child = spawn(
+      process.execPath,
+      [nodeProcess, resolve(own, 'server.properties'), ...joinArguments(directory, state, id)],
+      {
+        detached: true,
+        stdio: ['ignore', log, log],
+        env: { ...nodeEnvironment, ...shellEnvironment(), CLUSTER_ID: state.clusterId },
+      },
+    )
     if (child.pid === undefined) throw new CliError(`Node ${id} could not be started.`)
     child.unref()
     writePid(directory, id, child.pid)

@@ -1,7 +1,7 @@
 import { Prng, type Voter } from '@trimaran/common'
 import { RaftDriver } from '../../src/driver.ts'
 import type { Message } from '../../src/messages.ts'
-import type { RaftConfig } from '../../src/ports.ts'
+import type { QuorumCheckpoint, RaftConfig } from '../../src/ports.ts'
 import { mix, QuorumChecker, Violation } from '../../src/testing/quorum-checker.ts'
 import { SimulatedStore } from '../../src/testing/simulated-store.ts'
 import { decodeVoters, noVoters } from '../../src/voters.ts'
@@ -45,6 +45,7 @@ class Simulation {
   readonly #stores = new Map<number, SimulatedStore>()
   readonly #up = new Map<number, RaftDriver>()
   readonly #directories = new Map<number, string>()
+  readonly #recorded = new Map<number, QuorumCheckpoint>()
   #parted: ReadonlySet<number> = new Set()
   /** Until when a node stands still, as under SIGSTOP: nothing reaches it, no timer wakes it. */
   readonly #pausedUntilMs = new Map<number, number>()
@@ -142,6 +143,11 @@ class Simulation {
         ? this.#voters.map(id => ({ nodeId: id, host: `node-${id}`, port: 9093 }))
         : [],
       bootstrapNodeIds: this.#voters,
+      incarnationId: `process-${nodeId}-${this.#crashes}`,
+      newHistory: `history-${nodeId}-${this.#crashes}`,
+      foundingDelayMs: 0,
+      recorded: this.#recorded.get(nodeId) ?? null,
+      formatVersion: 2,
     }
     let snapshotAfter = 0
     const driver: RaftDriver = new RaftDriver({
@@ -183,6 +189,14 @@ class Simulation {
           snapshotAfter = snapshot.id.endOffset
           this.#checker.loaded(nodeId, snapshot, decodeState(snapshot.state))
         },
+        checkpointChanged: () => {
+          if (driver.checkpoint !== null) this.#recorded.set(nodeId, driver.checkpoint)
+        },
+        troubleChanged: () => {
+          const { asideBecause, strangers, directoryId } = driver.status
+          const seen = JSON.stringify({ asideBecause, strangers: [...strangers], directoryId })
+          throw new Violation(`R18: node ${nodeId} doubts its history or its store: ${seen}`)
+        },
         leading: epoch => this.#note(mix(nodeId, epoch)),
         resigned: epoch => this.#note(mix(nodeId + 100, epoch)),
         leaderChanged: (epoch, leaderId) => this.#note(mix(leaderId ?? -1, epoch)),
@@ -207,6 +221,7 @@ class Simulation {
       this.#wipes++
       this.#stores.get(nodeId)?.wipe()
       this.#checker.wiped(nodeId)
+      this.#recorded.delete(nodeId)
       this.#directories.set(nodeId, `directory-${nodeId}-${this.#wipes}`)
     }
     const downMs = this.#nemesis.between(1, this.#swarm.downMsMax)
@@ -378,6 +393,7 @@ function drawSwarm(prng: Prng) {
     snapshotEvery: prng.pick([0, 3, 20, 100]),
     workMsMax: prng.pick([10, 40, 200]),
     limits: {
+      foundingPatienceMs: 500,
       fetchResponseBytesMax: prng.pick([1, 100, 1024 * 1024]),
       snapshotChunkBytesMax: prng.pick([5, 40, 512 * 1024]),
       replicasMax: prng.pick([5, 4096]),

@@ -24,6 +24,8 @@ export interface ServerConfig extends NodeAddresses {
   /** Where a node that joins finds the quorum; empty for all others. */
   readonly bootstrapServers: readonly HostPort[]
   readonly httpListener: HttpAddress | null
+  /** If false, `clusterId` is only for a new directory: the list of voters that it follows from may change. */
+  readonly isClusterIdGiven: boolean
   readonly dataDirectory: string
   readonly metadataDirectory: string
   readonly limits: ListenerLimits
@@ -93,10 +95,12 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const zookeeper = zookeeperNotices(given, { nodeId, isAlone, isContainer, ...addresses })
   const dataDirectory = dataDirectoryOf(given)
   const httpListener = optionalAddress(given, 'http.listener')
+  const givenClusterId = fromEnvironment.clusterId ?? given.get('cluster.id') ?? null
   return {
     nodeId,
     roles,
-    clusterId: clusterIdOf(fromEnvironment.clusterId ?? given.get('cluster.id') ?? null, voters),
+    clusterId: clusterIdOf(givenClusterId, voters),
+    isClusterIdGiven: givenClusterId !== null,
     voters: ownVoters,
     bootstrapServers: joins,
     ...addresses,

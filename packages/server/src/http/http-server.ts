@@ -96,7 +96,8 @@ function answer(
 
 /** Returns why the node does not serve clients; null if it does. */
 function unhealthyReason(node: ClusterNode): string | null {
-  const { leaderId, role } = node.raft.status
+  const { leaderId, role, asideBecause } = node.raft.status
+  if (asideBecause !== null) return node.status().warnings.join(' ')
   // A node that stands for election still remembers the leader that it has lost, so its role is checked first.
   if (role === 'prospective' || role === 'candidate') {
     return 'no quorum: this node stands for election'

@@ -1,5 +1,6 @@
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { Controller } from '@trimaran/controller'
+import type { Image } from '@trimaran/metadata'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 
 const controllerGauges = [
@@ -37,6 +38,7 @@ export function registerNodeGauges(
   registry: MetricsRegistry,
   raft: RaftDriver,
   controller: Controller | null,
+  image: () => Image,
 ): void {
   const quorum = (name: string, help: string) => bean('kafka.server', 'raft-metrics', name, help)
   const gauge = (name: string, help: string, read: (status: RaftStatus) => number): void =>
@@ -46,6 +48,15 @@ export function registerNodeGauges(
   gauge('high-watermark', 'End of what the quorum has committed', now => now.highWatermark)
   gauge('log-end-offset', 'End of the quorum log here', now => now.logEndOffset)
   gauge('number-of-voters', 'Voters of the quorum', now => now.voters.length)
+  gauge(
+    'nodes-of-other-histories',
+    'Peers whose quorum was founded apart',
+    now => now.strangers.size,
+  )
+  gauge('stands-aside', '1 while the node takes no part in any quorum', now =>
+    now.asideBecause === null ? 0 : 1,
+  )
+  gauge('format-version', 'Format of the metadata that all nodes read', () => image().formatVersion)
   // Strimzi's dashboard expects the state as a label, and a series only for the present state.
   for (const role of quorumRoles) {
     registry.gauge(

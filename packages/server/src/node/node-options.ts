@@ -14,6 +14,8 @@ export interface NodeConfig {
   /** The voters that the quorum begins with, the same on every voter. A node with a log takes the voters from there. */
   readonly voters: readonly PeerAddress[]
   readonly bootstrapServers?: readonly HostPort[]
+  /** A new node that is the only voter waits this long before it founds a quorum: it may have been in one that has grown. */
+  readonly foundingDelayMs?: number
   readonly endpoints: readonly Endpoint[]
   /** Clients on the listener of this name are answered by the controller's endpoint instead of the broker. */
   readonly controllerListenerName?: string
@@ -29,7 +31,7 @@ export interface ClusterNodeOptions {
   readonly config: NodeConfig
   readonly clock: Clock
   readonly random: Random
-  /** The disk of the partition logs; never used without the broker role. */
+  /** The disk of the partition logs, and of one small file that every node keeps beside them. */
   readonly disk: Disk | FormerDisk
   /** What the quorum store held when it was opened. */
   readonly durable: DurableState

@@ -23,7 +23,13 @@ export interface NodeStatus {
   readonly metadataOffset: Offset
   /** Age of the oldest change that the disk has not finished; 0 if there is none. */
   readonly diskWaitMs: number
+  /** All nodes have said that they read metadata of this format. */
+  readonly formatVersion: number
+  /** What needs an operator, and what to do about it. */
+  readonly warnings: readonly string[]
   readonly quorum: {
+    /** Names the founding that this quorum comes from; null until the node has joined one. */
+    readonly history: string | null
     readonly epoch: number
     readonly leaderId: NodeId
     readonly role: string
@@ -107,6 +113,7 @@ export interface StatusSources {
   readonly image: Image
   readonly broker: Broker | null
   readonly diskWaitMs: number
+  readonly warnings: readonly string[]
 }
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
@@ -119,7 +126,10 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     controllerId: leaderId ?? -1,
     metadataOffset: image.endOffset,
     diskWaitMs: Math.round(sources.diskWaitMs),
+    formatVersion: image.formatVersion,
+    warnings: sources.warnings,
     quorum: {
+      history: raft.status.history,
       epoch,
       leaderId: leaderId ?? -1,
       role,

@@ -8,7 +8,7 @@ import type {
   WriteMarkersRequest,
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
-import type { Message } from '@trimaran/raft'
+import type { HistoryName, Message } from '@trimaran/raft'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
@@ -68,6 +68,8 @@ export type Envelope =
       readonly id: number
       readonly call: PeerRequestKind
       readonly body: unknown
+      /** The history of a request's sender. It is absent while the sender has none, and from nodes of format 1. */
+      readonly history?: HistoryName
     }
   | { readonly kind: 'failure'; readonly failure: Failure }
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
@@ -125,9 +127,10 @@ export function encodeEnvelope(envelope: Envelope): readonly Uint8Array[] {
         return
       case 'request':
       case 'response': {
-        const { id, call, body } = envelope
+        const { id, call, body, history } = envelope
         writer.uint32(delimitedTag(numbers[envelope.kind])).fork()
         writeInt(writer.uint32(idTag), id)
+        if (history !== undefined) writer.uint32(historyTag).string(history)
         const { number } = calls[call]
         const codecs = callCodecs.get(number) as CallCodecs
         writeMessage(writer, number, codecs[envelope.kind], body)
@@ -155,6 +158,8 @@ export function encodeChunk(
 
 /** The tag of the field `id`: number 1, a varint. */
 const idTag = 8
+/** The tag of the field `history`, whose number lies far above those of the calls. */
+const historyTag = delimitedTag(1000)
 
 /** Throws RPC_INVALID. */
 export function decodeEnvelope(frame: Uint8Array): Envelope {
@@ -185,19 +190,21 @@ function decodeCall(
   reader: Reader,
   end: number,
   direction: 'request' | 'response',
-): { id: number; call: PeerRequestKind; body: unknown } {
+): { id: number; call: PeerRequestKind; body: unknown; history?: HistoryName } {
   let id = 0
+  let history: HistoryName | undefined
   let call: PeerRequestKind | undefined
   let body: unknown
   while (reader.pos < end) {
     const tag = reader.uint32()
     const codecs = callCodecs.get(tag >>> 3)
     if (tag === idTag) id = readInt(reader)
+    else if (tag === historyTag) history = reader.string()
     else if (codecs !== undefined) {
       ;({ call } = codecs)
       body = readMessage(reader, codecs[direction])
     } else reader.skipType(tag & 7)
   }
   if (call === undefined) throw new RangeError('a call of no known kind')
-  return { id, call, body }
+  return history === undefined ? { id, call, body } : { id, call, body, history }
 }

@@ -12,6 +12,8 @@ export interface PeerReceiver {
   gone(nodeId: NodeId): void
   /** A link came up where there was none, or to a new incarnation. Requests that had no answer yet are lost. */
   reachable(nodeId: NodeId): void
+  /** The node was dialled, and has another cluster id. */
+  ofOtherCluster?(nodeId: NodeId): void
 }
 
 /** Ordered, at-most-once byte frames between nodes; over gRPC streams in production, simulated in the simulator. */

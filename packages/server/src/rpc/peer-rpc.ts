@@ -1,5 +1,6 @@
 import { ClusterError, clusterErrorCodes } from '@trimaran/common'
 import type { Clock, ClusterErrorCode, LogEvent, NodeId, Random } from '@trimaran/common'
+import type { HistoryName } from '@trimaran/raft'
 import { encodeEnvelope } from './envelope.ts'
 import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelope.ts'
 
@@ -20,6 +21,8 @@ export interface PeerRpcOptions {
   readonly random: Random
   readonly send: (to: NodeId, frame: readonly Uint8Array[]) => boolean
   readonly serve: PeerServer
+  /** This node's history. Epochs of brokers and leaders mean something else in another, so its requests are refused. */
+  readonly history: () => HistoryName | null
   readonly logEvent: LogEvent
 }
 /** Answers the requests of peers. `from` is the sender according to the link, not according to the request. */
@@ -76,7 +79,8 @@ export class PeerRpc {
         const text = `node ${to} has not answered ${call} within ${timeoutMs} ms`
         this.#take(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
       })
-      const frame = encodeEnvelope({ kind: 'request', id, call, body })
+      const history = this.#options.history()
+      const frame = encodeEnvelope({ kind: 'request', id, call, body, ...(history && { history }) })
       const sent = this.#options.send(to, frame)
       this.#pending.set(id, {
         to,
@@ -93,7 +97,7 @@ export class PeerRpc {
     if (this.#stopped) return
     switch (envelope.kind) {
       case 'request':
-        this.#serve(from, envelope.id, envelope.call, envelope.body)
+        this.#serve(from, envelope)
         return
       case 'response': {
         const pending = this.#pending.get(envelope.id)
@@ -164,9 +168,15 @@ export class PeerRpc {
     return pending
   }
 
-  #serve(from: NodeId, id: number, call: PeerRequestKind, body: unknown): void {
+  #serve(from: NodeId, { id, call, body, history }: Extract<Envelope, { body: unknown }>): void {
     const reply = (envelope: Envelope): void => {
       if (!this.#stopped) this.#options.send(from, encodeEnvelope(envelope))
+    }
+    const own = this.#options.history()
+    if (history !== undefined && history !== own) {
+      const message = `its quorum has the history ${own ?? 'of none'}, not ${history}`
+      reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
+      return
     }
     this.#options.serve(from, call, body as never).then(
       response => reply({ kind: 'response', id, call, body: response }),

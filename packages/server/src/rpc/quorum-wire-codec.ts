@@ -1,4 +1,4 @@
-import type { Entry, Message, SnapshotId } from '@trimaran/raft'
+import type { Entry, Message, MessageBody, SnapshotId } from '@trimaran/raft'
 import {
   bool,
   bytes,
@@ -9,13 +9,14 @@ import {
   nullable,
   text,
   word,
+  type Fields,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
 import { codecOf, readMessage, writeMessage } from './wire.ts'
 import type { MessageCodec, Reader, Writer } from './wire.ts'
 
 type Kind = Message['kind']
-type MemberOf<K extends Kind> = Extract<Message, { kind: K }>
+type MemberOf<K extends Kind> = Extract<MessageBody, { kind: K }>
 
 const snapshotId: FieldsOf<SnapshotId> = { endOffset: int(1), epoch: int(2) }
 
@@ -25,8 +26,7 @@ const entry: FieldsOf<Entry> = {
   payload: bytes(3),
 }
 
-/** The members of the union, each with the number that it travels under. */
-export const quorumMessages: {
+const bodies: {
   readonly [K in Kind]: { number: number; fields: FieldsOf<Omit<MemberOf<K>, 'kind'>> }
 } = {
   voteRequest: {
@@ -60,6 +60,8 @@ export const quorumMessages: {
       fetchOffset: int(4),
       lastFetchedEpoch: int(5),
       highWatermark: int(6),
+      lastFetchedIncarnationId: nullable(text(7)),
+      formatVersion: int(8),
     },
   },
   fetchResponse: {
@@ -99,7 +101,16 @@ export const quorumMessages: {
       chunk: bytes(8),
     },
   },
+  history: { number: 9, fields: { epoch: int(1), leaderId: nullable(int(2)) } },
 }
+
+/** The members of the union, each with the number that it travels under. */
+export const quorumMessages = Object.fromEntries(
+  Object.entries(bodies).map(([kind, { number, fields }]) => [
+    kind,
+    { number, fields: { ...fields, history: nullable(text(15)) } as Fields },
+  ]),
+) as Record<Kind, { readonly number: number; readonly fields: Fields }>
 
 const codecs = new Map<number, MessageCodec<Message>>()
 for (const [kind, { number, fields }] of Object.entries(quorumMessages))

@@ -1,0 +1,25 @@
+import type { MetadataRecord } from './records.ts'
+
+/**
+ * The newest format of the metadata that this release reads. A node ends at a record that it cannot read, so the
+ * controller writes one only when all nodes have said that they read its format.
+ */
+export const newestFormatVersion = 2
+
+/** The format that each kind of record came with. A new kind, or a new field that must not be skipped, takes a new one. */
+const formatVersions: Readonly<Record<MetadataRecord['kind'], number>> = {
+  registerBroker: 1,
+  unregisterBroker: 1,
+  brokerChange: 1,
+  topic: 1,
+  removeTopic: 1,
+  partition: 1,
+  partitionChange: 1,
+  config: 1,
+  producerIds: 1,
+  replicaDeletion: 1,
+  noOp: 1,
+  formatVersion: 2,
+}
+
+export const formatVersionOf = (record: MetadataRecord): number => formatVersions[record.kind]

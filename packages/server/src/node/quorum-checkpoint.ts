@@ -1,0 +1,112 @@
+import { ClusterError } from '@trimaran/common'
+import type { Clock, DiskCalls, ServingDisk, Uuid } from '@trimaran/common'
+import { continues, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
+
+/**
+ * A file among the partitions says which history they belong to, and how far the quorum's store had come. The store may
+ * be on another disk, and may be lost or restored by itself.
+ */
+export const quorumCheckpointFileName = '.trimaran_quorum'
+
+/** Each write costs two syncs, and a busy controller commits a thousand times a second. */
+const writeIntervalMinMs = 1_000
+
+export interface CheckpointPlace {
+  readonly logDirectory: string
+  /** `rm -r DIRECTORY/*` leaves the file behind. It does not count for the directory that is made there next. */
+  readonly directoryId: Uuid
+}
+
+const pathOf = ({ logDirectory }: CheckpointPlace): string =>
+  `${logDirectory}/${quorumCheckpointFileName}`
+
+/** Returns null if there is none, or none that can be read. */
+export function readQuorumCheckpoint(
+  disk: DiskCalls,
+  place: CheckpointPlace,
+): QuorumCheckpoint | null {
+  if (!disk.exists(pathOf(place))) return null
+  try {
+    const text = Buffer.from(disk.readFile(pathOf(place))).toString()
+    const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
+    const isWhole =
+      typeof history === 'string' &&
+      Number.isSafeInteger(epoch) &&
+      Number.isSafeInteger(committedOffset)
+    return isWhole && directoryId === place.directoryId ? { history, epoch, committedOffset } : null
+  } catch (error) {
+    if (error instanceof SyntaxError) return null
+    throw error
+  }
+}
+
+/**
+ * Returns what the data directory knows of the store that a node starts with.
+ * @throws ClusterError WRONG_DIRECTORY if the two are of different histories
+ */
+export function recordedBeside(
+  { vote, entries, snapshot }: DurableState,
+  disk: DiskCalls,
+  place: CheckpointPlace,
+): QuorumCheckpoint | null {
+  const recorded = readQuorumCheckpoint(disk, place)
+  if (recorded === null) {
+    // A directory of format 1 has no such file. Its partitions still show that the node has been in a quorum.
+    const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, place)
+    return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
+  }
+  const [stored, beside] = [vote.history, recorded.history]
+  if (stored === undefined || beside === null || stored === beside) return recorded
+  if (continues(stored, beside) || continues(beside, stored)) return recorded
+  throw new ClusterError(
+    'WRONG_DIRECTORY',
+    `the partitions in ${place.logDirectory} belong to the quorum with the history ${beside}, and this node's metadata log to ${stored}; ` +
+      'give the node the metadata.log.dir that belongs to them, or an empty one',
+  )
+}
+
+const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointPlace): boolean =>
+  disk
+    .list(logDirectory)
+    .some(name => /-\d+$/.test(name) && disk.list(`${logDirectory}/${name}`).length > 0)
+
+/** Keeps the file close behind the store: a new history is written at once, progress once a second. */
+export class QuorumCheckpointWriter {
+  readonly #disk: ServingDisk
+  readonly #place: CheckpointPlace
+  readonly #clock: Clock
+  #latest: QuorumCheckpoint | null = null
+  #written: QuorumCheckpoint | null = null
+  #cancelPause: (() => void) | null = null
+  #isClosed = false
+
+  constructor(disk: ServingDisk, place: CheckpointPlace, clock: Clock) {
+    this.#disk = disk
+    this.#place = place
+    this.#clock = clock
+  }
+
+  update(checkpoint: QuorumCheckpoint | null): void {
+    if (checkpoint === null || this.#isClosed) return
+    this.#latest = checkpoint
+    if (this.#cancelPause === null || checkpoint.history !== this.#written?.history) this.#write()
+  }
+
+  close(): void {
+    this.#write()
+    this.#cancelPause?.()
+    this.#isClosed = true
+  }
+
+  #write(): void {
+    this.#cancelPause?.()
+    this.#cancelPause = null
+    if (this.#latest === this.#written) return
+    const { directoryId } = this.#place
+    this.#written = this.#latest
+    const text = `${JSON.stringify({ version: 0, directoryId, ...this.#latest })}\n`
+    this.#disk.replaceFile(pathOf(this.#place), Buffer.from(text))
+    const untilMs = this.#clock.monotonicMs() + writeIntervalMinMs
+    this.#cancelPause = this.#clock.wakeAt(untilMs, () => this.#write())
+  }
+}

@@ -1,0 +1,38 @@
+import { type Clock, type Random, randomUuid } from '@trimaran/common'
+import { newestFormatVersion, type Settings } from '@trimaran/metadata'
+import type { HistoryName, QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
+import type { NodeConfig } from './node-options.ts'
+
+interface Ports {
+  readonly clock: Pick<Clock, 'wallMs'>
+  readonly random: Random
+}
+
+/** Returns a name of the form that `HistoryName` describes. */
+export function newHistoryName({ clock, random }: Ports): HistoryName {
+  const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:.]/g, '')
+  return `${time}_${randomUuid(random).slice(0, 8)}`
+}
+
+export function raftConfigOf(
+  config: NodeConfig,
+  settings: Settings,
+  recorded: QuorumCheckpoint | null,
+  ports: Ports,
+): RaftConfig {
+  const isVoter = config.voters.some(({ nodeId }) => nodeId === config.nodeId)
+  return {
+    nodeId: config.nodeId,
+    directoryId: config.directoryId,
+    incarnationId: randomUuid(ports.random),
+    newHistory: newHistoryName(ports),
+    foundingDelayMs: config.foundingDelayMs ?? 0,
+    recorded,
+    formatVersion: newestFormatVersion,
+    electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),
+    fetchTimeoutMs: settings.number('controller.quorum.fetch.timeout.ms'),
+    electionBackoffMaxMs: settings.number('controller.quorum.election.backoff.max.ms'),
+    bootstrapVoters: config.roles.controller && isVoter ? config.voters : [],
+    bootstrapNodeIds: config.voters.map(({ nodeId }) => nodeId),
+  }
+}

@@ -1,0 +1,421 @@
+import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { concatBytes } from '@trimaran/common'
+import { apis, encodeRequest } from '@trimaran/protocol'
+import { DurableLog } from '@trimaran/raft/testing'
+import { ClosableContext } from '../src/listener/kafka-connection.ts'
+import { newHistoryName } from '../src/node/raft-config.ts'
+import { recoverQuorum, survivorOf } from '../src/recover-quorum.ts'
+import { decodeEnvelope, encodeEnvelope } from '../src/rpc/envelope.ts'
+import { Nodes } from './support/nodes.ts'
+
+const all = [1, 2, 3]
+let nodes: Nodes
+beforeEach(() => {
+  nodes = new Nodes()
+})
+afterEach(() => expect(nodes.fatal).toEqual([]))
+
+async function threeWithOrders() {
+  for (const id of all) nodes.start(id, all)
+  await nodes.run(1500)
+  await nodes.createTopic(1, 'orders', 3)
+  await nodes.run(1200)
+}
+
+/** Node 1 founds the quorum alone, and the others become voters later. */
+async function grownWithOrders() {
+  nodes.start(1, [1])
+  await nodes.run(500)
+  for (const nodeId of [2, 3]) {
+    nodes.start(nodeId, [1])
+    await nodes.run(1000)
+    const { directoryId } = nodes.machine(nodeId)
+    const voter = { clusterId: null, nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
+    await nodes.ask(1, 'addRaftVoter', { ...voter, waitsForCommit: true })
+  }
+  await nodes.createTopic(1, 'orders', 3)
+}
+
+function recoverFrom(nodeId) {
+  const { store, directoryId } = nodes.machine(nodeId)
+  const voter = { nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
+  store.apply(recoverQuorum(survivorOf(store.load()), { voter, name: newHistoryName(nodes) }))
+}
+
+function askMetadata(nodeId) {
+  const header = { correlationId: 1, clientId: 'test' }
+  const body = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }
+  const frame = concatBytes(encodeRequest(apis.metadata, 4, header, body)).subarray(4)
+  return nodes.running
+    .get(nodeId)
+    .handle(new ClosableContext(1, 'PLAINTEXT', '127.0.0.1'), frame)
+    .then(
+      () => 'answered',
+      error => error.message,
+    )
+}
+
+const leaders = () => [...nodes.running.keys()].map(id => nodes.status(id).quorum.leaderId)
+const warningsOf = nodeId => nodes.status(nodeId).warnings.join(' ')
+
+/** What each running node says of the cluster. */
+const views = () =>
+  [...nodes.running.keys()].map(id => {
+    const { warnings, quorum, broker } = nodes.status(id)
+    const { history, voters } = quorum
+    return { topics: nodes.topicsOn(id), warnings, history, voters, state: broker.state }
+  })
+
+/** What `views` returns if the running nodes are the voters of one cluster, and all is well. */
+function oneClusterWith(...topics) {
+  const voters = [...nodes.running.keys()].sort((a, b) => a - b)
+  const { history } = nodes.status(voters[0]).quorum
+  return voters.map(() => ({ topics, warnings: [], history, voters, state: 'RUNNING' }))
+}
+
+describe('founding', () => {
+  test('two voters that have lost their disks found no quorum beside the third', async () => {
+    await threeWithOrders()
+    const { history } = nodes.status(1).quorum
+    nodes.kill(2, 3)
+    for (const id of [2, 3]) nodes.wipe(id)
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(9000)
+    for (const id of [2, 3]) {
+      expect(nodes.status(id).quorum).toMatchObject({ history })
+      expect(nodes.status(id).quorum.role).not.toBe('leader')
+    }
+    // They remember the history, so they found none while the survivor is down, either.
+    nodes.kill(1, 2, 3)
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(9000)
+    expect(leaders()).toEqual([-1, -1])
+    expect(warningsOf(2)).toContain('trimaran quorum recover')
+  })
+
+  test('new voters wait for one that is slow to answer', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    for (const id of [2, 3]) nodes.wipe(id)
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(4000)
+    nodes.start(1, all)
+    await nodes.run(5000)
+    expect(all.map(id => nodes.status(id).quorum.history)).toEqual(
+      all.map(() => nodes.status(1).quorum.history),
+    )
+    expect(leaders()).toEqual([-1, -1, -1])
+  })
+
+  test('the founder of a grown quorum returns with a new disk and its old settings', async () => {
+    await grownWithOrders()
+    nodes.kill(1)
+    await nodes.run(1000)
+    nodes.wipe(1)
+    nodes.onTheWay = () => null
+    nodes.start(1, [1], { foundingDelayMs: 500 })
+    await nodes.run(300)
+    nodes.onTheWay = (_from, _to, frame) => frame
+    nodes.receiver(2).reachable(1)
+    nodes.receiver(3).reachable(1)
+    await nodes.run(12_000)
+    expect(views()).toEqual(oneClusterWith('orders'))
+  })
+
+  test('a longer list of voters in the settings founds nothing, and every node says so', async () => {
+    nodes.start(1, [1])
+    await nodes.run(500)
+    await nodes.createTopic(1, 'orders')
+    nodes.kill(1)
+    for (const id of [2, 3, 1]) nodes.start(id, all)
+    await nodes.run(7000)
+    expect(leaders()).toEqual([1, 1, 1])
+    const said = nodes.logged.filter(
+      ({ phrase }) => phrase === 'configured voters are not in the quorum',
+    )
+    expect(said).toMatchObject(
+      all.map(() => ({ missing: [2, 3], reason: expect.stringContaining('quorum add --id 2') })),
+    )
+  })
+
+  test('new voters found no quorum while one of theirs has another cluster id', async () => {
+    for (const id of [2, 3]) nodes.start(id, all)
+    for (let second = 0; second < 9; second++) {
+      for (const id of [2, 3]) nodes.receiver(id).ofOtherCluster(1)
+      await nodes.run(1000)
+    }
+    expect(leaders()).toEqual([-1, -1])
+    expect(warningsOf(2)).toContain('voter 1 has another cluster id')
+  })
+})
+
+describe('two histories', () => {
+  test('a second quorum of one node stands aside for the first, and nothing is cut', async () => {
+    await grownWithOrders()
+    nodes.kill(1, 2, 3)
+    nodes.wipe(1)
+    nodes.start(1, [1])
+    await nodes.run(1000)
+    await nodes.createTopic(1, 'written-alone')
+    for (const id of [2, 3]) nodes.start(id, [1])
+    await nodes.run(5000)
+    expect(all.map(id => nodes.topicsOn(id))).toEqual([['written-alone'], ['orders'], ['orders']])
+    expect(warningsOf(1)).toContain('Node 1 stands aside and keeps its data')
+    expect(await askMetadata(1)).toBe('the node stands aside')
+    expect(await askMetadata(2)).toBe('answered')
+    expect(warningsOf(2) + warningsOf(3)).toContain('Node 1 is in a quorum that was founded apart')
+    expect(nodes.logged).toContainEqual(
+      expect.objectContaining({ level: 'error', phrase: 'node stands aside' }),
+    )
+  })
+
+  test('the survivor does not follow voters that founded a quorum while it was down', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    const before = nodes.backupOfStore(1)
+    for (const id of [2, 3]) nodes.wipe(id)
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(8000)
+    expect(nodes.status(2).broker.state).toBe('RUNNING')
+    nodes.start(1, all)
+    await nodes.run(3000)
+    expect(nodes.machine(1).store.entries).toEqual(before.entries)
+    expect(warningsOf(1)).toContain('founded apart')
+  })
+
+  test('a request from another history is refused', async () => {
+    await threeWithOrders()
+    const answers = []
+    nodes.onTheWay = (_from, to, frame) => {
+      if (to === 9) answers.push(decodeEnvelope(frame))
+      return frame
+    }
+    const request = { kind: 'request', id: 7, call: 'describeQuorum', body: {}, history: 'other' }
+    nodes.receiver(leaders()[0]).frame(9, concatBytes(encodeEnvelope(request)))
+    await nodes.run(50)
+    expect(answers).toMatchObject([
+      { kind: 'failure', failure: { id: 7, message: expect.stringContaining('not other') } },
+    ])
+  })
+
+  test('a node does not start with the store of one history and the partitions of another', async () => {
+    for (const id of [1, 2]) {
+      nodes.start(id, [id])
+      await nodes.run(500)
+      nodes.kill(id)
+    }
+    nodes.machine(1).store = nodes.machine(2).store
+    expect(() => nodes.start(1, [1])).toThrow('belong to the quorum with the history')
+  })
+})
+
+describe('a store that has lost what it promised', () => {
+  /** Nodes 1 and 2 commit a topic while node 3 is down. Then `harm` strikes node 2, and 2 and 3 start first. */
+  async function harmedAfterCommit(harm) {
+    await threeWithOrders()
+    nodes.kill(3)
+    await nodes.run(1000)
+    const backup = nodes.backupOfStore(2)
+    const checkpoint = nodes.machine(2).disk.readFile('logs/.trimaran_quorum')
+    await nodes.createTopic(1, 'payments', 2)
+    await nodes.run(1200)
+    nodes.kill(1, 2)
+    harm(nodes.machine(2), { backup, checkpoint })
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(4000)
+  }
+
+  test.each([
+    ['is gone', machine => (machine.store = new DurableLog())],
+    ['is from a backup', (machine, { backup }) => (machine.store = backup)],
+  ])('a voter whose store %s elects no leader, and returns as another voter', async (_, harm) => {
+    await harmedAfterCommit(harm)
+    expect(leaders()).toEqual([-1, -1])
+    nodes.start(1, all)
+    await nodes.run(4000)
+    expect(views()).toEqual(oneClusterWith('orders', 'payments'))
+    expect(nodes.running.get(2).raft.status.directoryId).not.toBe(nodes.machine(2).directoryId)
+  })
+
+  test('a voter that is restored as a whole cannot know it, and the one with more cuts nothing', async () => {
+    await harmedAfterCommit((machine, { backup, checkpoint }) => {
+      machine.store = backup
+      machine.disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
+    })
+    const before = nodes.backupOfStore(1)
+    nodes.start(1, all)
+    await nodes.run(3000)
+    expect(nodes.machine(1).store.entries).toEqual(before.entries)
+    expect(warningsOf(1)).toContain('without metadata that were committed')
+  })
+
+  test('an epoch that restored voters hold a second time is told from the first', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    const backups = [2, 3].map(id => [
+      nodes.backupOfStore(id),
+      nodes.machine(id).disk.readFile('logs/.trimaran_quorum'),
+    ])
+    for (const id of all) nodes.start(id, all)
+    await nodes.run(2500)
+    const { epoch } = nodes.status(1).quorum
+    nodes.kill(1, 2, 3)
+    for (const id of [2, 3]) {
+      const [store, checkpoint] = backups[id - 2]
+      nodes.machine(id).store = store
+      nodes.machine(id).disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
+      nodes.start(id, all)
+    }
+    await nodes.run(2000)
+    for (let count = 0; count < 20; count++) await nodes.createTopic(2, `other-${count}`)
+    expect(nodes.status(2).quorum.epoch).toBe(epoch)
+    nodes.start(1, all)
+    await nodes.run(2000)
+    expect(warningsOf(1)).toContain('without metadata that were committed')
+  })
+
+  test.each([
+    ['gone', () => new DurableLog()],
+    ['from a backup', backup => backup],
+  ])(
+    'a single node whose store is %s does not go on as if nothing had happened',
+    async (_, storeOf) => {
+      nodes.start(1, [1])
+      await nodes.run(500)
+      const backup = nodes.backupOfStore(1)
+      await nodes.createTopic(1, 'orders')
+      await nodes.run(1200)
+      nodes.kill(1)
+      nodes.machine(1).store = storeOf(backup)
+      nodes.start(1, [1])
+      await nodes.run(6500)
+      expect(leaders()).toEqual([-1])
+      expect(warningsOf(1)).toContain('trimaran quorum recover')
+    },
+  )
+
+  test('partitions of format 1 beside an empty store show that there was a quorum', async () => {
+    const { disk } = nodes.machine(1)
+    disk.makeDirectory('logs/orders-0')
+    disk.writeFileAtomic(
+      'logs/orders-0/partition.metadata',
+      Buffer.from('version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAABQ\n'),
+    )
+    nodes.start(1, [1])
+    await nodes.run(1000)
+    expect(leaders()).toEqual([-1])
+  })
+
+  test('a directory that was emptied but for its hidden files is a new one', async () => {
+    nodes.start(1, [1])
+    await nodes.run(500)
+    nodes.kill(1)
+    const left = nodes.machine(1).disk.readFile('logs/.trimaran_quorum')
+    nodes.wipe(1)
+    nodes.machine(1).disk.makeDirectory('logs')
+    nodes.machine(1).disk.writeFileAtomic('logs/.trimaran_quorum', left)
+    nodes.start(1, [1])
+    await nodes.run(500)
+    expect(views()).toEqual(oneClusterWith())
+  })
+})
+
+describe('recovery', () => {
+  test('the emptied voters follow the survivor, and vote again', async () => {
+    await threeWithOrders()
+    const leaderEpoch = nodes.status(1).partitions[0].leaderEpoch
+    nodes.kill(2, 3)
+    for (const id of [2, 3]) nodes.wipe(id)
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(1000)
+    nodes.kill(1)
+    recoverFrom(1)
+    nodes.start(1, all)
+    await nodes.run(12_000)
+    await nodes.createTopic(2, 'payments', 3)
+    expect(views()).toEqual(oneClusterWith('orders', 'payments'))
+    expect(nodes.status(1).partitions[0].leaderEpoch).toBeGreaterThan(leaderEpoch + 1000)
+  })
+
+  test('a majority that was given up returns, and follows instead of electing its own leader', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    recoverFrom(1)
+    nodes.start(1, all)
+    await nodes.run(1000)
+    await nodes.createTopic(1, 'payments')
+    // They hear of the recovery, and lose the survivor before they have its snapshot.
+    nodes.onTheWay = (from, to, frame) =>
+      (from === 1 ? decodeEnvelope(frame).message?.kind === 'history' : to === 1) ? frame : null
+    for (const id of [2, 3]) nodes.start(id, all)
+    await nodes.run(1000)
+    nodes.onTheWay = (from, to, frame) => (from === 1 || to === 1 ? null : frame)
+    await nodes.run(5000)
+    expect([2, 3].map(id => nodes.status(id).quorum.role)).not.toContain('leader')
+    nodes.onTheWay = (_from, _to, frame) => frame
+    await nodes.run(5000)
+    expect(views()).toEqual(oneClusterWith('orders', 'payments'))
+  })
+
+  test('a node that knows more than the survivor stands aside, until its store is taken away', async () => {
+    await threeWithOrders()
+    nodes.kill(1)
+    await nodes.run(1000)
+    await nodes.createTopic(2, 'payments', 2)
+    nodes.kill(2, 3)
+    recoverFrom(1)
+    for (const id of [1, 2]) nodes.start(id, all)
+    await nodes.run(2000)
+    expect(warningsOf(2)).toContain('recovered from a node with less metadata')
+    expect(survivorOf(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(true)
+    nodes.kill(2)
+    nodes.machine(2).store = new DurableLog()
+    nodes.start(2, all)
+    await nodes.run(3000)
+    expect(views()).toEqual(oneClusterWith('orders'))
+  })
+})
+
+describe('a broker that starts', () => {
+  test('answers no client before it knows the metadata', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    nodes.start(1, all)
+    const early = askMetadata(1)
+    await nodes.run(2100)
+    expect(await early).toBe('the broker does not know the metadata yet')
+    nodes.start(2, all)
+    const held = askMetadata(1)
+    await nodes.run(1900)
+    expect(await held).toBe('answered')
+  })
+})
+
+describe('the format of the metadata', () => {
+  /** Makes the node's fetches look like those of a release that names no format. */
+  const asOld = oldId => (from, _to, frame) => {
+    const { message } = decodeEnvelope(frame)
+    if (from !== oldId || message?.kind !== 'fetchRequest') return frame
+    return concatBytes(
+      encodeEnvelope({ kind: 'quorum', message: { ...message, formatVersion: 0 } }),
+    )
+  }
+
+  test('rises only when every node has said that it reads it, also one that is down', async () => {
+    nodes.onTheWay = asOld(2)
+    for (const id of [1, 2])
+      nodes.start(id, [1], { roles: { broker: id === 2, controller: id === 1 } })
+    nodes.start(3, [1], { roles: { broker: true, controller: false } })
+    await nodes.run(2000)
+    expect(nodes.status(3)).toMatchObject({ formatVersion: 1, broker: { state: 'RUNNING' } })
+    // A new controller has heard nothing of the broker that is down.
+    nodes.kill(1, 2)
+    nodes.start(1, [1], { roles: { broker: false, controller: true } })
+    await nodes.run(3000)
+    expect(nodes.status(3).formatVersion).toBe(1)
+    nodes.onTheWay = asOld(0)
+    nodes.start(2, [1], { roles: { broker: true, controller: false } })
+    await nodes.run(2000)
+    expect(all.map(id => nodes.status(id).formatVersion)).toEqual([2, 2, 2])
+  })
+})

@@ -1,0 +1,142 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { concatBytes, Prng, randomUuid } from '@trimaran/common'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { DurableLog } from '@trimaran/raft/testing'
+import { loadConfig } from '../../src/config/server-config.ts'
+import { ClusterNode } from '../../src/node.ts'
+import { MemoryDisk } from '../../src/ports/memory-disk.ts'
+
+const addressOf = nodeId => ({ nodeId, host: `node${nodeId}`, port: 9093 })
+
+/** Whole nodes in virtual time, whose disks and stores a test can lose, copy and put back. */
+export class Nodes {
+  readonly clock = new SimClock()
+  readonly random = new Prng(1)
+  readonly running = new Map<number, ClusterNode>()
+  readonly logged = []
+  readonly fatal = []
+  /** May change or drop (null) a frame on its way. */
+  onTheWay = (_from, _to, frame) => frame
+  readonly #machines = new Map()
+  readonly #receivers = new Map()
+
+  machine(nodeId) {
+    if (!this.#machines.has(nodeId)) this.wipe(nodeId)
+    return this.#machines.get(nodeId)
+  }
+
+  wipe(nodeId) {
+    const directoryId = randomUuid(this.random)
+    this.#machines.set(nodeId, { directoryId, disk: new MemoryDisk(), store: new DurableLog() })
+  }
+
+  /** Returns a copy of the node's store, as a backup would have it. */
+  backupOfStore(nodeId) {
+    const { vote, snapshot, logStartOffset, entries } = this.machine(nodeId).store
+    const copy = Object.assign(new DurableLog(), { vote, snapshot, logStartOffset })
+    copy.entries.push(...entries)
+    return copy
+  }
+
+  start(nodeId, voters, more = {}) {
+    const { directoryId, disk, store } = this.machine(nodeId)
+    const node = new ClusterNode({
+      config: {
+        nodeId,
+        clusterId: 'cluster-a',
+        directoryId,
+        roles: { broker: true, controller: true },
+        voters: voters.map(addressOf),
+        endpoints: [
+          {
+            listener: 'PLAINTEXT',
+            host: `node${nodeId}`,
+            port: 9092,
+            securityProtocol: 'PLAINTEXT',
+          },
+        ],
+        nodeHost: `node${nodeId}`,
+        nodePort: 9093,
+        logDirectory: 'logs',
+        properties: loadConfig({}).properties,
+        ...more,
+      },
+      clock: this.clock,
+      random: this.random.fork(this.random.between(0, 1e6)),
+      disk,
+      durable: store.load(),
+      store: {
+        write: (write, done) => {
+          store.apply(write)
+          this.clock.after(1, done)
+        },
+      },
+      links: {
+        send: (to, pieces) => this.#send(nodeId, to, concatBytes(pieces)),
+        learn: () => {},
+        start: receiver => this.#receivers.set(nodeId, receiver),
+      },
+      logEvent: (level, phrase, fields) => this.logged.push({ nodeId, level, phrase, ...fields }),
+      onFatal: error => this.fatal.push(error),
+    })
+    node.start()
+    for (const other of this.running.keys()) {
+      this.clock.after(200, () => {
+        this.#receivers.get(other)?.reachable(nodeId)
+        this.#receivers.get(nodeId)?.reachable(other)
+      })
+    }
+    this.running.set(nodeId, node)
+    return node
+  }
+
+  receiver(nodeId) {
+    return this.#receivers.get(nodeId)
+  }
+
+  kill(...nodeIds) {
+    for (const nodeId of nodeIds) {
+      this.running.get(nodeId).halt()
+      this.running.delete(nodeId)
+      this.#receivers.delete(nodeId)
+    }
+    for (const nodeId of nodeIds)
+      for (const receiver of this.#receivers.values()) receiver.gone(nodeId)
+  }
+
+  status(nodeId) {
+    return this.running.get(nodeId).status()
+  }
+
+  topicsOn(nodeId) {
+    return [...this.running.get(nodeId).image.topicsByName.keys()].sort()
+  }
+
+  /** Runs until the request to the controller has its response. */
+  async ask(nodeId, kind, request) {
+    const response = this.running.get(nodeId).controllerChannel.request(kind, request)
+    await this.run(300)
+    return response
+  }
+
+  async createTopic(nodeId, name, replicationFactor = 1) {
+    const topics = [{ name, partitionCount: 1, replicationFactor, assignments: [], configs: [] }]
+    const response = await this.ask(nodeId, 'createTopics', { validateOnly: false, topics })
+    if (response.topics[0].errorCode !== 0) throw new Error(response.topics[0].errorMessage)
+  }
+
+  async run(forMs) {
+    for (let passedMs = 0; passedMs < forMs; passedMs += 5) {
+      this.clock.advance(5)
+      await nextTurn()
+    }
+  }
+
+  #send(from, to, sent) {
+    const receiver = this.#receivers.get(to)
+    const frame = this.onTheWay(from, to, sent)
+    if (receiver === undefined) return false
+    if (frame !== null) this.clock.after(1, () => receiver.frame(from, frame))
+    return true
+  }
+}
