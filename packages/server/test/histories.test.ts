@@ -13,7 +13,9 @@ let nodes: Nodes
 beforeEach(() => {
   nodes = new Nodes()
 })
-afterEach(() => expect(nodes.fatal).toEqual([]))
+afterEach(() => {
+  if (nodes.fatal.length > 0) throw nodes.fatal[0]
+})
 
 async function threeWithOrders() {
   for (const id of all) nodes.start(id, all)
