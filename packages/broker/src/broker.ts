@@ -278,6 +278,7 @@ function lifecycleOptions({
       nodePort,
       rack,
       logDirs: [directoryId],
+      losses: logs.namedLosses,
     },
     previousBrokerEpoch: logs.previousBrokerEpoch,
     onRegistered: brokerEpoch => logs.beginLife(brokerEpoch),

@@ -1,4 +1,4 @@
-import type { BrokerId, Uuid } from '@trimaran/common'
+import { type BrokerId, partitionKey, type TopicId, type Uuid } from '@trimaran/common'
 import {
   type BrokerImage,
   type ControllerRequests,
@@ -89,7 +89,7 @@ const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): boolean =>
 
 /**
  * Ends the former incarnation of a broker before its id is registered anew: it leads nothing, and leaves every ISR that
- * has another living member. If it may have lost the last records that it wrote, it leaves the ELR as well.
+ * has another living member. Where it may have lost records that it wrote, it leaves the ELR as well.
  *
  * If no other ISR member is alive, the partition has no leader, and members that have lost nothing stay in the ISR:
  * nothing is committed without a leader, so they still have every committed record.
@@ -97,18 +97,32 @@ const isSuccessor = (former: BrokerImage, logDirs: readonly Uuid[]): boolean =>
 export function endIncarnation(
   cluster: Cluster,
   former: BrokerImage,
-  { previousBrokerEpoch, logDirs }: Registration['request'],
+  { previousBrokerEpoch, logDirs, losses }: Registration['request'],
 ): MetadataRecord[] {
   const hasNewDisk = !isSuccessor(former, logDirs)
   // A broker stores its epoch when it stops cleanly, so only then can its next incarnation name it.
   const isUncleanShutdown = previousBrokerEpoch !== former.epoch
   const how = hasNewDisk ? 'gaveUp' : 'uncleanShutdown'
+  const isNamed = !hasNewDisk && losses?.brokerEpoch === former.epoch
+  const scope = isNamed ? { isAffected: amongLosses(cluster, losses) } : {}
   const records = withoutBroker(
     cluster,
     former.id,
-    hasNewDisk || isUncleanShutdown ? { how, hasNewDisk } : {},
+    hasNewDisk || isUncleanShutdown ? { how, hasNewDisk, ...scope } : {},
   )
   return [...records, ...suspendDeletions(cluster, former.id), ...fenceRecords(former)]
+}
+
+function amongLosses(
+  { image }: Cluster,
+  { partitions }: NonNullable<Registration['request']['losses']>,
+): (topicId: TopicId, partition: number) => boolean {
+  const keys = new Set<string>()
+  for (const { topic, topicId, partition } of partitions) {
+    const id = topicId ?? image.topicsByName.get(topic)?.id
+    if (id !== undefined) keys.add(partitionKey(id, partition))
+  }
+  return (topicId, partition) => keys.has(partitionKey(topicId, partition))
 }
 
 const fenceRecords = (broker: BrokerImage): MetadataRecord[] =>

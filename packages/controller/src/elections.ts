@@ -1,15 +1,17 @@
-import { noLeader } from '@trimaran/common'
+import { noLeader, type TopicId } from '@trimaran/common'
 import {
   type ControllerRequests,
   isBrokerActive,
   type MetadataRecord,
   type Outcome,
+  type PartitionImage,
 } from '@trimaran/metadata'
 import {
   checkBrokerEpoch,
   type Cluster,
   type Decision,
   failure,
+  isAliveIn,
   isFailure,
   type NamedPartition,
   recordsPerOperationMax,
@@ -21,11 +23,45 @@ import { changePartition, electionsFor, partitionsOf, targetIn } from './partiti
 type ElectLeaders = ControllerRequests['electLeaders']
 type Kind = ElectLeaders['request']['kind']
 
+/** Returns true if the leader has reported a damaged log, and no replica with all records can take over. */
+function isLedByDamagedCopy(
+  cluster: Cluster,
+  topicId: TopicId,
+  partition: PartitionImage,
+): boolean {
+  const { leader, isr, elr = [] } = partition
+  if (leader === noLeader || isr.length > 1 || elr.some(isAliveIn(cluster))) return false
+  return cluster.copies.copyOf(cluster.image, topicId, partition, leader)?.isDamaged === true
+}
+
+function* needingElection(cluster: Cluster, kind: Kind): IterableIterator<NamedPartition> {
+  const { imbalanced, leaderless } = cluster.index
+  yield* partitionsOf(cluster, kind === 'preferred' ? imbalanced : leaderless)
+  if (kind === 'preferred') return
+  for (const { topicId, partition } of cluster.copies.damagedLeaders()) {
+    for (const named of partitionsOf(cluster, new Map([[topicId, new Set([partition])]])))
+      if (isLedByDamagedCopy(cluster, topicId, named.partition)) yield named
+  }
+}
+
 function elect(
   cluster: Cluster,
   kind: Kind,
   { topicId, topicName, partition }: NamedPartition,
 ): { readonly record: MetadataRecord | null; readonly outcome: Outcome } {
+  if (kind === 'unclean' && isLedByDamagedCopy(cluster, topicId, partition)) {
+    // In a new epoch that is `recovering`, the leader goes on without what is damaged.
+    const record = {
+      kind: 'partitionChange',
+      topicId,
+      partition: partition.partition,
+      leader: partition.leader,
+      recovering: true,
+      elr: [],
+      lastKnownElr: [],
+    } as const
+    return { record, outcome: success }
+  }
   const [preferred] = partition.replicas
   const isNeeded =
     kind === 'preferred' ? partition.leader !== preferred : partition.leader === noLeader
@@ -63,8 +99,7 @@ export function electLeaders(
     responses.push({ ...outcome, topic: named.topicName, partition: named.partition.partition })
   }
   if (partitions === null) {
-    const { imbalanced, leaderless } = cluster.index
-    for (const named of partitionsOf(cluster, kind === 'preferred' ? imbalanced : leaderless)) {
+    for (const named of needingElection(cluster, kind)) {
       if (records.length === recordsPerOperationMax) break
       decide(named)
     }

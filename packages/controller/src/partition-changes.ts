@@ -9,6 +9,7 @@ import {
   topicConfigIn,
 } from './cluster.ts'
 import type { PartitionSet } from './cluster-index.ts'
+import { standingOf } from './compared-copies.ts'
 import { electLeader } from './partition-state-machine.ts'
 import type { Copy } from './reported-copies.ts'
 import { completed, type ReplicaAssignment } from './replica-assignment.ts'
@@ -152,6 +153,21 @@ function assignmentFields(
   }
 }
 
+/** A replica that lacks what another one knows to be committed is treated as if it had stopped uncleanly. */
+function withDoubt(
+  topicId: TopicId,
+  before: PartitionImage,
+  target: PartitionTarget,
+): PartitionTarget {
+  const { leader, replicas, isr, elr = [], lastKnownElr = [] } = before
+  if (leader !== noLeader || (target.gaveUp ?? target.uncleanShutdown) !== undefined) return target
+  const copyOf = (id: BrokerId): Copy | null => target.copyOf(topicId, before, id)
+  const behind = [...isr, ...elr].find(
+    id => !lastKnownElr.includes(id) && standingOf(id, replicas, copyOf) === 'behind',
+  )
+  return behind === undefined ? target : { ...target, uncleanShutdown: behind }
+}
+
 /**
  * Decides leader, ISR, ELR and the end of a reassignment together; no other function does. Returns null if nothing has
  * to change.
@@ -159,8 +175,9 @@ function assignmentFields(
 export function changePartition(
   topicId: TopicId,
   before: PartitionImage,
-  target: PartitionTarget,
+  wanted: PartitionTarget,
 ): PartitionChangeRecord | null {
+  const target = withDoubt(topicId, before, wanted)
   const elrBefore = before.elr ?? []
   const asked = liveIsr(target.isr ?? before.isr, target.isActive)
   let isr = withoutLost(asked, before, target)
@@ -263,11 +280,13 @@ export function withoutBroker(
   brokerId: BrokerId,
   options: {
     readonly how?: 'uncleanShutdown' | 'gaveUp'
+    /** Without it, `how` holds for all partitions. */
+    readonly isAffected?: (topicId: TopicId, partition: number) => boolean
     readonly hasNewDisk?: boolean
     readonly max?: number
   } = {},
 ): MetadataRecord[] {
-  const { how, hasNewDisk = false, max = Infinity } = options
+  const { isAffected, hasNewDisk = false, max = Infinity } = options
   const isAlive = isAliveIn(cluster)
   const isActive = (id: BrokerId): boolean => id !== brokerId && isAlive(id)
   const records: MetadataRecord[] = []
@@ -277,6 +296,7 @@ export function withoutBroker(
       cluster.index.hosted(brokerId),
     )) {
       if (records.length >= max) return records
+      const how = isAffected?.(topicId, partition.partition) === false ? undefined : options.how
       const isConcerned =
         partition.isr.includes(brokerId) || (how !== undefined && isInAnyElr(partition, brokerId))
       if (!isConcerned || isLed !== (partition.leader === brokerId)) continue

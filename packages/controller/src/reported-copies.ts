@@ -3,7 +3,6 @@ import {
   type BrokerId,
   type LeaderEpoch,
   noLeader,
-  type Offset,
   partitionKey,
   type TopicId,
 } from '@trimaran/common'
@@ -12,15 +11,11 @@ import {
   type Image,
   type PartitionImage,
   partitionOf,
+  type ReplicaReport,
 } from '@trimaran/metadata'
 
 /** What a broker has of a partition. Two copies compare as logs do: by the epoch of the last record, then by length. */
-export interface Copy {
-  readonly latestEpoch: LeaderEpoch
-  readonly logStartOffset: Offset
-  readonly logEndOffset: Offset
-  readonly isDamaged: boolean
-}
+export type Copy = Omit<ReplicaReport, 'topicId' | 'partition' | 'leaderEpoch'>
 
 interface Reported extends Copy {
   readonly brokerEpoch: BrokerEpoch
@@ -32,19 +27,23 @@ interface Reported extends Copy {
 }
 
 /**
- * Keeps what brokers report of their copies of partitions without a leader. The reports are not in the log, because
- * brokers repeat them and a new controller hears them anew.
+ * Keeps what brokers report of their copies of partitions without a leader, and what leaders report of damaged logs.
+ * The reports are not in the log, because brokers repeat them and a new controller hears them anew.
  */
 export class ReportedCopies {
   readonly #copies = new Map<string, Map<BrokerId, Reported>>()
+  readonly #damagedLeaders = new Map<string, { topicId: TopicId; partition: number }>()
 
   report(
     image: Image,
     { brokerId, brokerEpoch, partitions }: ControllerRequests['reportReplicas']['request'],
   ): void {
     for (const { topicId, partition, ...copy } of partitions) {
-      if (partitionOf(image, topicId, partition)?.leader !== noLeader) continue
+      const leader = partitionOf(image, topicId, partition)?.leader
       const key = partitionKey(topicId, partition)
+      if (leader === brokerId && copy.isDamaged)
+        this.#damagedLeaders.set(key, { topicId, partition })
+      else if (leader !== noLeader) continue
       let copies = this.#copies.get(key)
       if (copies === undefined) this.#copies.set(key, (copies = new Map()))
       copies.set(brokerId, { ...copy, brokerEpoch })
@@ -63,8 +62,14 @@ export class ReportedCopies {
     return copy.brokerEpoch === image.brokers.get(brokerId)?.epoch ? copy : null
   }
 
-  /** The partition has a leader, so its reports are of no use any more. */
+  /** Returns the partitions whose leader has reported a damaged log. */
+  damagedLeaders(): Iterable<{ readonly topicId: TopicId; readonly partition: number }> {
+    return this.#damagedLeaders.values()
+  }
+
+  /** The partition has a new leader, so its reports are of no use any more. */
   forget(topicId: TopicId, partition: number): void {
     this.#copies.delete(partitionKey(topicId, partition))
+    this.#damagedLeaders.delete(partitionKey(topicId, partition))
   }
 }

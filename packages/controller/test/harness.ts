@@ -163,6 +163,7 @@ export class TestCluster {
       rack: null,
       logDirs: [uuid(brokerId)],
       previousBrokerEpoch: -1,
+      losses: null,
       ...change,
     }
   }
@@ -212,6 +213,9 @@ export class TestCluster {
           logStartOffset: 0,
           logEndOffset: 100,
           isDamaged: false,
+          highWatermark: 0,
+          formerEndOffset: 0,
+          gaps: null,
           ...copy,
         })),
     )

@@ -55,6 +55,7 @@ export class Flusher {
   grewTo(logEndOffset: Offset): void {
     this.#logEndOffset = logEndOffset
     this.#unflushedSinceMs ??= this.#context.clock.monotonicMs()
+    this.#context.events.grew(this.#segments.log)
   }
 
   cutTo(logEndOffset: Offset): void {

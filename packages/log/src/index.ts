@@ -1,6 +1,7 @@
 export type { CheckpointEntry } from './directory/checkpoints.ts'
 export type { LogConfig } from './config.ts'
-export { type DamageListener, type DamagedLog, LogDirectory } from './directory/log-directory.ts'
+export { type DamageListener, LogDirectory } from './directory/log-directory.ts'
+export type { DamagedLog, Loss } from './directory/losses.ts'
 export type { LogDirectoryOptions, NewLog } from './directory/context.ts'
 export type { RecordPosition } from './segment/lookups.ts'
 export type { AppendResult, PartitionLog } from './partition-log.ts'

@@ -17,7 +17,7 @@ import {
   planCompaction,
 } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
-import type { LogContext, NewLog } from './directory/context.ts'
+import type { LogContext, LogOwner, NewLog } from './directory/context.ts'
 import {
   type Fetched,
   type FetchLimits,
@@ -38,7 +38,6 @@ import {
 import type { AppendTerms, ProducerEntry } from './producers/producer-state.ts'
 import { applyBatch } from './producers/replay.ts'
 import { writeSnapshot } from './producers/snapshots.ts'
-import { type LogCheckpoints, openLogState } from './recovery/recovery.ts'
 import { removableCount } from './retention.ts'
 import { isRollDue, needsRoll } from './rolling.ts'
 import { abortedBetween } from './segment/aborted-lookup.ts'
@@ -80,14 +79,14 @@ export class PartitionLog {
   #isClosed = false
   #state: LogState | typeof noFiles = noFiles
 
-  /** With `checkpoints` the log is opened from its files; without, it is a new one. */
-  constructor(context: LogContext, log: NewLog, checkpoints: LogCheckpoints | null) {
+  /** With `open` the log has files already; without, it is a new one. */
+  constructor(context: LogContext, log: NewLog, open: ((log: LogOwner) => LogState) | null) {
     this.topicId = log.topicId
     this.topicName = log.topicName
     this.partition = log.partition
     this.config = log.config
     this.#context = context
-    if (checkpoints !== null) this.#state = openLogState(context, this, checkpoints)
+    if (open !== null) this.#state = open(this)
   }
 
   /** Checks that the log may change, and gives it a state of its own if this is its first change. */
@@ -104,7 +103,7 @@ export class PartitionLog {
   }
 
   get directory(): string {
-    return this.#state.segments?.directory ?? this.#context.directoryOf(this)
+    return this.#state.segments?.directory ?? this.#context.names.pathOf(this)
   }
 
   /** This is false until the log's directory is made, with the first record or a little later. */

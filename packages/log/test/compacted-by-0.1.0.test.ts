@@ -10,6 +10,7 @@ import { type Bench, tenBatches, topicId, topicName } from './support.ts'
 function shortened(): Bench {
   const bench = tenBatches()
   bench.disk.damage(bench.path(), content => content.subarray(0, 100))
+  bench.disk.removeFile(`${bench.logDirectory}/.trimaran_start_${'0'.repeat(20)}`)
   return bench
 }
 
@@ -49,6 +50,8 @@ test.each(intact)('a segment shortened by compaction is whole: %s', (_, arrange)
   bench.kill('process')
   expect([...bench.directory.damaged()]).toEqual([])
   expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 10 })
+  expect(bench.readAll()).toHaveLength(600)
+  bench.kill('process')
   expect(bench.readAll()).toHaveLength(600)
 })
 

@@ -152,9 +152,9 @@ test('a checkpoint with any damage is ignored as a whole', () => {
   for (const text of ['0\n2\n3 8\n0 0\n', '0\n2\n0 8\n3 8\n', '0\n1\n0\n']) {
     expect(parseEpochs(bytesOf(text))).toBe(null)
   }
-  expect(parseCleanShutdown(bytesOf('{"version":0,"brokerEpoch":12}'))).toBe(12)
-  expect(parseCleanShutdown(bytesOf(''))).toBe(-1)
-  expect(parseCleanShutdown(bytesOf('{"version":0}'))).toBe(-1)
+  expect(parseCleanShutdown(bytesOf('{"version":0,"brokerEpoch":12}'))?.brokerEpoch).toBe(12)
+  expect(parseCleanShutdown(bytesOf(''))?.brokerEpoch).toBe(-1)
+  expect(parseCleanShutdown(bytesOf('{"version":0}'))?.brokerEpoch).toBe(-1)
   for (const text of ['{', 'null', '{"version":9}', '[]'])
     expect(parseCleanShutdown(bytesOf(text))).toBe(null)
 })

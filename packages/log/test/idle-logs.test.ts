@@ -41,8 +41,8 @@ test('a log without a record costs the disk nothing: not when it is made, flushe
   bench.directory.checkpointRecoveryPoints()
   expect(counts).toEqual(new Map())
   await bench.directory.close({ brokerEpoch: 1 })
-  expect(counts).toEqual(new Map([['writeFileAtomic', 1]]))
-  expect(bench.disk.list('data')).toEqual(['.kafka_cleanshutdown'])
+  expect(counts).toEqual(new Map([['writeFileAtomic', 2]]))
+  expect(bench.disk.list('data')).toEqual(['.kafka_cleanshutdown', '.trimaran_logs'])
 })
 
 test('a log comes to the disk with its first record, and is durable with its first flush', async () => {
@@ -74,9 +74,9 @@ test('the directory of an earlier topic makes way when the first record comes', 
     partition: 0,
     config: defaultLogConfig,
   })
-  expect(before.list('data')).toEqual(['orders-0'])
+  expect(before.list('data').slice(1)).toEqual(['orders-0'])
   log.appendAsLeader(batch(), 0)
-  expect(before.list('data')).toEqual(['orders-0', `orders-0.${otherId}-stray`])
+  expect(before.list('data').slice(1)).toEqual(['orders-0', `orders-0.${otherId}-stray`])
   other.kill('process')
   expect(other.directory.log(otherId, 0)?.logEndOffset).toBe(1)
 })
@@ -133,7 +133,7 @@ test('new logs get their files in order, a few per turn, and `unwritten` resolve
   for (const log of logs) log.appendAsLeader(batch(), 0)
   const written = (): number => logs.filter(log => log.unwritten === null).length
   expect(written()).toBe(newLogsPerTurn)
-  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
+  expect(bench.listed()).toHaveLength(newLogsPerTurn)
   expect(logs.slice(0, newLogsPerTurn).every(log => log.unwritten === null)).toBe(true)
   const waits = logs.map(log => log.unwritten)
   expect(logs.map(log => log.logEndOffset)).toEqual(logs.map(() => 2))
@@ -150,7 +150,7 @@ test('a log that waits for its file leaves nothing on the disk when the process 
   lateLog(bench)
   bench.kill('process')
   expect([...bench.directory.logs()]).toHaveLength(newLogsPerTurn)
-  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
+  expect(bench.listed()).toHaveLength(newLogsPerTurn)
 })
 
 test('a read, a roll or a truncation creates the file of a waiting log at once', () => {
@@ -197,7 +197,7 @@ test('a waiting log that is deleted is not made, and its promises resolve', asyn
   bench.directory.delete(log.topicId, log.partition)
   await Promise.all([flushed, written])
   bench.clock.advance(0)
-  expect(bench.disk.list('data')).toHaveLength(newLogsPerTurn)
+  expect(bench.listed()).toHaveLength(newLogsPerTurn)
 })
 
 test('a waiting log that is emptied begins where it is told, and its promises resolve', async () => {

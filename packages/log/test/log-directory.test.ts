@@ -22,6 +22,7 @@ test('a clean stop leaves a marker with the broker epoch, which the next start t
   expect(JSON.parse(text(bench, 'data/.kafka_cleanshutdown'))).toEqual({
     version: 0,
     brokerEpoch: 42,
+    hasInventory: true,
   })
   bench.kill('lose-all')
   expect(bench.directory).toMatchObject({ wasCleanShutdown: true, previousBrokerEpoch: 42 })
@@ -65,12 +66,12 @@ test('a deleted log frees its name at once and its bytes after the delay', () =>
   bench.append()
   bench.directory.delete(topicId, 0)
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
-  expect(bench.disk.list('data')).toEqual([`orders-0.${topicId}-delete`])
+  expect(bench.listed()).toEqual([`orders-0.${topicId}-delete`])
   const again = create(bench, topicName, 0)
   expect(again).toMatchObject({ logEndOffset: 0, topicId: otherId })
   again.appendAsLeader(batch(), 0)
   bench.clock.advance(60_000)
-  expect(bench.disk.list('data').filter(name => name.startsWith('orders'))).toEqual(['orders-0'])
+  expect(bench.listed().filter(name => name.startsWith('orders'))).toEqual(['orders-0'])
 })
 
 test('a new topic of an old name inherits nothing from the checkpoints, not even through a crash', async () => {
@@ -90,7 +91,7 @@ test('a deletion that a crash interrupts is completed by the next start', () => 
   bench.append()
   bench.directory.delete(topicId, 0)
   bench.kill('process')
-  expect(bench.disk.list('data')).toEqual([])
+  expect(bench.listed()).toEqual([])
 })
 
 test('deleting a log while it is flushed harms nothing', async () => {
@@ -117,17 +118,18 @@ test('a directory without an identity is kept aside if it has records, else remo
   create(bench, 'empty', 0).appendAsLeader(batch(), 0)
   bench.disk.damage('data/empty-0/00000000000000000000.log', () => new Uint8Array(0))
   bench.disk.removeFile('data/orders-0/partition.metadata')
+  bench.disk.removeFile('data/.trimaran_logs')
   bench.disk.damage('data/empty-0/partition.metadata', () => new Uint8Array(60))
   bench.kill('process')
   expect([...bench.directory.logs()]).toEqual([])
-  expect(bench.disk.list('data')).toEqual(['orders-0.unknown-stray'])
+  expect(bench.listed()).toEqual(['orders-0.unknown-stray'])
 })
 
 test('an empty directory, left by a power loss, is removed', async () => {
   bench.disk.makeDirectory('data/orders-0')
   bench.kill('process')
   await settled()
-  expect(bench.disk.list('data')).toEqual([])
+  expect(bench.listed()).toEqual([])
 })
 
 test('what is not a log is left alone', () => {
@@ -135,7 +137,7 @@ test('what is not a log is left alone', () => {
   bench.disk.writeFileAtomic('data/notes-1', Buffer.from('x'))
   bench.disk.makeDirectory('data/lost+found')
   bench.kill('process')
-  expect(bench.disk.list('data')).toEqual(['lost+found', 'meta.properties', 'notes-1'])
+  expect(bench.listed()).toEqual(['lost+found', 'meta.properties', 'notes-1'])
 })
 
 test('after a failed write no log of the directory takes an append, and the directory says so', () => {

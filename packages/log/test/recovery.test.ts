@@ -154,28 +154,6 @@ test('segments that overlap are a damaged log', async () => {
   expect([...bench.directory.damaged()][0]?.error.message).toContain('overlaps')
 })
 
-test('a segment missing in the middle is noticed when the one before it is used', async () => {
-  const bench = new Bench()
-  for (let number = 0; number < 6; number++) {
-    bench.append()
-    bench.log.roll()
-  }
-  await bench.directory.close({ brokerEpoch: 1 })
-  for (const name of bench.disk.list(bench.logDirectory)) {
-    if (name.startsWith('00000000000000000002'))
-      bench.disk.removeFile(`${bench.logDirectory}/${name}`)
-  }
-  bench.kill('process')
-  expect(bench.log.logEndOffset).toBe(6)
-  expect(() => bench.log.enforceRetention(6, bench.clock.wallMs() + 1e12)).toThrow(
-    'the segment at 2',
-  )
-  expect(() => bench.log.read(1, { maxBytes: 1000, endOffset: 6, minOneBatch: true })).toThrow(
-    errorWith('CORRUPT'),
-  )
-  expect(bench.directory.failed).toBe(null)
-})
-
 /** Returns everything a client can see of a log with producers, transactions, epochs and timestamps. */
 function visible(bench: Bench): Record<string, unknown> {
   const { log } = bench

@@ -139,6 +139,11 @@ export class Bench {
     return `${this.logDirectory}/${String(baseOffset).padStart(20, '0')}.${kind}`
   }
 
+  /** Returns the names in the data directory, without those that begin with a dot. */
+  listed(): string[] {
+    return this.disk.list('data').filter(name => !name.startsWith('.'))
+  }
+
   checkpointHighWatermark(offset: Offset): void {
     this.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset }])
   }

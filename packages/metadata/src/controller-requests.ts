@@ -14,6 +14,7 @@ import {
   intLists,
   ints,
   list,
+  message,
   nullable,
   text,
   texts,
@@ -47,6 +48,20 @@ const replicaReport = {
   isDamaged: bool(6),
   /** All records below this offset are deleted. */
   logStartOffset: int<Offset>(7),
+  /** The broker knows that the records below this offset are committed. */
+  highWatermark: int<Offset>(8),
+  /** The copy once reached this offset, and ends below it now. 0 if no such loss is known. */
+  formerEndOffset: int<Offset>(9),
+  /** What a damaged copy lacks below `logEndOffset`. Null if that is not known. */
+  gaps: nullable(
+    message(10, {
+      /** The copy is whole below this offset. */
+      firstOffset: int<Offset>(1),
+      offsetCount: int(2),
+      /** Only an unclean election may make the copy go on without them. */
+      needsUncleanElection: bool(3),
+    }),
+  ),
 }
 export type ReplicaReport = MessageOf<typeof replicaReport>
 
@@ -96,6 +111,21 @@ export const controllerCalls = {
       logDirs: texts<Uuid>(8),
       /** The epoch of the broker's former incarnation if nothing that it wrote can be lost, else −1. */
       previousBrokerEpoch: int<BrokerEpoch>(9),
+      /**
+       * The former incarnation has lost nothing but records of these partitions. `previousBrokerEpoch` is −1 then, so
+       * that a controller that does not know this field doubts every partition of the broker.
+       */
+      losses: nullable(
+        message(20, {
+          brokerEpoch: int<BrokerEpoch>(1),
+          /** The topic id is null if only a checkpoint tells of the partition. */
+          partitions: list(2, {
+            topic: text(1),
+            topicId: nullable(text<TopicId>(2)),
+            partition: int(3),
+          }),
+        }),
+      ),
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },
   },

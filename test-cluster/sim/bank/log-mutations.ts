@@ -115,8 +115,8 @@ export const logMutations = {
     rule: 'checkpoints are written without an fsync (KAFKA-15046)',
     edits: [
       checkpoints(
-        'this.#disk.replaceFile(this.#path, formatOffsets(this.#entries()))',
-        'const file = this.#disk.open(this.#path, { create: true })\n    file.truncate(0)\n    file.append([formatOffsets(this.#entries())])\n    file.close()',
+        'this.#disk.replaceFile(this.#path, formatOffsets(this.entries()))',
+        'const file = this.#disk.open(this.#path, { create: true })\n    file.truncate(0)\n    file.append([formatOffsets(this.entries())])\n    file.close()',
       ),
     ],
     isBeyondSeeds: true,
@@ -141,8 +141,8 @@ export const logMutations = {
     rule: 'a new topic inherits the log of a deleted topic with the same name (KAFKA-12257)',
     edits: [
       directory(
-        'return this.#guarded(log.directory, () => this.#retire(log.directory, log, reason))',
-        'return null',
+        'const { directory, isOnDisk } = log',
+        'const { directory } = log\n    const isOnDisk = false',
       ),
       directory("if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')", ''),
       mayReadOnLoop,

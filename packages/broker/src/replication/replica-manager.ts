@@ -16,6 +16,7 @@ import {
   type LocalChanges,
   type LocalPartition,
   type PartitionImage,
+  partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { BrokerMetrics } from '../metrics.ts'
@@ -24,6 +25,7 @@ import type { ReplicationContext } from './context.ts'
 import { DamagedReplicas } from './damage/damaged-replicas.ts'
 import { LeaderlessCopies } from './damage/leaderless-copies.ts'
 import { LostReplicas } from './damage/lost-replicas.ts'
+import { describeDamaged, MissingRecords } from './damage/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { isInIsrOrElr } from './isr.ts'
@@ -87,6 +89,7 @@ export class ReplicaManager {
   readonly #lost: LostReplicas
   readonly #leaderless: LeaderlessCopies
   readonly #damage: DamagedReplicas
+  readonly #missing: MissingRecords
   readonly #listeners = new Set<LeadershipListener>()
   readonly #turns: Turns
   #isStarted = false
@@ -133,14 +136,19 @@ export class ReplicaManager {
     })
     this.#deletedTopics = new DeletedTopics(context)
     this.#lost = new LostReplicas(context)
+    this.#missing = new MissingRecords(context, logs)
     this.#damage = new DamagedReplicas(context, this.#lost, this.#followerSide)
-    this.#leaderless = new LeaderlessCopies(context, (topicId, partition) =>
+    this.#leaderless = new LeaderlessCopies(context, logs, (topicId, partition) =>
       this.#damage.has(topicId, partition),
     )
-    logs.onDamage((topicId, number, error) => {
-      const partition = this.#table.get(topicId, number)
-      if (partition) this.#damage.onDamage(partition, error)
-    })
+    logs.onDamage((topicId, number, error) => this.#onDamage(topicId, number, error))
+  }
+
+  #onDamage(topicId: TopicId, number: number, error: ClusterError): void {
+    const partition = this.#table.get(topicId, number)
+    if (!partition || this.#damage.has(topicId, number)) return
+    this.#damage.onDamage(partition, error)
+    this.#leaderless.onMetadata(topicId, partition.image)
   }
 
   // Metadata
@@ -183,7 +191,9 @@ export class ReplicaManager {
     for (const { topicId, image: partition } of [...changes.leaders, ...changes.followers]) {
       hosted.add(partitionKey(topicId, partition.partition))
     }
-    for (const { topicId, partition } of Array.from(this.#options.logs.logs())) {
+    const { logs } = this.#options
+    this.#missing.forgetOthers((topicId, partition) => hosted.has(partitionKey(topicId, partition)))
+    for (const { topicId, partition } of [...logs.logs(), ...logs.damaged()]) {
       if (!hosted.has(partitionKey(topicId, partition))) yield this.#delete(topicId, partition)
     }
     this.#housekeeping.start()
@@ -211,9 +221,15 @@ export class ReplicaManager {
   }
 
   #lead({ topicId, topicName, image }: LocalPartition): void {
+    const hosted = this.#table.get(topicId, image.partition)
+    if (hosted && this.#damage.maySalvage(hosted, image)) {
+      this.#unhost(topicId, image.partition)
+      this.#salvage(topicId, topicName, image)
+    }
     this.#leaderless.onMetadata(topicId, image)
     const partition = this.#host(topicId, topicName, image)
     if (!partition) return
+    const hasLostRecords = this.#missing.beforeLead(partition, image)
     if (partition.failure) {
       partition.image = image
       this.#lost.giveUp(topicId, image.partition)
@@ -228,6 +244,7 @@ export class ReplicaManager {
     // If this broker led the partition before, what is parked was appended in the old epoch, and its outcome is open.
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     this.#leaderSide.lead(partition, image)
+    if (hasLostRecords) this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
     this.#damage.handOver(partition)
     this.#context.events.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
@@ -254,6 +271,7 @@ export class ReplicaManager {
     const { partitionEpoch } = partition.image
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     partition.image = image
+    this.#missing.onFollow(partition)
     if (partition.failure) return this.#lost.giveUp(topicId, image.partition)
     if (this.#damage.mustLeave(topicId, image)) return this.#damage.handOver(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
@@ -291,22 +309,27 @@ export class ReplicaManager {
     })
     this.#table.add(partition)
     this.#leaderSide.sessions.onHosted(partition)
+    this.#missing.onHosted(partition)
     return partition
   }
 
   /**
    * A damaged log may hold committed records. So a replica in the ISR or the ELR must not begin anew with an empty log,
    * and no replica may while there is no leader to fetch from. It stays offline and asks the controller to take it out
-   * of both. Once it is in neither and another broker leads, it fetches everything again.
+   * of both. Once it is in neither and another broker leads, it fetches everything again. If it is elected in spite of
+   * the damage, it goes on with what is whole.
    */
   #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
     const { logs, brokerId } = this.#options
     const key = partitionKey(topicId, image.partition)
-    const damaged = [...logs.damaged()].find(
-      log => log.topicId === topicId && log.partition === image.partition,
-    )
+    const damaged = logs.damagedLog(topicId, image.partition)
     this.#table.damaged.delete(key)
     if (!damaged) return false
+    if (this.#missing.maySalvage(damaged, image)) {
+      this.#table.damaged.add(key)
+      this.#salvage(topicId, topicName, image)
+      return true
+    }
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.damaged.add(key)
       const fields = { topic: topicName, partition: image.partition, err: damaged.error }
@@ -316,6 +339,21 @@ export class ReplicaManager {
     }
     this.#beginAnew(topicId, topicName, image.partition, damaged.error)
     return false
+  }
+
+  #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
+    this.#damage.forget(topicId, image.partition)
+    this.#missing.salvage(topicId, image, () => {
+      const now = partitionOf(this.#table.image, topicId, image.partition)
+      const { brokerId } = this.#context
+      if (now?.replicas.includes(brokerId) !== true) return
+      // This comes after the deltas that have led to the present metadata.
+      const local = [{ topicId, topicName, image: now }]
+      const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
+      this.#turns.run(
+        this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
+      )
+    })
   }
 
   /** `err` is passed only if the damage has not been logged yet. */
@@ -423,14 +461,16 @@ export class ReplicaManager {
 
   async describeLogDirs(): Promise<LogDirDescription> {
     const volume = await this.#options.logs.volume()
-    const replicas = []
+    const replicas = Array.from(this.#options.logs.damaged(), describeDamaged)
     for (const partition of this.#table) {
+      const damagedCount = this.#damage.has(partition.topicId, partition.partition) ? 1 : 0
       replicas.push({
         topicId: partition.topicId,
         topicName: partition.topicName,
         partition: partition.partition,
         sizeBytes: partition.sizeBytes,
-        offsetLag: partition.following?.lag ?? 0,
+        offsetLag:
+          partition.following?.lag ?? Math.max(damagedCount, this.#missing.missingCount(partition)),
       })
     }
     const errorCode = this.#options.logs.failed ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.NONE

@@ -240,7 +240,10 @@ export interface LogDirDescription {
     readonly topicName: string
     readonly partition: number
     readonly sizeBytes: number
-    /** By how much a follower's log end is behind its leader's high watermark; 0 on the leader. */
+    /**
+     * By how much a follower's log end is behind its leader's high watermark. A replica that follows no leader has the
+     * number of offsets that it has lost, and at least 1 if it is damaged.
+     */
     readonly offsetLag: Offset
   }[]
   /** The volume that holds the directory, or null if its size is unknown. */

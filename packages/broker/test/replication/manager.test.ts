@@ -22,8 +22,9 @@ const removalOfTopic = ({ controller }: Cluster): MetadataRecord[] => [
 /** Makes the directory report a log that it could not open. The returned list is empty once that log is set aside. */
 function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
-  const damaged = [{ topicId, topicName: 'orders', partition: 0, directory: 'x', error }]
-  logs.damaged = () => damaged
+  const remains = { gaps: { needsUncleanElection: true } }
+  const damaged = [{ topicId, topicName: 'orders', partition: 0, directory: 'x', error, remains }]
+  logs.damagedLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
   logs.setAside = () => void damaged.pop()
   return damaged
 }

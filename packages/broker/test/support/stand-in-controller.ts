@@ -159,7 +159,12 @@ export class StandInController implements ControllerChannel {
   readonly #answers: Answers = {
     registerBroker: request => {
       const brokerEpoch = this.image.endOffset as number
-      const { previousBrokerEpoch: _previous, clusterId: _cluster, ...broker } = request
+      const {
+        previousBrokerEpoch: _previous,
+        clusterId: _cluster,
+        losses: _losses,
+        ...broker
+      } = request
       this.commit([{ kind: 'registerBroker', brokerEpoch, ...broker }])
       return { ...fine, brokerEpoch }
     },

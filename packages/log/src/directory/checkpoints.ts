@@ -78,19 +78,27 @@ export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
   return starts
 }
 
-export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
-  return bytesOf(JSON.stringify({ version: 0, brokerEpoch }))
+/** What the marker of a clean stop, or the life marker, says of the last process. */
+export interface Farewell {
+  readonly brokerEpoch: number
+  /** This is false for Kafka and for earlier releases, which keep no inventory. */
+  readonly hasInventory: boolean
 }
 
-/** Returns null if this is no marker, and −1 for one without an epoch, such as the empty file of old brokers. */
-export function parseCleanShutdown(bytes: Uint8Array): number | null {
-  if (bytes.length === 0) return -1
+export function formatCleanShutdown(brokerEpoch: number): Uint8Array {
+  return bytesOf(JSON.stringify({ version: 0, brokerEpoch, hasInventory: true }))
+}
+
+/** Returns null if this is no marker. The epoch is −1 in one without an epoch, such as the empty file of old brokers. */
+export function parseCleanShutdown(bytes: Uint8Array): Farewell | null {
+  if (bytes.length === 0) return { brokerEpoch: -1, hasInventory: false }
   try {
     const marker: unknown = JSON.parse(textOf(bytes))
     if (typeof marker !== 'object' || marker === null) return null
-    const { version, brokerEpoch } = marker as Record<string, unknown>
+    const { version, brokerEpoch, hasInventory } = marker as Record<string, unknown>
     if (version !== 0) return null
-    return typeof brokerEpoch === 'number' && Number.isSafeInteger(brokerEpoch) ? brokerEpoch : -1
+    const isEpoch = typeof brokerEpoch === 'number' && Number.isSafeInteger(brokerEpoch)
+    return { brokerEpoch: isEpoch ? brokerEpoch : -1, hasInventory: hasInventory === true }
   } catch {
     return null
   }

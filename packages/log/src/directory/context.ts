@@ -16,7 +16,8 @@ import type { Segments } from '../segment/segments.ts'
 import { StrayFolders } from '../set-aside/stray-folders.ts'
 import { SharedSync } from '../shared-sync.ts'
 import { TailBudget } from '../tail-cache.ts'
-import { parentOf, partitionDirectoryName } from './file-names.ts'
+import { DirectoryNames } from './directory-names.ts'
+import { parentOf } from './file-names.ts'
 
 /** Open segment files of one directory: half of the 1,024 descriptors that small systems grant a process. */
 const openFileCountMax = 512
@@ -63,13 +64,18 @@ export interface LogOwner extends NewLog {
   readonly isClosed: boolean
   readonly recoveryPoint: Offset
   readonly firstDirtyOffset: Offset
+  readonly logEndOffset: Offset
+  readonly writtenEndOffset: Offset
   roll(): void
 }
 
 interface DirectoryEvents {
   /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
   directoryNeeded(path: string, log: LogIdentity): void
-  damaged(log: LogIdentity, error: ClusterError): void
+  damaged(segments: Segments, error: ClusterError): void
+  grew(log: LogOwner): void
+  /** Recovery is about to cut bytes that may have been acknowledged. */
+  tailTorn(): void
   /** A truncation may have cut below the checkpointed offsets. They are corrected before the next append. */
   recoveryPointFell(log: LogOwner): void
   /** The log start has moved into a segment. Only a checkpoint keeps that across a restart, so one is scheduled. */
@@ -95,9 +101,10 @@ export class LogContext {
   /** Limits the concurrent syncs of new names, each of which holds two descriptors and a thread of the pool. */
   readonly nameSyncs = new Slots(nameSyncsAtOnce)
   /** Makes the names of the logs' directories durable, off the event loop. Concurrent callers share one sync. */
-  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.#directory))
+  readonly namesOfLogs = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
   readonly strays: StrayFolders
-  readonly #directory: string
+  readonly directory: string
+  readonly names: DirectoryNames
   readonly #waiting = new Set<() => void>()
   #trashCount = 0
   #isStopped = false
@@ -117,15 +124,12 @@ export class LogContext {
     this.files = new FilePool(options.disk, options.openFileCountMax ?? openFileCountMax)
     this.pendingFiles = new PendingFiles(options.clock, options.newLogsPerTurn ?? newLogsPerTurn)
     this.strays = new StrayFolders(this, options.directory)
-    this.#directory = options.directory
+    this.directory = options.directory
+    this.names = new DirectoryNames(options.disk, options.directory)
   }
 
   get isStopped(): boolean {
     return this.#isStopped
-  }
-
-  directoryOf({ topicName, partition }: LogIdentity): string {
-    return `${this.#directory}/${partitionDirectoryName(topicName, partition)}`
   }
 
   /** The first failed write or fsync sets this. No log of the directory takes an append after that. */

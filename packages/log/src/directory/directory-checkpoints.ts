@@ -59,7 +59,7 @@ class OffsetsFile {
     if (!this.#isDirty) return
     // Recovery trusts a checkpoint, so it must not overtake the compaction or the deletion that it tells of.
     this.#disk.inOrder(this.#path)
-    this.#disk.replaceFile(this.#path, formatOffsets(this.#entries()))
+    this.#disk.replaceFile(this.#path, formatOffsets(this.entries()))
     this.#isDirty = false
     const keys = this.#deletedKeys
     if (keys.size === 0) return
@@ -77,7 +77,7 @@ class OffsetsFile {
     return true
   }
 
-  *#entries(): Generator<CheckpointEntry> {
+  *entries(): Generator<CheckpointEntry> {
     for (const [key, offset] of this.#offsets) {
       const space = key.indexOf(' ')
       yield { topicName: key.slice(0, space), partition: Number(key.slice(space + 1)), offset }
@@ -106,7 +106,13 @@ export class DirectoryCheckpoints {
     this.#firstDirtyOffsets = file(firstDirtyOffsetsFileName)
   }
 
-  offsetsOf({ topicName, partition }: LogIdentity): Omit<LogCheckpoints, 'isClean'> {
+  offsetsOf({
+    topicName,
+    partition,
+  }: Omit<LogIdentity, 'topicId'>): Omit<
+    LogCheckpoints,
+    'formerEndOffset' | 'isAllWritten' | 'isClean'
+  > {
     return {
       recoveryPoint: this.#recoveryPoints.get(topicName, partition),
       logStartOffset: this.#logStartOffsets.get(topicName, partition),
@@ -119,14 +125,30 @@ export class DirectoryCheckpoints {
     return this.#highWatermarks.get(topicName, partition)
   }
 
-  clampHighWatermark(log: PartitionLog): void {
-    const { topicName, partition, logStartOffset, logEndOffset } = log
-    const stored = this.highWatermark(topicName, partition)
-    this.#highWatermarks.set(
-      topicName,
-      partition,
-      Math.min(Math.max(stored, logStartOffset), logEndOffset),
-    )
+  /** Returns the partitions that have a high watermark or a recovery point, each once. */
+  *partitions(): Generator<Omit<LogIdentity, 'topicId'>> {
+    for (const { topicName, partition, offset } of this.#highWatermarks.entries())
+      if (offset > 0) yield { topicName, partition }
+    for (const { topicName, partition } of this.#recoveryPoints.entries())
+      if (this.highWatermark(topicName, partition) === 0) yield { topicName, partition }
+  }
+
+  /** After a loss of power, a checkpoint beyond a log that was truncated would pass for a sign of lost records. */
+  lowerHighWatermark({ topicName, partition, logEndOffset }: LogOwner): void {
+    if (this.highWatermark(topicName, partition) <= logEndOffset) return
+    this.writeHighWatermarks([{ topicName, partition, offset: logEndOffset }])
+  }
+
+  /** Brings the high watermarks into their logs. The file is written if one has fallen. */
+  clampHighWatermarks(logs: Iterable<PartitionLog>): void {
+    let hasFallen = false
+    for (const { topicName, partition, logStartOffset, logEndOffset } of logs) {
+      const stored = this.highWatermark(topicName, partition)
+      hasFallen ||= stored > logEndOffset
+      const clamped = Math.min(Math.max(stored, logStartOffset), logEndOffset)
+      this.#highWatermarks.set(topicName, partition, clamped)
+    }
+    if (hasFallen) this.#highWatermarks.write()
   }
 
   writeHighWatermarks(entries: Iterable<CheckpointEntry>): void {

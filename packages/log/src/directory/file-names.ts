@@ -13,6 +13,10 @@ export const cleanShutdownFileName = '.kafka_cleanshutdown'
 export const lifeFileName = '.trimaran_life'
 /** This empty file is in a log's directory while the log is cut: see truncation-marker.ts. */
 export const truncatingFileName = '.trimaran_truncating'
+/** This file lists the logs and their ends: see inventory.ts. */
+export const inventoryFileName = '.trimaran_logs'
+/** The name of this empty file ends with the base offset of a log's first segment: see start-marker.ts. */
+export const startMarkerPrefix = '.trimaran_start_'
 export const deletedSuffix = '.deleted'
 export const cleanedSuffix = '.cleaned'
 export const swapSuffix = '.swap'
@@ -64,12 +68,29 @@ export function parsePartitionDirectoryName(
   return { topicName, partition: Number(match[2]) }
 }
 
+/** Names the directory of a log whose usual name differs from that of another log in letter case only. */
+export function aliasDirectoryName(log: {
+  readonly topicName: string
+  readonly partition: number
+  readonly topicId: TopicId
+}): string {
+  return retiredDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
+}
+
+/** Returns null for other names. A very long topic name is cut, and `partition.metadata` has all of it. */
+export function parseAliasDirectoryName(
+  name: string,
+): { topicName: string; partition: number } | null {
+  const match = /^(.+)\.[\w-]{22}-alias$/.exec(name)
+  return match === null ? null : parsePartitionDirectoryName(match[1] as string)
+}
+
 /** Names a deleted or set-aside directory. File systems take 255 bytes, so long topic names are cut, as in Kafka. */
 export function retiredDirectoryName(options: {
   readonly topicName: string
   readonly partition: number
   readonly unique: string
-  readonly suffix: 'delete' | 'stray'
+  readonly suffix: 'delete' | 'stray' | 'alias'
 }): string {
   const tail = `-${options.partition}.${options.unique}-${options.suffix}`
   return options.topicName.slice(0, 255 - tail.length) + tail
@@ -79,12 +100,17 @@ export function isRetiredForDeletion(name: string): boolean {
   return /^\S+-\d+\.\S+-delete$/.test(name)
 }
 
-export function formatPartitionMetadata(topicId: TopicId): string {
-  return `version: 0\ntopic_id: ${topicId}\n`
+/** Only a directory with an alias has the topic's name in this file. */
+export function formatPartitionMetadata(topicId: TopicId, topicName: string | null = null): string {
+  return `version: 0\ntopic_id: ${topicId}\n${topicName === null ? '' : `topic_name: ${topicName}\n`}`
 }
 
+export const topicNameInMetadata = (text: string): string | null =>
+  /^topic_name: ([\w.-]+)\n/m.exec(text)?.[1] ?? null
+
 export function parsePartitionMetadata(text: string): TopicId | null {
-  const match = /^version: 0\ntopic_id: ([A-Za-z0-9_-]{21}[AQgw])\n?$/.exec(text)
+  const match =
+    /^version: 0\ntopic_id: ([A-Za-z0-9_-]{21}[AQgw])\n?(?:topic_name: [\w.-]+\n)?$/.exec(text)
   return match === null ? null : (match[1] as string)
 }
 

@@ -1,5 +1,5 @@
 import { type BrokerEpoch, ClusterError, type ServingDisk } from '@trimaran/common'
-import { bytesOf, textOf } from './checkpoints.ts'
+import { bytesOf, type Farewell, textOf } from './checkpoints.ts'
 import { lifeFileName } from './file-names.ts'
 
 /**
@@ -17,7 +17,9 @@ export function writeLife(disk: ServingDisk, directory: string, brokerEpoch: Bro
     try {
       const pageCacheId = disk.pageCacheId(path)
       if (pageCacheId === null) return
-      file.append([bytesOf(JSON.stringify({ version: 0, brokerEpoch, pageCacheId }))])
+      file.append([
+        bytesOf(JSON.stringify({ version: 0, brokerEpoch, pageCacheId, hasInventory: true })),
+      ])
     } finally {
       file.close()
     }
@@ -32,13 +34,13 @@ function ignoreFailure(error: unknown): void {
   if (!(error instanceof ClusterError)) throw error
 }
 
-/** Returns the broker epoch of the last process if nothing that it wrote can be lost, or else null. */
-export function readLife(disk: ServingDisk, directory: string): BrokerEpoch | null {
+/** Returns what the last process has noted if nothing that it wrote can be lost, or else null. */
+export function readLife(disk: ServingDisk, directory: string): Farewell | null {
   const path = `${directory}/${lifeFileName}`
   if (!disk.exists(path)) return null
   const life = parseLife(textOf(disk.readFile(path)))
   const isIntact = life !== null && life.pageCacheId === disk.pageCacheId(path)
-  return isIntact ? life.brokerEpoch : null
+  return isIntact ? life : null
 }
 
 /** Removes the marker. After a failed write or fsync, the page cache may differ from the device. */
@@ -56,16 +58,18 @@ export function forgetLifeIfPossible(disk: ServingDisk, directory: string): void
   }
 }
 
-function parseLife(
-  text: string,
-): { readonly brokerEpoch: BrokerEpoch; readonly pageCacheId: string } | null {
+function parseLife(text: string): (Farewell & { readonly pageCacheId: string }) | null {
   try {
     const life: unknown = JSON.parse(text)
     if (typeof life !== 'object' || life === null) return null
-    const { version, brokerEpoch, pageCacheId } = life as Record<string, unknown>
+    const { version, brokerEpoch, pageCacheId, hasInventory } = life as Record<string, unknown>
     if (version !== 0 || typeof pageCacheId !== 'string') return null
     return Number.isSafeInteger(brokerEpoch)
-      ? { brokerEpoch: brokerEpoch as BrokerEpoch, pageCacheId }
+      ? {
+          brokerEpoch: brokerEpoch as BrokerEpoch,
+          pageCacheId,
+          hasInventory: hasInventory === true,
+        }
       : null
   } catch {
     return null

@@ -3,6 +3,7 @@ import {
   type BrokerEpoch,
   ByPartition,
   ClusterError,
+  type LeaderEpoch,
   type ServingDisk,
   noEpoch,
   type Offset,
@@ -10,29 +11,40 @@ import {
   type TopicId,
   type VolumeSize,
 } from '@trimaran/common'
+import type { LogState } from '../log-state.ts'
 import { PartitionLog } from '../partition-log.ts'
-import type { LogCheckpoints } from '../recovery/recovery.ts'
+import { formerEndOf, openLogState } from '../recovery/recovery.ts'
+import { Salvage } from '../recovery/salvage.ts'
+import { DamagedLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
+import type { Segments } from '../segment/segments.ts'
 import type { Stray } from '../set-aside/stray-folders.ts'
 import type { StrayReason } from '../set-aside/stray-note.ts'
+import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
-  bytesOf,
-  type CheckpointEntry,
-  formatCleanShutdown,
-  parseCleanShutdown,
-  textOf,
-} from './checkpoints.ts'
-import { LogContext, type LogDirectoryOptions, type LogIdentity, type NewLog } from './context.ts'
+  LogContext,
+  type LogDirectoryOptions,
+  type LogIdentity,
+  type LogOwner,
+  type NewLog,
+} from './context.ts'
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
-import { forgetLifeIfPossible, readLife, writeLife } from './life-marker.ts'
+import { hasRecords, identify } from './directory-entries.ts'
 import * as names from './file-names.ts'
+import { FormerLife } from './former-life.ts'
+import { keyOf, type ListedLog } from './inventory-file.ts'
+import { Inventory } from './inventory.ts'
+import { forgetLifeIfPossible, writeLife } from './life-marker.ts'
+import {
+  type DamagedLog,
+  firstRecordEndOffset,
+  type Loss,
+  type NamedLosses,
+  nameLosses,
+  type Resumption,
+  skipLostOffsets,
+} from './losses.ts'
 
 export type DamageListener = (topicId: TopicId, partition: number, error: ClusterError) => void
-
-/** A log that could not be opened, because its stored bytes are damaged. `setAside` makes room for a new copy. */
-export interface DamagedLog extends LogIdentity {
-  readonly directory: string
-  readonly error: ClusterError
-}
 
 /**
  * Delay of the checkpoint after a log start has moved. It is short, because records that a client has deleted must not
@@ -42,24 +54,29 @@ const startCheckpointDelayMs = 1000
 /** Logs closed at a time: enough to keep the device busy, few enough for the file pool. */
 const closesAtOnce = 16
 
-/** One data directory of a broker: its partition logs, checkpoints and the marker of a clean stop. */
+/** One data directory of a broker: its partition logs, their inventory and checkpoints, and the marker of a clean stop. */
 export class LogDirectory {
   readonly directory: string
   /** This is true if the last process left the marker of a clean stop. */
   readonly wasCleanShutdown: boolean
   /**
-   * The broker epoch of the last process that wrote here, if nothing of what it wrote can be lost: it stopped cleanly
-   * (KIP-966), or was killed while its machine ran on. −1 if something may be lost.
+   * The broker epoch of the last process that wrote here, if all that it wrote is there: it stopped cleanly (KIP-966) or
+   * was killed while its machine ran on, and the files are as it has recorded them. −1 if something may be lost.
    */
-  get previousBrokerEpoch(): BrokerEpoch {
-    return this.#previousBrokerEpoch
-  }
-  #previousBrokerEpoch: BrokerEpoch
+  readonly previousBrokerEpoch: BrokerEpoch
+  /** This is null unless only single partitions keep `previousBrokerEpoch` at −1. */
+  readonly namedLosses: NamedLosses | null
   readonly #disk: ServingDisk
   readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
+  readonly #inventory: Inventory
   readonly #logs = new ByPartition<PartitionLog>()
   readonly #damaged = new Map<string, DamagedLog>()
+  readonly #losses = new Map<string, Loss>()
+  readonly #salvages = new Map<DamagedLog, Salvage>()
+  /** The damage that a read has met last in an open log. */
+  readonly #damageMet = new WeakMap<LogOwner, { segments: Segments; error: ClusterError }>()
+  #hasTornTail = false
   #isStartCheckpointDue = false
   #onDamage: DamageListener = () => {}
 
@@ -70,50 +87,90 @@ export class LogDirectory {
     this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent)
     this.#context = new LogContext(options, {
       directoryNeeded: (path, log) => this.#makeDirectory(path, log),
-      damaged: ({ topicId, partition }, error) => {
+      damaged: (segments, error) => {
+        const { topicId, partition } = segments.log
+        this.#damageMet.set(segments.log, { segments, error })
         if (this.log(topicId, partition) !== undefined) this.#onDamage(topicId, partition, error)
       },
-      recoveryPointFell: log => this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values()),
+      grew: log => this.#inventory.grew(log),
+      tailTorn: () => {
+        this.#hasTornTail = true
+        // The next process finds nothing to cut, and must know of the loss if this one dies before it is registered.
+        this.distrustPageCache()
+      },
+      recoveryPointFell: log => {
+        this.#inventory.lower(log, log.logEndOffset)
+        this.#checkpoints.lowerHighWatermark(log)
+        this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+      },
       startMoved: () => this.#startMoved(),
       flushed: options.flushed ?? (() => {}),
     })
+    this.#inventory = new Inventory(this.#context, this.#path(names.inventoryFileName))
     makeDurable(disk, directory)
-    const brokerEpoch = takeMarker(disk, directory)
-    this.wasCleanShutdown = brokerEpoch !== null
-    this.#previousBrokerEpoch = brokerEpoch ?? readLife(disk, directory) ?? noEpoch
+    const former = new FormerLife(disk, directory, this.#checkpoints)
+    this.wasCleanShutdown = former.wasCleanShutdown
+    for (const name of disk.list(directory)) this.#openEntry(name, former, options)
+    for (const log of former.missing()) this.#noteLoss(log, null, former)
+    const lacking = [...this.#losses.values(), ...this.#damaged.values()]
+    const brokerEpoch = this.#hasTornTail && !former.wasCleanShutdown ? noEpoch : former.brokerEpoch
+    this.previousBrokerEpoch = lacking.length === 0 ? brokerEpoch : noEpoch
+    this.namedLosses = nameLosses(brokerEpoch, lacking)
+    // The next start would believe the life marker of an earlier release, and with it not read the inventory.
+    if (lacking.length > 0 && !former.isInventoryComplete) this.distrustPageCache()
+    this.#recordOpening(brokerEpoch)
+  }
+
+  /**
+   * Opens every log in the directory, recovers them after an unclean stop, and holds them against what the last process
+   * has recorded.
+   * @throws ClusterError DISK_FAILED or DISK_FULL. A log that is damaged does not keep the others from opening.
+   */
+  static open(options: LogDirectoryOptions): LogDirectory {
+    return new LogDirectory(options)
+  }
+
+  /** The inventory keeps what is known of losses, before the checkpoints are brought back into the logs. */
+  #recordOpening(brokerEpoch: BrokerEpoch): void {
+    const listed = [...this.#listed()]
+    if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
+      this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
+    this.#checkpoints.clampHighWatermarks(this.#logs.values())
+    // A process that was killed during a truncation may have left checkpoints beyond the log's end.
+    for (const log of this.#logs.values())
+      this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+  }
+
+  /** Returns every log that has or had a directory. The end of one with a loss stays what it was. */
+  *#listed(): Generator<ListedLog> {
+    for (const log of this.#logs.values()) {
+      const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
+      const endOffset = Math.max(logEndOffset, this.lossOf(log)?.formerEndOffset ?? 0)
+      if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset }
+    }
+    for (const {
+      topicId,
+      topicName,
+      partition,
+      formerEndOffset,
+      remains,
+    } of this.#damaged.values())
+      yield {
+        topicId,
+        topicName,
+        partition,
+        startOffset: remains.logStartOffset,
+        endOffset: formerEndOffset,
+      }
+    for (const { topicId, topicName, partition, formerEndOffset } of this.#losses.values()) {
+      if (topicId === null || this.log(topicId, partition)?.isOnDisk !== true)
+        yield { topicId, topicName, partition, startOffset: 0, endOffset: formerEndOffset }
+    }
   }
 
   /** Returns the volume that holds this directory; null if the disk cannot tell its size. */
   async volume(): Promise<VolumeSize | null> {
     return this.#disk.volume()
-  }
-
-  /**
-   * Opens every log in the directory, and recovers them after an unclean stop. The marker of a clean stop is removed
-   * first, so that a crash from here on counts as an unclean stop.
-   * @throws ClusterError DISK_FAILED or DISK_FULL. A log that is damaged does not keep the others from opening.
-   */
-  static open(options: LogDirectoryOptions): LogDirectory {
-    const directory = new LogDirectory(options)
-    for (const name of options.disk.list(options.directory)) directory.#openEntry(name, options)
-    if (!directory.wasCleanShutdown && directory.#hasLosses()) {
-      directory.#previousBrokerEpoch = noEpoch
-      // The next process finds nothing to cut, and must know of the loss if this one dies before it is registered.
-      directory.distrustPageCache()
-    }
-    // A process that was killed during a truncation may have left checkpoints beyond the log's end.
-    for (const log of directory.logs())
-      directory.#checkpoints.lowerRecoveryPoint(log, directory.logs())
-    return directory
-  }
-
-  /** What recovery had to cut may have been acknowledged, even if the page cache survived. */
-  #hasLosses(): boolean {
-    if (this.#damaged.size > 0) return true
-    for (const { recovery } of this.#logs.values()) {
-      if (recovery !== null && recovery.truncatedBytes > 0) return true
-    }
-    return false
   }
 
   get failed(): ClusterError | null {
@@ -122,7 +179,11 @@ export class LogDirectory {
 
   /** Call it when the broker is registered: everything written from here on belongs to this broker epoch. */
   beginLife(brokerEpoch: BrokerEpoch): void {
-    this.#guarded(this.directory, () => writeLife(this.#disk, this.directory, brokerEpoch))
+    this.#guarded(this.directory, () => {
+      this.#inventory.beginLife(brokerEpoch)
+      this.#disk.inOrder(this.#path(names.lifeFileName))
+      writeLife(this.#disk, this.directory, brokerEpoch)
+    })
   }
 
   /** Call it after a failed write, because the page cache may then differ from the device. */
@@ -140,6 +201,96 @@ export class LogDirectory {
 
   damaged(): Iterable<DamagedLog> {
     return this.#damaged.values()
+  }
+
+  damagedLog(topicId: TopicId, partition: number): DamagedLog | undefined {
+    return this.#damaged.size === 0
+      ? undefined
+      : this.#damaged.get(partitionKey(topicId, partition))
+  }
+
+  /** Returns the logs that the start has found shorter than they were, or not at all, and whose loss is not accepted. */
+  losses(): Iterable<Loss> {
+    return this.#losses.values()
+  }
+
+  lossOf({ topicId, topicName, partition }: LogIdentity): Loss | undefined {
+    if (this.#losses.size === 0) return undefined
+    const of = (id: TopicId | null): Loss | undefined =>
+      this.#losses.get(keyOf({ topicId: id, topicName, partition }))
+    return of(topicId) ?? of(null)
+  }
+
+  /** Forgets a loss, because the partition has a leader again or is not on this broker. Until then it outlasts restarts. */
+  acceptLoss(loss: Loss): void {
+    this.#losses.delete(keyOf(loss))
+    const log = loss.topicId === null ? undefined : this.log(loss.topicId, loss.partition)
+    this.#guarded(this.directory, () => {
+      if (log?.isOnDisk === true) this.#inventory.lower(log, log.logEndOffset)
+      else this.#inventory.remove(loss)
+    })
+    if (
+      log === undefined &&
+      !this.#disk.exists(this.#path(names.partitionDirectoryName(loss.topicName, loss.partition)))
+    )
+      this.#checkpoints.forget(loss.topicName, loss.partition)
+  }
+
+  /** Accepts the loss of a log that is to lead, and moves its end to where it was. */
+  resumeAfterLoss(log: PartitionLog, terms: Resumption): void {
+    const loss = this.lossOf(log)
+    if (loss === undefined) return
+    skipLostOffsets(log, loss.formerEndOffset, terms)
+    this.acceptLoss(loss)
+  }
+
+  /**
+   * Makes a log whole by giving up its damaged records: one that could not be opened, or one in which a read has met
+   * damage. The log counts as `damaged()` meanwhile. Resolves to false if it is set aside or the directory is closed
+   * before, or if another salvage of it is under way.
+   * @throws ClusterError DISK_FULL or DISK_FAILED
+   */
+  async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
+    const damaged = this.damagedLog(topicId, partition) ?? this.#closeDamaged(topicId, partition)
+    if (damaged === undefined || this.#salvages.has(damaged)) return false
+    const salvage = new Salvage(this.#context, damaged, damaged.remains, leaderEpoch)
+    this.#salvages.set(damaged, salvage)
+    try {
+      const open = await salvage.run()
+      if (!this.#salvages.delete(damaged)) return false
+      this.#damaged.delete(partitionKey(topicId, partition))
+      const log = this.#add(damaged, open)
+      this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
+      this.#noteLoss({ ...damaged, endOffset: damaged.formerEndOffset }, log, null)
+      return true
+    } catch (error) {
+      if (error instanceof ClusterError && error.code === 'STOPPING') return false
+      throw this.#context.fail(error, damaged.directory)
+    }
+  }
+
+  #closeDamaged(topicId: TopicId, partition: number): DamagedLog | undefined {
+    const log = this.log(topicId, partition)
+    const met = log && this.#damageMet.get(log)
+    if (log === undefined || met === undefined) return undefined
+    const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
+    const found = { gaps: unlocatedGaps(logStartOffset), files: filesOf(met.segments) }
+    const remains = { logStartOffset, logEndOffset, latestEpoch, ...found }
+    const formerEndOffset = Math.max(logEndOffset, this.lossOf(log)?.formerEndOffset ?? 0)
+    const damaged = {
+      topicId,
+      topicName,
+      partition,
+      config,
+      directory,
+      error: met.error,
+      formerEndOffset,
+      remains,
+    }
+    this.#logs.delete(topicId, partition)
+    log.abandon()
+    this.#damaged.set(partitionKey(topicId, partition), damaged)
+    return damaged
   }
 
   /** Returns the folders `…-stray` that have records. */
@@ -164,8 +315,8 @@ export class LogDirectory {
     return this.#add(log, null)
   }
 
-  #add(log: NewLog, checkpoints: LogCheckpoints | null): PartitionLog {
-    const added = new PartitionLog(this.#context, log, checkpoints)
+  #add(log: NewLog, open: ((owner: LogOwner) => LogState) | null): PartitionLog {
+    const added = new PartitionLog(this.#context, log, open)
     this.#logs.set(log.topicId, log.partition, added)
     return added
   }
@@ -174,9 +325,11 @@ export class LogDirectory {
     // The directory is left from an earlier topic of this name that was never deleted here.
     if (this.#disk.exists(path)) this.#retire(path, log, 'replaced')
     if (this.#checkpoints.forgetDurably(log.topicName, log.partition)) this.#disk.inOrder(path)
+    this.#inventory.raise(log, firstRecordEndOffset)
     this.#disk.makeDirectory(path)
+    const topicName = this.#context.names.needsAlias(log) ? log.topicName : null
     const metadata = this.#disk.open(`${path}/${names.metadataFileName}`, { create: true })
-    metadata.append([bytesOf(names.formatPartitionMetadata(log.topicId))])
+    metadata.append([bytesOf(names.formatPartitionMetadata(log.topicId, topicName))])
     metadata.close()
   }
 
@@ -199,7 +352,13 @@ export class LogDirectory {
     const key = partitionKey(topicId, partition)
     const damaged = this.#damaged.get(key)
     if (damaged === undefined) return
-    this.#guarded(damaged.directory, () => this.#retire(damaged.directory, damaged, reason))
+    this.#salvages.get(damaged)?.cancel()
+    this.#salvages.delete(damaged)
+    this.#guarded(damaged.directory, () => {
+      this.#inventory.remove(damaged)
+      this.#retire(damaged.directory, damaged, reason)
+    })
+    this.#context.names.release(damaged)
     this.#damaged.delete(key)
     this.#checkpoints.forget(damaged.topicName, damaged.partition)
   }
@@ -238,12 +397,15 @@ export class LogDirectory {
    * start will recover it.
    */
   async close({ brokerEpoch }: { readonly brokerEpoch: BrokerEpoch }): Promise<void> {
+    for (const salvage of this.#salvages.values()) salvage.cancel()
+    this.#salvages.clear()
     const logs = [...this.#logs.values()]
     try {
       while (logs.length > 0)
         await Promise.all(logs.splice(0, closesAtOnce).map(log => log.close()))
       if (this.failed === null) {
         this.checkpointRecoveryPoints()
+        this.#inventory.replace({ brokerEpoch, isClosed: true }, [...this.#listed()])
         // The marker says that everything is durable, so the disk must have finished before.
         await this.#disk.settled()
         this.#disk.replaceFile(
@@ -259,48 +421,57 @@ export class LogDirectory {
     }
   }
 
-  #openEntry(name: string, options: LogDirectoryOptions): void {
+  #openEntry(name: string, former: FormerLife, options: LogDirectoryOptions): void {
     const path = this.#path(name)
     if (names.isRetiredForDeletion(name)) return this.#context.removeDirectory(path)
-    const parsed = names.parsePartitionDirectoryName(name)
-    if (parsed === null) return this.#context.strays.open(name)
-    const topicId = this.#topicIdIn(path)
-    if (topicId === null) return this.#retireUnidentified(path, parsed)
-    const log = { ...parsed, topicId, config: options.configFor(parsed.topicName) }
-    if (this.log(topicId, parsed.partition) !== undefined) {
+    const found = identify(this.#context, name, former)
+    if (found === null) return this.#context.strays.open(name)
+    const { topicId, topicName, partition } = found
+    if (topicId === null) return this.#retireUnidentified(path, found)
+    const log = { topicId, topicName, partition, config: options.configFor(topicName) }
+    if ((this.log(topicId, partition) ?? this.damagedLog(topicId, partition)) !== undefined) {
       this.#retire(path, log, 'replaced')
       return
     }
+    this.#context.names.found(log, found)
+    const recorded = former.take(log)
+    const endOffset = formerEndOf(this.#disk, path, recorded.formerEndOffset)
+    const checkpoints = { ...recorded, formerEndOffset: endOffset }
     try {
-      const checkpoints = { ...this.#checkpoints.offsetsOf(log), isClean: this.wasCleanShutdown }
-      this.#checkpoints.clampHighWatermark(this.#add(log, checkpoints))
+      const opened = this.#add(log, owner => openLogState(this.#context, owner, checkpoints))
+      this.#noteLoss({ ...log, endOffset }, opened, former)
     } catch (error) {
-      if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
-      const damaged = { ...parsed, topicId, directory: path, error }
-      this.#damaged.set(partitionKey(topicId, parsed.partition), damaged)
+      if (!(error instanceof DamagedLogError)) throw error
+      const { remains } = error
+      const formerEndOffset = Math.max(endOffset, remains.logEndOffset)
+      const damaged = { ...log, directory: path, error, formerEndOffset, remains }
+      this.#damaged.set(partitionKey(topicId, partition), damaged)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
   }
 
-  #topicIdIn(path: string): TopicId | null {
-    const metadata = `${path}/${names.metadataFileName}`
-    if (!this.#disk.exists(metadata)) return null
-    return names.parsePartitionMetadata(textOf(this.#disk.readFile(metadata)))
+  /** Notes a loss if `log`, which is null without a directory, ends before it did. */
+  #noteLoss(
+    listed: Omit<ListedLog, 'startOffset'>,
+    log: PartitionLog | null,
+    former: FormerLife | null,
+  ): void {
+    const { topicId, topicName, partition, endOffset: formerEndOffset } = listed
+    const endOffset = log?.logEndOffset ?? 0
+    if (endOffset >= formerEndOffset) return
+    const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
+    const isOfUnsyncedTail =
+      former?.brokerEpoch === noEpoch && (topicId === null || endOffset >= recoveryPoint)
+    const logEndOffset = log === null ? null : endOffset
+    const loss = { topicId, topicName, partition, formerEndOffset, logEndOffset, isOfUnsyncedTail }
+    this.#losses.set(keyOf(loss), loss)
   }
 
   /** A directory without a topic id is kept for an operator if it has records. Otherwise a crash left it half made. */
-  #retireUnidentified(path: string, parsed: { topicName: string; partition: number }): void {
-    if (isFile(this.#disk, path)) return
-    const hasRecords = this.#disk.list(path).some(name => {
-      if (!name.endsWith('.log')) return false
-      const file = this.#disk.open(`${path}/${name}`)
-      const { sizeBytes } = file
-      file.close()
-      return sizeBytes > 0
-    })
-    const reason = hasRecords ? 'unidentified' : 'delete'
-    const retired = this.#retire(path, { ...parsed, topicId: 'unknown' }, reason)
-    if (!hasRecords) this.#context.removeDirectory(retired)
+  #retireUnidentified(path: string, { topicName, partition }: Omit<LogIdentity, 'topicId'>): void {
+    const reason = hasRecords(this.#disk, path) ? 'unidentified' : 'delete'
+    const retired = this.#retire(path, { topicName, partition, topicId: 'unknown' }, reason)
+    if (reason === 'delete') this.#context.removeDirectory(retired)
   }
 
   /** Returns the new path of the log's directory, null if the log was never on the disk. */
@@ -308,8 +479,15 @@ export class LogDirectory {
     this.#logs.delete(log.topicId, log.partition)
     log.abandon()
     this.#checkpoints.forget(log.topicName, log.partition)
-    if (!log.isOnDisk) return null
-    return this.#guarded(log.directory, () => this.#retire(log.directory, log, reason))
+    const loss = this.lossOf(log)
+    if (loss !== undefined) this.acceptLoss(loss)
+    const { directory, isOnDisk } = log
+    this.#guarded(directory, () => this.#inventory.remove(log))
+    const retired = isOnDisk
+      ? this.#guarded(directory, () => this.#retire(directory, log, reason))
+      : null
+    this.#context.names.release(log)
+    return retired
   }
 
   #retire(path: string, log: LogIdentity, reason: 'delete' | StrayReason): string {
@@ -346,25 +524,4 @@ function makeDurable(disk: ServingDisk, directory: string): void {
   if (!isThere && parent !== '.' && parent !== '/') makeDurable(disk, parent)
   disk.makeDirectory(directory)
   if (!isThere) disk.queueDirectorySync(parent)
-}
-
-/** Removes the marker durably. Returns its broker epoch, −1 if it names none; null if there is no marker. */
-function takeMarker(disk: ServingDisk, directory: string): BrokerEpoch | null {
-  const path = `${directory}/${names.cleanShutdownFileName}`
-  if (!disk.exists(path)) return null
-  const brokerEpoch = parseCleanShutdown(disk.readFile(path))
-  disk.removeFile(path)
-  disk.queueDirectorySync(directory)
-  return brokerEpoch
-}
-
-/** The Disk port has no call that tells this, but it fails to open anything else than a file. */
-function isFile(disk: ServingDisk, path: string): boolean {
-  try {
-    disk.open(path).close()
-    return true
-  } catch (error) {
-    if (error instanceof ClusterError) return false
-    throw error
-  }
 }

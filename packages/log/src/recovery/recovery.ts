@@ -6,6 +6,7 @@ import {
   deletedSuffix,
   parseSegmentFileName,
   swapSuffix,
+  truncatingFileName,
 } from '../directory/file-names.ts'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, logStateOf, type RecoveryReport } from '../log-state.ts'
@@ -20,16 +21,28 @@ import {
 import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
 import { readNow } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
-import { Segments } from '../segment/segments.ts'
+import { Segments, type SegmentsAside } from '../segment/segments.ts'
+import { keepAside } from './cut-bytes.ts'
 import { loadEpochs } from './epoch-recovery.ts'
+import {
+  checkFirstSegment,
+  checkSealed,
+  isShortenedByCompaction,
+  isVouchedFor,
+} from './sealed-segments.ts'
+import { DamagedLogError, survey } from './survey.ts'
 import { syncInterruptedTruncation, whileMarked } from './truncation-marker.ts'
 
-/** What the checkpoints of the data directory say about one log. An offset that they lack is 0. */
+/** What the checkpoints and the inventory of the data directory say about one log. An offset that they lack is 0. */
 export interface LogCheckpoints {
   readonly recoveryPoint: Offset
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
   readonly firstDirtyOffset: Offset
+  /** The log has reached at least this offset. */
+  readonly formerEndOffset: Offset
+  /** This is true if the last process has lost no write: it stopped cleanly, or its machine ran on. */
+  readonly isAllWritten: boolean
   /** This is true if the last stop was clean. Checkpoints and snapshots are then tried before a scan. */
   readonly isClean: boolean
 }
@@ -41,10 +54,23 @@ interface OpenLogOptions extends LogCheckpoints {
 }
 
 /**
+ * Returns how far a log has reached, by `recorded` and by the names of its files: a segment, an index or a snapshot is
+ * made only when the log is there. Returns 0 if a truncation was interrupted, which has moved the end on purpose.
+ */
+export function formerEndOf(disk: ServingDisk, directory: string, recorded: Offset): Offset {
+  let endOffset = recorded
+  for (const name of disk.list(directory)) {
+    if (name === truncatingFileName) return 0
+    endOffset = Math.max(endOffset, parseSegmentFileName(name)?.baseOffset ?? 0)
+  }
+  return endOffset
+}
+
+/**
  * Opens one partition's log. After a clean stop the snapshot at the log's end vouches for the active segment, and
  * nothing is scanned. Otherwise every batch from the segment of the recovery point on is checked; a torn tail is cut.
- * @throws ClusterError CORRUPT if bytes are bad that were durable or replicated: cutting there would lose records that
- * were acknowledged. DISK_FAILED if the disk fails.
+ * @throws DamagedLogError if segments are missing, or bytes are bad that were durable or replicated: cutting there
+ * would lose records that were acknowledged. ClusterError DISK_FAILED if the disk fails.
  */
 export function openLogState(
   context: LogContext,
@@ -55,9 +81,13 @@ export function openLogState(
   try {
     return stateOf(segments, checkpoints)
   } catch (error) {
-    // The directory may be set aside now, so no file of it stays open, and no index waits to be written into it.
-    segments.close()
-    throw error
+    try {
+      if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
+      throw new DamagedLogError(error.message, survey(segments, checkpoints))
+    } finally {
+      // The directory may be set aside now, so no file of it stays open, and no index waits to be written into it.
+      segments.close()
+    }
   }
 }
 
@@ -83,6 +113,7 @@ function stateOf(segments: Segments, checkpoints: LogCheckpoints): LogState {
   epochs.truncateFromStart(logStartOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
+  segments.markStart()
   prepareForAppends(segments)
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
   return logStateOf(
@@ -126,6 +157,10 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
     const parsed = parseSegmentFileName(name)
     if (parsed?.kind === 'log') bases.add(parsed.baseOffset)
   }
+  segments.startMarker.find()
+  for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base)
+  // This comes before the indexes of missing segments are removed, which may be the only sign of them.
+  if (bases.size > 0) checkFirstSegment(segments, options)
   const leftovers: string[] = []
   for (const name of names) {
     const parsed = parseSegmentFileName(name)
@@ -136,7 +171,6 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
     }
   }
   options.context.removeLater(leftovers, 0)
-  for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base)
   if (bases.size === 0) segments.create(options.logStartOffset)
 }
 
@@ -192,6 +226,7 @@ const startOf = (segments: Segments, { logStartOffset }: OpenLogOptions): Offset
   Math.max(logStartOffset, segments.first.baseOffset)
 
 function restoreRest(segments: Segments, options: OpenLogOptions): Opened {
+  checkSealed(segments, segments.all.length - 1, options)
   const logEndOffset = options.recoveryPoint
   const logStartOffset = startOf(segments, options)
   return {
@@ -216,6 +251,7 @@ interface Damage {
 /** Checks and indexes everything from the recovery point's segment on. */
 function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
   const from = Math.max(0, segments.floor(options.recoveryPoint))
+  checkSealed(segments, from, options)
   const start = segments.at(from)
   const logStartOffset = startOf(segments, options)
   const epochs = loadEpochs(segments, { from, vouchedAt: null, logStartOffset })
@@ -270,26 +306,13 @@ function orderProblem(
     throw new ClusterError('CORRUPT', `${segment.file.path} overlaps the segment before it`)
   }
   if (segment.baseOffset === nextOffset) return null
-  if (isShortenedByCompaction(segments.at(number - 1), segment.baseOffset, options)) return null
-  return `offsets missing before segment ${segment.baseOffset}`
-}
-
-/**
- * The first build of 0.1.0 compacted without closing batches, so its segments may end before the next one begins. Such
- * a segment is whole if the checkpoint of compaction reaches `endOffset`, or if the snapshot there vouches for its
- * size. That snapshot may also vouch for no segment, because a compacted one was about to take this one's place.
- */
-function isShortenedByCompaction(
-  segment: Segment,
-  endOffset: Offset,
-  { context, directory, firstDirtyOffset }: OpenLogOptions,
-): boolean {
-  if (endOffset <= firstDirtyOffset) return true
-  const snapshot = readNow(readSnapshot(context.disk, directory, endOffset))
-  if (snapshot === null) return false
-  const { summary } = snapshot
-  if (summary === null) return true
-  return summary.baseOffset === segment.baseOffset && summary.sizeBytes === segment.sizeBytes
+  if (isVouchedFor(segments, number - 1)) return null
+  if (!isShortenedByCompaction(segments, number - 1, options))
+    return `offsets missing before segment ${segment.baseOffset}`
+  // The next start would hold the summary of the segment's former size against it.
+  const kept = readNow(keptOfSnapshot(options.context.disk, options.directory, segment.baseOffset))
+  if (kept !== null) disclaimSegment(options.context.disk, kept)
+  return null
 }
 
 function recoverSegment(
@@ -325,7 +348,10 @@ function recoverSegment(
   return { position: scan.position, nextOffset, problem }
 }
 
-/** Cuts the log at the damage and returns the bytes cut. Throws if it would take durable or replicated records. */
+/**
+ * Cuts the log at the damage and returns the bytes cut. They are kept aside, unless they are the torn end of a write
+ * that nobody has relied on. Throws if the cut would take durable or replicated records.
+ */
 function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions): number {
   const segment = segments.at(damage.number)
   const later = segments.all.slice(damage.number + 1)
@@ -344,13 +370,28 @@ function cutDamage(segments: Segments, damage: Damage, options: OpenLogOptions):
       to: file.sizeBytes,
       minOffset: damage.offset,
     }) !== null
-  if (hasLater && damage.offset < options.highWatermark) {
-    refuse('good batches follow, and the damage lies below the high watermark')
-  }
+  // The checkpoint of the high watermark is seconds old. If no write was lost, the inventory tells more.
+  const { highWatermark, formerEndOffset, isAllWritten } = options
+  const mayBeCommitted = damage.offset < Math.max(highWatermark, isAllWritten ? formerEndOffset : 0)
+  if (hasLater && mayBeCommitted) refuse('good batches follow, which may be committed')
   const cutBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - damage.position
+  options.context.events.tailTorn()
+  let aside: SegmentsAside | undefined
+  if (hasLater || (mayBeCommitted && cutBytes > 0)) {
+    // The copy is named after its offset, unless the next segment has that name.
+    const offset = later[0]?.baseOffset === damage.offset ? segment.baseOffset : damage.offset
+    const piece = { file, from: damage.position, to: file.sizeBytes, offset }
+    const reason = mayBeCommitted ? 'damaged' : 'tail'
+    const keeping = keepAside(segments, piece.from < piece.to ? [piece] : [], {
+      reason,
+      endOffset: null,
+      sizeBytes: cutBytes,
+    })
+    aside = { directory: readNow(keeping), fromOffset: damage.offset }
+  }
   whileMarked(segments, () => {
-    segments.removeFrom(damage.number + 1, 0)
+    segments.removeFrom(damage.number + 1, 0, aside)
     if (damage.position < file.sizeBytes) file.truncate(damage.position)
   })
   return cutBytes

@@ -8,7 +8,7 @@ import {
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol'
-import { type ReadableFile, readBytes, type Reading } from './reading.ts'
+import { type ReadableFile, readBytes, type Reading, readNow } from './reading.ts'
 
 /** A scan reads this much first, because many end soon: twice the usual spacing of the offset index. */
 const firstChunkBytes = 8 * 1024
@@ -31,7 +31,7 @@ export interface ScanResult {
   readonly problem: string | null
 }
 
-interface ScanRange {
+export interface ScanRange {
   readonly from: number
   readonly to: number
   /** A batch with a lower offset is a problem. */
@@ -110,25 +110,37 @@ export function plausibleHeader(
  * Returns the position of the first batch with a good checksum after damage at `from`. If there is one, bytes in the
  * middle are lost; if there is none (null), the tail is torn. Checksums are computed only where a header is plausible.
  */
-export function positionOfBatchAfter(
-  file: Pick<ReadableFile, 'read'>,
+export function* findBatchAfter(
+  file: ReadableFile,
   range: { readonly from: number; readonly to: number; readonly minOffset: Offset },
-): number | null {
+): Reading<number | null> {
   let position = range.from + 1
   while (range.to - position >= BATCH_OVERHEAD) {
-    const chunk = file.read(position, Math.min(wholeChunkBytes, range.to - position))
+    const chunk = yield* readBytes(file, position, Math.min(wholeChunkBytes, range.to - position))
+    // The file has shrunk since it was opened.
+    if (chunk.length < BATCH_OVERHEAD) return null
     for (let at = 0; at + BATCH_OVERHEAD <= chunk.length; at++) {
       if (chunk[at + MAGIC_AT] !== MAGIC) continue
       const roomBytes = range.to - position - at
       const header = plausibleHeader(chunk, at, { nextOffset: range.minOffset, roomBytes })
       if (typeof header === 'string') continue
       const { sizeBytes } = header
-      const batch = file.read(position + at, sizeBytes)
-      if (verifyBatchCrc(batch, 0, sizeBytes)) return position + at
+      const batch = yield* readBytes(file, position + at, sizeBytes)
+      if (batch.length === sizeBytes && verifyBatchCrc(batch, 0, sizeBytes)) return position + at
     }
     position += chunk.length - BATCH_OVERHEAD + 1
   }
   return null
+}
+
+/** Works like `findBatchAfter`, and waits for the disk. */
+export function positionOfBatchAfter(
+  file: Pick<ReadableFile, 'read'>,
+  range: Parameters<typeof findBatchAfter>[1],
+): number | null {
+  const read = (position: number, lengthBytes: number): Uint8Array =>
+    file.read(position, lengthBytes)
+  return readNow(findBatchAfter({ path: '', read, readAsync: async (...at) => read(...at) }, range))
 }
 
 export function corrupt(path: string, problem: string, position: number): ClusterError {

@@ -78,7 +78,14 @@ export class PooledFile {
     this.#sizeBytes = sizeBytes
   }
 
-  static openExisting(pool: FilePool, disk: ServingDisk, path: string): PooledFile {
+  /** Without `sizeBytes` this waits for the disk. */
+  static openExisting(
+    pool: FilePool,
+    disk: ServingDisk,
+    path: string,
+    sizeBytes?: number,
+  ): PooledFile {
+    if (sizeBytes !== undefined) return new PooledFile(pool, path, sizeBytes)
     const handle = disk.open(path)
     const file = new PooledFile(pool, path, handle.sizeBytes)
     // The file was opened only to learn its size.

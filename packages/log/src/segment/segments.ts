@@ -28,6 +28,7 @@ import {
   writeIndexes,
 } from './segment-indexes.ts'
 import { type ReadLimits, Segment, type SegmentOwner } from './segment.ts'
+import { StartMarker } from './start-marker.ts'
 
 /** Readers of damaged records retry all the time, and one log line a minute tells as much. */
 const damageReportIntervalMs = 60_000
@@ -43,6 +44,7 @@ export class Segments implements SegmentOwner {
   readonly directory: string
   readonly context: LogContext
   readonly log: LogOwner
+  #startMarker: StartMarker | null = null
   #list: Segment[] = []
   #isOnDisk = true
   #damageReportedMs = -Infinity
@@ -50,7 +52,7 @@ export class Segments implements SegmentOwner {
 
   constructor(context: LogContext, log: LogOwner) {
     this.context = context
-    this.directory = context.directoryOf(log)
+    this.directory = context.names.reserve(log)
     this.log = log
   }
 
@@ -98,9 +100,20 @@ export class Segments implements SegmentOwner {
     return sizeBytes
   }
 
-  adopt(baseOffset: Offset): Segment {
+  get startMarker(): StartMarker {
+    return (this.#startMarker ??= new StartMarker(this.context.disk, this.directory))
+  }
+
+  /** Notes that the log begins with its present first segment. A log that has always had just one needs no marker. */
+  markStart(): void {
+    if (this.#list.length > 1 || this.startMarker.offset !== null)
+      this.startMarker.moveTo(this.first.baseOffset)
+  }
+
+  adopt(baseOffset: Offset, sizeBytes?: number): Segment {
     const { files, disk } = this.context
-    return this.#push(baseOffset, PooledFile.openExisting(files, disk, this.#pathOf(baseOffset)))
+    const path = this.#pathOf(baseOffset)
+    return this.#push(baseOffset, PooledFile.openExisting(files, disk, path, sizeBytes))
   }
 
   create(baseOffset: Offset): Segment {
@@ -108,6 +121,8 @@ export class Segments implements SegmentOwner {
     this.#ensureDirectory()
     const path = this.#pathOf(baseOffset)
     const sealed = this.#list.at(-1)
+    if (sealed !== undefined || this.startMarker.offset !== null)
+      this.startMarker.moveTo(this.#list[0]?.baseOffset ?? baseOffset)
     const segment = this.#push(baseOffset, PooledFile.create(files, disk, path))
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     this.context.activeIndexes.forget(this)
@@ -429,6 +444,7 @@ export class Segments implements SegmentOwner {
   /** Renames the files of the oldest segments. They are deleted after the delay, so that reads under way can end. */
   removeOldest(count: number, delayMs: number): void {
     assert(count < this.#list.length, 'the active segment is never removed')
+    this.startMarker.moveTo(this.at(count).baseOffset)
     const paths: string[] = []
     for (const segment of this.#list.slice(0, count)) {
       this.#retire(segment, paths)
@@ -504,14 +520,14 @@ export class Segments implements SegmentOwner {
   }
 
   #reportDamage(err: ClusterError): void {
-    this.context.events.damaged(this.log, err)
+    this.context.events.damaged(this, err)
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return
     this.#damageReportedMs = nowMs
     this.context.logEvent('error', 'damaged records are not served', {
       directory: this.directory,
       err,
-      hint: 'once another replica is in sync, it takes over and this one is fetched anew',
+      hint: 'once another replica is in sync, it takes over and this one is fetched anew. Without one, `trimaran elect --type unclean` goes on without the damaged records',
     })
   }
 

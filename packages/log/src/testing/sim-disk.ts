@@ -56,6 +56,8 @@ export class SimDisk implements AsyncDisk {
   #nameOperations: NameOperation[] = []
   /** Bytes of all files together. A write that does not fit is cut short and fails with DISK_FULL. */
   capacityBytes: number = Infinity
+  /** Names that differ only in letter case are the same, as on the usual file systems of macOS and Windows. */
+  ignoresCase = false
   /** This is asked before every operation. A code makes it fail; an exception stands for the end of the process. */
   fault: (operation: DiskOperation, path: string) => ClusterErrorCode | null = () => null
   /** Number of the process that uses the disk. The handles of earlier ones are dead. */
@@ -148,7 +150,7 @@ export class SimDisk implements AsyncDisk {
     this.check('makeDirectory', directory)
     let at = this.#root
     for (const name of partsOf(directory)) {
-      let next = at.entries.get(name)
+      let next = at.entries.get(this.#spelling(at, name))
       if (next === undefined) {
         next = new SimDirectory()
         this.#link(at, name, next)
@@ -162,11 +164,13 @@ export class SimDisk implements AsyncDisk {
     this.check('rename', from)
     const source = this.#parent(from)
     const target = this.#parent(to)
-    const node = source.entries.get(nameOf(from))
+    const fromName = this.#spelling(source, nameOf(from))
+    const toName = this.#spelling(target, nameOf(to))
+    const node = source.entries.get(fromName)
     if (node === undefined) throw failed('rename', from, 'not there')
     const change = (side: 'entries' | 'durable'): void => {
-      source[side].delete(nameOf(from))
-      target[side].set(nameOf(to), node)
+      source[side].delete(fromName)
+      target[side].set(toName, node)
     }
     change('entries')
     this.#nameOperations.push({ directories: [source, target], apply: () => change('durable') })
@@ -175,7 +179,7 @@ export class SimDisk implements AsyncDisk {
   removeFile(path: string): void {
     this.check('remove', path)
     const parent = this.#parent(path)
-    if (!(parent.entries.get(nameOf(path)) instanceof SimInode)) {
+    if (!(this.#find(path) instanceof SimInode)) {
       throw failed('remove', path, 'no file')
     }
     this.#unlink(parent, nameOf(path))
@@ -362,7 +366,16 @@ export class SimDisk implements AsyncDisk {
     this.#link(this.#parent(path), nameOf(path), node)
   }
 
-  #link(parent: SimDirectory, name: string, node: SimDirectory | SimInode): void {
+  /** Returns the name as the directory has it. */
+  #spelling(directory: SimDirectory, name: string): string {
+    if (!this.ignoresCase || directory.entries.has(name)) return name
+    return (
+      [...directory.entries.keys()].find(each => each.toLowerCase() === name.toLowerCase()) ?? name
+    )
+  }
+
+  #link(parent: SimDirectory, asked: string, node: SimDirectory | SimInode): void {
+    const name = this.#spelling(parent, asked)
     parent.entries.set(name, node)
     this.#nameOperations.push({
       directories: [parent],
@@ -370,7 +383,8 @@ export class SimDisk implements AsyncDisk {
     })
   }
 
-  #unlink(parent: SimDirectory, name: string): void {
+  #unlink(parent: SimDirectory, asked: string): void {
+    const name = this.#spelling(parent, asked)
     parent.entries.delete(name)
     this.#nameOperations.push({ directories: [parent], apply: () => parent.durable.delete(name) })
   }
@@ -384,7 +398,7 @@ export class SimDisk implements AsyncDisk {
     let at: SimDirectory | SimInode | undefined = this.#root
     for (let step = 0; step < depth; step++) {
       if (!(at instanceof SimDirectory)) return undefined
-      at = at.entries.get(parts[step] as string)
+      at = at.entries.get(this.#spelling(at, parts[step] as string))
     }
     return at
   }

@@ -18,7 +18,8 @@ const copyIntervalMinMs = 3_600_000
  * - A follower in the ISR or the ELR stops fetching and asks to be taken out of both.
  * - A follower in neither goes on until it is in one, because its leader may be about to take it into the ISR, where an
  *   empty log must not be.
- * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays.
+ * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays. An
+ *   unclean election makes it go on without the damaged records.
  *
  * Each map has at most one entry per partition of the broker.
  */
@@ -84,6 +85,13 @@ export class DamagedReplicas {
     if (!this.has(partition.topicId, image.partition) || partition.following) return false
     const isLedElsewhere = image.leader !== brokerId && image.leader !== noLeader
     return isLedElsewhere && !this.mustLeave(partition.topicId, image)
+  }
+
+  /** True if an unclean election has just made this replica the leader, which then goes on without what is damaged. */
+  maySalvage(partition: Partition, image: PartitionImage): boolean {
+    const isNewEpoch = partition.leading?.leaderEpoch !== image.leaderEpoch
+    const isElected = isNewEpoch && image.recovering && partition.failure === null
+    return isElected && this.has(partition.topicId, image.partition)
   }
 
   onSetAside(topicId: TopicId, partition: number): void {

@@ -1,4 +1,5 @@
 import { ClusterError, EndOfTurn, noLeader, partitionKey, type TopicId } from '@trimaran/common'
+import type { LogDirectory } from '@trimaran/log'
 import type { ControllerRequests, PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
@@ -13,10 +14,12 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
 
 /**
  * Partitions on this broker that have no leader. The controller is told how much this broker has of each, at once and
- * then every second, so that it can find the best copy where none is known to be whole.
+ * then every second, so that it can find the best copy where none is known to be whole. A leader whose log is damaged
+ * reports as well, so that an unclean election can make it go on without the damaged records.
  */
 export class LeaderlessCopies {
   readonly #context: ReplicationContext
+  readonly #logs: LogDirectory
   readonly #isDamaged: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName>()
   readonly #endOfTurn: EndOfTurn
@@ -27,16 +30,19 @@ export class LeaderlessCopies {
   /** `isDamaged` tells whether a read has met damage while the log was open. */
   constructor(
     context: ReplicationContext,
+    logs: LogDirectory,
     isDamaged: (topicId: TopicId, partition: number) => boolean,
   ) {
     this.#context = context
+    this.#logs = logs
     this.#isDamaged = isDamaged
     this.#endOfTurn = new EndOfTurn(context.clock, () => this.#report())
   }
 
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
     const key = partitionKey(topicId, partition)
-    if (leader !== noLeader) {
+    const leadsDamaged = leader === this.#context.brokerId && this.#isDamaged(topicId, partition)
+    if (leader !== noLeader && !leadsDamaged) {
       if (this.#leaderless.size > 0) this.#leaderless.delete(key)
       return
     }
@@ -89,17 +95,28 @@ export class LeaderlessCopies {
     const { table } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[number]
     if (image === undefined) return null
+    const name = { topicId, partition: number, leaderEpoch: image.leaderEpoch }
     const partition = table.get(topicId, number)
-    const isDamaged =
-      partition === undefined || partition.failure !== null || this.#isDamaged(topicId, number)
+    if (partition === undefined) {
+      const { remains, formerEndOffset = 0 } = this.#logs.damagedLog(topicId, number) ?? {}
+      const { latestEpoch = -1, logStartOffset = 0, logEndOffset = -1, gaps = null } = remains ?? {}
+      const extent = { latestEpoch, logStartOffset, logEndOffset, formerEndOffset }
+      return { ...name, ...extent, highWatermark: 0, isDamaged: true, gaps }
+    }
+    const { log, highWatermark, failure } = partition
+    const { latestEpoch, logStartOffset, logEndOffset } = log
+    const isDamaged = this.#isDamaged(topicId, number)
+    // A read has met the damage. There may be more, anywhere.
+    const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
     return {
-      topicId,
-      partition: number,
-      leaderEpoch: image.leaderEpoch,
-      latestEpoch: partition?.log.latestEpoch ?? -1,
-      logStartOffset: partition?.log.logStartOffset ?? 0,
-      logEndOffset: partition?.logEndOffset ?? -1,
-      isDamaged,
+      ...name,
+      latestEpoch,
+      logStartOffset,
+      logEndOffset,
+      highWatermark,
+      formerEndOffset: this.#logs.lossOf(log)?.formerEndOffset ?? 0,
+      isDamaged: isDamaged || failure !== null,
+      gaps: isDamaged && failure === null ? gaps : null,
     }
   }
 }

@@ -1,0 +1,112 @@
+import { ClusterError, noLeader, type TopicId } from '@trimaran/common'
+import type { DamagedLog, LogDirectory, Loss } from '@trimaran/log'
+import type { PartitionImage } from '@trimaran/metadata'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+
+/**
+ * Replicas that have less than they had before the broker started. The registration has named them, so they are in no
+ * ISR or ELR, or are in doubt as its last member. Such a replica leads only if the controller has found no copy with
+ * more, or by an unclean election. Until some replica leads, the loss is kept and reported.
+ */
+export class MissingRecords {
+  readonly #context: ReplicationContext
+  readonly #logs: LogDirectory
+
+  constructor(context: ReplicationContext, logs: LogDirectory) {
+    this.#context = context
+    this.#logs = logs
+  }
+
+  /** Forgets the losses of partitions that are not on this broker: their directories are gone on purpose. */
+  forgetOthers(isHosted: (topicId: TopicId, partition: number) => boolean): void {
+    const { topicsByName } = this.#context.table.image
+    for (const loss of Array.from(this.#logs.losses())) {
+      const topicId = loss.topicId ?? topicsByName.get(loss.topicName)?.id
+      if (topicId === undefined || !isHosted(topicId, loss.partition)) this.#logs.acceptLoss(loss)
+    }
+  }
+
+  onHosted(partition: Partition): void {
+    const loss = this.#logs.lossOf(partition.log)
+    if (loss === undefined) return
+    const phrase =
+      loss.logEndOffset === null ? 'directory of a replica is missing' : 'end of a log is missing'
+    this.#log(phrase, partition, loss)
+  }
+
+  /** With a leader elsewhere, the replica is one that is behind, like any other. */
+  onFollow(partition: Partition): void {
+    const loss = this.#logs.lossOf(partition.log)
+    if (loss !== undefined && partition.leader !== noLeader) this.#logs.acceptLoss(loss)
+  }
+
+  /**
+   * The replica is about to lead. Returns true if its log has changed. After a loss of power that the other replicas
+   * have shared, it goes on at its end as in Kafka. Otherwise it leaves out the offsets that it has lost.
+   */
+  beforeLead(partition: Partition, image: PartitionImage): boolean {
+    const loss = this.#logs.lossOf(partition.log)
+    if (loss === undefined) return false
+    this.#log('partition goes on without its missing records', partition, loss)
+    const hasOtherReplicas = image.replicas.length > 1
+    const terms = {
+      leaderEpoch: image.leaderEpoch,
+      nowWallMs: this.#context.clock.wallMs(),
+      hasOtherReplicas,
+    }
+    try {
+      if (hasOtherReplicas && loss.isOfUnsyncedTail) this.#logs.acceptLoss(loss)
+      else this.#logs.resumeAfterLoss(partition.log, terms)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      this.#context.takeOffline(partition, error)
+    }
+    partition.clampHighWatermark()
+    return true
+  }
+
+  /** Returns true if the controller has elected this replica although it knew of the damage. */
+  maySalvage({ remains }: DamagedLog, image: PartitionImage): boolean {
+    const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
+    return isAlone && (image.recovering || !remains.gaps.needsUncleanElection)
+  }
+
+  /** Gives up the damaged records of a log. `onWhole` is called when the log is open again. */
+  salvage(topicId: TopicId, image: PartitionImage, onWhole: () => void): void {
+    this.#logs.salvage(topicId, image.partition, image.leaderEpoch).then(
+      isWhole => isWhole && onWhole(),
+      (error: unknown) => {
+        // A failure of the disk shows in `logs.failed`, which stops the node.
+        if (!(error instanceof ClusterError)) throw error
+      },
+    )
+  }
+
+  /** Returns how many offsets an open replica lacks that it had. */
+  missingCount({ log }: Partition): number {
+    return Math.max(0, (this.#logs.lossOf(log)?.formerEndOffset ?? 0) - log.logEndOffset)
+  }
+
+  #log(phrase: string, { topicName, partition, log }: Partition, loss: Loss): void {
+    this.#context.logEvent(loss.isOfUnsyncedTail ? 'warn' : 'error', phrase, {
+      topic: topicName,
+      partition,
+      directory: log.directory,
+      logEndOffset: log.logEndOffset,
+      formerEndOffset: loss.formerEndOffset,
+    })
+  }
+}
+
+/** Describes a log that could not be opened, as DescribeLogDirs does. */
+export function describeDamaged({ topicId, topicName, partition, ...log }: DamagedLog) {
+  const { files, gaps, logEndOffset } = log.remains
+  return {
+    topicId,
+    topicName,
+    partition,
+    sizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    offsetLag: Math.max(1, gaps.offsetCount + log.formerEndOffset - logEndOffset),
+  }
+}

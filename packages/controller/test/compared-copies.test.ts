@@ -1,0 +1,140 @@
+import type { ReplicaReport } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { TestCluster } from './harness.ts'
+
+const partitions = [{ topic: 'orders', partition: 0 }]
+const electUncleanly = async (cluster: TestCluster) =>
+  (await cluster.ask('electLeaders', { kind: 'unclean', partitions })).partitions[0]?.errorCode
+
+/** A copy of 100 offsets that lacks ten from offset 40 on. */
+const holed = (needsUncleanElection: boolean): Partial<ReplicaReport> => ({
+  isDamaged: true,
+  gaps: { firstOffset: 40, offsetCount: 10, needsUncleanElection },
+})
+
+/** Broker 1 is the last in sync, and comes back in doubt. Each report stands for a broker that starts. */
+async function afterReports(
+  count: number,
+  ...reports: Partial<ReplicaReport>[]
+): Promise<TestCluster> {
+  const ids = [1, 2, 3].slice(0, count)
+  const cluster = await TestCluster.withOrders(ids)
+  cluster.kill(...ids.toReversed())
+  for (const at of reports.keys()) await cluster.start(at + 1)
+  for (const [at, report] of reports.entries()) await cluster.report(at + 1, report)
+  return cluster
+}
+
+test('a broker that names its losses stays in sync in its other partitions', async () => {
+  const cluster = await TestCluster.withOrders([1, 2])
+  for (const name of ['payments', 'whole']) await cluster.topic(name, [[1, 2]])
+  cluster.kill(2, 1)
+  const topicId = cluster.image.topicsByName.get('orders')?.id ?? null
+  const lost = [
+    { topic: 'orders', topicId, partition: 0 },
+    { topic: 'payments', topicId: null, partition: 0 },
+    { topic: 'whole', topicId: 'ofAnEarlierTopicAAAAAA', partition: 0 },
+  ]
+  await cluster.start(1, { losses: { brokerEpoch: cluster.epoch(1), partitions: lost } })
+  expect(['orders', 'payments', 'whole'].map(name => cluster.describe(name))).toEqual([
+    '-1/1 last 1',
+    '-1/1 last 1',
+    '1/1',
+  ])
+})
+
+test('losses that are named for an older incarnation leave every partition in doubt', async () => {
+  const cluster = await TestCluster.withOrders([1, 2])
+  cluster.kill(2, 1)
+  await cluster.start(1, { losses: { brokerEpoch: cluster.epoch(1) - 1, partitions: [] } })
+  expect(cluster.describe('orders')).toBe('-1/1 last 1')
+})
+
+test('a copy with less than it had waits for every replica, and the longest leads', async () => {
+  const cluster = await afterReports(
+    3,
+    { logEndOffset: 50, formerEndOffset: 100 },
+    { logEndOffset: 40 },
+  )
+  expect(cluster.describe('orders')).toBe('-1/1 last 1')
+  await cluster.start(3)
+  await cluster.report(3, { logEndOffset: 90 })
+  expect(cluster.describe('orders')).toBe('3/3 last 1')
+})
+
+test('the only copy leads with less than it had', async () => {
+  const cluster = await afterReports(1, { latestEpoch: -1, logEndOffset: 0, formerEndOffset: 100 })
+  expect(cluster.describe('orders')).toBe('1/1')
+})
+
+test('a whole copy that reaches as far as a damaged one leads by itself', async () => {
+  expect((await afterReports(2, holed(true), {})).describe('orders')).toBe('2/2 last 1')
+})
+
+test('a copy with a hole in unsynced bytes leads by itself if no other copy reaches the hole', async () => {
+  expect((await afterReports(1, holed(false))).describe('orders')).toBe('1/1')
+  expect((await afterReports(2, holed(false))).describe('orders')).toBe('-1/1 last 1')
+  expect((await afterReports(2, holed(false), { logEndOffset: 40 })).describe('orders')).toBe('1/1')
+  expect((await afterReports(2, holed(false), { logEndOffset: 41 })).describe('orders')).toBe(
+    '-1/1 last 1',
+  )
+})
+
+test('other damage waits for an unclean election, which takes the copy of which most is left', async () => {
+  for (const [logEndOffset, leader] of [
+    [0, 1],
+    [89, 1],
+    [90, 2],
+  ] as const) {
+    const cluster = await afterReports(2, holed(true), { logEndOffset })
+    expect(cluster.describe('orders')).toBe('-1/1 last 1')
+    await electUncleanly(cluster)
+    expect(cluster.describe('orders')).toBe(`${leader}/${leader} recovering`)
+  }
+})
+
+test('an unclean election begins a new epoch for a leader that is damaged and alone', async () => {
+  const cluster = await TestCluster.withOrders([1])
+  expect(await electUncleanly(cluster)).toBe(errorCodes.ELECTION_NOT_NEEDED)
+  const { leaderEpoch } = cluster.partition('orders', 0)
+  const topicId = cluster.image.topicsByName.get('orders')?.id ?? ''
+  const copy = {
+    topicId,
+    partition: 0,
+    leaderEpoch,
+    logEndOffset: 100,
+    ...holed(true),
+  } as ReplicaReport
+  await cluster.ask('reportReplicas', {
+    brokerId: 1,
+    brokerEpoch: cluster.epoch(1),
+    partitions: [copy],
+  })
+  await cluster.ask('electLeaders', { kind: 'unclean', partitions: null })
+  expect(cluster.partition('orders', 0)).toMatchObject({
+    leader: 1,
+    leaderEpoch: leaderEpoch + 1,
+    recovering: true,
+  })
+  expect(await electUncleanly(cluster)).toBe(errorCodes.ELECTION_NOT_NEEDED)
+})
+
+test.each([
+  [
+    'lacks what another copy knows to be committed does not lead',
+    { logEndOffset: 60 },
+    '2/2 last 1',
+  ],
+  ['has what another copy knows to be committed leads', { logEndOffset: 80 }, '1/1'],
+  ['has a later epoch than a longer copy leads', { logEndOffset: 60, latestEpoch: 1 }, '1/1'],
+])('a replica in sync that %s', async (_, own, expected) => {
+  const cluster = await TestCluster.withOrders([1, 2])
+  cluster.kill(2, 1)
+  await cluster.start(2)
+  await cluster.report(2, { highWatermark: 80 })
+  await cluster.start(1, { previousBrokerEpoch: cluster.epoch(1) })
+  expect(cluster.describe('orders')).toBe('-1/1')
+  for (let round = 0; round < 2; round++) await cluster.report(1, own)
+  expect(cluster.describe('orders')).toBe(expected)
+})

@@ -1,0 +1,65 @@
+import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
+import { bytesOf, textOf } from './checkpoints.ts'
+import type { LogContext } from './context.ts'
+import * as names from './file-names.ts'
+import type { FormerLife } from './former-life.ts'
+
+/** The directory of a log, as a start finds it. */
+export interface FoundLog {
+  readonly topicName: string
+  readonly partition: number
+  /** This is null if neither `partition.metadata` nor the inventory tells. */
+  readonly topicId: TopicId | null
+  readonly isAlias: boolean
+}
+
+/**
+ * Says which log an entry of the data directory holds; null if it is no directory of a log. If records have lost their
+ * `partition.metadata`, the file is written anew from the inventory.
+ */
+export function identify(context: LogContext, name: string, former: FormerLife): FoundLog | null {
+  const { disk } = context
+  const alias = names.parseAliasDirectoryName(name)
+  const parsed = alias ?? names.parsePartitionDirectoryName(name)
+  if (parsed === null) return null
+  const directory = `${context.directory}/${name}`
+  const path = `${directory}/${names.metadataFileName}`
+  const text = disk.exists(path) ? textOf(disk.readFile(path)) : ''
+  const isAlias = alias !== null
+  const topicName = (isAlias ? names.topicNameInMetadata(text) : null) ?? parsed.topicName
+  const log = { topicName, partition: parsed.partition, isAlias }
+  const isOwn = (topicId: TopicId | null): topicId is TopicId =>
+    topicId !== null && (!isAlias || names.aliasDirectoryName({ ...log, topicId }) === name)
+  const stored = names.parsePartitionMetadata(text)
+  if (isOwn(stored)) return { ...log, topicId: stored }
+  if (isFile(disk, directory)) return null
+  const topicId = former.topicIdOf(log)
+  if (!isOwn(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
+  disk.replaceFile(
+    path,
+    bytesOf(names.formatPartitionMetadata(topicId, isAlias ? topicName : null)),
+  )
+  context.logEvent('warn', 'missing topic id restored', { path, topicId })
+  return { ...log, topicId }
+}
+
+export function hasRecords(disk: ServingDisk, directory: string): boolean {
+  return disk.list(directory).some(name => {
+    if (!name.endsWith('.log')) return false
+    const file = disk.open(`${directory}/${name}`)
+    const { sizeBytes } = file
+    file.close()
+    return sizeBytes > 0
+  })
+}
+
+/** The Disk port has no call that tells this, but it fails to open anything else than a file. */
+function isFile(disk: ServingDisk, path: string): boolean {
+  try {
+    disk.open(path).close()
+    return true
+  } catch (error) {
+    if (error instanceof ClusterError) return false
+    throw error
+  }
+}

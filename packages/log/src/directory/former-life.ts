@@ -1,0 +1,115 @@
+import {
+  type BrokerEpoch,
+  noEpoch,
+  type Offset,
+  type ServingDisk,
+  type TopicId,
+} from '@trimaran/common'
+import type { LogCheckpoints } from '../recovery/recovery.ts'
+import { type Farewell, parseCleanShutdown } from './checkpoints.ts'
+import type { LogIdentity } from './context.ts'
+import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
+import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
+import { keyOf, type ListedLog, type ListedName, parseInventory } from './inventory-file.ts'
+import { readLife } from './life-marker.ts'
+
+const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
+  `${topicName} ${partition}`
+
+/**
+ * What the last process has recorded of its logs. A start takes one log after the other from it, and what is left at
+ * the end is missing.
+ *
+ * The inventory is complete if it has the broker epoch of the marker of a clean stop, or of the life marker. Otherwise
+ * the machine has stopped, an earlier release has run, or files have come from a backup, and the checkpoints count too.
+ */
+export class FormerLife {
+  readonly wasCleanShutdown: boolean
+  /** The broker epoch of the last process, if all that it wrote was there when it ended; −1 otherwise. */
+  readonly brokerEpoch: BrokerEpoch
+  readonly isInventoryComplete: boolean
+  readonly #checkpoints: DirectoryCheckpoints
+  readonly #listed: Map<string, ListedLog>
+  readonly #idsByName = new Map<string, TopicId | null>()
+  readonly #takenNames = new Set<string>()
+
+  /** Removes the marker of a clean stop durably, so that a crash from here on counts as an unclean stop. */
+  constructor(disk: ServingDisk, directory: string, checkpoints: DirectoryCheckpoints) {
+    const marker = takeMarker(disk, directory)
+    const farewell = marker ?? readLife(disk, directory)
+    const path = `${directory}/${inventoryFileName}`
+    // An earlier release leaves the inventory of a later one as it is.
+    const isKept = farewell?.hasInventory !== false
+    const { stamp, logs } = parseInventory(
+      isKept && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
+    )
+    this.wasCleanShutdown = marker !== null
+    this.isInventoryComplete =
+      stamp !== null &&
+      stamp.brokerEpoch === farewell?.brokerEpoch &&
+      (stamp.isClosed || marker === null)
+    const isTrusted = farewell !== null && (this.isInventoryComplete || !isKept)
+    this.brokerEpoch = isTrusted ? farewell.brokerEpoch : noEpoch
+    this.#checkpoints = checkpoints
+    this.#listed = logs
+    for (const log of logs.values()) this.#idsByName.set(nameOf(log), log.topicId)
+  }
+
+  /** Returns the topic id that the directory of this name had; null if that is not known. */
+  topicIdOf(log: Omit<ListedName, 'topicId'>): TopicId | null {
+    return this.#idsByName.get(nameOf(log)) ?? null
+  }
+
+  /** Returns what is recorded of a log whose directory is there. */
+  take(log: LogIdentity): LogCheckpoints {
+    const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
+    this.#takenNames.add(nameOf(log))
+    const offsets = this.#checkpoints.offsetsOf(log)
+    const isExact = this.wasCleanShutdown && this.isInventoryComplete
+    return {
+      ...offsets,
+      logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
+      formerEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
+      isClean: this.wasCleanShutdown,
+      isAllWritten: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
+    }
+  }
+
+  /** Returns the logs that had records and were not taken. */
+  *missing(): Generator<ListedLog> {
+    for (const log of this.#listed.values()) {
+      const isNameFree = !this.#takenNames.has(nameOf(log))
+      const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
+      if (endOffset > 0) yield { ...log, endOffset }
+    }
+    for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
+      if (this.#takenNames.has(nameOf(log)) || this.#idsByName.has(nameOf(log))) continue
+      // The recovery point of a deleted topic stays for a minute, in which a new topic may have taken the name.
+      const { highWatermark } = this.#checkpoints.offsetsOf(log)
+      const endOffset = this.wasCleanShutdown ? this.#checkpointedEnd(log) : highWatermark
+      if (endOffset > 0) yield { ...log, topicId: null, startOffset: 0, endOffset }
+    }
+  }
+
+  #checkpointedEnd(log: Omit<ListedName, 'topicId'>): Offset {
+    if (this.isInventoryComplete) return 0
+    const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
+    return Math.max(highWatermark, recoveryPoint)
+  }
+
+  #remove({ topicId, topicName, partition }: ListedName): ListedLog | undefined {
+    const key = keyOf({ topicId, topicName, partition })
+    const listed = this.#listed.get(key)
+    this.#listed.delete(key)
+    return listed
+  }
+}
+
+function takeMarker(disk: ServingDisk, directory: string): Farewell | null {
+  const path = `${directory}/${cleanShutdownFileName}`
+  if (!disk.exists(path)) return null
+  const farewell = parseCleanShutdown(disk.readFile(path))
+  disk.removeFile(path)
+  disk.queueDirectorySync(directory)
+  return farewell
+}

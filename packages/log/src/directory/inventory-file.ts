@@ -1,0 +1,80 @@
+import type { BrokerEpoch, Offset, TopicId } from '@trimaran/common'
+import { crc32c } from '@trimaran/protocol'
+import { bytesOf, textOf } from './checkpoints.ts'
+
+/**
+ * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an earlier one.
+ *
+ *     open BROKER_EPOCH | closed BROKER_EPOCH
+ *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET
+ *     gone TOPIC_ID PARTITION TOPIC
+ */
+
+export interface ListedName {
+  /** This is null if only a checkpoint tells of the log. */
+  readonly topicId: TopicId | null
+  readonly topicName: string
+  readonly partition: number
+}
+
+export interface ListedLog extends ListedName {
+  readonly startOffset: Offset
+  readonly endOffset: Offset
+}
+
+/** Says which incarnation of the broker has written the inventory, and whether it has stopped cleanly. */
+export interface Stamp {
+  readonly brokerEpoch: BrokerEpoch
+  readonly isClosed: boolean
+}
+
+export interface InventoryContent {
+  /** This is null if the file is missing, or has a block that is damaged. */
+  readonly stamp: Stamp | null
+  readonly logs: Map<string, ListedLog>
+}
+
+export const keyOf = ({ topicId, topicName, partition }: ListedName): string =>
+  `${topicId ?? '?'} ${partition} ${topicName}`
+
+export const stampLine = ({ brokerEpoch, isClosed }: Stamp): string =>
+  `${isClosed ? 'closed' : 'open'} ${brokerEpoch}`
+export const logLine = (log: ListedLog): string =>
+  `log ${keyOf(log)} ${log.startOffset} ${log.endOffset}`
+export const goneLine = (log: ListedName): string => `gone ${keyOf(log)}`
+
+const lastLineOf = (body: string): string => `= ${crc32c(bytesOf(body))}`
+
+export function formatBlock(lines: readonly string[]): Uint8Array {
+  const body = lines.join('\n')
+  return bytesOf(`${body}\n${lastLineOf(body)}\n`)
+}
+
+/** Reads the blocks up to the first one that is damaged. */
+export function parseInventory(bytes: Uint8Array): InventoryContent {
+  const logs = new Map<string, ListedLog>()
+  let stamp: Stamp | null = null
+  let block: string[] = []
+  for (const line of textOf(bytes).trimEnd().split('\n')) {
+    if (!line.startsWith('= ')) {
+      block.push(line)
+      continue
+    }
+    if (line !== lastLineOf(block.join('\n'))) return { stamp: null, logs }
+    for (const each of block) stamp = applyLine(each, logs) ?? stamp
+    block = []
+  }
+  return { stamp: block.length === 0 ? stamp : null, logs }
+}
+
+/** Returns the stamp if the line is one. A line of an unknown kind is skipped. */
+function applyLine(line: string, logs: Map<string, ListedLog>): Stamp | null {
+  const [kind, first = '', partition, topicName = '', start, end] = line.split(' ')
+  if (kind === 'open' || kind === 'closed')
+    return { brokerEpoch: Number(first), isClosed: kind === 'closed' }
+  const name = { topicId: first === '?' ? null : first, topicName, partition: Number(partition) }
+  if (kind === 'gone') logs.delete(keyOf(name))
+  if (kind === 'log')
+    logs.set(keyOf(name), { ...name, startOffset: Number(start), endOffset: Number(end) })
+  return null
+}

@@ -1,0 +1,134 @@
+import { type BrokerEpoch, noEpoch, type Offset } from '@trimaran/common'
+import type { LogContext, LogIdentity, LogOwner } from './context.ts'
+import {
+  formatBlock,
+  goneLine,
+  keyOf,
+  type ListedLog,
+  type ListedName,
+  logLine,
+  type Stamp,
+  stampLine,
+} from './inventory-file.ts'
+
+/** The ends of logs that have grown are noted after this delay, in one write. */
+const noteDelayMinMs = 100
+/** A note takes some 2 µs per log. With many logs it waits longer, and so takes 2 % of the time at most. */
+const noteDelayPerLogMs = 0.1
+/** The file is written anew when it has this much more than four times its first size. */
+const slackBytes = 1024 * 1024
+
+/**
+ * Lists the logs that have a directory, and how far each has reached. The next start holds the files against it.
+ * Checkpoints cannot serve for that: they are up to a minute old, and know no topic ids.
+ *
+ * Notes are appended and not synced, so the list is complete after a kill, and may be behind after a loss of power. An
+ * end in it is one that the log's files have had. It falls only with a truncation, or when a loss is accepted.
+ */
+export class Inventory {
+  readonly #context: LogContext
+  readonly #path: string
+  readonly #logs = new Map<string, ListedLog>()
+  readonly #grown = new Set<LogOwner>()
+  #stamp: Stamp = { brokerEpoch: noEpoch, isClosed: false }
+  /** This is null until this process has written the file. */
+  #sizeBytes: number | null = null
+  #sizeBytesMax = 0
+  #noteDelayMs = noteDelayMinMs
+
+  constructor(context: LogContext, path: string) {
+    this.#context = context
+    this.#path = path
+  }
+
+  /** Replaces the list, durably. */
+  replace(stamp: Stamp, logs: Iterable<ListedLog>): void {
+    this.#stamp = stamp
+    this.#grown.clear()
+    this.#logs.clear()
+    for (const log of logs) this.#logs.set(keyOf(log), log)
+    this.#rewrite()
+  }
+
+  beginLife(brokerEpoch: BrokerEpoch): void {
+    this.#stamp = { brokerEpoch, isClosed: false }
+    this.#append([stampLine(this.#stamp)])
+  }
+
+  /** Notes that the log has reached `endOffset`, unless more is noted. */
+  raise(log: LogIdentity, endOffset: Offset): void {
+    const line = this.#raised(log, endOffset)
+    if (line !== null) this.#append([line])
+  }
+
+  #raised({ topicId, topicName, partition }: LogIdentity, endOffset: Offset): string | null {
+    const listed = { topicId, topicName, partition, startOffset: 0, endOffset }
+    const key = keyOf(listed)
+    if (endOffset <= (this.#logs.get(key)?.endOffset ?? 0)) return null
+    this.#logs.set(key, listed)
+    return logLine(listed)
+  }
+
+  /** Notes that the log ends at `endOffset` on purpose. The note is durable before later changes of this file. */
+  lower(log: LogIdentity, endOffset: Offset): void {
+    const listed = this.#logs.get(keyOf(log))
+    if (listed === undefined || listed.endOffset <= endOffset) return
+    const lowered = { ...listed, endOffset }
+    this.#logs.set(keyOf(log), lowered)
+    this.#append([logLine(lowered)], { isSynced: true })
+  }
+
+  remove(log: ListedName): void {
+    if (this.#logs.delete(keyOf(log))) this.#append([goneLine(log)])
+  }
+
+  /** Every append calls this, so it does next to nothing. */
+  grew(log: LogOwner): void {
+    if (this.#grown.size === 0) this.#noteLater()
+    this.#grown.add(log)
+  }
+
+  #noteLater(): void {
+    this.#context.later(this.#noteDelayMs, () => {
+      if (this.#context.failed !== null) return
+      try {
+        this.#noteEnds()
+      } catch (error) {
+        this.#context.fail(error, this.#path)
+      }
+    })
+  }
+
+  #noteEnds(): void {
+    this.#noteDelayMs = Math.max(noteDelayMinMs, this.#grown.size * noteDelayPerLogMs)
+    const lines: string[] = []
+    for (const log of this.#grown) {
+      const line = log.isClosed ? null : this.#raised(log, log.writtenEndOffset)
+      if (line !== null) lines.push(line)
+      if (log.isClosed || log.writtenEndOffset >= log.logEndOffset) this.#grown.delete(log)
+    }
+    if (lines.length > 0) this.#append(lines)
+    if (this.#grown.size > 0) this.#noteLater()
+  }
+
+  #append(lines: readonly string[], { isSynced = false } = {}): void {
+    const sizeBytes = this.#sizeBytes
+    if (sizeBytes === null || sizeBytes > this.#sizeBytesMax) return this.#rewrite()
+    const block = formatBlock(lines)
+    const file = this.#context.disk.open(this.#path, { sizeBytes })
+    try {
+      file.append([block])
+      if (isSynced) file.queueSync()
+    } finally {
+      file.close()
+    }
+    this.#sizeBytes = sizeBytes + block.length
+  }
+
+  #rewrite(): void {
+    const block = formatBlock([stampLine(this.#stamp), ...Array.from(this.#logs.values(), logLine)])
+    this.#context.disk.replaceFile(this.#path, block)
+    this.#sizeBytes = block.length
+    this.#sizeBytesMax = 4 * block.length + slackBytes
+  }
+}

@@ -1,0 +1,70 @@
+import type { Offset, ServingFile } from '@trimaran/common'
+import { segmentFilePath } from '../directory/file-names.ts'
+import { fromDisk, type ReadableFile, readBytes, type Reading } from '../segment/reading.ts'
+import type { Segments } from '../segment/segments.ts'
+import { formatStrayNote, type StrayNote, strayNoteFileName } from '../set-aside/stray-note.ts'
+
+const chunkBytes = 1024 * 1024
+
+/** Bytes of a file, and the offset at which they stood in the log. */
+export interface Piece {
+  readonly file: ReadableFile
+  readonly from: number
+  readonly to: number
+  readonly offset: Offset
+}
+
+/** Appends a piece to `target`. A file that has shrunk behind the node's back gives what it has. */
+export function* copyPiece(
+  { file, from, to }: Omit<Piece, 'offset'>,
+  target: Pick<ServingFile, 'append' | 'written'>,
+): Reading<void> {
+  for (let at = from; at < to; at += chunkBytes) {
+    target.append([yield* readBytes(file, at, Math.min(chunkBytes, to - at))])
+    // On a slow disk the copies would otherwise pile up in memory.
+    yield* fromDisk({
+      now: () => undefined,
+      later: async () => (await target.written) ?? undefined,
+    })
+  }
+}
+
+/**
+ * Copies bytes that are about to be cut into a new folder `…-stray`, and returns its path. The folder is durable before
+ * any later change of the log.
+ */
+export function* keepAside(
+  { context, log, directory }: Segments,
+  pieces: readonly Piece[],
+  terms: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
+): Reading<string> {
+  const { disk, strays, clock } = context
+  const path = strays.newPath(log)
+  const note = {
+    ...terms,
+    topic: log.topicName,
+    topicId: log.topicId,
+    partition: log.partition,
+    setAsideAtMs: clock.wallMs(),
+    firstOffset: pieces[0]?.offset ?? null,
+    highWatermark: null,
+    cutToOffset: null,
+    restoredAtMs: null,
+  }
+  disk.makeDirectory(path)
+  disk.replaceFile(`${path}/${strayNoteFileName}`, formatStrayNote(note))
+  for (const piece of pieces) {
+    const copy = disk.open(segmentFilePath(path, piece.offset, 'log'), { create: true })
+    try {
+      yield* copyPiece(piece, copy)
+      copy.queueSync()
+    } finally {
+      copy.close()
+    }
+  }
+  disk.queueDirectorySync(path)
+  disk.queueDirectorySync(context.directory)
+  disk.inOrder(directory)
+  strays.add(path, note)
+  return path
+}

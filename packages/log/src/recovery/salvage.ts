@@ -1,0 +1,212 @@
+import { type LeaderEpoch, must, type Offset } from '@trimaran/common'
+import { readBatchHeader } from '@trimaran/protocol'
+import { closingBatch } from '../compaction/compaction-filter.ts'
+import type { LogContext, LogOwner, NewLog } from '../directory/context.ts'
+import { cleanedSuffix, segmentFilePath } from '../directory/file-names.ts'
+import { LeaderEpochs } from '../leader-epochs.ts'
+import { type LogState, logStateOf } from '../log-state.ts'
+import type { ProducerStates } from '../producers/producer-state.ts'
+import { applyScanned } from '../producers/replay.ts'
+import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
+import { openCutTo } from '../segment/file-pool.ts'
+import type { Reading } from '../segment/reading.ts'
+import { Segment } from '../segment/segment.ts'
+import { Segments } from '../segment/segments.ts'
+import { copyPiece, keepAside } from './cut-bytes.ts'
+import type { Remains, SegmentFile } from './survey.ts'
+import { type BadBytes, scanWhole } from './whole-batches.ts'
+
+/** A salvage logs this many of its gaps. */
+const loggedGapsMax = 20
+
+/** What the batches that were read so far add up to. */
+interface Replayed {
+  readonly epochs: LeaderEpochs
+  readonly producers: ProducerStates
+  nextOffset: Offset
+}
+
+/**
+ * Makes a damaged log whole by giving up what cannot be read. It reads every batch, off the event loop, and trusts no
+ * cache. A segment with damage is replaced by a copy of its whole batches, and its other bytes are kept aside. Offsets
+ * stay, so the log then looks as if compaction had removed the records.
+ *
+ * Each segment is replaced by one rename. After a crash the next start finds the damage that is left.
+ */
+export class Salvage {
+  readonly #segments: Segments
+  readonly #remains: Remains
+  readonly #maxEpoch: LeaderEpoch
+  readonly #gaps: string[] = []
+  #isCancelled = false
+
+  /** `maxEpoch` is the partition's leader epoch. No batch can have a later one. */
+  constructor(context: LogContext, log: NewLog, remains: Remains, maxEpoch: LeaderEpoch) {
+    const isCancelled = (): boolean => this.#isCancelled
+    this.#segments = new Segments(context, {
+      ...log,
+      get isClosed() {
+        return isCancelled()
+      },
+      recoveryPoint: 0,
+      firstDirtyOffset: 0,
+      logEndOffset: 0,
+      writtenEndOffset: 0,
+      roll: () => {},
+    })
+    this.#remains = remains
+    this.#maxEpoch = maxEpoch
+  }
+
+  /**
+   * Resolves to a function that opens the log without a read.
+   * @throws ClusterError STOPPING if it was cancelled, DISK_FULL or DISK_FAILED
+   */
+  async run(): Promise<(log: LogOwner) => LogState> {
+    try {
+      return await this.#segments.readAsync(() => this.#salvage())
+    } finally {
+      this.#segments.close()
+    }
+  }
+
+  /** No file changes after this call. */
+  cancel(): void {
+    this.#isCancelled = true
+    this.#segments.close()
+  }
+
+  *#salvage(): Reading<(log: LogOwner) => LogState> {
+    const segments = this.#segments
+    const { context, directory } = segments
+    for (const { baseOffset, sizeBytes } of this.#remains.files)
+      segments.adopt(baseOffset, sizeBytes)
+    const { baseOffset } = segments.first
+    this.#noteGap(this.#remains.logStartOffset, baseOffset)
+    const replayed = {
+      epochs: new LeaderEpochs([], true),
+      producers: yield* segments.producersAt(baseOffset),
+      nextOffset: baseOffset,
+    }
+    const files: SegmentFile[] = []
+    let last: Segment | null = null
+    for (const [number, source] of segments.all.entries()) {
+      const endOffset = segments.endOffset(number, Infinity)
+      const { scanned, sizeBytes } = yield* this.#mend(source, endOffset, replayed)
+      files.push({ baseOffset: source.baseOffset, sizeBytes })
+      last = scanned
+      if (endOffset === Infinity) break
+      const vouched = { summary: { ...segments.settle(scanned), sizeBytes }, epochsCrc: null }
+      writeSnapshot(context.disk, { directory, offset: endOffset }, replayed.producers, vouched)
+    }
+    const bases = new Set(files.map(file => file.baseOffset))
+    removeSnapshots(context.disk, directory, offset => !bases.has(offset))
+    context.logEvent('error', 'log goes on without its damaged records', {
+      directory,
+      lostOffsets: this.#gaps.slice(0, loggedGapsMax).join(', '),
+      gapCount: this.#gaps.length,
+      logEndOffset: replayed.nextOffset,
+    })
+    return log => this.#open(log, files, must(last, 'a log has a segment'), replayed)
+  }
+
+  /** Returns the indexes and the size that the segment has without its damage. */
+  *#mend(
+    source: Segment,
+    endOffset: Offset,
+    replayed: Replayed,
+  ): Reading<{ scanned: Segment; sizeBytes: number }> {
+    const segments = this.#segments
+    const { epochs, producers } = replayed
+    const { baseOffset, file } = source
+    const { indexIntervalBytes } = segments.log.config
+    const scanned = new Segment(baseOffset, file, segments, source.openedAtWallMs)
+    scanned.isDetached = true
+    const indexes = segments.reset(scanned)
+    const bounds = { baseOffset, endOffset, minEpoch: epochs.latestEpoch, maxEpoch: this.#maxEpoch }
+    const { bad } = yield* scanWhole(file, bounds, batch => {
+      const { header } = batch
+      if (header.partitionLeaderEpoch >= 0)
+        epochs.assign(header.partitionLeaderEpoch, replayed.nextOffset)
+      scanned.note(header, indexIntervalBytes)
+      applyScanned(producers, batch, indexes)
+      replayed.nextOffset = header.lastOffset + 1
+    })
+    for (const { offset, nextOffset } of bad) this.#noteGap(offset, nextOffset ?? offset)
+    let closing: Uint8Array | null = null
+    if (replayed.nextOffset < endOffset && endOffset < Infinity) {
+      this.#noteGap(replayed.nextOffset, endOffset)
+      const epoch = Math.max(0, epochs.latestEpoch)
+      closing = closingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
+      epochs.assign(epoch, replayed.nextOffset)
+      scanned.note(readBatchHeader(closing, 0), indexIntervalBytes)
+      replayed.nextOffset = endOffset
+    }
+    const isWhole = bad.length === 0 && closing === null
+    const sizeBytes = isWhole ? file.sizeBytes : yield* this.#replace(source, bad, closing)
+    file.rest()
+    return { scanned, sizeBytes }
+  }
+
+  /** Returns the size of the new file. */
+  *#replace(
+    source: Segment,
+    bad: readonly BadBytes[],
+    closing: Uint8Array | null,
+  ): Reading<number> {
+    const segments = this.#segments
+    const { context, directory } = segments
+    const { file } = source
+    const badBytes = bad.reduce((sum, { from, to }) => sum + to - from, 0)
+    if (badBytes > 0) {
+      const terms = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const
+      yield* keepAside(
+        segments,
+        bad.map(each => ({ ...each, file })),
+        terms,
+      )
+    }
+    const path = segmentFilePath(directory, source.baseOffset, 'log')
+    const copy = openCutTo(context.disk, `${path}${cleanedSuffix}`, 0)
+    try {
+      let from = 0
+      for (const skipped of bad) {
+        yield* copyPiece({ file, from, to: skipped.from }, copy)
+        from = skipped.to
+      }
+      yield* copyPiece({ file, from, to: file.sizeBytes }, copy)
+      if (closing !== null) copy.append([closing])
+      copy.queueSync()
+    } finally {
+      copy.close()
+    }
+    file.rest()
+    context.disk.rename(`${path}${cleanedSuffix}`, path)
+    context.disk.queueDirectorySync(directory)
+    return file.sizeBytes - badBytes + (closing?.length ?? 0)
+  }
+
+  #noteGap(from: Offset, to: Offset): void {
+    if (from < to) this.#gaps.push(`${from} to ${to - 1}`)
+  }
+
+  #open(log: LogOwner, files: readonly SegmentFile[], last: Segment, replayed: Replayed): LogState {
+    const segments = new Segments(this.#segments.context, log)
+    for (const { baseOffset, sizeBytes } of files) segments.adopt(baseOffset, sizeBytes)
+    segments.startMarker.find()
+    segments.markStart()
+    segments.active.adoptNotes(last)
+    segments.indexesOf(segments.active)
+    const { epochs, producers, nextOffset: logEndOffset } = replayed
+    const startOffset = Math.max(this.#remains.logStartOffset, segments.first.baseOffset)
+    const logStartOffset = Math.min(startOffset, logEndOffset)
+    epochs.truncateFromStart(logStartOffset)
+    const offsets = { logStartOffset, logEndOffset, firstDirtyOffset: 0 }
+    const state = logStateOf(
+      { segments, epochs, producers, ...offsets, recovery: null },
+      { recoveryPoint: 0, isNew: true },
+    )
+    state.flusher.writeEpochs()
+    return state
+  }
+}

@@ -1,0 +1,63 @@
+import type { LeaderEpoch, Offset } from '@trimaran/common'
+import {
+  findBatchAfter,
+  scanBatches,
+  type ScannedBatch,
+  type ScanRange,
+} from '../segment/batch-scan.ts'
+import type { ReadableFile, Reading } from '../segment/reading.ts'
+
+/** Bytes of a segment file that are no batch of the log. */
+export interface BadBytes {
+  readonly from: number
+  readonly to: number
+  /** The offset that the batch at `from` should have. */
+  readonly offset: Offset
+  /** The offset of the batch at `to`; null at the file's end. */
+  readonly nextOffset: Offset | null
+}
+
+/** Checksums cover neither the offset nor the epoch of a batch, so a batch counts only within these bounds. */
+export interface BatchBounds {
+  readonly baseOffset: Offset
+  readonly endOffset: Offset
+  readonly minEpoch: LeaderEpoch
+  readonly maxEpoch: LeaderEpoch
+}
+
+export interface WholeBatches {
+  readonly nextOffset: Offset
+  readonly latestEpoch: LeaderEpoch
+  readonly bad: readonly BadBytes[]
+}
+
+/** Visits the batches of a segment file that are whole, before and after any damage. */
+export function* scanWhole(
+  file: ReadableFile & { readonly sizeBytes: number },
+  bounds: BatchBounds,
+  visit: (batch: ScannedBatch) => void = () => {},
+): Reading<WholeBatches> {
+  const to = file.sizeBytes
+  const bad: BadBytes[] = []
+  let { baseOffset: nextOffset, minEpoch: latestEpoch } = bounds
+  let goodEnd = 0
+  const take = (batch: ScannedBatch): boolean => {
+    const { baseOffset, lastOffset, partitionLeaderEpoch: epoch, sizeBytes } = batch.header
+    const isInEpochs = epoch < 0 || (epoch >= latestEpoch && epoch <= bounds.maxEpoch)
+    if (!isInEpochs || lastOffset >= bounds.endOffset) return false
+    if (batch.position > goodEnd)
+      bad.push({ from: goodEnd, to: batch.position, offset: nextOffset, nextOffset: baseOffset })
+    visit(batch)
+    nextOffset = lastOffset + 1
+    latestEpoch = Math.max(latestEpoch, epoch)
+    goodEnd = batch.position + sizeBytes
+    return true
+  }
+  for (let from: number | null = 0; from !== null && from < to;) {
+    const range: ScanRange = { from, to, minOffset: nextOffset, verify: true }
+    const { position } = yield* scanBatches(file, range, take)
+    from = yield* findBatchAfter(file, { from: position, to, minOffset: nextOffset })
+  }
+  if (goodEnd < to) bad.push({ from: goodEnd, to, offset: nextOffset, nextOffset: null })
+  return { nextOffset, latestEpoch, bad }
+}

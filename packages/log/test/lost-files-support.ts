@@ -1,0 +1,45 @@
+import { settled } from '@trimaran/common/testing/sim-clock'
+import { Bench } from './support.ts'
+
+export const brokerEpoch = 7
+
+/** Makes a registered broker's log with segments at 0, 5, 10 and 15, each of five batches of 100 bytes. */
+export async function fourSegments(bench = new Bench()): Promise<Bench> {
+  bench.directory.beginLife(brokerEpoch)
+  for (let number = 0; number < 4; number++) {
+    bench.log.roll()
+    for (let at = 0; at < 5; at++) bench.append({ valueBytes: 32 }, number)
+  }
+  await settled()
+  bench.clock.advance(100)
+  return bench
+}
+
+/** The ways in which a process ends. None but the first has written a checkpoint since the last append. */
+export const stops = {
+  'a clean stop': async (bench: Bench) => {
+    await bench.directory.close({ brokerEpoch })
+    bench.disk.crash('process')
+  },
+  'kill -9': async (bench: Bench) => bench.disk.crash('process'),
+}
+
+export function remove(bench: Bench, pattern: RegExp, directory = bench.logDirectory): void {
+  for (const name of bench.disk.list(directory))
+    if (pattern.test(name)) bench.disk.removeFile(`${directory}/${name}`)
+}
+
+export const shorten = (bench: Bench, baseOffset: number, sizeBytes: number): void =>
+  bench.disk.damage(bench.path(baseOffset), content => content.subarray(0, sizeBytes))
+
+export const zero = (bench: Bench, baseOffset: number, from: number, to: number): void =>
+  bench.disk.damage(bench.path(baseOffset), content => content.fill(0, from, to))
+
+/** What a start has found: the broker epoch that it claims, and the logs that lack something. */
+export const findings = ({ directory }: Bench) => ({
+  previousBrokerEpoch: directory.previousBrokerEpoch,
+  losses: [...directory.losses()].map(loss => `${loss.logEndOffset} of ${loss.formerEndOffset}`),
+  gaps: [...directory.damaged()].map(
+    ({ remains: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
+  ),
+})

@@ -1,0 +1,274 @@
+import { Prng } from '@trimaran/common'
+import { settled } from '@trimaran/common/testing/sim-clock'
+import { encodeBatch } from '@trimaran/protocol'
+import { describe, expect, test } from 'vitest'
+import type { SimDisk } from '../src/testing/index.ts'
+import {
+  brokerEpoch,
+  findings,
+  fourSegments,
+  remove,
+  shorten,
+  stops,
+} from './lost-files-support.ts'
+import { Bench, crashAt, errorWith, topicId, topicName } from './support.ts'
+
+const whole = { previousBrokerEpoch: brokerEpoch, losses: [], gaps: [] }
+const short = (loss: string) => ({ previousBrokerEpoch: -1, losses: [loss], gaps: [] })
+const holed = (gap: string) => ({ previousBrokerEpoch: -1, losses: [], gaps: [gap] })
+const named = { brokerEpoch, partitions: [{ topic: topicName, topicId, partition: 0 }] }
+
+const harms: [string, (bench: Bench) => unknown, object][] = [
+  [
+    'a removed directory',
+    bench => bench.disk.removeDirectory(bench.logDirectory),
+    short('null of 20'),
+  ],
+  ['removed segments', bench => remove(bench, /\.log$/), short('0 of 20')],
+  ['an emptied directory', bench => remove(bench, /./), short('null of 20')],
+  ['a removed last segment', bench => remove(bench, /15\./), short('15 of 20')],
+  ['an emptied last segment', bench => shorten(bench, 15, 0), short('15 of 20')],
+  ['a shortened last segment', bench => shorten(bench, 15, 300), short('18 of 20')],
+  ['a removed first segment', bench => remove(bench, /^0{20}\./), holed('5 from 0')],
+  ['an emptied first segment', bench => shorten(bench, 0, 0), holed('5 from 0')],
+  ['a removed middle segment', bench => remove(bench, /05\./), holed('5 from 5')],
+  ['an emptied middle segment', bench => shorten(bench, 5, 0), holed('5 from 5')],
+  ['a shortened middle segment', bench => shorten(bench, 10, 250), holed('3 from 12')],
+  [
+    'an emptied segment without snapshots',
+    bench => [shorten(bench, 5, 0), remove(bench, /snapshot$/)],
+    holed('5 from 5'),
+  ],
+  [
+    'a directory that is removed with all checkpoints',
+    bench => [remove(bench, /checkpoint$/, 'data'), bench.disk.removeDirectory(bench.logDirectory)],
+    short('null of 20'),
+  ],
+]
+
+describe.each(Object.entries(stops))('after %s', (_, stop) => {
+  test.each(harms)('%s is noticed, also by the next start', async (_what, harm, expected) => {
+    const bench = await fourSegments()
+    await stop(bench)
+    await harm(bench)
+    bench.disk.writeBack()
+    bench.open()
+    expect(findings(bench)).toEqual(expected)
+    expect(bench.directory.namedLosses).toEqual(named)
+    bench.kill('process')
+    expect(findings(bench)).toEqual(expected)
+    await bench.restart('lose-all')
+    expect(findings(bench)).toEqual(expected)
+  })
+
+  test('lost checkpoints, indexes and snapshots raise no alarm', async () => {
+    const bench = await fourSegments()
+    await stop(bench)
+    remove(bench, /checkpoint$/, 'data')
+    remove(bench, /(index|snapshot|checkpoint)$/)
+    bench.open()
+    expect(findings(bench)).toEqual(whole)
+    expect(bench.readAll()).toHaveLength(2000)
+  })
+
+  test('a log gets its lost topic id back from the inventory', async () => {
+    const bench = await fourSegments()
+    await stop(bench)
+    bench.disk.damage(`${bench.logDirectory}/partition.metadata`, () => new Uint8Array())
+    bench.open()
+    expect(findings(bench)).toEqual(whole)
+    expect(bench.readAll()).toHaveLength(2000)
+  })
+
+  test('a directory from an older backup is noticed, though the checkpoints come back with it', async () => {
+    const bench = await fourSegments()
+    await bench.restart()
+    const backup = bench.disk.clone()
+    bench.append({}, 3)
+    bench.clock.advance(100)
+    await stop(bench)
+    remove(bench, /./)
+    copy(backup, bench.disk, bench.logDirectory, /./)
+    copy(backup, bench.disk, 'data', /checkpoint$/)
+    bench.open()
+    expect(findings(bench)).toEqual(short('20 of 21'))
+  })
+
+  test('without its inventory a broker claims nothing', async () => {
+    const bench = await fourSegments()
+    await stop(bench)
+    bench.disk.removeFile('data/.trimaran_logs')
+    bench.open()
+    expect(bench.directory).toMatchObject({ previousBrokerEpoch: -1, namedLosses: null })
+  })
+})
+
+function copy(from: SimDisk, to: SimDisk, directory: string, pattern: RegExp): void {
+  for (const name of from.list(directory).filter(each => pattern.test(each)))
+    to.writeFileAtomic(`${directory}/${name}`, from.content(`${directory}/${name}`))
+}
+
+test('an inventory from a backup does not vouch for a later clean stop', async () => {
+  const bench = await fourSegments()
+  const backup = bench.disk.clone()
+  await stops['a clean stop'](bench)
+  copy(backup, bench.disk, 'data', /_logs$/)
+  bench.open()
+  expect(bench.directory.previousBrokerEpoch).toBe(-1)
+})
+
+test('checkpoints of an earlier topic of the same name neither hide records nor raise an alarm', async () => {
+  const bench = await fourSegments()
+  await stops['a clean stop'](bench)
+  for (const name of ['log-start-offset', 'replication-offset', 'recovery-point-offset'])
+    bench.disk.writeFileAtomic(`data/${name}-checkpoint`, Buffer.from('0\n1\norders 0 99\n'))
+  bench.open()
+  expect(findings(bench)).toEqual(whole)
+  expect(bench.readAll()).toHaveLength(2000)
+})
+
+test('a log that is removed at once after its first record is noticed', async () => {
+  const bench = new Bench()
+  bench.directory.beginLife(brokerEpoch)
+  bench.append()
+  bench.disk.crash('process')
+  await bench.disk.removeDirectory(bench.logDirectory)
+  bench.open()
+  expect(findings(bench)).toEqual(short('null of 1'))
+})
+
+test('a first segment that is removed after a loss of power is noticed', async () => {
+  const bench = await fourSegments()
+  await bench.log.flush()
+  bench.disk.crash('lose-all')
+  remove(bench, /^0{20}\./)
+  bench.open()
+  expect(findings(bench)).toEqual(holed('5 from 0'))
+})
+
+test('an emptied segment is noticed in a log that has been compacted beyond it', async () => {
+  const bench = await fourSegments()
+  await stops['a clean stop'](bench)
+  bench.disk.writeFileAtomic('data/cleaner-offset-checkpoint', Buffer.from('0\n1\norders 0 15\n'))
+  shorten(bench, 5, 200)
+  bench.open()
+  expect(findings(bench)).toEqual(holed('3 from 7'))
+})
+
+describe('in a directory of an earlier release', () => {
+  async function earlier(): Promise<Bench> {
+    const bench = await fourSegments()
+    await stops['a clean stop'](bench)
+    remove(bench, /^\.trimaran/)
+    remove(bench, /^\.trimaran/, 'data')
+    const marker = Buffer.from(JSON.stringify({ version: 0, brokerEpoch }))
+    bench.disk.writeFileAtomic('data/.kafka_cleanshutdown', marker)
+    return bench
+  }
+
+  test('nothing is missing by itself', async () => {
+    const bench = await earlier()
+    bench.open()
+    expect(findings(bench)).toEqual(whole)
+  })
+
+  test('the checkpoints tell of a removed directory', async () => {
+    const bench = await earlier()
+    await bench.disk.removeDirectory(bench.logDirectory)
+    bench.open()
+    expect(bench.directory.namedLosses?.partitions).toEqual([
+      { topic: topicName, topicId: null, partition: 0 },
+    ])
+    expect(bench.directory.lossOf(bench.log)).toMatchObject({ formerEndOffset: 20 })
+    await bench.restart()
+    expect(findings(bench)).toEqual(short('null of 20'))
+  })
+
+  test('an index tells of a removed first segment', async () => {
+    const bench = await earlier()
+    remove(bench, /^0{20}\.log/)
+    bench.open()
+    expect(findings(bench)).toEqual(holed('5 from 0'))
+  })
+})
+
+test('a loss that is accepted is forgotten', async () => {
+  const bench = await fourSegments()
+  await stops['a clean stop'](bench)
+  shorten(bench, 15, 0)
+  bench.open()
+  for (const loss of bench.directory.losses()) bench.directory.acceptLoss(loss)
+  bench.kill('process')
+  expect(findings(bench)).toEqual(whole)
+})
+
+test('a start reads no record of a sealed segment', async () => {
+  const bench = await fourSegments()
+  await stops['a clean stop'](bench)
+  const read: string[] = []
+  bench.disk.fault = (operation, path) => (operation === 'read' && read.push(path) ? null : null)
+  bench.open()
+  expect(read.filter(path => path.endsWith('.log') && path !== bench.path(15))).toEqual([])
+})
+
+test('a segment that shrinks under a running broker is not served as a gap', async () => {
+  for (const sizeBytes of [0, 200, 250, 290]) {
+    const bench = await fourSegments()
+    await bench.restart()
+    shorten(bench, 5, sizeBytes)
+    expect(() => bench.readAll()).toThrow(errorWith('CORRUPT'))
+  }
+})
+
+const keyed = (): Uint8Array =>
+  encodeBatch({ records: [{ timestampMs: 1000, key: Buffer.from('k'), value: Buffer.from('v') }] })
+
+const changes: [string, (bench: Bench) => unknown][] = [
+  ['retention', bench => bench.log.enforceRetention(24, bench.clock.wallMs() + 1e13)],
+  [
+    'DeleteRecords',
+    bench => [
+      bench.log.incrementLogStartOffset(12),
+      bench.log.enforceRetention(12, 0),
+      bench.clock.advance(1000),
+    ],
+  ],
+  ['a truncation', bench => bench.log.truncateTo(7)],
+  ['a truncation to nothing', bench => bench.log.truncateFullyAndStartAt(2)],
+  ['a new start', bench => bench.log.truncateFullyAndStartAt(50)],
+  ['a deletion', bench => [bench.directory.delete(topicId, 0), bench.clock.advance(60_000)]],
+  [
+    'compaction',
+    bench => {
+      const config = { ...bench.config, cleanupCompact: true }
+      const pass = bench.log.startCompaction(24, bench.clock.wallMs(), true, config)
+      expect(pass).not.toBe(null)
+      while (pass?.step());
+    },
+  ],
+]
+test.each(changes)('%s raises no alarm, wherever a crash interrupts it', async (what, change) => {
+  for (const mode of ['process', 'lose-all', 'prefix'] as const) {
+    for (let stopAt = 0, isDead = true; isDead; stopAt++) {
+      const bench = new Bench({ seed: new Prng(stopAt).between(1, 1e6) })
+      bench.directory.beginLife(brokerEpoch)
+      for (let at = 0; at < 24; at++) {
+        if (at % 6 === 0) bench.log.roll()
+        bench.appendBytes(keyed(), 0)
+      }
+      await bench.log.flush()
+      bench.clock.advance(100)
+      bench.checkpointHighWatermark(24)
+      bench.directory.checkpointRecoveryPoints()
+      bench.disk.writeBack()
+      bench.kill('process')
+      await settled()
+      isDead = await crashAt(bench.disk, { stopAt, mode }, () => change(bench))
+      bench.open()
+      const { losses, gaps } = findings(bench)
+      // The inventory names a deleted log by its topic id, which the metadata no longer have.
+      const alarms = what === 'a deletion' && mode !== 'process' ? gaps : [...losses, ...gaps]
+      expect({ mode, stopAt, alarms }).toEqual({ mode, stopAt, alarms: [] })
+    }
+  }
+})
