@@ -15,7 +15,7 @@ import { createTopics } from '../src/admin/topics.ts'
 import { compare } from '../src/strays/comparison.ts'
 import { copiesOf } from '../src/strays/copy.ts'
 import { findFolders } from '../src/strays/folders.ts'
-import { rangeOf, readRange, targetOf } from '../src/strays/target.ts'
+import { targetOf, TargetReader } from '../src/strays/target.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
 
@@ -83,8 +83,9 @@ async function topicWith(name: string, texts: string, configs = {}): Promise<str
 }
 
 async function recordsIn(topic: string, partition = 0) {
-  const range = await rangeOf(client, await targetOf(client, topic), partition)
-  return (await Array.fromAsync(readRange(client, { topic, partition }, range))).flat()
+  const reader = new TargetReader(client, await targetOf(client, topic))
+  const range = (await reader.ranges([partition]))(partition)
+  return (await Array.fromAsync(reader.read(partition, range))).flat()
 }
 
 const textOf = ({ key, value }): string => `${Buffer.from(key)}=${Buffer.from(value ?? '')}`

@@ -16,16 +16,10 @@ import {
   markRestored,
   untilNoticed,
 } from '../strays/folders.ts'
-import {
-  carryOut,
-  type Plan,
-  planFor,
-  type PlanOptions,
-  type Progress,
-  tallyOf,
-} from '../strays/plan.ts'
+import { type Plan, planFor, type PlanOptions, type Progress, tallyOf } from '../strays/plan.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
-import { makeRoom, rangeOf, type Target, targetOf } from '../strays/target.ts'
+import { targetOf, TargetReader } from '../strays/target.ts'
+import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, nothingAside } from './strays.ts'
 
 interface RestoreOptions extends ClientVerbOptions, FindOptions, ConfirmOptions, PlanOptions {
@@ -124,10 +118,13 @@ async function plansFor(
   const plans: Plan[] = []
   const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
   for (const [name, ofTopic] of Map.groupBy(copies, ({ note }) => options.to ?? note.topic)) {
-    const target = await targetOf(client, name)
-    const byPartition = [...Map.groupBy(ofTopic, ({ note }) => note.partition)]
-    for (const [partition, some] of byPartition.sort(([a], [b]) => a - b))
-      plans.push(await planFor(client, { target, partition, copies: some }, options, onRecord))
+    const reader = new TargetReader(client, await targetOf(client, name))
+    const byPartition = Map.groupBy(ofTopic, ({ note }) => note.partition)
+    const rangeOf = await reader.ranges([...byPartition.keys()])
+    for (const [partition, some] of [...byPartition].sort(([a], [b]) => a - b)) {
+      const place = { partition, range: rangeOf(partition), copies: some }
+      plans.push(await planFor(reader, place, options, onRecord))
+    }
   }
   return plans
 }
@@ -140,13 +137,15 @@ async function carryOutAll(
   done: Folder[],
 ): Promise<number> {
   const total = tallyOf(plans).lacking
-  const onRecord = progress(written => `Writing: ${written} of ${count(total, 'record')}`)
+  const onRecord = progress(
+    written => `Writing: ${count(written, 'record')} of ${total.toLocaleString('en-US')}`,
+  )
   let restoredCount = 0
   for (const [target, ofTopic] of Map.groupBy(plans, plan => plan.target)) {
-    await makeRoomFor(client, target, ofTopic)
+    const writer = await TargetWriter.open(client, target, ofTopic)
     for (const planned of ofTopic) {
       const plan = await refreshed(client, planned, options)
-      await carryOut(client, plan, onRecord)
+      await writer.write(plan, onRecord)
       restoredCount += tallyOf([plan]).lacking
       // A record counts in the first copy that has it, so one that retention threatens keeps them all.
       if (tallyOf([plan]).pastRetention > 0) continue
@@ -161,28 +160,19 @@ async function carryOutAll(
 
 const isComplete = ({ tally }: Verdict): boolean => tally.open === 0
 
-function makeRoomFor(client: ClusterClient, target: Target, plans: readonly Plan[]): Promise<void> {
-  const needed = { partitionCount: 0, batchBytesMax: 0 }
-  for (const { partition, verdicts } of plans) {
-    for (const { copy } of verdicts.filter(({ tally }) => tally.lacking > 0)) {
-      needed.partitionCount = Math.max(needed.partitionCount, partition + 1)
-      needed.batchBytesMax = Math.max(needed.batchBytesMax, copy.survey.batchBytesMax)
-    }
-  }
-  return makeRoom(client, target, needed)
-}
-
 /** Compares again if a compacted partition has got values while the user read the plan. */
 async function refreshed(
   client: ClusterClient,
   plan: Plan,
   options: RestoreOptions,
 ): Promise<Plan> {
-  const { target, partition, range, verdicts } = plan
-  if (!target.isCompacted) return plan
-  if ((await rangeOf(client, target, partition)).endOffset === range.endOffset) return plan
+  const { target, partition, verdicts } = plan
+  if (!target.isCompacted || tallyOf([plan]).lacking === 0) return plan
+  const reader = new TargetReader(client, target)
+  const range = (await reader.ranges([partition]))(partition)
+  if (range.endOffset === plan.range.endOffset) return plan
   const copies = verdicts.map(({ copy }) => copy)
-  return planFor(client, { target, partition, copies }, options, () => {})
+  return planFor(reader, { partition, range, copies }, options, () => {})
 }
 
 const progressIntervalMs = 2000

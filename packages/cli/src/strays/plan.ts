@@ -1,8 +1,6 @@
-import { type ClusterClient, Producer } from '@trimaran/client'
-import { CliError } from '@trimaran/common/tool'
 import { compare, emptyTally, type Tally, type Verdict } from './comparison.ts'
 import type { Copy } from './copy.ts'
-import { type Range, rangeOf, readRange, type Target } from './target.ts'
+import type { Range, Target, TargetReader } from './target.ts'
 
 export interface PlanOptions {
   readonly withOpenTransactions?: boolean
@@ -21,12 +19,12 @@ export interface Plan {
 export type Progress = () => void
 
 export async function planFor(
-  client: ClusterClient,
-  { target, partition, copies }: { target: Target; partition: number; copies: readonly Copy[] },
+  reader: TargetReader,
+  { partition, range, copies }: { partition: number; range: Range; copies: readonly Copy[] },
   options: PlanOptions,
   onRecord: Progress,
 ): Promise<Plan> {
-  const range = await rangeOf(client, target, partition)
+  const { target } = reader
   // The offsets of a copy mean nothing in another topic, be it one of the same name.
   const isOwn = ({ note }: Copy): boolean =>
     note.topic === target.name && (note.topicId ?? target.topicId) === target.topicId
@@ -52,8 +50,7 @@ export async function planFor(
     withOpenTransactions: options.withOpenTransactions === true,
     deletedBelow: copy =>
       isOwn(copy) && !copy.isCut && options.withDeleted !== true ? range.startOffset : 0,
-    readPartition: () =>
-      readRange(client, { topic: target.name, partition }, { ...range, startOffset }),
+    readPartition: () => reader.read(partition, { ...range, startOffset }),
     onRecord,
   })
   return { target, partition, range, verdicts }
@@ -69,48 +66,4 @@ export function tallyOf(plans: readonly Plan[]): Tally {
     }
   }
   return sum
-}
-
-const batchBytes = 256 * 1024
-/** No more is sent before it is acknowledged, so that little follows a batch that has failed. */
-const unflushedBytesMax = 4 * 1024 * 1024
-
-const copied = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
-
-/** Produces the records that the partition lacks, in their order. */
-export async function carryOut(
-  client: ClusterClient,
-  plan: Plan,
-  onRecord: Progress,
-): Promise<void> {
-  const { target, partition } = plan
-  for (const verdict of plan.verdicts.filter(({ tally }) => tally.lacking > 0)) {
-    const failures: string[] = []
-    const producer = new Producer(client, {
-      topic: target.name,
-      acks: -1,
-      compression: verdict.copy.survey.compression,
-      batchBytes: Math.min(batchBytes, target.batchBytesMax / 2),
-      onDelivery: ({ error }) => void (error !== null && failures.push(error)),
-    })
-    await producer.open()
-    let unflushedBytes = 0
-    for (const { key, value, headers, timestampMs } of verdict.lackingRecords()) {
-      const ownHeaders = headers.map(each => ({ key: each.key, value: copied(each.value) }))
-      const record = { key: copied(key), value: copied(value), headers: ownHeaders, timestampMs }
-      await producer.send(record, partition)
-      onRecord()
-      unflushedBytes += (key?.length ?? 0) + (value?.length ?? 0) + 64
-      if (unflushedBytes < unflushedBytesMax) continue
-      unflushedBytes = 0
-      await producer.flush()
-      if (failures.length > 0) break
-    }
-    await producer.flush()
-    if (failures.length === 0) continue
-    throw new CliError(
-      `${target.name}-${partition} has refused records: ${failures[0]}\n` +
-        'Their folders stay as they are. Run the command again to go on; it writes no record twice.',
-    )
-  }
 }

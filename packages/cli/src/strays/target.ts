@@ -85,36 +85,50 @@ export interface Range {
   readonly endOffset: number
 }
 
-export async function rangeOf(
-  client: ClusterClient,
-  target: Target,
-  partition: number,
-): Promise<Range> {
-  if (partition >= target.partitionCount) return { startOffset: 0, endOffset: 0 }
-  const offsetAt = async (timestamp: number): Promise<number> =>
-    (await listOffsets(client, target.name, [partition], timestamp)).get(partition) ?? 0
-  return { startOffset: await offsetAt(earliest), endOffset: await offsetAt(latest) }
-}
+/** Reads the partitions of a target, one after the other. They share its metadata, which is large if they are many. */
+export class TargetReader {
+  readonly target: Target
+  readonly #client: ClusterClient
+  readonly #reader: PartitionReader
 
-/** Reads what a read_committed consumer gets, and waits for transactions that are open within the range. */
-export async function* readRange(
-  client: ClusterClient,
-  { topic, partition }: { readonly topic: string; readonly partition: number },
-  { startOffset, endOffset }: Range,
-): AsyncGenerator<readonly DecodedRecord[]> {
-  const whenGone = { to: earliest, tell: () => {} } as const
-  const reader = new PartitionReader(client, { readCommitted: true, whenGone })
-  const position = { topic, partition, nextOffset: startOffset, highWatermark: -1 }
-  reader.assign([position])
-  let movedAtMs = performance.now()
-  while (position.nextOffset < endOffset) {
-    const before = position.nextOffset
-    yield await reader.poll()
-    if (position.nextOffset !== before) movedAtMs = performance.now()
-    if (performance.now() - movedAtMs < stallTimeoutMs) continue
-    throw new CliError(
-      `${topic}-${partition} cannot be read beyond offset ${before}, so it is not known what it lacks. ` +
-        `It may have no leader, or an open transaction: trimaran transactions list --topic ${topic}`,
-    )
+  constructor(client: ClusterClient, target: Target) {
+    this.target = target
+    this.#client = client
+    const whenGone = { to: earliest, tell: () => {} } as const
+    this.#reader = new PartitionReader(client, { readCommitted: true, whenGone })
+  }
+
+  /** Returns a function that tells the range of each of these partitions. One that does not exist is empty. */
+  async ranges(partitions: readonly number[]): Promise<(partition: number) => Range> {
+    const { name, partitionCount } = this.target
+    const existing = partitions.filter(partition => partition < partitionCount)
+    if (existing.length === 0) return () => ({ startOffset: 0, endOffset: 0 })
+    const starts = await listOffsets(this.#client, name, existing, earliest)
+    const ends = await listOffsets(this.#client, name, existing, latest)
+    return partition => ({
+      startOffset: starts.get(partition) ?? 0,
+      endOffset: ends.get(partition) ?? 0,
+    })
+  }
+
+  /** Reads what a read_committed consumer gets, and waits for transactions that are open within the range. */
+  async *read(
+    partition: number,
+    { startOffset, endOffset }: Range,
+  ): AsyncGenerator<readonly DecodedRecord[]> {
+    const topic = this.target.name
+    const position = { topic, partition, nextOffset: startOffset, highWatermark: -1 }
+    this.#reader.assign([position])
+    let movedAtMs = performance.now()
+    while (position.nextOffset < endOffset) {
+      const before = position.nextOffset
+      yield await this.#reader.poll()
+      if (position.nextOffset !== before) movedAtMs = performance.now()
+      if (performance.now() - movedAtMs < stallTimeoutMs) continue
+      throw new CliError(
+        `${topic}-${partition} cannot be read beyond offset ${before}, so it is not known what it lacks. ` +
+          `It may have no leader, or an open transaction: trimaran transactions list --topic ${topic}`,
+      )
+    }
   }
 }

@@ -133,9 +133,11 @@ export class KeptTail {
         this.#status = 'noRoom'
         return
       }
-      if (this.#isWanted && renamesSegments) await flusher.flush()
-      await context.strays.copies.run(() => this.#fill())
-      if (this.#isWanted) await context.namesOfLogs.request()
+      await Promise.all([
+        context.strays.copies.run(() => this.#fill()),
+        this.#isWanted && context.namesOfLogs.request(),
+        this.#isWanted && renamesSegments && flusher.flush(),
+      ])
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (this.#isWanted) this.#failure = context.fail(error, this.path)

@@ -1,0 +1,78 @@
+import { type ClusterClient, Producer } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import type { Compression } from '@trimaran/protocol'
+import type { Plan, Progress } from './plan.ts'
+import { makeRoom, type Target } from './target.ts'
+
+const batchBytes = 256 * 1024
+/** No more is sent before it is acknowledged, so that little follows a batch that has failed. */
+const unflushedBytesMax = 4 * 1024 * 1024
+/** A record counts for this much beside its key and value, so that empty ones are flushed too. */
+const recordBytesMin = 64
+
+const copied = (bytes: Uint8Array | null): Uint8Array | null => bytes && new Uint8Array(bytes)
+
+/** Carries out the plans of one target. */
+export class TargetWriter {
+  readonly #producer: Producer
+  #failure: string | null = null
+
+  /** Creates the topic or the partitions that the plans write to. */
+  static async open(
+    client: ClusterClient,
+    target: Target,
+    plans: readonly Plan[],
+  ): Promise<TargetWriter> {
+    const needed = { partitionCount: 0, batchBytesMax: 0 }
+    let compression: Compression = 'none'
+    for (const { partition, verdicts } of plans) {
+      for (const { copy } of verdicts.filter(({ tally }) => tally.lacking > 0)) {
+        needed.partitionCount = Math.max(needed.partitionCount, partition + 1)
+        needed.batchBytesMax = Math.max(needed.batchBytesMax, copy.survey.batchBytesMax)
+        // A large record may fit into the topic's limit only if it is compressed as before.
+        if (compression === 'none') compression = copy.survey.compression
+      }
+    }
+    await makeRoom(client, target, needed)
+    const writer = new TargetWriter(client, target, compression)
+    if (needed.partitionCount > 0) await writer.#producer.open()
+    return writer
+  }
+
+  private constructor(client: ClusterClient, target: Target, compression: Compression) {
+    this.#producer = new Producer(client, {
+      topic: target.name,
+      acks: -1,
+      compression,
+      batchBytes: Math.min(batchBytes, target.batchBytesMax / 2),
+      onDelivery: ({ error }) => void (this.#failure ??= error),
+    })
+  }
+
+  /** Produces the records that the partition lacks, in their order. */
+  async write(plan: Plan, onRecord: Progress): Promise<void> {
+    let unflushedBytes = 0
+    for (const verdict of plan.verdicts) {
+      for (const { key, value, headers, timestampMs } of verdict.lackingRecords()) {
+        const ownHeaders = headers.map(each => ({ key: each.key, value: copied(each.value) }))
+        const record = { key: copied(key), value: copied(value), headers: ownHeaders, timestampMs }
+        await this.#producer.send(record, plan.partition)
+        onRecord()
+        unflushedBytes += (key?.length ?? 0) + (value?.length ?? 0) + recordBytesMin
+        if (unflushedBytes < unflushedBytesMax) continue
+        unflushedBytes = 0
+        await this.#flush(plan)
+      }
+    }
+    await this.#flush(plan)
+  }
+
+  async #flush({ target, partition }: Plan): Promise<void> {
+    await this.#producer.flush()
+    if (this.#failure === null) return
+    throw new CliError(
+      `${target.name}-${partition} has refused records: ${this.#failure}\n` +
+        'Their folders stay as they are. Run the command again to go on; it writes no record twice.',
+    )
+  }
+}
