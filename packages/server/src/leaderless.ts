@@ -29,6 +29,8 @@ export interface KnownCopy {
   readonly logEndOffset?: Offset
   readonly highWatermark?: Offset
   readonly sizeBytes: number
+  /** The copy is damaged or shorter than it was, and lacks at least so many offsets. */
+  readonly missingCount?: number
 }
 
 /** The reason why a partition has no leader. */
@@ -73,6 +75,27 @@ export function explainLeaderless(
     why: `${topic}-${number} has no leader${why}`,
     choice:
       means === null ? null : { means, command: electCommand(topic, number, bootstrapServers) },
+  }
+}
+
+/** Explains a partition whose leader has met damage in its log, while no other replica is in sync. */
+export function explainDamagedLeader(
+  {
+    topic,
+    partition,
+    leader,
+  }: { readonly topic: string; readonly partition: number; readonly leader: BrokerId },
+  bootstrapServers: string | null,
+): LeaderlessReport {
+  return {
+    topic,
+    partition,
+    state: 'needsChoice',
+    why: `${topic}-${partition} has damaged records on ${nodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
+    choice: {
+      means: `To go on with what is whole on ${nodes([leader])}, and without the damaged records`,
+      command: electCommand(topic, partition, bootstrapServers),
+    },
   }
 }
 
@@ -171,8 +194,39 @@ function diagnose(partition: LeaderlessPartition): Diagnosis {
   }
   if (whole.length > 0) return waitsForWhole(partition, whole)
   const inDoubt = replicas.filter(id => lastKnownElr.includes(id))
-  return inDoubt.every(isUp) ? needsChoice(partition, inDoubt) : waitsForAll(partition, inDoubt)
+  if (!inDoubt.every(isUp)) return waitsForAll(partition, inDoubt)
+  const lacking = inDoubt.filter(id => missingCountOf(partition, id) > 0)
+  return lacking.length > 0 ? lacksRecords(partition, lacking) : needsChoice(partition, inDoubt)
 }
+
+/** Replicas that had every committed record have found at their start that some are missing. */
+function lacksRecords(partition: LeaderlessPartition, lacking: readonly BrokerId[]): Diagnosis {
+  const { replicas, up } = partition
+  const away = replicas.filter(id => !up.includes(id))
+  const lacks = lacking.map(
+    id => `${nodes([id])} has lost ${offsets(missingCountOf(partition, id))}`,
+  )
+  const found = `${capital(listed(lacks))} to missing or damaged files.${othersHave(partition, lacking)}`
+  if (away.length > 0) {
+    return {
+      state: 'waitsForAll',
+      why: `: it waits for ${nodes(away)}, which may have more. ${found}`,
+      loss: `what only ${nodes(away)} may have`,
+    }
+  }
+  const isAlone = replicas.every(id => id === lacking[0] || hasRecords(partition, id) === false)
+  return {
+    state: 'needsChoice',
+    why: `. ${found}`,
+    loss: isAlone ? 'the lost offsets' : 'what that copy lacks',
+  }
+}
+
+const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
+  copyOf(partition, id)?.missingCount ?? 0
+
+const offsets = (count: number): string =>
+  `at least ${count.toLocaleString('en-US')} ${count === 1 ? 'offset' : 'offsets'}`
 
 function waitsForWhole(partition: LeaderlessPartition, whole: readonly BrokerId[]): Diagnosis {
   const whom =
@@ -238,7 +292,9 @@ function meansOf(partition: LeaderlessPartition, loss: string): string | null {
     filled.length === 0
       ? 'an empty partition'
       : filled.length === 1
-        ? `what ${nodes(filled)} has`
+        ? filled.some(id => missingCountOf(partition, id) > 0)
+          ? `what is whole on ${nodes(filled)}`
+          : `what ${nodes(filled)} has`
         : `the best copy of ${nodes(filled)}`
   return `To go on with ${kept}, and without ${loss}`
 }
@@ -263,7 +319,8 @@ function othersHave(partition: LeaderlessPartition, except: readonly BrokerId[])
   return told.length === 0 ? '' : ` ${capital(listed(told))}.`
 }
 
-function amountOf({ logEndOffset, sizeBytes }: KnownCopy): string {
+function amountOf({ logEndOffset, sizeBytes, missingCount = 0 }: KnownCopy): string {
+  if (missingCount > 0) return `a copy that lacks ${offsets(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined
     ? `${sizeBytes.toLocaleString('en-US')} bytes of records`

@@ -39,6 +39,25 @@ interface Case extends Partial<LeaderlessPartition> {
 
 const cases: readonly Case[] = [
   {
+    it: 'the only copy is damaged',
+    replicas: [1],
+    lastKnownElr: [1],
+    up: [1],
+    copies: [{ nodeId: 1, sizeBytes: 9000, missingCount: 1200 }],
+    state: 'needsChoice',
+    why: '. Node 1 has lost at least 1,200 offsets to missing or damaged files.',
+    means: 'what is whole on node 1, and without the lost offsets',
+  },
+  {
+    it: 'the last whole replica has lost its files, and another one is down',
+    lastKnownElr: [1],
+    up: [1, 2],
+    copies: [{ nodeId: 1, sizeBytes: 0, missingCount: 1000 }, ...ends({ 2: 900 })],
+    state: 'waitsForAll',
+    why: ': it waits for node 3, which may have more. Node 1 has lost at least 1,000 offsets to missing or damaged files. Node 2 has records up to offset 899.',
+    means: 'what node 2 has, and without what only node 3 may have',
+  },
+  {
     it: 'the last whole replica is down',
     up: [2, 3],
     copies: ends({ 2: 900, 3: 0 }),

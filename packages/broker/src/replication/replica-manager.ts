@@ -25,7 +25,7 @@ import type { ReplicationContext } from './context.ts'
 import { DamagedReplicas } from './damage/damaged-replicas.ts'
 import { LeaderlessCopies } from './damage/leaderless-copies.ts'
 import { LostReplicas } from './damage/lost-replicas.ts'
-import { describeDamaged, MissingRecords } from './damage/missing-records.ts'
+import { MissingRecords } from './damage/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { isInIsrOrElr } from './isr.ts'
@@ -43,6 +43,7 @@ import { Turns } from './turns.ts'
 import type {
   DeleteRecordsResult,
   HostedPartition,
+  LackingReplica,
   LeadershipListener,
   LogDirDescription,
   ReplicaManagerOptions,
@@ -441,6 +442,10 @@ export class ReplicaManager {
     return strayStatuses(this.#options.logs, this.#table.image)
   }
 
+  lacking(): LackingReplica[] {
+    return this.#missing.all(this.#damage.all())
+  }
+
   /** Applies retention now, as the next periodic check would. */
   retain(): void {
     if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
@@ -461,18 +466,32 @@ export class ReplicaManager {
 
   async describeLogDirs(): Promise<LogDirDescription> {
     const volume = await this.#options.logs.volume()
-    const replicas = Array.from(this.#options.logs.damaged(), describeDamaged)
-    for (const partition of this.#table) {
-      const damagedCount = this.#damage.has(partition.topicId, partition.partition) ? 1 : 0
-      replicas.push({
-        topicId: partition.topicId,
-        topicName: partition.topicName,
-        partition: partition.partition,
-        sizeBytes: partition.sizeBytes,
-        offsetLag:
-          partition.following?.lag ?? Math.max(damagedCount, this.#missing.missingCount(partition)),
+    const byKey = new Map<string, LogDirDescription['replicas'][number]>()
+    for (const { topicId, topicName, partition, sizeBytes, following } of this.#table) {
+      const offsetLag = following?.lag ?? 0
+      byKey.set(partitionKey(topicId, partition), {
+        topicId,
+        topicName,
+        partition,
+        sizeBytes,
+        offsetLag,
       })
     }
+    for (const {
+      topicId,
+      topicName,
+      partition,
+      sizeBytes,
+      missingCount: offsetLag,
+    } of this.lacking())
+      byKey.set(partitionKey(topicId, partition), {
+        topicId,
+        topicName,
+        partition,
+        sizeBytes,
+        offsetLag,
+      })
+    const replicas = [...byKey.values()]
     const errorCode = this.#options.logs.failed ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.NONE
     return { errorCode, replicas, volume }
   }

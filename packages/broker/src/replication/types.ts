@@ -232,6 +232,17 @@ export interface DeleteRecordsResult {
   readonly lowWatermark: Offset
 }
 
+/** A replica whose log is damaged, or shorter than it was. */
+export interface LackingReplica extends PartitionName {
+  readonly topicName: string
+  readonly sizeBytes: number
+  readonly logStartOffset: Offset
+  readonly logEndOffset: Offset
+  /** At least so many offsets are missing. */
+  readonly missingCount: number
+  readonly isDamaged: boolean
+}
+
 export interface LogDirDescription {
   /** The code is NONE or KAFKA_STORAGE_ERROR. */
   readonly errorCode: number
@@ -241,7 +252,7 @@ export interface LogDirDescription {
     readonly partition: number
     readonly sizeBytes: number
     /**
-     * By how much a follower's log end is behind its leader's high watermark. A replica that follows no leader has the
+     * By how much a follower's log end is behind its leader's high watermark. A replica that is damaged or short has the
      * number of offsets that it has lost, and at least 1 if it is damaged.
      */
     readonly offsetLag: Offset

@@ -1,14 +1,14 @@
 import { errorCodes } from '@trimaran/protocol'
-import { leaderlessLines } from '@trimaran/server/leaderless'
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { nameOf } from '@trimaran/client/partition-name'
 import { confirmed } from '../confirm.ts'
 import { printLine, printJson } from '../output.ts'
-import { leaderlessOf } from './leaderless.ts'
+import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient, requireSuccess } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { partitionsOfTopics, electLeaders } from '../admin/partitions.ts'
+import { onceServing } from './once-serving.ts'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ElectOptions extends ClientVerbOptions {
@@ -17,6 +17,8 @@ interface ElectOptions extends ClientVerbOptions {
   readonly partition?: number
   readonly yes?: boolean
 }
+
+const explainedMax = 20
 
 export async function elect(options: ElectOptions): Promise<void> {
   if (options.partition !== undefined && options.topic === undefined)
@@ -28,7 +30,7 @@ export async function elect(options: ElectOptions): Promise<void> {
         ? partitionsOfTopics([await client.topic(name)])
         : [{ topic: name, partition }]
     const partitions = topic === undefined ? null : await partitionsOf(topic)
-    if (options.type === 'unclean' && options.yes !== true && !(await mayLose(client, options))) {
+    if (options.type === 'unclean' && !(await mayLose(client, options))) {
       throw new CliError('Nothing was elected.')
     }
     const response = await electLeaders(client, options.type === 'unclean', partitions)
@@ -37,20 +39,32 @@ export async function elect(options: ElectOptions): Promise<void> {
       // A partition that already has the requested leader is not a failure.
       .filter(each => each.errorCode !== errorCodes.ELECTION_NOT_NEEDED)
       .map(each => ({ ...each, name: nameOf(each) }))
-    if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', items)
+    const outcomes = options.type === 'unclean' ? await onceServing(client, items) : items
+    if (items.length > 0) reportOutcomes(options.json, 'Elected a leader for', outcomes)
     else if (options.json === true) printJson([])
     else printLine('No election was needed.')
   })
 }
 
-/** Shows a user at a terminal which records may be lost, and asks. Without a terminal the answer is yes. */
+/** Says what each partition keeps and loses. It then asks a user at a terminal, unless `--yes` has answered. */
 async function mayLose(client: ClusterClient, options: ElectOptions): Promise<boolean> {
-  if (process.stdin.isTTY !== true) return true
   const { topics } = await client.metadata(options.topic === undefined ? null : [options.topic])
-  const leaderless = (await leaderlessOf(client, topics, null)).filter(
-    ({ partition }) => options.partition === undefined || partition === options.partition,
-  )
-  if (leaderless.length === 0) return true
-  process.stderr.write(`${leaderlessLines(leaderless, null).join('\n')}\n\n`)
+  const found = await Promise.all([
+    leaderlessOf(client, topics, null),
+    damagedLeadersOf(client, topics, null),
+  ])
+  const reports = found
+    .flat()
+    .filter(({ partition }) => options.partition === undefined || partition === options.partition)
+  if (reports.length === 0) return true
+  const lines = reports
+    .slice(0, explainedMax)
+    .flatMap(({ why, choice }) =>
+      choice === null ? [why] : [why, `  ${choice.means.replace(/^To go on/, 'It goes on')}.`],
+    )
+  if (reports.length > explainedMax)
+    lines.push(`The same goes for ${reports.length - explainedMax} more.`)
+  process.stderr.write(`${lines.join('\n')}\n`)
+  if (options.yes === true || process.stdin.isTTY !== true) return true
   return confirmed('This elects a leader for each of them, and what only the others have is lost.')
 }

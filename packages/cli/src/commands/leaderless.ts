@@ -1,5 +1,6 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import {
+  explainDamagedLeader,
   explainLeaderless,
   type KnownCopy,
   type LeaderlessReport,
@@ -57,6 +58,30 @@ export async function leaderlessOf(
   })
 }
 
+/** Finds the partitions whose leader is alone in sync and has a damaged log. It tells that as a lag of its own. */
+export async function damagedLeadersOf(
+  client: ClusterClient,
+  topics: readonly TopicMetadata[],
+  bootstrapServers: string | null,
+): Promise<LeaderlessReport[]> {
+  const alone = topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ leaderId, isrNodes }) => leaderId >= 0 && isrNodes.length === 1)
+      .map(each => ({ topic: name ?? '', partition: each.partitionIndex, leader: each.leaderId })),
+  )
+  const reports = await Promise.all(
+    [...Map.groupBy(alone, ({ leader }) => leader)].map(async ([leader, led]) => {
+      const copies = await orNothing(async () => copiesOn(await client.broker(leader), leader, led))
+      return led
+        .filter(
+          each => (copies?.get(partitionName(each.topic, each.partition))?.missingCount ?? 0) > 0,
+        )
+        .map(each => explainDamagedLeader(each, bootstrapServers))
+    }),
+  )
+  return reports.flat()
+}
+
 /** Returns null if the broker cannot be reached, or does not serve the request. */
 async function orNothing<T>(ask: () => Promise<T>): Promise<T | null> {
   try {
@@ -84,8 +109,9 @@ async function copiesOn(
         .map(each => ({
           key: partitionName(name, each.partitionIndex),
           sizeBytes: each.partitionSize,
+          missingCount: each.offsetLag,
         })),
     ),
   )
-  return new Map(partitions.map(({ key, sizeBytes }) => [key, { nodeId, sizeBytes }]))
+  return new Map(partitions.map(({ key, ...copy }) => [key, { nodeId, ...copy }]))
 }

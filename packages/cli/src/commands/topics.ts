@@ -5,7 +5,7 @@ import { deleteTopics } from '@trimaran/client/delete-topics'
 import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import type { Command } from 'commander'
 import { printJson, printLine, red, table, yellow } from '../output.ts'
-import { leaderlessOf } from './leaderless.ts'
+import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '../admin/client.ts'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '../admin/topics.ts'
@@ -139,7 +139,10 @@ export async function describe(
       ),
     )
     const shown = rows.flatMap(row => row.leaderless ?? [])
-    const lines = leaderlessLines(shown, typedBootstrapServer)
+    const damaged = await damagedLeadersOf(client, topics, typedBootstrapServer)
+    const lines = [shown, ...damaged.map(each => [each])].flatMap(each =>
+      leaderlessLines(each, typedBootstrapServer),
+    )
     if (lines.length > 0) printLine(`\n${lines.join('\n')}`)
   })
 }

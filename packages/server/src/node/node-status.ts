@@ -3,6 +3,7 @@ import type { BrokerId, Clock, HostPort, NodeId, Offset, TopicId, Voter } from '
 import type {
   Broker,
   HostedPartition,
+  LackingReplica,
   LifecycleState,
   ReplicationStatus,
   StrayStatus,
@@ -10,6 +11,7 @@ import type {
 import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
+import { explainDamagedLeader, leaderlessLines } from '../leaderless.ts'
 import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */
@@ -86,6 +88,8 @@ export interface PartitionStatus {
     readonly logStartOffset: Offset
     readonly logEndOffset: Offset
     readonly sizeBytes: number
+    /** The log is damaged or shorter than it was, and lacks at least so many offsets. Absent otherwise. */
+    readonly missingCount?: number
   } | null
 }
 
@@ -107,6 +111,8 @@ const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
   shuttingDown: 'SHUTTING_DOWN',
 }
 
+const damageWarningsMax = 10
+
 export interface StatusSources {
   readonly config: NodeConfig
   readonly raft: RaftDriver
@@ -119,6 +125,7 @@ export interface StatusSources {
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { config, raft, image, broker } = sources
   const { epoch, leaderId, role, highWatermark, logStartOffset, logEndOffset, voters } = raft.status
+  const partitions = partitionParts(image, broker)
   return {
     nodeId: config.nodeId,
     clusterId: config.clusterId,
@@ -127,7 +134,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     metadataOffset: image.endOffset,
     diskWaitMs: Math.round(sources.diskWaitMs),
     formatVersion: image.formatVersion,
-    warnings: sources.warnings,
+    warnings: [...sources.warnings, ...damageWarnings(config.nodeId, partitions)],
     quorum: {
       history: raft.status.history,
       epoch,
@@ -149,9 +156,24 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
         rack,
         endpoints: endpoints.map(({ listener, host, port }) => `${listener}://${host}:${port}`),
       })),
-    partitions: partitionParts(image, broker),
+    partitions,
     strays: broker?.replicas.strays() ?? [],
   }
+}
+
+/** A partition with a leader looks healthy, although its consumers stop at the damage. */
+function damageWarnings(nodeId: NodeId, partitions: readonly PartitionStatus[]): string[] {
+  const reports = partitions
+    .filter(
+      ({ leader, isr, local }) =>
+        leader === nodeId && isr.length === 1 && local?.missingCount !== undefined,
+    )
+    .map(each => explainDamagedLeader(each, null))
+  return reports.slice(0, damageWarningsMax).map(report =>
+    leaderlessLines([report], null)
+      .map(line => line.trim())
+      .join(' '),
+  )
 }
 
 function brokerPart(broker: Broker): NodeStatus['broker'] {
@@ -163,9 +185,13 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
   const hosted = new Map<string, HostedPartition>()
   for (const one of broker?.partitions() ?? [])
     hosted.set(partitionKey(one.topicId, one.partition), one)
+  const lacking = new Map<string, LackingReplica>()
+  for (const one of broker?.replicas.lacking() ?? [])
+    lacking.set(partitionKey(one.topicId, one.partition), one)
   const parts: PartitionStatus[] = []
   for (const topic of image.topicsById.values()) {
     for (const state of topic.partitions) {
+      const key = partitionKey(topic.id, state.partition)
       parts.push({
         topic: topic.name,
         topicId: topic.id,
@@ -178,7 +204,7 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
         elr: state.elr ?? [],
         lastKnownElr: state.lastKnownElr ?? [],
         recovering: state.recovering,
-        local: localPart(hosted.get(partitionKey(topic.id, state.partition))),
+        local: withLack(localPart(hosted.get(key)), lacking.get(key)),
       })
     }
   }
@@ -186,6 +212,23 @@ function partitionParts(image: Image, broker: Broker | null): readonly Partition
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
+
+function withLack(
+  local: PartitionStatus['local'],
+  lack: LackingReplica | undefined,
+): PartitionStatus['local'] {
+  if (lack === undefined) return local
+  const { logStartOffset, logEndOffset, sizeBytes, missingCount } = lack
+  // A log that could not be opened is not hosted.
+  const unopened = {
+    role: 'offline',
+    isrState: 'committed',
+    minInSyncReplicas: 1,
+    highWatermark: logStartOffset,
+    lastStableOffset: logStartOffset,
+  } as const
+  return { ...(local ?? unopened), logStartOffset, logEndOffset, sizeBytes, missingCount }
+}
 
 function localPart(hosted: HostedPartition | undefined): PartitionStatus['local'] {
   if (hosted === undefined) return null

@@ -41,6 +41,10 @@ export class DamagedReplicas {
     return this.#damaged.size > 0 && this.#damaged.has(partitionKey(topicId, partition))
   }
 
+  all(): Iterable<PartitionName> {
+    return this.#damaged.values()
+  }
+
   onDamage(partition: Partition, error: ClusterError): void {
     const { topicId, topicName, partition: number } = partition
     const key = partitionKey(topicId, number)

@@ -3,6 +3,7 @@ import type { DamagedLog, LogDirectory, Loss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
+import type { LackingReplica, PartitionName } from '../types.ts'
 
 /**
  * Replicas that have less than they had before the broker started. The registration has named them, so they are in no
@@ -83,9 +84,22 @@ export class MissingRecords {
     )
   }
 
-  /** Returns how many offsets an open replica lacks that it had. */
-  missingCount({ log }: Partition): number {
-    return Math.max(0, (this.#logs.lossOf(log)?.formerEndOffset ?? 0) - log.logEndOffset)
+  /** Returns the replicas that lack records. `damaged` are the open ones in which a read has met damage. */
+  all(damaged: Iterable<PartitionName>): LackingReplica[] {
+    const { table } = this.#context
+    const lacking = Array.from(this.#logs.damaged(), describeDamaged)
+    for (const { topicId, partition } of damaged) {
+      const open = table.get(topicId, partition)
+      if (open) lacking.push(describeOpen(open, 1, true))
+    }
+    for (const { topicId, topicName, partition, formerEndOffset } of this.#logs.losses()) {
+      const open = table.get(
+        topicId ?? table.image.topicsByName.get(topicName)?.id ?? '',
+        partition,
+      )
+      if (open) lacking.push(describeOpen(open, formerEndOffset - open.logEndOffset, false))
+    }
+    return lacking
   }
 
   #log(phrase: string, { topicName, partition, log }: Partition, loss: Loss): void {
@@ -99,14 +113,26 @@ export class MissingRecords {
   }
 }
 
-/** Describes a log that could not be opened, as DescribeLogDirs does. */
-export function describeDamaged({ topicId, topicName, partition, ...log }: DamagedLog) {
-  const { files, gaps, logEndOffset } = log.remains
+function describeOpen(
+  partition: Partition,
+  missingCount: number,
+  isDamaged: boolean,
+): LackingReplica {
+  const { topicId, topicName, sizeBytes, logStartOffset, logEndOffset } = partition
+  const extent = { sizeBytes, logStartOffset, logEndOffset }
+  return { topicId, topicName, partition: partition.partition, ...extent, missingCount, isDamaged }
+}
+
+function describeDamaged({ topicId, topicName, partition, ...log }: DamagedLog): LackingReplica {
+  const { files, gaps, logStartOffset, logEndOffset } = log.remains
   return {
     topicId,
     topicName,
     partition,
     sizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
-    offsetLag: Math.max(1, gaps.offsetCount + log.formerEndOffset - logEndOffset),
+    logStartOffset,
+    logEndOffset,
+    missingCount: Math.max(1, gaps.offsetCount + log.formerEndOffset - logEndOffset),
+    isDamaged: true,
   }
 }

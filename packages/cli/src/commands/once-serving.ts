@@ -1,0 +1,83 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  type ClusterClient,
+  ConnectionError,
+  partitionName,
+  type TopicMetadata,
+} from '@trimaran/client'
+import { apis, errorCodes } from '@trimaran/protocol'
+import { byTopic, type PartitionOutcome } from '../admin/partitions.ts'
+import { damagedLeadersOf } from './leaderless.ts'
+
+/** A leader with a damaged log first reads all of it, at some hundred megabytes a second. */
+const waitMsMax = 60_000
+const pauseMs = 100
+/** A new leader withholds its latest offset while too few replicas are in sync. */
+const earliest = -2
+
+/** Waits until the elected leaders serve. An election whose partition stays dead becomes a failure. */
+export async function onceServing<T extends PartitionOutcome>(
+  client: ClusterClient,
+  outcomes: readonly T[],
+  waitMs = waitMsMax,
+): Promise<T[]> {
+  let waiting = outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE)
+  // Controllers tell nothing of topics.
+  if ((await client.anyBroker()).versionOf(apis.metadata) === null) return [...outcomes]
+  for (const deadlineMs = Date.now() + waitMs; waiting.length > 0; await sleep(pauseMs)) {
+    const serving = await servingOf(client, waiting)
+    waiting = waiting.filter(
+      ({ topic, partition }) => !serving.has(partitionName(topic, partition)),
+    )
+    if (waiting.length === 0 || Date.now() >= deadlineMs) break
+  }
+  const dead = new Set(waiting)
+  const errorMessage = `A leader was elected, but serves no records after ${waitMs / 1000} s. It may still be reading a damaged log: its own log says more, and \`trimaran topics describe\` when it is done.`
+  return outcomes.map(each =>
+    dead.has(each) ? { ...each, errorCode: errorCodes.LEADER_NOT_AVAILABLE, errorMessage } : each,
+  )
+}
+
+/** Returns the names of the partitions whose leader answers, and knows of no damage. */
+async function servingOf(
+  client: ClusterClient,
+  partitions: readonly PartitionOutcome[],
+): Promise<Set<string>> {
+  const { topics } = await client.metadata([...new Set(partitions.map(({ topic }) => topic))])
+  const damaged = await damagedLeadersOf(client, topics, null)
+  const serving = new Set<string>()
+  for (const [leaderId, led] of Map.groupBy(ledIn(topics), each => each.leaderId)) {
+    try {
+      const response = await (
+        await client.broker(leaderId)
+      ).request(apis.listOffsets, {
+        replicaId: -1,
+        isolationLevel: 0,
+        topics: byTopic(led, ({ partition }) => ({
+          partitionIndex: partition,
+          timestamp: earliest,
+        })),
+        timeoutMs: 10_000,
+      })
+      for (const { name, partitions: answers } of response.topics) {
+        for (const { partitionIndex, errorCode } of answers)
+          if (errorCode === errorCodes.NONE) serving.add(partitionName(name, partitionIndex))
+      }
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+    }
+  }
+  for (const { topic, partition } of damaged) serving.delete(partitionName(topic, partition))
+  return serving
+}
+
+const ledIn = (topics: readonly TopicMetadata[]) =>
+  topics.flatMap(({ name, partitions }) =>
+    partitions
+      .filter(({ leaderId }) => leaderId >= 0)
+      .map(({ partitionIndex, leaderId }) => ({
+        topic: name ?? '',
+        partition: partitionIndex,
+        leaderId,
+      })),
+  )
