@@ -29,4 +29,6 @@ export interface ReplicationContext {
   readonly brokerEpoch: () => BrokerEpoch
   /** Stops serving a partition whose log has failed. The other partitions go on. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void
+  /** Has a follower copied anew whose log is too damaged to be cut. Returns false if it is too early for another copy. */
+  readonly giveUpDiverged: (partition: Partition, error: ClusterError) => boolean
 }

@@ -113,6 +113,7 @@ export class ReplicaManager {
       controller: options.controller,
       brokerEpoch: options.brokerEpoch,
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
+      giveUpDiverged: (partition, error) => this.#giveUpDiverged(partition, error),
     }
     this.#context = context
     const flusher = new Flusher({
@@ -150,6 +151,18 @@ export class ReplicaManager {
     if (!partition || this.#damage.has(topicId, number)) return
     this.#damage.onDamage(partition, error)
     this.#leaderless.onMetadata(topicId, partition.image)
+  }
+
+  /** No leader takes a replica into the ISR whose log differs from its own, so this one need not wait to be in it. */
+  #giveUpDiverged(partition: Partition, error: ClusterError): boolean {
+    const { topicId, topicName, partition: number } = partition
+    this.#onDamage(topicId, number, error)
+    if (!this.#damage.has(topicId, number)) return false
+    this.#followerSide.unfollow(partition)
+    // The fetcher is in the middle of an answer.
+    const { clock } = this.#context
+    clock.wakeAt(clock.monotonicMs(), () => this.#applyAgain(topicId, topicName, number))
+    return true
   }
 
   // Metadata
@@ -344,17 +357,21 @@ export class ReplicaManager {
 
   #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
     this.#damage.forget(topicId, image.partition)
-    this.#missing.salvage(topicId, image, () => {
-      const now = partitionOf(this.#table.image, topicId, image.partition)
-      const { brokerId } = this.#context
-      if (now?.replicas.includes(brokerId) !== true) return
-      // This comes after the deltas that have led to the present metadata.
-      const local = [{ topicId, topicName, image: now }]
-      const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
-      this.#turns.run(
-        this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
-      )
-    })
+    this.#missing.salvage(topicId, image, () =>
+      this.#applyAgain(topicId, topicName, image.partition),
+    )
+  }
+
+  #applyAgain(topicId: TopicId, topicName: string, number: number): void {
+    const now = partitionOf(this.#table.image, topicId, number)
+    const { brokerId } = this.#context
+    if (now?.replicas.includes(brokerId) !== true) return
+    // This comes after the deltas that have led to the present metadata.
+    const local = [{ topicId, topicName, image: now }]
+    const [leaders, followers] = now.leader === brokerId ? [local, []] : [[], local]
+    this.#turns.run(
+      this.#apply({ leaders, followers, deletes: [], deletions: [] }, new Set(), false),
+    )
   }
 
   /** `err` is passed only if the damage has not been logged yet. */

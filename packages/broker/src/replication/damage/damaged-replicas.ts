@@ -17,7 +17,7 @@ const copyIntervalMinMs = 3_600_000
  * - A leader serves the rest of its log until another replica that has every committed record leads.
  * - A follower in the ISR or the ELR stops fetching and asks to be taken out of both.
  * - A follower in neither goes on until it is in one, because its leader may be about to take it into the ISR, where an
- *   empty log must not be.
+ *   empty log must not be. One that cannot cut off what its leader lacks would never get there, and begins anew at once.
  * - While no other replica is in sync, or eligible and up, this one is the best there is, and stays. An
  *   unclean election makes it go on without the damaged records.
  *

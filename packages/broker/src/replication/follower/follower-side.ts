@@ -108,6 +108,12 @@ export class FollowerSide {
         this.#context.takeOffline(partition, error)
         return 'stop'
       }
+      // A truncation reads only this replica's log. It would fail again, and so the replica would never catch up.
+      if (action.kind === 'truncate') {
+        if (this.#context.giveUpDiverged(partition, error)) return 'stop'
+        this.#log('warn', 'damaged log cannot be cut', partition, { err: error })
+        return 'backOff'
+      }
       // The records were damaged on the leader's disk or on the way. This partition waits, the others go on (KIP-461).
       this.#log('warn', 'corrupt records from the leader', partition, { err: error })
       return 'backOff'
