@@ -1,5 +1,13 @@
-import type { Uuid, Voter } from '@trimaran/common'
 import {
+  type BrokerId,
+  type LeaderEpoch,
+  noLeader,
+  type TopicId,
+  type Uuid,
+  type Voter,
+} from '@trimaran/common'
+import {
+  Delta,
   encodeRecords,
   type Image,
   MetadataLoader,
@@ -53,6 +61,70 @@ export function survivorOf({ vote, snapshot, logStartOffset, entries }: DurableS
     image: loader.image,
   }
 }
+
+/** A partition's folder on the survivor. */
+export interface StoredPartition {
+  readonly topicName: string
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly leaderEpoch: LeaderEpoch
+}
+
+export interface Adoption {
+  readonly brokerId: BrokerId
+  readonly stored: readonly StoredPartition[]
+  /** The partitions of each internal topic. Those without records have no folder, and keys are hashed by the number. */
+  readonly internalCounts: ReadonlyMap<string, number>
+  /** No producer has had this id, or a higher one. */
+  readonly nextProducerId: number
+}
+
+/**
+ * Adds the partitions that have a folder on the broker, and that metadata which are lost had. Each gets this one replica.
+ * The settings of their topics are unknown, so they are made to delete nothing.
+ */
+export function withStoredPartitions(image: Image, adoption: Adoption): Image {
+  const { brokerId, stored, internalCounts } = adoption
+  const delta = new Delta(image)
+  const deleted = new Set([...image.deletions.values()].map(({ topicId }) => topicId))
+  for (const [topicId, folders] of Map.groupBy(stored, folder => folder.topicId)) {
+    const name = folders[0]?.topicName ?? ''
+    const known = delta.view.topicsByName.get(name)
+    if (deleted.has(topicId) || (known !== undefined && known.id !== topicId)) continue
+    if (known === undefined) {
+      delta.replay({ kind: 'topic', topicId, name })
+      const settings = internalCounts.has(name) ? compacted : keptForEver
+      for (const [key, value] of Object.entries(settings)) {
+        delta.replay({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
+      }
+    }
+    const epochs = new Map(folders.map(({ partition, leaderEpoch }) => [partition, leaderEpoch]))
+    const count = folders.reduce(
+      (most, { partition }) => Math.max(most, partition + 1),
+      known === undefined ? (internalCounts.get(name) ?? 0) : 0,
+    )
+    for (let partition = known?.partitions.length ?? 0; partition < count; partition++) {
+      delta.replay({
+        kind: 'partition',
+        topicId,
+        partition,
+        replicas: [brokerId],
+        isr: [brokerId],
+        addingReplicas: [],
+        removingReplicas: [],
+        leader: noLeader,
+        leaderEpoch: epochs.get(partition) ?? 0,
+        partitionEpoch: 0,
+        recovering: false,
+      })
+    }
+  }
+  const nextProducerId = Math.max(image.nextProducerId, adoption.nextProducerId)
+  return { ...delta.apply(image.endOffset), nextProducerId }
+}
+
+const compacted = { 'cleanup.policy': 'compact' }
+const keptForEver = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 export interface Recovery {
   /** The node that is the only voter afterwards, with the id of its data directory. */

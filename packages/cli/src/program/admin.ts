@@ -1,4 +1,4 @@
-import { clientOptions } from './options.ts'
+import { clientOptions, clusterOptions } from './options.ts'
 import { family, oneOf, repeatable, required, verb, wholeNumber, withDefault } from './verb.ts'
 
 export const configs = family('configs', 'show and change the settings of topics and brokers', [
@@ -42,7 +42,7 @@ export const elect = verb('elect', {
   load: async () => (await import('../commands/elect.ts')).elect,
 })
 
-export const quorum = family('quorum', 'show the metadata quorum, add and remove voters', [
+export const quorum = family('quorum', 'show the metadata quorum, change its voters, recover it', [
   verb('status', {
     description: 'show leader, epoch, high watermark, and voters and observers with their lag',
     options: clientOptions,
@@ -76,5 +76,30 @@ export const quorum = family('quorum', 'show the metadata quorum, add and remove
     },
     examples: ['trimaran quorum remove --id 3', 'trimaran quorum remove --id 3 --json'],
     load: async () => (await import('../commands/quorum-voters.ts')).remove,
+  }),
+  verb('recover', {
+    description: 'found the quorum anew from a survivor, when its majority is gone for good',
+    arguments: [
+      [
+        '[directory]',
+        'data directory of the stopped survivor; by default the best node of the local cluster',
+      ],
+    ],
+    options: {
+      '-c, --config <file>': "the survivor's server.properties, in the place of its directory",
+      '-o, --override <key=value>': repeatable('a setting that wins over the file'),
+      '--id <number>': wholeNumber('this node of the local cluster, and not the best', 0),
+      '--from <directory>': "take the metadata from a copy of another node's directory",
+      '--force': 'also if other voters have a leader; their quorum ends',
+      '--dry-run': 'only say what is kept and lost',
+      '-y, --yes': 'do not ask',
+      ...clusterOptions,
+    },
+    examples: [
+      'trimaran quorum recover --dry-run',
+      'trimaran quorum recover /var/lib/trimaran',
+      'trimaran quorum recover -c controller.properties --from ./copy-of-broker-4',
+    ],
+    load: async () => (await import('../commands/quorum-recover.ts')).recover,
   }),
 ])

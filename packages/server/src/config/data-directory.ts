@@ -62,6 +62,16 @@ export function refuseKafkasData(directory: string): void {
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
+/** Returns null unless a node has claimed the directory. */
+export function storedIdentity(directory: string): DirectoryIdentity | null {
+  const stored = readIdentity(join(directory, identityFile))
+  const [clusterId, nodeId, directoryId] = ['cluster.id', 'node.id', 'directory.id'].map(key =>
+    stored?.get(key),
+  )
+  if (clusterId === undefined || nodeId === undefined || directoryId === undefined) return null
+  return { clusterId, nodeId: Number(nodeId), directoryId }
+}
+
 function readIdentity(path: string): Map<string, string> | null {
   try {
     return parseProperties(fs.readFileSync(path, 'utf8'))

@@ -111,7 +111,8 @@ export function checked(bytes: Buffer, what: string): Buffer {
 
 const advice =
   'the quorum log on this disk cannot be trusted. Do not copy it and do not repair it: stop this node, move its ' +
-  'metadata directory aside and start it empty while a majority of the other voters runs; it fetches the log from them'
+  'metadata directory aside and start it empty while a majority of the other voters runs; it fetches the log from them. ' +
+  'If there is no such majority, as on a single node, run: trimaran quorum recover'
 
 export const corrupt = (what: string, cause?: unknown): ClusterError =>
   new ClusterError('CORRUPT', `${what}: ${advice}`, { cause })

@@ -92,7 +92,9 @@ function copyDatabase(source: string, target: string): void {
 
 function manifestOf(source: string): string {
   const name = readFileSync(join(source, 'CURRENT'), 'utf8').trim()
-  return `${name} ${statSync(join(source, name)).size}`
+  const manifest = name === '' ? undefined : statSync(join(source, name), { throwIfNoEntry: false })
+  if (manifest === undefined) throw new ClusterError('CORRUPT', `${source} has lost its manifest`)
+  return `${name} ${manifest.size}`
 }
 
 async function* itemsOf(db: Database): AsyncGenerator<QuorumItem> {

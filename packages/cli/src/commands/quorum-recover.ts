@@ -1,0 +1,195 @@
+import { join } from 'node:path'
+import { KafkaConnection } from '@trimaran/client'
+import type { LocalNodes } from '@trimaran/cluster/processes/local-nodes'
+import { stopNodes } from '@trimaran/cluster/processes/processes'
+import { nodeDirectory } from '@trimaran/cluster/processes/state'
+import { ClusterError, type Voter } from '@trimaran/common'
+import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/tool'
+import { apis } from '@trimaran/protocol'
+import { loadConfig } from '@trimaran/server/config/server-config'
+import {
+  carryOut,
+  compareSurvivors,
+  planRecovery,
+  type RecoveryPlan,
+} from '@trimaran/server/recovery-plan'
+import { readConfigFile } from '@trimaran/server/run-node'
+import { confirmed } from '../confirm.ts'
+import { requireLocalNodes } from '../find-cluster.ts'
+import { bold, printJson, printLine } from '../output.ts'
+import type { ClusterVerbOptions } from '../program/options.ts'
+
+interface RecoverOptions extends ClusterVerbOptions {
+  readonly config?: string
+  readonly override: readonly string[]
+  readonly id?: number
+  readonly from?: string
+  readonly force?: boolean
+  readonly dryRun?: boolean
+  readonly yes?: boolean
+}
+
+/** A voter with a leader answers within milliseconds. One without lets the request wait. */
+const probeTimeoutMs = 2000
+/** Lists of names are cut after so many. */
+const namesMax = 10
+
+/** Founds the quorum anew from what one node has. */
+export async function recover(
+  directory: string | undefined,
+  options: RecoverOptions,
+): Promise<void> {
+  const isOneNode =
+    directory !== undefined || options.config !== undefined || options.override.length > 0
+  if (isOneNode && options.id !== undefined) {
+    throw new UsageError('--id chooses a node of a local cluster. A data directory has its own id.')
+  }
+  const local = isOneNode ? null : await localCluster(options)
+  const planAnew = (): Promise<RecoveryPlan> =>
+    local === null ? planOfNode(directory, options) : bestOf(local, options)
+  let plan = await planAnew()
+  const { nodeId } = plan.identity
+  const say = options.json === true ? () => {} : printLine
+  say(planText(plan))
+  if (options.force !== true) await requireNoLeader(plan.otherVoters)
+  if (options.dryRun === true) {
+    if (options.json === true) printJson({ ...jsonOf(plan), isDone: false })
+    return
+  }
+  const question = `This founds the quorum anew on node ${nodeId}.`
+  if (options.yes !== true && !(await confirmed(question)))
+    throw new CliError('Nothing was changed.')
+  if (local !== null) {
+    await stopNodes(local.directory, [nodeId])
+    // The node may have fetched more since it was read.
+    plan = await bestOf(local, { ...options, id: nodeId })
+  }
+  const former = await carryOut(plan).catch((error: unknown) => {
+    if (!(error instanceof ClusterError) || error.code !== 'WRONG_DIRECTORY') throw error
+    throw new CliError(`Node ${nodeId} runs. Stop it first; nothing was changed.`)
+  })
+  if (former !== null) say(`Its former metadata log is in ${former}.`)
+  await local?.restart(nodeId)
+  const next =
+    local === null ? `Start node ${nodeId} with the role controller.` : `Node ${nodeId} leads it.`
+  say(`${bold('The quorum is founded anew.')} ${next} The other nodes follow it by themselves.`)
+  if (options.json === true) printJson({ ...jsonOf(plan), isDone: true, formerLog: former })
+}
+
+const localCluster = ({ dir }: RecoverOptions): Promise<LocalNodes> =>
+  requireLocalNodes(
+    dir,
+    compose =>
+      `Stop the survivor, such as trimaran-1, and run: ${compose} run --rm trimaran-1 trimaran quorum recover /var/lib/trimaran`,
+  )
+
+function planOfNode(directory: string | undefined, options: RecoverOptions): Promise<RecoveryPlan> {
+  const overrides = Object.fromEntries(parseOverrides(options.override))
+  const config = loadConfig({
+    ...(options.config !== undefined && { file: readConfigFile(options.config) }),
+    // A directory is enough by itself, and the variables of a container may need its entry point.
+    ...(directory === undefined && { environment: process.env }),
+    overrides: { ...overrides, ...(directory !== undefined && { 'log.dirs': directory }) },
+  })
+  return planRecovery(config, options.from)
+}
+
+async function bestOf(local: LocalNodes, options: RecoverOptions): Promise<RecoveryPlan> {
+  const plans: RecoveryPlan[] = []
+  for (const { id } of local.nodes) {
+    if (options.id !== undefined && id !== options.id) continue
+    const file = readConfigFile(join(nodeDirectory(local.directory, id), 'server.properties'))
+    try {
+      plans.push(await planRecovery(loadConfig({ file }), options.from))
+    } catch (error) {
+      // A node whose disk is lost has no directory.
+      const isLost = error instanceof ClusterError && error.code === 'WRONG_DIRECTORY'
+      if (!isLost || options.id !== undefined || options.from !== undefined) throw error
+    }
+  }
+  const [best] = plans.toSorted(compareSurvivors)
+  if (best !== undefined) return best
+  const which = options.id === undefined ? 'No node' : `No node ${options.id}`
+  throw new CliError(`${which} of the cluster in ${local.directory} has data to recover from.`)
+}
+
+/** Nodes follow a recovery, or stand aside for it. So it would end a quorum that works. */
+async function requireNoLeader(voters: readonly Voter[]): Promise<void> {
+  const leaders = await Promise.all(voters.map(leaderKnownTo))
+  const at = leaders.findIndex(leaderId => leaderId !== null)
+  if (at < 0) return
+  throw new CliError(
+    `Nothing was changed, because node ${voters[at]?.nodeId} is in a quorum that has a leader, node ${leaders[at]}. ` +
+      'A node that has lost its data gets them from there when it starts empty. ' +
+      'To give up that quorum, and what only it knows, add --force.',
+  )
+}
+
+async function leaderKnownTo({ host, port }: Voter): Promise<number | null> {
+  const limits = { connectTimeoutMs: probeTimeoutMs, requestTimeoutMs: probeTimeoutMs }
+  const connection = await KafkaConnection.connect({
+    host,
+    port,
+    clientId: 'trimaran',
+    ...limits,
+  }).catch(() => null)
+  const response = await connection
+    ?.request(apis.describeQuorum, {
+      topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }],
+    })
+    .catch(() => null)
+  connection?.close()
+  const quorum = response?.topics[0]?.partitions[0]
+  return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
+}
+
+/** Partitions of which the metadata do not count on this node to have every record. */
+function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): string[] {
+  return [...survivor.image.topicsByName.values()]
+    .flatMap(({ name, partitions }) =>
+      partitions
+        .filter(({ isr, elr = [] }) => !isr.includes(nodeId) && !elr.includes(nodeId))
+        .map(({ partition }) => `${name}-${partition}`),
+    )
+    .toSorted()
+}
+
+function jsonOf(plan: RecoveryPlan) {
+  const { identity, survivor, problem, knownOffset, rebuiltTopics, otherVoters } = plan
+  const { history, lastEpoch, endOffset, image } = survivor
+  return {
+    nodeId: identity.nodeId,
+    history,
+    lastEpoch,
+    endOffset,
+    knownOffset,
+    problem,
+    topics: [...image.topicsByName.keys()].toSorted(),
+    rebuiltTopics,
+    partitionsElsewhere: partitionsElsewhere(plan),
+    otherVoters: otherVoters.map(({ nodeId }) => nodeId),
+  }
+}
+
+const named = (names: readonly (string | number)[]): string =>
+  names.slice(0, namesMax).join(', ') + (names.length > namesMax ? ', …' : '')
+
+function planText(plan: RecoveryPlan): string {
+  const { nodeId, lastEpoch, endOffset, knownOffset, problem, topics, rebuiltTopics, ...rest } =
+    jsonOf(plan)
+  const { partitionsElsewhere: elsewhere, otherVoters } = rest
+  const lines = [
+    lastEpoch === 0
+      ? bold(`Node ${nodeId} has no metadata log.`)
+      : `${bold(`Node ${nodeId} has the metadata up to offset ${endOffset}, epoch ${lastEpoch}.`)} The best survivor has the highest epoch, then the highest offset.`,
+    problem !== null && `The rest of its log is damaged: ${problem}.`,
+    `Keeps:  ${count(topics.length, 'topic')}${topics.length > 0 ? ` (${named(topics)})` : ''}, and the records on every disk.`,
+    rebuiltTopics.length > 0 &&
+      `        Only their folders tell of ${named(rebuiltTopics)}. They get this one replica and keep records for ever; set their settings again, and add last partitions that had no records.`,
+    `Loses:  topics, settings and moves of partitions that only other nodes know of${knownOffset > endOffset ? `, among them ${count(knownOffset - endOffset, 'entry', 'entries')} that this node once had` : ''}. Their folders are set aside: trimaran strays list`,
+    elsewhere.length > 0 &&
+      `Waits:  ${count(elsewhere.length, 'partition')} (${named(elsewhere)}) for other nodes, or for: trimaran elect --type unclean`,
+    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${named(otherVoters)} get their places back when they have caught up` : ''}.`,
+  ]
+  return lines.filter(line => line !== false).join('\n')
+}

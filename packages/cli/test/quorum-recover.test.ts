@@ -1,0 +1,69 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { startTrimaran, trimaran } from './support/local-cli.ts'
+
+const port = 26_640
+const server = `127.0.0.1:${port}`
+let directory: string
+
+const local = (...args) => trimaran(...args, '--dir', directory)
+const dataOf = id => join(directory, `node-${id}`, 'data')
+const produce = (input, ...more) =>
+  startTrimaran(['produce', 'orders', '-b', server, ...more], { input }).ended
+const consume = async (...more) =>
+  (await trimaran('consume', 'orders', '--from-beginning', '--exit-at-end', '-b', server, ...more))
+    .stdout
+
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), 'trimaran-recover-'))
+})
+afterEach(async () => {
+  await local('cluster', 'down')
+  rmSync(directory, { recursive: true, force: true })
+})
+
+test('a quorum that works is left alone, and one without a majority goes on from its survivor', async () => {
+  await local('cluster', 'up', '-d', '-p', String(port))
+  await produce('a\nb\n')
+  expect(await local('quorum', 'recover')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('is in a quorum that has a leader'),
+  })
+  expect(await trimaran('quorum', 'recover', dataOf(1), '--force')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('Node 1 runs. Stop it first'),
+  })
+  for (const id of [1, 3]) {
+    await local('cluster', 'kill', String(id))
+    rmSync(dataOf(id), { recursive: true })
+  }
+  const { stdout, code } = await local('quorum', 'recover')
+  expect(stdout).toMatch(/^Node 2 has the metadata .*\nKeeps: +1 topic \(orders\)[^]*founded anew/)
+  expect(code).toBe(0)
+  await local('cluster', 'restart', '1')
+  await expect.poll(async () => (await produce('c\n')).code, { timeout: 30_000 }).toBe(0)
+  expect(await consume()).toBe('a\nb\nc\n')
+}, 120_000)
+
+test('a single node whose metadata log is destroyed goes on with the topics of its folders', async () => {
+  await local('cluster', 'up', '-d', '-n', '1', '-p', String(port))
+  await produce('a\nb\n')
+  expect(await consume('--group', 'g')).toBe('a\nb\n')
+  await local('cluster', 'down')
+  const level = join(dataOf(1), 'quorum', 'level')
+  for (const name of readdirSync(level)) truncateSync(join(level, name), 3)
+  const dry = await trimaran('quorum', 'recover', dataOf(1), '--dry-run', '--json')
+  expect(JSON.parse(dry.stdout)).toMatchObject({
+    rebuiltTopics: ['__consumer_offsets', 'orders'],
+    isDone: false,
+  })
+  expect(readdirSync(join(dataOf(1), 'quorum')).sort()).toEqual(['last-durable', 'level'])
+  const done = await trimaran('quorum', 'recover', dataOf(1), '--json')
+  expect(existsSync(join(JSON.parse(done.stdout).formerLog, 'level'))).toBe(true)
+  await local('cluster', 'up', '-d')
+  await produce('c\n')
+  expect(await consume()).toBe('a\nb\nc\n')
+  expect(await consume('--group', 'g')).toBe('c\n')
+}, 120_000)
