@@ -1,5 +1,5 @@
 import type { NodeId } from '@trimaran/common'
-import type { Message, QuorumWrite, RaftDriver } from '@trimaran/raft'
+import type { DurableState, Message, QuorumWrite, RaftDriver } from '@trimaran/raft'
 import { QuorumChecker } from '@trimaran/raft/testing'
 
 /**
@@ -9,12 +9,23 @@ import { QuorumChecker } from '@trimaran/raft/testing'
  */
 const addOnItsWayMs = 10_000
 
+/** Returns the writes that give an empty store this state. */
+export function writesOf({ vote, snapshot, logStartOffset, entries }: DurableState): QuorumWrite[] {
+  const rest = { vote, append: { baseOffset: logStartOffset, entries } }
+  return snapshot === null ? [rest] : [{ snapshot }, rest]
+}
+
 /** Checks R1-R9, R11, R12, R14, R16 and R17 on whole nodes, with the checker of the quorum's own simulation. */
 export class QuorumProperties {
   readonly #checker: QuorumChecker
   readonly #nowMs: () => number
   /** Requests to add a voter, and when each is over at the latest. */
   readonly #adds: { readonly nodeId: NodeId; readonly untilMs: number }[] = []
+  /**
+   * Nodes that began empty in a cluster that exists, with the number of their writes that are under way. They may found
+   * a second quorum, so they are left out until they have joined the first. Their votes do not count meanwhile.
+   */
+  readonly #outside = new Map<NodeId, number>()
 
   constructor(options: { readonly fetchTimeoutMs: number; readonly nowMs: () => number }) {
     this.#checker = new QuorumChecker(options)
@@ -39,33 +50,56 @@ export class QuorumProperties {
   }
 
   started(nodeId: NodeId, driver: RaftDriver): void {
-    this.#checker.started(nodeId, driver)
+    if (this.#outside.has(nodeId)) this.#outside.set(nodeId, 0)
+    else this.#checker.started(nodeId, driver)
   }
 
   stopped(nodeId: NodeId): void {
     this.#checker.stopped(nodeId)
   }
 
-  /** The node has a new, empty disk. */
+  /** The node is down and has a new, empty store. */
   wiped(nodeId: NodeId): void {
-    this.#checker.wiped(nodeId)
+    if (!this.#outside.has(nodeId)) this.#checker.wiped(nodeId)
+    this.#outside.set(nodeId, 0)
+  }
+
+  isOutside(nodeId: NodeId): boolean {
+    return this.#outside.has(nodeId)
+  }
+
+  /** The store of a node that is outside has this state of the cluster's own history. */
+  join(nodeId: NodeId, state: DurableState, driver: RaftDriver | null): void {
+    if ((this.#outside.get(nodeId) ?? 0) > 0) return
+    this.#outside.delete(nodeId)
+    for (const write of writesOf(state)) this.#checker.durable(nodeId, write)
+    if (driver !== null) this.#checker.started(nodeId, driver)
+  }
+
+  /** No node is checked any more. */
+  end(nodeIds: readonly NodeId[]): void {
+    for (const nodeId of nodeIds) this.#outside.set(nodeId, 0)
   }
 
   writing(nodeId: NodeId, write: QuorumWrite): void {
     this.#endAdds()
-    this.#checker.writing(nodeId, write)
+    const count = this.#outside.get(nodeId)
+    if (count === undefined) this.#checker.writing(nodeId, write)
+    else this.#outside.set(nodeId, count + 1)
   }
 
   durable(nodeId: NodeId, write: QuorumWrite): void {
-    this.#checker.durable(nodeId, write)
+    const count = this.#outside.get(nodeId)
+    if (count === undefined) this.#checker.durable(nodeId, write)
+    else this.#outside.set(nodeId, count - 1)
   }
 
   sending(from: NodeId, to: NodeId, message: Message): void {
-    this.#checker.sending(from, to, message)
+    if (!this.#outside.has(from)) this.#checker.sending(from, to, message)
   }
 
   delivered(from: NodeId, to: NodeId, message: Message): void {
-    this.#checker.delivered(from, to, message, this.#nowMs())
+    if (!this.#outside.has(to)) this.#checker.delivered(from, to, message, this.#nowMs())
   }
 
   /** Checks `nodeId` only, because an event changes no other node. */

@@ -53,12 +53,12 @@ export class ReplicatedLogs {
     return this.log(topicId, partition)?.mirrors.get(nodeId)
   }
 
-  /** A compacted segment has replaced others in the node's log of this name. */
-  cleaned(node: NodeView, name: string): void {
+  /** A compacted segment has replaced others in the node's log in this directory. */
+  cleaned(node: NodeView, directory: string): void {
     for (const replica of node.replicas()) {
       const mirror = this.#mirrorOfReplica.get(replica)
       // A damaged log is not read again: the read would report the damage to the node.
-      if (mirror?.log.name === name && !mirror.isRotten) mirror.isCleaned = true
+      if (replica.log.directory === directory && mirror?.isRotten === false) mirror.isCleaned = true
     }
   }
 

@@ -1,4 +1,5 @@
 import type { NodeId } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 import { type Cluster, Deletion } from './log-starts.ts'
 import type { ReplicatedLogs } from './replicated-logs.ts'
 import type { StoredBatch } from './stored-batch.ts'
@@ -14,11 +15,30 @@ export class ToldClients {
   readonly #logs: ReplicatedLogs
   readonly #producerIds = new Set<number>()
 
+  /** The newest metadata of the cluster when each node last started. */
+  readonly #atStart = new Map<NodeId, Image>()
   readonly #cluster: () => Cluster
 
   constructor(logs: ReplicatedLogs, cluster: () => Cluster) {
     this.#logs = logs
     this.#cluster = cluster
+  }
+
+  started(nodeId: NodeId): void {
+    this.#atStart.set(nodeId, this.#cluster().image)
+  }
+
+  /**
+   * M6: a node may lag behind the creation of a topic, but never denies one that is older than its own process. A client
+   * calls this when it asks for metadata, and the result for each topic that the response calls unknown.
+   */
+  asksForMetadata(nodeId: NodeId): (topicName: string) => void {
+    const atStart = this.#atStart.get(nodeId)
+    return topicName => {
+      const topic = atStart?.topicsByName.get(topicName)
+      if (topic === undefined || !this.#cluster().image.topicsById.has(topic.id)) return
+      violated('M6', `node ${nodeId} calls ${topicName} unknown, which existed before it started`)
+    }
   }
 
   acked(told: {

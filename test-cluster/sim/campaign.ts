@@ -38,9 +38,16 @@ export class Campaign {
   }
 
   async #work(worker: SimulatorProcess, hasNext: () => boolean): Promise<void> {
-    const { nodes, seconds, transactions, focus } = this.#options
+    const { nodes, seconds, transactions, operators, focus } = this.#options
     while (!this.#isOver && hasNext()) {
-      const outcome = await worker.run({ seed: this.#next++, nodes, seconds, transactions, focus })
+      const outcome = await worker.run({
+        seed: this.#next++,
+        nodes,
+        seconds,
+        transactions,
+        operators,
+        focus,
+      })
       if (!this.#isOver) this.#onOutcome(outcome)
     }
   }

@@ -99,6 +99,7 @@ export class ClientPort {
   #handle(frame: Uint8Array): void {
     const { node } = this.#server
     if (node === null || this.#context.closed) return
+    if (this.#server.isForeign) return this.#refuse()
     const slot: Slot = { answer: undefined, closes: false }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
@@ -115,13 +116,17 @@ export class ClientPort {
     )
   }
 
+  #refuse(): void {
+    this.#leave()
+    this.#notifyClosed()
+  }
+
   #flush(): void {
+    if (this.#server.isForeign && !this.#context.closed) this.#refuse()
     while (this.#slots[0]?.answer !== undefined && !this.#context.closed) {
       const { answer, closes } = this.#slots.shift() as Slot
       if (answer) this.#answer(answer)
-      if (!closes) continue
-      this.#leave()
-      this.#notifyClosed()
+      if (closes) this.#refuse()
     }
   }
 

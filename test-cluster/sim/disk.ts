@@ -41,6 +41,7 @@ export class NodeDisks {
     readonly owner: Owner
     readonly random: Prng
     readonly profile: DiskProfile
+    readonly ignoresCase: boolean
     readonly watch: StoreWatch
   }) {
     const { world, owner, random, profile, watch } = options
@@ -58,6 +59,7 @@ export class NodeDisks {
       // The page cache takes a write quickly, unless the kernel has too much to write back and makes writers wait.
       afterWork: within(0, workMaxUs),
     })
+    this.logs.ignoresCase = options.ignoresCase
     this.logs.fault = (operation, path) => this.fails(operation, path)
     this.quorum = new SimulatedStore({
       // The device works on while the process is paused or dead.
@@ -83,6 +85,16 @@ export class NodeDisks {
         })
       },
     }
+  }
+
+  /** Returns the path of the partition's folder; null if there is none. */
+  folderOf(
+    topic: { readonly name: string; readonly id: string },
+    partition: number,
+  ): string | null {
+    const names = [`${topic.name}-${partition}`, `${topic.name}-${partition}.${topic.id}-alias`]
+    const name = this.logs.list('logs').find(one => names.includes(one))
+    return name === undefined ? null : `logs/${name}`
   }
 
   crash(mode: CrashMode): void {

@@ -1,5 +1,5 @@
-import type { NodeId } from '@trimaran/common'
-import type { Image } from '@trimaran/metadata'
+import type { NodeId, TopicId } from '@trimaran/common'
+import type { Image, PartitionImage } from '@trimaran/metadata'
 import { decodeVoters } from '@trimaran/raft'
 import type { SimNode } from './node-host.ts'
 import type { Rot } from './rot.ts'
@@ -13,12 +13,20 @@ export class FaultBudget {
   readonly #image: () => Image
   readonly #rot: Rot
   readonly #fsyncs: boolean
+  readonly #areVotersChanging: () => boolean
 
-  constructor(nodes: readonly SimNode[], image: () => Image, rot: Rot, fsyncs: boolean) {
-    this.#nodes = nodes
-    this.#image = image
-    this.#rot = rot
-    this.#fsyncs = fsyncs
+  constructor(options: {
+    readonly nodes: readonly SimNode[]
+    readonly image: () => Image
+    readonly rot: Rot
+    readonly fsyncs: boolean
+    readonly areVotersChanging: () => boolean
+  }) {
+    this.#nodes = options.nodes
+    this.#image = options.image
+    this.#rot = options.rot
+    this.#fsyncs = options.fsyncs
+    this.#areVotersChanging = options.areVotersChanging
   }
 
   /** A killed process loses nothing, but it leaves ISR and ELR, so no partition may depend on it. */
@@ -51,27 +59,53 @@ export class FaultBudget {
 
   mayLoseLogs(victim: SimNode): boolean {
     if (this.#nodes.some(node => node !== victim && !node.isSound)) return false
-    for (const topic of this.#image().topicsById.values()) {
-      for (const { partition, replicas, isr, elr = [] } of topic.partitions) {
-        if (!replicas.includes(victim.id)) continue
-        const isGood = (id: NodeId): boolean => this.#rot.isGood(topic.id, partition, id)
-        // A change under way may add the victim to the ISR, which empties the ELR. A damaged copy would then be the last.
-        const holders = isr.every(isGood) ? [...isr, ...elr] : isr
-        if (!holders.some(id => id !== victim.id && isGood(id))) return false
-      }
-    }
-    return true
+    return this.#isAllHeldBesides(victim)
+  }
+
+  /** True if files of a stopped node may be harmed, where `isHeldBesides` agrees. The others may be down, too. */
+  mayHarm(victim: SimNode): boolean {
+    const mayHaveLost = (node: SimNode): boolean =>
+      node.hasFailingDisk || (node.diedUncleanly && (node.lostWrites || node.isWiped))
+    if (this.#nodes.some(node => node !== victim && mayHaveLost(node))) return false
+    return this.#rot.leavesGoodCopies(victim.id)
+  }
+
+  mayLoseLogsOfStopped(victim: SimNode): boolean {
+    return this.mayHarm(victim) && this.#isAllHeldBesides(victim)
+  }
+
+  #isAllHeldBesides(victim: SimNode): boolean {
+    return [...this.#image().topicsById.values()].every(({ id, partitions }) =>
+      partitions.every(
+        one => !one.replicas.includes(victim.id) || this.isHeldBesides(victim, id, one),
+      ),
+    )
+  }
+
+  /** True if another replica has every committed record of the partition, and stays when the victim drops out. */
+  isHeldBesides(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
+    const { partition, replicas, addingReplicas, isr, elr = [] } = image
+    // If the reassignment is cancelled, the victim is the only replica again.
+    if (replicas.every(id => id === victim.id || addingReplicas.includes(id))) return false
+    const isGood = (id: NodeId): boolean => this.#rot.isGood(topicId, partition, id)
+    // A change under way may add the victim to the ISR, which empties the ELR. A damaged copy would then be the last.
+    const holders = isr.every(isGood) ? [...isr, ...elr] : isr
+    return holders.some(id => id !== victim.id && isGood(id))
+  }
+
+  /** True if the victim may lose its store of the quorum. The quorum must have made up for the last such loss. */
+  mayLoseStore(victim: SimNode): boolean {
+    if (!victim.spec.roles.controller) return true
+    const voters = this.#areVotersChanging() ? null : agreedVoters(this.#nodes)
+    return voters !== null && (voters.length >= votersMin || !voters.includes(victim))
   }
 }
 
 /** With fewer voters the quorum does not survive the loss of one. */
 const votersMin = 3
 
-/**
- * True if a voter may lose its disk. The quorum must have made up for the last lost disk before, and all
- * voters must agree, on disk and in memory, on the set of voters.
- */
-export function isEveryVoterKnown(nodes: readonly SimNode[]): boolean {
+/** Returns the voters if all nodes agree on them, on disk and in memory, and each has the store that they name. */
+export function agreedVoters(nodes: readonly SimNode[]): SimNode[] | null {
   const sets = nodes.flatMap(node => {
     const { entries, snapshot } = node.disks.quorum.durable
     const bytes = entries.findLast(({ kind }) => kind === 'voters')?.payload ?? snapshot?.voters
@@ -79,11 +113,11 @@ export function isEveryVoterKnown(nodes: readonly SimNode[]): boolean {
     return [...(bytes === undefined ? [] : [decodeVoters(bytes)]), ...(inMemory ? [inMemory] : [])]
   })
   const [first] = sets.filter(({ voters }) => voters.length > 0)
-  if (first === undefined || first.lost.length > 0 || first.voters.length < votersMin) return false
+  if (first === undefined || first.lost.length > 0) return null
   const text = JSON.stringify(first)
-  const isKnown = sets.every(set => set.voters.length === 0 || JSON.stringify(set) === text)
-  return (
-    isKnown &&
-    first.voters.every(({ nodeId, directoryId }) => nodes[nodeId - 1]?.directoryId === directoryId)
+  if (sets.some(set => set.voters.length > 0 && JSON.stringify(set) !== text)) return null
+  const voters = nodes.filter(({ id, voterId }) =>
+    first.voters.some(({ nodeId, directoryId }) => nodeId === id && directoryId === voterId),
   )
+  return voters.length === first.voters.length ? voters : null
 }

@@ -1,10 +1,11 @@
 import { type NodeId, Prng } from '@trimaran/common'
 import { type CrashMode, crashModes, type DiskOperation } from '@trimaran/log/testing'
 import { cleanedSuffix } from './disk.ts'
-import { FaultBudget, isEveryVoterKnown } from './fault-budget.ts'
+import { FaultBudget } from './fault-budget.ts'
 import { networkFaults } from './network-faults.ts'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
+import { OperatorFaults } from './operators/operator-faults.ts'
 import { derivedKinds, type FileKind, Rot, type RotOptions } from './rot.ts'
 import type { Decision } from './plan.ts'
 import { drawOtherSettings, type FaultKind, faultKinds, type Swarm } from './swarm.ts'
@@ -17,8 +18,7 @@ export interface NemesisOptions extends RotOptions {
   readonly network: SimNetwork
   /** Runs before a disk operation fails. Returns false if the operation is a checker's and so must succeed. */
   readonly diskFails: (node: SimNode) => boolean
-  /** The node has lost its disk, with the quorum's store on it. */
-  readonly diskLost: (nodeId: NodeId) => void
+  readonly areVotersChanging: () => boolean
 }
 
 const failingOperations: readonly (readonly DiskOperation[])[] = [
@@ -58,7 +58,7 @@ const stallMs = 5_100
 /** Crash modes in which writes that were not synced may be lost. */
 const lossyModes = crashModes.filter(mode => mode !== 'process')
 
-/** Carries out the faults of a seed as far as the `FaultBudget` allows. See also network-faults.ts. */
+/** Carries out the faults of a seed as far as the `FaultBudget` allows. See also network-faults.ts and operators/. */
 export class Nemesis {
   readonly counts: Record<FaultKind, number>
   readonly #options: NemesisOptions
@@ -67,6 +67,7 @@ export class Nemesis {
   #isOver = false
   readonly #rot: Rot
   readonly #budget: FaultBudget
+  readonly #operators: OperatorFaults
   /** The crash modes of nodes that die while they compact. */
   readonly #endings = new Map<NodeId, CrashMode>()
   /** The random streams of the faults that wait for a node to end a transaction. */
@@ -75,11 +76,18 @@ export class Nemesis {
   constructor(options: NemesisOptions) {
     this.#options = options
     this.#rot = new Rot(options)
-    this.#budget = new FaultBudget(options.nodes, options.image, this.#rot, options.swarm.fsyncs)
+    this.#budget = new FaultBudget({ ...options, rot: this.#rot, fsyncs: options.swarm.fsyncs })
+    this.#operators = new OperatorFaults({
+      ...options,
+      rot: this.#rot,
+      budget: this.#budget,
+      isOver: () => this.#isOver,
+    })
     this.counts = Object.fromEntries(faultKinds.map(kind => [kind, 0])) as never
   }
 
   start(): void {
+    if (this.#options.swarm.operators !== null) this.#operators.start()
     for (const decision of this.#options.plan)
       this.#after(decision.atMs, () => this.#execute(decision))
   }
@@ -152,6 +160,12 @@ export class Nemesis {
         return this.#rotNowOrStopped(victim, ['segment'])
       case 'lose-disk':
         return this.#loseDisk(victim)
+      case 'harm-files':
+      case 'remove-quorum':
+      case 'restore-quorum':
+        return this.#operators.strike(kind, victim, this.#random)
+      case 'outage':
+        return this.#operators.outage(victim, this.#random)
       case 'kill-compacting':
         return this.#killCompacting(victim)
       case 'strike-deciding':
@@ -334,13 +348,14 @@ export class Nemesis {
   }
 
   #loseDisk(victim: SimNode): boolean {
+    if (this.#options.swarm.operators !== null)
+      return this.#operators.strike('lose-disk', victim, this.#random)
     if (!victim.isUp || !victim.spec.roles.controller || !this.#budget.mayLoseLogs(victim))
       return false
-    if (!isEveryVoterKnown(this.#options.nodes)) return false
+    if (!this.#budget.mayLoseStore(victim)) return false
     this.#trace(`${victim.id} loses its whole disk, including the quorum's store`)
     victim.crash('lose-all')
     victim.loseDisk()
-    this.#options.diskLost(victim.id)
     this.#startLater(victim)
     return true
   }

@@ -40,7 +40,7 @@ function hurried(swarm: Swarm, settings: Readonly<Record<string, number>> = {}):
 const busy = (swarm: Swarm): Swarm => ({
   ...swarm,
   properties: new Map([...swarm.properties, ['log.cleaner.enable', 'false']]),
-  topics: [{ partitionCount: 3, replicationFactor: 3, configs: [] }],
+  topics: [{ name: 'topic-1', partitionCount: 3, replicationFactor: 3, configs: [] }],
   producers: 3,
   plainProducers: 0,
   consumers: 2,
@@ -99,6 +99,15 @@ const focuses = {
       series(['kill', 'stop', 'cut', 'pause', 'bridge'], 300, 1_500),
       ...(swarm.transactions === null ? [] : [series(['strike-deciding'], 300, 1_500)]),
     ],
+  }),
+
+  /** Operators harm the disks of a small cluster, to which little else happens. */
+  operators: swarm => ({
+    ...hurried(busy(swarm), { 'replica.high.watermark.checkpoint.interval.ms': 300 }),
+    producers: 2,
+    consumers: 1,
+    hasAdmin: swarm.hasAdmin,
+    faults: [series(['kill', 'cut'], 1_500, 3_000)],
   }),
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
 

@@ -1,33 +1,33 @@
-import type { Oracle } from './oracle.ts'
+import type { Image } from '@trimaran/metadata'
 import type { Position, Reader } from './clients/reader.ts'
 import type { SimNode } from './node-host.ts'
 import type { Workload } from './workload.ts'
 
+const replicaCount = 3
+
 /** Checks P16, M5 and G6, which must hold some time after the last fault. Returns what is missing, or null. */
-export function isSettled({
-  nodes,
-  oracle,
-  workload,
-  replicaCount,
-}: {
-  readonly nodes: readonly SimNode[]
-  readonly oracle: Oracle
-  readonly workload: Workload
-  readonly replicaCount: number
-}): string | null {
-  const image = oracle.metadata.latest
+export const isSettled = (
+  nodes: readonly SimNode[],
+  image: Image,
+  workload: Workload,
+): string | null => clusterPicture(nodes, image) ?? groupPicture(workload)
+
+/** Returns what nodes and partitions lack to be well, or null. `image` is the newest one. */
+export function clusterPicture(nodes: readonly SimNode[], image: Image): string | null {
   for (const node of nodes) {
     if (node.node === null) return `node ${node.id} is down`
     if (node.isPaused) return `node ${node.id} stands still`
     if (node.isStopping) return `node ${node.id} is stopping`
+    if (node.isForeign) return `node ${node.id} is in a second quorum`
+    if (node.node.image.endOffset < image.endOffset) {
+      return `node ${node.id} is at ${node.node.image.endOffset} of ${image.endOffset}`
+    }
+    if (!node.spec.roles.broker) continue
     const broker = image.brokers.get(node.id)
     if (broker === undefined || broker.fenced) return `broker ${node.id} is fenced`
     if (broker.inControlledShutdown) return `broker ${node.id} is shutting down`
     if (node.node.broker?.state !== 'running') {
       return `broker ${node.id} is ${node.node.broker?.state}`
-    }
-    if (node.node.image.endOffset < image.endOffset) {
-      return `node ${node.id} is at ${node.node.image.endOffset} of ${image.endOffset}`
     }
   }
   for (const topic of image.topicsById.values()) {
@@ -44,7 +44,7 @@ export function isSettled({
       }
     }
   }
-  return groupPicture(workload)
+  return null
 }
 
 /** G7: the members of a generation together have all partitions that their leader has assigned. */

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runBank } from './bank/bank-run.ts'
-import { type BugName, transactionsOf } from './bank/mutations.ts'
+import { type BugName, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import { Campaign } from './campaign.ts'
 import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
@@ -22,13 +22,14 @@ async function simulate(bug: BugName | null, options: SimulationOptions): Promis
 }
 
 async function runOne(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, trace, json, transactions, focus } = options
+  const { from: seed, nodes, seconds, bug, trace, json, transactions, operators, focus } = options
   const startedMs = performance.now()
   const outcome = await simulate(bug, {
     seed,
     nodes,
     seconds,
     transactions,
+    operators,
     focus,
     trace: trace ? 'print' : 'keep',
   })
@@ -89,17 +90,25 @@ async function lastMoments(
   options: RunOptions,
 ): Promise<string> {
   if (failure === null || simulatedMs === 0) return ''
-  const { nodes, seconds, transactions, focus } = options
-  const settings = { nodes, seconds, transactions, focus }
+  const { nodes, seconds, transactions, operators, focus } = options
+  const settings = { nodes, seconds, transactions, operators, focus }
   const outcome = await new Simulation({ seed, ...settings, trace: 'keep' }).run()
   return failureText(outcome, options)
 }
 
 /** Finds the smallest part of a seed that still fails. */
 async function runShrink(options: RunOptions): Promise<number> {
-  const { from: seed, nodes, seconds, bug, transactions, focus } = options
+  const { from: seed, nodes, seconds, bug, transactions, operators, focus } = options
   const scenario = await shrink(
-    { seed, nodes, seconds, bug, transactions: transactions ?? transactionsOf(bug), focus },
+    {
+      seed,
+      nodes,
+      seconds,
+      bug,
+      transactions: transactions ?? transactionsOf(bug),
+      operators: operators ?? operatorsOf(bug),
+      focus,
+    },
     console.log,
   )
   if (scenario === null) {

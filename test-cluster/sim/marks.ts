@@ -1,5 +1,7 @@
 import type { Message } from '@trimaran/raft'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { harmKinds } from './operators/harm.ts'
+import { disasterKinds } from './operators/profile.ts'
 import { faultKinds } from './swarm.ts'
 
 /**
@@ -197,4 +199,15 @@ export const marksWanted: readonly string[] = [
   'offsets: old generation refused',
   'retention: open transaction cut',
   'admin: hanging transaction aborted',
+  ...harmKinds.map(kind => `harm-files: ${kind}`),
+  ...['harm-files', 'remove-quorum', 'restore-quorum'].flatMap(deed => [
+    `${deed}: after a clean stop`,
+    `${deed}: after a kill`,
+  ]),
+  ...['harm-files', 'remove-quorum', 'lose-disk'].map(
+    deed => `outage: ${deed}, and first to start`,
+  ),
+  'lose-disk: the founder of a grown quorum',
+  'second quorum: stands aside',
+  ...disasterKinds.map(kind => `disaster: ${kind}`),
 ]

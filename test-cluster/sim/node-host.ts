@@ -1,7 +1,11 @@
 import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { DurableState } from '@trimaran/raft'
 import { ClusterNode } from '@trimaran/server/node'
+import { newHistoryName } from '@trimaran/server/node/raft-config'
+import { recoverQuorum, survivorOf } from '@trimaran/server/recover-quorum'
+import { writesOf } from '../checkers/quorum.ts'
 import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
@@ -12,6 +16,8 @@ export interface NodeSpec {
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
+  /** A sole voter with an empty store listens this long for a quorum, before it founds one. */
+  readonly foundingDelayMs: number
   readonly wallSkewMs: number
   /** The time that a turn of the event loop takes: see SimClock. */
   readonly turnUs: number
@@ -21,6 +27,8 @@ export interface NodeSpec {
 export interface NodeWatch {
   started(node: SimNode): void
   stopped(node: SimNode): void
+  /** The quorum's store of a node that is down is now empty, or an older one. */
+  storeReplaced(node: SimNode): void
   log(
     node: SimNode,
     level: LogLevel,
@@ -33,6 +41,8 @@ export interface NodeWatch {
 }
 
 export const clusterId = 'simulatedClusterAAAAAA'
+
+const host = (id: NodeId): string => `node-${id}`
 
 /** A machine of the simulated cluster. It runs one ClusterNode after the other on disks that outlive them. */
 export class SimNode {
@@ -53,6 +63,12 @@ export class SimNode {
   hasFailingDisk = false
   /** True if bits of its files have ever flipped. */
   hasRot = false
+  /** True if an operator has ever changed its files or its store. */
+  wasHarmed = false
+  /** True while it belongs to a second quorum. Clients do not reach it then. */
+  isForeign = false
+  /** The voters that its settings name. A change holds from the next start on. */
+  voters: readonly NodeId[]
   readonly clients = new Set<{ serverDied(isNoticed: boolean): void }>()
   readonly #world: World
   readonly #network: SimNetwork
@@ -62,6 +78,10 @@ export class SimNode {
   #properties: ReadonlyMap<string, string>
   readonly #clock: SimClock
   #backup: SimDisk | null = null
+  #storeBackup: DurableState | null = null
+  /** The voter's identity when its last process ended; null if its store was replaced since. */
+  #lastVoterId: string | null = null
+  #whenDown: ((isClean: boolean) => void)[] = []
   #wallPeakMs = 0
 
   constructor(options: {
@@ -74,6 +94,7 @@ export class SimNode {
     readonly watch: NodeWatch
   }) {
     this.spec = options.spec
+    this.voters = options.spec.voters
     this.#world = options.world
     this.owner = options.owner
     this.#network = options.network
@@ -108,9 +129,14 @@ export class SimNode {
     // A disk that failed works again after a restart.
     this.hasFailingDisk = false
     this.disks.fails = noFault
-    const { nodeId, roles, voters } = this.spec
+    const { nodeId, roles } = this.spec
+    if (!roles.broker) {
+      // It has no logs that the cluster could count on. A real process makes the directory for its meta.properties.
+      this.diedUncleanly = false
+      this.disks.logs.makeDirectory('logs')
+      this.disks.logs.writeBack()
+    }
     const properties = this.#properties
-    const host = (id: NodeId): string => `node-${id}`
     try {
       this.node = new ClusterNode({
         config: {
@@ -118,7 +144,7 @@ export class SimNode {
           clusterId,
           directoryId: this.#directoryId,
           roles,
-          voters: voters.map(id => ({ nodeId: id, host: host(id), port: 9093 })),
+          voters: this.voters.map(id => ({ nodeId: id, host: host(id), port: 9093 })),
           endpoints: [
             {
               listener: 'PLAINTEXT',
@@ -130,6 +156,7 @@ export class SimNode {
           nodeHost: host(nodeId),
           nodePort: 9093,
           logDirectory: 'logs',
+          foundingDelayMs: this.spec.foundingDelayMs,
           properties,
         },
         clock: this.#clock,
@@ -179,13 +206,18 @@ export class SimNode {
     node.shutdown().then(
       () => {
         if (this.owner.incarnation !== incarnation) return
-        this.#end('process', 'dead')
+        this.#end('process', 'dead', true)
         stopped()
       },
       (error: unknown) => {
         if (!(error instanceof ClusterError)) this.#watch.failed(error)
       },
     )
+  }
+
+  /** Calls `down` once, when the process has ended in whatever way. */
+  whenDown(down: (isClean: boolean) => void): void {
+    this.#whenDown.push(down)
   }
 
   failed(error: unknown): void {
@@ -209,14 +241,75 @@ export class SimNode {
 
   /** The node is down, and comes back with nothing on its disk: neither logs nor the quorum's store. */
   loseDisk(): void {
-    this.isWiped = true
+    this.#losesLogs()
     this.disks.logs.wipe()
-    this.disks.quorum.wipe()
+    this.#backup = null
+    this.loseStore()
     this.#renewDirectory()
   }
 
-  get directoryId(): string {
-    return this.#directoryId
+  /** The node is down, and comes back with its logs and an empty store of the quorum. */
+  loseStore(): void {
+    this.#storeBackup = null
+    this.#replaceStore(null)
+  }
+
+  /** The end offset of the store's backup; null if there is none. */
+  get storeBackupEnd(): number | null {
+    const backup = this.#storeBackup
+    return backup && backup.logStartOffset + backup.entries.length
+  }
+
+  /** The node is down, and comes back with its logs and an old copy of its store. */
+  restoreStore(): void {
+    this.#replaceStore(must(this.#storeBackup, 'there is a copy'))
+    this.#storeBackup = null
+  }
+
+  #replaceStore(state: DurableState | null): void {
+    const { quorum } = this.disks
+    quorum.wipe()
+    for (const write of state === null ? [] : writesOf(state)) quorum.durable.apply(write)
+    this.wasHarmed = true
+    this.isForeign = false
+    this.#lastVoterId = null
+    this.#watch.storeReplaced(this)
+  }
+
+  /** Founds the quorum anew from this node, which is down. */
+  recoverQuorum(): void {
+    const { durable } = this.disks.quorum
+    const voter = {
+      nodeId: this.id,
+      directoryId: this.#directoryId,
+      host: host(this.id),
+      port: 9093,
+    }
+    const name = newHistoryName({ clock: this.#clock, random: this.#random })
+    durable.apply(recoverQuorum(survivorOf(durable.load()), { voter, name }))
+  }
+
+  /** Changes files of the logs while the node is down. */
+  harm(change: () => void): void {
+    this.#losesLogs()
+    this.wasHarmed = true
+    this.disks.fails = noFault
+    change()
+  }
+
+  /** Even a node that has stopped cleanly counts against the fault budget from now on. */
+  #losesLogs(): void {
+    this.isWiped = true
+    this.diedUncleanly = true
+  }
+
+  /** The id by which the quorum knows this node's store; null if the node has not started since it lost that. */
+  get voterId(): string | null {
+    return this.node === null ? this.#lastVoterId : this.node.raft.status.directoryId
+  }
+
+  get asideBecause(): string | null {
+    return this.node?.raft.status.asideBecause?.cause ?? null
   }
 
   #renewDirectory(): void {
@@ -227,9 +320,14 @@ export class SimNode {
     return this.#backup !== null
   }
 
-  /** Copies the logs as they are now, whether the node runs or not. */
+  get backupOfLogs(): SimDisk | null {
+    return this.#backup
+  }
+
+  /** Copies the logs and the store as they are now, whether the node runs or not. */
   backUp(): void {
     this.#backup = this.disks.logs.clone()
+    this.#storeBackup = this.disks.quorum.durable.load()
   }
 
   /** Puts the copy back while the node is down. What was written since is gone, and nothing on the disk says so. */
@@ -256,7 +354,8 @@ export class SimNode {
     this.owner.pausedUntilUs = Math.max(this.owner.pausedUntilUs, untilUs)
   }
 
-  #end(mode: CrashMode, how: 'dead' | 'vanished'): void {
+  #end(mode: CrashMode, how: 'dead' | 'vanished', isClean = false): void {
+    this.#lastVoterId = this.voterId
     this.#watch.stopped(this)
     this.node?.halt()
     this.node = null
@@ -267,5 +366,6 @@ export class SimNode {
     this.#network.died(this.host, how)
     for (const client of Array.from(this.clients)) client.serverDied(how === 'dead')
     this.clients.clear()
+    for (const down of this.#whenDown.splice(0)) down(isClean)
   }
 }

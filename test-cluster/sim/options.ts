@@ -10,6 +10,8 @@ export interface RunOptions {
   readonly workers: number
   /** Turns transactions on or off in all seeds. If it is undefined, each seed decides, or the bug. */
   readonly transactions: boolean | undefined
+  /** Does the same for what operators do to machines. */
+  readonly operators: boolean | undefined
   /** The focus that was asked for, or that of the bug. */
   readonly focus: FocusName | undefined
   /** True if one seed is run and reported in full. */
@@ -41,6 +43,7 @@ export const usage = `Simulates the whole cluster, seed by seed.
   --seconds N    simulated seconds with faults (12); recovery and checks come on top
   --workers N    processes (2)
   --transactions, --no-transactions   in all seeds or in none (in a third of them)
+  --operators, --no-operators         what operators do to machines, in all seeds or in none (in half of them)
   --focus NAME   bends every seed towards one kind of trouble: ${focusNames.join(', ')}
   --bug NAME     breaks a rule of the product on purpose and stops at the first seed that notices:
                  ${bugNames.join(' ')}
@@ -74,6 +77,7 @@ function parsed(args: readonly string[]): RunOptions {
       seconds: { type: 'string' },
       workers: { type: 'string', default: '2' },
       transactions: { type: 'boolean' },
+      operators: { type: 'boolean' },
       trace: { type: 'boolean', default: false },
       bank: { type: 'boolean', default: false },
       missing: { type: 'boolean', default: false },
@@ -109,6 +113,7 @@ function parsed(args: readonly string[]): RunOptions {
     seconds: whole('--seconds', values.seconds ?? (bank ? '6' : '12'), 1),
     workers: whole('--workers', values.workers, 1),
     transactions: values.transactions,
+    operators: values.operators,
     focus,
     isSingle,
     trace: values.trace,

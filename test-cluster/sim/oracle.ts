@@ -1,6 +1,8 @@
 import type { NodeId } from '@trimaran/common'
 import { emptyImage, effectiveTopicConfig } from '@trimaran/metadata'
+import { Histories } from '../checkers/histories.ts'
 import { checkIsrCompleteness, ReplicationQuorum } from '../checkers/isr-completeness.ts'
+import { LastCopies } from '../checkers/last-copies.ts'
 import { MetadataChecker } from '../checkers/metadata.ts'
 import { QuorumProperties } from '../checkers/quorum.ts'
 import { ReplicatedLogs } from '../checkers/replicated-logs.ts'
@@ -19,6 +21,8 @@ import type { World } from './world.ts'
 /** Runs all checkers over one simulated cluster. It draws no random numbers and changes nothing. */
 export class Oracle {
   readonly quorum: QuorumProperties
+  readonly histories = new Histories()
+  readonly lastCopies = new LastCopies(() => this.#nodes.map(({ disks }) => disks.logs))
   readonly metadata: MetadataChecker
   readonly logs: ReplicatedLogs
   readonly clients: ToldClients
@@ -36,6 +40,7 @@ export class Oracle {
   readonly #policies = new Map<string, string>()
   readonly compactions = { segmentsReplaced: 0, policyChanged: 0, offsetsLoaded: 0 }
   pendingOffsetsLoaded = 0
+  #isBeyondBudget = false
 
   constructor(options: {
     readonly world: World
@@ -85,7 +90,8 @@ export class Oracle {
 
   started(node: SimNode): void {
     if (node.node === null) return
-    this.#views.set(node.id, new SimNodeView(node))
+    this.clients.started(node.id)
+    if (!this.quorum.isOutside(node.id)) this.#views.set(node.id, new SimNodeView(node))
     this.quorum.started(node.id, node.node.raft)
   }
 
@@ -94,11 +100,54 @@ export class Oracle {
     this.quorum.stopped(node.id)
   }
 
+  /** The node is down, and its store of the quorum is empty. */
+  emptied(nodeId: NodeId): void {
+    this.quorum.wiped(nodeId)
+    this.histories.emptied(nodeId)
+  }
+
+  storeReplaced({ id, disks }: SimNode): void {
+    const isOwn = !this.quorum.isOutside(id)
+    this.emptied(id)
+    const state = disks.quorum.durable.load()
+    if (isOwn && (state.entries.length > 0 || state.snapshot !== null))
+      this.quorum.join(id, state, null)
+  }
+
+  get isBeyondBudget(): boolean {
+    return this.#isBeyondBudget
+  }
+
+  /** A fault beyond the budget strikes. From now on only R18 is checked after each event. */
+  leaveBudget(): void {
+    this.#isBeyondBudget = true
+    this.#views.clear()
+    this.quorum.end(this.#nodes.map(({ id }) => id))
+  }
+
+  checkLastCopies(): void {
+    const { topicsById } = this.metadata.latest
+    this.lastCopies.check([...this.logs.logs.values()].filter(log => topicsById.has(log.topicId)))
+  }
+
+  /** Checks R18, and begins all other checks of a node that was empty once it has joined the cluster's own history. */
+  #lookAtHistory(node: SimNode): void {
+    const { id } = node
+    const raft = node.node?.raft
+    if (raft === undefined || raft.history === null || raft.core.state.highWatermark === 0) return
+    if (this.histories.committed(id, raft.history)) node.isForeign = this.histories.isForeign(id)
+    if (!this.quorum.isOutside(id) || node.isForeign || this.#isBeyondBudget) return
+    this.quorum.join(id, node.disks.quorum.durable.load(), raft)
+    if (!this.quorum.isOutside(id)) this.#views.set(id, new SimNodeView(node))
+  }
+
   readonly #isStandingStill = (id: NodeId): boolean =>
     (this.#nodes[id - 1]?.owner.pausedUntilUs ?? 0) >= this.#world.nowUs
 
   /** Checks the cluster after an event of this node. 0 means that no node had the event. */
   afterEvent(nodeId: NodeId): void {
+    const simNode = this.#nodes[nodeId - 1]
+    if (simNode !== undefined) this.#lookAtHistory(simNode)
     const view = this.#views.get(nodeId)
     if (view === undefined) return
     this.quorum.afterEvent(nodeId, this.#isStandingStill)
@@ -170,10 +219,10 @@ export class Oracle {
   }
 
   /** A compacted segment takes the place of others in one of the node's logs. */
-  compacted(nodeId: NodeId, logName: string): void {
+  compacted(nodeId: NodeId, directory: string): void {
     this.compactions.segmentsReplaced++
     const view = this.#views.get(nodeId)
-    if (view !== undefined) this.logs.cleaned(view, logName)
+    if (view !== undefined) this.logs.cleaned(view, directory)
   }
 
   get compactionMarks(): Readonly<Record<string, number>> {
@@ -199,6 +248,7 @@ export class Oracle {
 
   atEnd(): void {
     checkStoredSequences(this.logs)
+    this.checkLastCopies()
     this.transactions?.atEnd()
   }
 }

@@ -101,16 +101,20 @@ export function noticedBy({ kind, message }: Failure): string {
 }
 
 /** Everything but the seed and the bug that decides what happens in a run. */
-export type SeedSettings = Pick<RunOptions, 'nodes' | 'seconds' | 'transactions' | 'focus'>
+export type SeedSettings = Pick<
+  RunOptions,
+  'nodes' | 'seconds' | 'transactions' | 'operators' | 'focus'
+>
 
 /** Returns the command that repeats a run. */
 export function againText(seed: number, settings: SeedSettings, bug: BugName | null): string {
-  const { nodes, seconds, transactions, focus } = settings
+  const { nodes, seconds, transactions, operators, focus } = settings
   return (
     `node test-cluster/sim/main.ts --seed ${seed}` +
     (nodes === 3 ? '' : ` --nodes ${nodes}`) +
     (seconds === 12 ? '' : ` --seconds ${seconds}`) +
     (transactions === undefined ? '' : ` --${transactions ? '' : 'no-'}transactions`) +
+    (operators === undefined ? '' : ` --${operators ? '' : 'no-'}operators`) +
     (focus === undefined ? '' : ` --focus ${focus}`) +
     (bug === null ? '' : ` --bug ${bug}`)
   )

@@ -22,6 +22,9 @@ const batchLengthAt = 8
 const leaderEpochAt = 12
 const magicAt = 16
 
+/** With fewer replicas a damaged one cannot be replaced: see `replicasKept` in workload.ts. */
+const replicasMin = 3
+
 /**
  * Flips bits in the files of a node.
  *
@@ -76,6 +79,16 @@ export class Rot {
     return true
   }
 
+  /** Notes that an operator damages records of this replica. Returns false if that would leave too few good ones. */
+  damages(victim: SimNode, topicId: TopicId, { partition, replicas }: PartitionImage): boolean {
+    if (replicas.length < replicasMin || this.#badCopies.has(keyOf(topicId, partition)))
+      return false
+    this.#badCopies.set(keyOf(topicId, partition), victim.id)
+    this.#options.rotten(victim.id, topicId, partition)
+    victim.hasRot = true
+    return true
+  }
+
   #paths(victim: SimNode, kind: FileKind): string[] {
     const { logs } = victim.disks
     if (kind === 'checkpoint') {
@@ -113,8 +126,8 @@ export class Rot {
     for (const topic of this.#options.image().topicsById.values()) {
       for (const image of topic.partitions) {
         if (!image.replicas.includes(victim.id)) continue
-        const directory = `logs/${topic.name}-${image.partition}`
-        yield { directory, topicId: topic.id, image }
+        const directory = victim.disks.folderOf(topic, image.partition)
+        if (directory !== null) yield { directory, topicId: topic.id, image }
       }
     }
   }

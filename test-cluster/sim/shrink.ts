@@ -13,8 +13,9 @@ export interface Scenario {
   readonly nodes: number
   readonly seconds: number
   readonly bug: BugName | null
-  /** Turns transactions on or off. If this is left out, the seed decides. */
+  /** These turn transactions and operators on or off. If one is left out, the seed decides. */
   readonly transactions?: boolean | undefined
+  readonly operators?: boolean | undefined
   readonly focus?: FocusName | undefined
   /** The features and clients that the scenario leaves out. */
   readonly trims: readonly TrimName[]
@@ -31,7 +32,10 @@ const usualRunsMax = 250
  * then without clients and features that it does not need. Returns null if the seed does not fail.
  */
 export async function shrink(
-  from: Pick<Scenario, 'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions' | 'focus'>,
+  from: Pick<
+    Scenario,
+    'seed' | 'nodes' | 'seconds' | 'bug' | 'transactions' | 'operators' | 'focus'
+  >,
   say: (line: string) => void,
   runsMax: number = usualRunsMax,
 ): Promise<Scenario | null> {

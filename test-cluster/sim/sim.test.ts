@@ -64,6 +64,17 @@ test('transactions commit, abort and fail over, the same way each time', slow, a
   expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
 })
 
+test(
+  'operators harm disks, and the way back from a disaster is the same each time',
+  slow,
+  async () => {
+    const options = { focus: 'operators' } as const
+    const wanted = { 'harm-files: after a kill': 1, 'disaster: lose-majority': 1 }
+    expect(await unmet(options, wanted)).toEqual([])
+    expect((await simulate(1, options)).hash).toBe((await simulate(1, options)).hash)
+  },
+)
+
 test('a seed is the same every time, also in a process that has done nothing else', async () => {
   const seed = 5
   const first = await simulate(seed)

@@ -5,12 +5,18 @@ import { History } from 'trimaran/history'
 import { checkHistory } from '../checkers/history-checks.ts'
 import { Violation } from '../checkers/violation.ts'
 import { NodeDisks } from './disk.ts'
+import { ExpectedErrors } from './expected-errors.ts'
 import { Nemesis } from './faults.ts'
 import { focused, type FocusName } from './focus.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
+import { Disaster } from './operators/disasters.ts'
+import { emptyNodesAside, found, settingsOf } from './operators/founding.ts'
+import { withOperators } from './operators/profile.ts'
+import type { Stage } from './operators/stage.ts'
+import { VoterChanges } from './operators/voter-changes.ts'
 import { Oracle } from './oracle.ts'
 import { type Decision, drawPlan } from './plan.ts'
 import {
@@ -33,6 +39,8 @@ export interface SimulationOptions {
   readonly seconds: number
   /** Turns transactions on or off. If this is left out, the seed decides. */
   readonly transactions?: boolean | undefined
+  /** Does the same for what operators do to machines. */
+  readonly operators?: boolean | undefined
   /** Bends the seed's cluster towards one kind of trouble. */
   readonly focus?: FocusName | undefined
   /** This plan replaces the one that is drawn from the seed. */
@@ -82,29 +90,6 @@ const keepAliveEveryUs = 500_000
 /** A simulated second has about a thousand events. With a hundred times as many, nodes only keep each other busy. */
 const eventsPerSecondMax = 100_000
 
-/** Nodes may log these after a power loss: writes that reached the disk out of order look like damage. */
-const expectedAfterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
-
-const expectedOfFailingDisk: ReadonlySet<string> = new Set([
-  'log directory failed',
-  'partition offline',
-  'checkpoint failed',
-  'group coordinator cannot load its partition',
-  'transaction coordinator cannot load its partition',
-  'node halts',
-])
-
-/** Nodes may log these errors about damaged records after bits have flipped. */
-const expectedOfRot: ReadonlySet<string> = new Set([
-  'log damaged',
-  'replica damaged',
-  'damaged records are not served',
-  'damaged log is not compacted',
-  'transaction coordinator cannot load its partition',
-  'partition offline',
-  'group coordinator cannot load its partition',
-])
-
 const diskFailures: ReadonlySet<string> = new Set(['DISK_FAILED', 'DISK_FULL'])
 
 class LivenessError extends Error {
@@ -125,8 +110,9 @@ export class Simulation {
   readonly #marks = new Marks()
   readonly #plan: readonly Decision[]
   readonly #trace: Trace | null
-  /** Logs that were damaged when their node came back, as they may be. */
-  readonly #damaged = new Set<string>()
+  readonly #streams: Streams
+  readonly #voterChanges: VoterChanges
+  readonly #errors = new ExpectedErrors()
   #failure: unknown = null
   #isLooking = false
   #second = { number: 0, from: 0 }
@@ -134,10 +120,8 @@ export class Simulation {
   constructor(options: SimulationOptions) {
     this.#options = options
     const streams = streamsOf(options.seed)
-    this.#swarm = trimmed(
-      focused(drawSwarm(streams, options.nodes, options.transactions), options.focus),
-      options.trims ?? [],
-    )
+    this.#swarm = swarmOf(streams, options)
+    this.#streams = streams
     this.#plan = options.plan ?? drawPlan(streams, this.#swarm, options.seconds)
     this.#trace = options.trace
       ? new Trace(traceLinesMax, options.trace === 'print' ? console.log : null)
@@ -156,7 +140,7 @@ export class Simulation {
         delivered: (from, to, message) => this.#oracle.quorum.delivered(from, to, message),
       },
     })
-    const voters = Array.from({ length: this.#swarm.voterCount }, (_, at) => at + 1)
+    this.#voterChanges = new VoterChanges(world, this.#nodes, this.#swarm.operators !== null)
     this.#oracle = new Oracle({
       world,
       nodes: this.#nodes,
@@ -173,7 +157,7 @@ export class Simulation {
       },
     })
     const { machines } = streams
-    for (let id = 1; id <= this.#swarm.nodeCount; id++) this.#addNode(id, voters, machines.fork(id))
+    for (let id = 1; id <= this.#swarm.nodeCount; id++) this.#addNode(id, machines.fork(id))
     this.#nemesis = new Nemesis({
       world,
       plan: this.#plan,
@@ -182,7 +166,7 @@ export class Simulation {
       nodes: this.#nodes,
       image: () => this.#oracle.metadata.latest,
       diskFails: victim => this.#diskFails(victim),
-      diskLost: nodeId => this.#oracle.quorum.wiped(nodeId),
+      areVotersChanging: () => this.#voterChanges.isUnderWay,
       trace: what => this.#note(0, `! ${what}`),
       mark: what => this.#marks.hit(what),
       rotten: (nodeId, topicId, partition) =>
@@ -197,7 +181,8 @@ export class Simulation {
       {
         world: this.#world,
         network: this.#network,
-        nodes: new Map(this.#nodes.map(node => [node.id, node])),
+        nodes: new Map(this.#nodes.slice(0, this.#swarm.brokerCount).map(node => [node.id, node])),
+        voterChanges: this.#voterChanges,
         history: this.#history,
         oracle: this.#oracle.clients,
         askedToAddVoter: nodeId => this.#oracle.quorum.askedToAdd(nodeId),
@@ -240,7 +225,10 @@ export class Simulation {
   #phases(): void {
     const { seconds } = this.#options
     this.#every(keepAliveEveryUs, () => this.#network.keepAlive())
-    for (const node of this.#nodes) node.start()
+    const { operators } = this.#swarm
+    const stage = this.#stage()
+    this.#every(keepAliveEveryUs, () => this.#check(() => emptyNodesAside(stage)))
+    found(stage)
     this.#workload.start()
     this.#runUntil('warm-up', warmUpMaxMs, () => this.#workload.isReady)
     this.#note(0, '== faults')
@@ -250,12 +238,7 @@ export class Simulation {
     this.#network.profile = calmNetwork
     this.#nemesis.heal()
     const picture = (): string | null =>
-      isSettled({
-        nodes: this.#nodes,
-        oracle: this.#oracle,
-        workload: this.#workload,
-        replicaCount: 3,
-      })
+      isSettled(this.#nodes, this.#oracle.metadata.latest, this.#workload)
     const healedAtMs = this.#world.nowMs
     const isRecovered = (): boolean => {
       this.#workload.ease(this.#world.nowMs - healedAtMs)
@@ -272,17 +255,42 @@ export class Simulation {
     this.#runUntil('drain', recoveryMaxMs, () => this.#workload.isIdle, busy)
     this.#endTransactions()
     this.#note(0, '== final reads')
-    let isRead = false
-    this.#workload.readAll(endOf).then(
-      () => {
-        isRead = true
-      },
-      (error: unknown) => this.#fail(error),
-    )
     // A batch whose producer has given up may still be committed, so the history is judged before any further event.
-    this.#runUntil('final reads', finalReadsMaxMs, () => isRead, undefined, 1)
+    this.#finish('final reads', finalReadsMaxMs, this.#workload.readAll(endOf))
     this.#oracle.atEnd()
     checkHistory(this.#history, this.#oracle.logs)
+    if (!operators?.disaster) return
+    this.#note(0, '== disaster')
+    new Disaster(stage, this.#workload.newWitness(), this.#streams.disaster).run(operators.disaster)
+  }
+
+  #stage(): Stage {
+    return {
+      swarm: this.#swarm,
+      nodes: this.#nodes,
+      oracle: this.#oracle,
+      trace: what => this.#note(0, `! ${what}`),
+      mark: what => this.#marks.hit(what),
+      runFor: forMs => this.#runFor(forMs),
+      runUntil: (...args) => this.#runUntil(...args),
+      finish: (...args) => this.#finish(...args),
+      stop: node => {
+        this.#note(0, `! stop ${node.id}`)
+        node.stop(() => {})
+        this.#runUntil(`the stop of node ${node.id}`, recoveryMaxMs, () => !node.isUp)
+      },
+    }
+  }
+
+  /** Runs until a client's task has ended, and no event further. */
+  #finish<T>(phase: string, withinMs: number, task: Promise<T>): T {
+    const results: T[] = []
+    task.then(
+      result => results.push(result),
+      (error: unknown) => this.#fail(error),
+    )
+    this.#runUntil(phase, withinMs, () => results.length > 0, undefined, 1)
+    return results[0] as T
   }
 
   /** V8: the transactions that clients have left open end by their time-out. */
@@ -298,15 +306,14 @@ export class Simulation {
     )
   }
 
-  #addNode(id: NodeId, voters: readonly NodeId[], random: Prng): void {
+  #addNode(id: NodeId, random: Prng): void {
     const world = this.#world
     const owner = new Owner(id)
-    const { wallSkewMaxMs, properties, disk, hasVoterChanges } = this.#swarm
+    const { wallSkewMaxMs, properties, disk } = this.#swarm
     const node = new SimNode({
       spec: {
         nodeId: id,
-        roles: { broker: true, controller: hasVoterChanges || voters.includes(id) },
-        voters,
+        ...settingsOf(this.#swarm, id),
         properties,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
@@ -319,6 +326,7 @@ export class Simulation {
         owner,
         random: random.fork(1),
         profile: disk,
+        ignoresCase: this.#swarm.operators?.ignoresCase === true,
         watch: {
           writing: write => this.#oracle.quorum.writing(id, write),
           durable: write => this.#oracle.quorum.durable(id, write),
@@ -328,6 +336,7 @@ export class Simulation {
       watch: {
         started: started => this.#oracle.started(started),
         stopped: stopped => this.#oracle.stopped(stopped),
+        storeReplaced: replaced => this.#oracle.storeReplaced(replaced),
         log: (from, level, phrase, fields) => this.#log(from, level, phrase, fields),
         failed: error => this.#fail(error),
         halted: (from, error) => {
@@ -351,7 +360,7 @@ export class Simulation {
     this.#world.note(phrase.length)
     this.#marks.logged(phrase, fields)
     if (phrase === 'segment compacted') {
-      this.#oracle.compacted(node.id, String(fields['directory']).split('/').at(-1) ?? '')
+      this.#oracle.compacted(node.id, String(fields['directory']))
     }
     if (phrase === 'group coordinator loaded') {
       this.#oracle.offsetsLoaded(node.id, Number(fields['partition']))
@@ -362,20 +371,9 @@ export class Simulation {
     if (this.#trace !== null && level !== 'trace') {
       this.#note(node.id, `${level.padEnd(5)} ${phrase} ${fieldsText(fields)}`)
     }
-    // A node logs the damage again at each start, until it can set the log aside.
-    const { directory, topic, partition } = fields
-    const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
-    const isExpected =
-      ((node.lostWrites || this.#damaged.has(log)) && expectedAfterPowerLoss.has(phrase)) ||
-      (node.hasRot && expectedOfRot.has(phrase)) ||
-      (node.hasFailingDisk && expectedOfFailingDisk.has(phrase))
-    if (isExpected && phrase === 'log damaged') this.#damaged.add(log)
-    if ((level === 'error' || level === 'fatal') && !isExpected) {
-      const { err } = fields as { err?: unknown }
-      // The product reports failures of its environment as a ClusterError. Any other error is a bug.
-      const isOwn = err instanceof Error && !(err instanceof ClusterError)
-      this.#fail(isOwn ? err : new Violation('log', `${phrase} ${fieldsText(fields)}`))
-    }
+    if (level !== 'error' && level !== 'fatal') return
+    const failure = this.#errors.judge(node, phrase, fields, this.#oracle)
+    if (failure !== null) this.#fail(failure)
   }
 
   #note(nodeId: NodeId, what: string): void {
@@ -512,6 +510,16 @@ export class Simulation {
       trace: this.#trace?.last ?? [],
     }
   }
+}
+
+/** Half of the seeds have operators, unless the options or a focus decide it. */
+function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
+  const { nodes, transactions, operators, focus, trims = [] } = options
+  const swarm = focused(drawSwarm(streams, nodes, transactions), focus)
+  const isDrawn = streams.operators.chance(1, 2)
+  const isFocus = focus === 'operators'
+  const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
+  return trimmed(hasOperators ? withOperators(swarm, streams.operators, isFocus) : swarm, trims)
 }
 
 function describe(error: unknown): Failure {

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { tmpdir } from 'node:os'
-import { type BugName, transactionsOf } from './bank/mutations.ts'
+import { type BugName, operatorsOf, transactionsOf } from './bank/mutations.ts'
 import type { Outcome, SimulationOptions } from './simulation.ts'
 
 /** A seed takes a second or two; one that takes this long has an endless loop in it. */
@@ -48,10 +48,11 @@ export class SimulatorProcess {
         settle(died(options.seed))
       }
       const transactions = options.transactions ?? transactionsOf(this.#bug)
+      const operators = options.operators ?? operatorsOf(this.#bug)
       child
         .on('message', settle)
         .on('exit', onExit)
-        .send({ ...options, transactions })
+        .send({ ...options, transactions, operators })
     })
   }
 

@@ -6,6 +6,7 @@ import { Prng } from '@trimaran/common'
 import type { KeyProfile } from './clients/values.ts'
 import type { DiskProfile } from './disk.ts'
 import type { NetworkProfile } from './network.ts'
+import type { OperatorProfile } from './operators/profile.ts'
 
 /**
  * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The scenarios
@@ -29,6 +30,9 @@ export function streamsOf(seed: number) {
     transactions: new Prng(seed, 300_890),
     transactionFaults: new Prng(seed, 300_891),
     transactionClients: new Prng(seed, 300_892),
+    operators: new Prng(seed, 400_034),
+    operatorFaults: new Prng(seed, 400_035),
+    disaster: new Prng(seed, 400_036),
   }
 }
 
@@ -58,6 +62,7 @@ const faultGroups = {
   compactionFaults: ['kill-compacting'],
   quorumFaults: ['lose-disk'],
   transactionFaults: ['strike-deciding'],
+  operatorFaults: ['harm-files', 'remove-quorum', 'restore-quorum', 'outage'],
 } as const
 
 type FaultGroup = keyof typeof faultGroups
@@ -74,6 +79,8 @@ export interface FaultSeries {
 
 export interface Swarm {
   readonly nodeCount: number
+  /** The first so many nodes are brokers. The others are only controllers. */
+  readonly brokerCount: number
   readonly voterCount: number
   /** These series run side by side. The list is empty in a seed without faults. */
   readonly faults: readonly FaultSeries[]
@@ -86,6 +93,7 @@ export interface Swarm {
   readonly fetchTimeoutMs: number
   readonly wallSkewMaxMs: number
   readonly topics: readonly {
+    readonly name: string
     readonly partitionCount: number
     readonly replicationFactor: number
     readonly configs: readonly { readonly name: string; readonly value: string }[]
@@ -109,6 +117,8 @@ export interface Swarm {
   readonly compaction: CompactionProfile | null
   /** This is null if no client uses transactions. */
   readonly transactions: TransactionProfile | null
+  /** This is null if no operator touches the machines. */
+  readonly operators: OperatorProfile | null
 }
 
 type Topic = Swarm['topics'][number]
@@ -147,7 +157,6 @@ export function drawSwarm(streams: Streams, nodeCount: number, transactions?: bo
   if (streams.compaction.chance(1, 2)) {
     swarm = withFaults(withCompaction(swarm, streams.compaction), 'compactionFaults', [300, 3_000])
   }
-  // An operator who removes voters while one of them has lost its disk may remove the majority that is left.
   if (streams.quorum.chance(1, 4) && !swarm.hasVoterChanges) {
     swarm = withFaults(swarm, 'quorumFaults', [500, 5_000])
   }
@@ -202,6 +211,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
   ])
   return {
     nodeCount,
+    brokerCount: nodeCount,
     voterCount: random.chance(1, 8) ? 1 : Math.min(3, nodeCount),
     faults: drawCommonFaults(random, fsyncs),
     downMaxMs: random.pick([100, 1_000, 4_000]),
@@ -216,7 +226,8 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
     fsyncs,
     fetchTimeoutMs,
     wallSkewMaxMs: random.pick([0, 0, 60_000]),
-    topics: Array.from({ length: random.between(1, 3) }, () => ({
+    topics: Array.from({ length: random.between(1, 3) }, (_, at) => ({
+      name: `topic-${at + 1}`,
       partitionCount: random.between(1, 3),
       replicationFactor: 3,
       configs: [],
@@ -234,6 +245,7 @@ function drawCluster(random: Prng, nodeCount: number): Swarm {
     giantBytes: 0,
     compaction: null,
     transactions: null,
+    operators: null,
   }
 }
 

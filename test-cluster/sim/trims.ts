@@ -1,3 +1,4 @@
+import type { OperatorProfile } from './operators/profile.ts'
 import { calmNetwork, type Swarm, type TransactionProfile } from './swarm.ts'
 
 const ofTransactions =
@@ -5,6 +6,13 @@ const ofTransactions =
   (swarm: Swarm): Swarm => ({
     ...swarm,
     transactions: swarm.transactions && { ...swarm.transactions, ...change },
+  })
+
+const ofOperators =
+  (change: Partial<OperatorProfile>) =>
+  (swarm: Swarm): Swarm => ({
+    ...swarm,
+    operators: swarm.operators && { ...swarm.operators, ...change },
   })
 
 /** Parts of a seed that shrinking tries to leave out. */
@@ -45,6 +53,9 @@ const trims = {
   rival: ofTransactions({ hasRival: false }),
   copiers: ofTransactions({ copiers: 0 }),
   allButOneWriter: ofTransactions({ writers: 1 }),
+  disaster: ofOperators({ disaster: null }),
+  lateStart: ofOperators({ lateMs: 0 }),
+  growth: ofOperators({ founding: 'together' }),
   giants: swarm => ({ ...swarm, giantBytes: 0 }),
   admin: swarm => ({ ...swarm, hasAdmin: false }),
   group: swarm => ({ ...swarm, members: 0 }),

@@ -10,6 +10,9 @@ import { RecordDeleter } from './clients/record-deleter.ts'
 import { Reader } from './clients/reader.ts'
 import { copiesTopic } from './clients/transactions/copier.ts'
 import { Values } from './clients/values.ts'
+import { Witness } from './clients/witness.ts'
+import { votersOf } from './operators/founding.ts'
+import { shuffled } from './shuffled.ts'
 import { cleanupPolicies, type Swarm } from './swarm.ts'
 import { type TransactionSetting, TransactionWorkload } from './transaction-workload.ts'
 
@@ -23,6 +26,7 @@ const compressions = ['none', 'none', 'none', 'none', 'none', 'none', 'snappy', 
 
 /** The random streams of clients that only some seeds have. Producers and consumers count theirs from 1. */
 const streams = {
+  witness: 89,
   policies: 90,
   giant: 91,
   deleter: 92,
@@ -59,7 +63,7 @@ export class Workload {
     this.#swarm = swarm
     this.#random = random
     this.#values = new Values(swarm.compaction?.keys ?? null)
-    this.topics = swarm.topics.map((_, at) => `topic-${at + 1}`)
+    this.topics = swarm.topics.map(({ name }) => name)
     this.#adminClient = this.#client('admin')
     this.admin = new Admin(this.#adminClient)
     this.#transactions =
@@ -99,8 +103,9 @@ export class Workload {
   }
 
   async #begin(): Promise<void> {
-    for (const [at, topic] of this.#swarm.topics.entries()) {
-      await this.admin.create({ name: this.topics[at] ?? '', ...topic })
+    for (const topic of this.#swarm.topics) await this.admin.create(topic)
+    if ((this.#swarm.operators?.founding ?? 'together') !== 'together') {
+      for (const nodeId of votersOf(this.#swarm)) await this.admin.makeVoter(nodeId)
     }
     if (this.#transactions !== null) {
       const configs = this.#swarm.compaction ? [{ name: 'cleanup.policy', value: 'compact' }] : []
@@ -213,7 +218,7 @@ export class Workload {
    */
   get #replicasKept(): number {
     const rots = this.#swarm.faults.some(({ kinds }) => kinds.includes('rot-records'))
-    return rots ? replicasMin + 1 : 0
+    return rots || this.#swarm.operators?.zeroes === true ? replicasMin + 1 : 0
   }
 
   async #reassign(): Promise<void> {
@@ -263,11 +268,13 @@ export class Workload {
   async #changeVoters(at: number): Promise<void> {
     const random = this.#random.fork(streams.voterChanges - 2 * at)
     const client = this.#client(`voters-${at}`, streams.voterClient - 2 * at)
-    const nodeIds = [...this.#shared.nodes.keys()]
+    const nodeIds = Array.from({ length: this.#swarm.nodeCount }, (_, index) => index + 1)
+    // No disk is lost while a change is under way, so these operators leave some time for that.
+    const pausesMs = this.#swarm.operators === null ? [5, 100, 1_500] : [100, 1_500, 4_000]
     while (!this.#shared.isDraining) {
-      await client.sleep(random.pick([5, 100, 1_500]))
+      await client.sleep(random.pick(pausesMs))
       if (this.#shared.isDraining) return
-      await this.admin.changeVoter(client, random.pick(nodeIds), this.#shared.askedToAddVoter)
+      await this.admin.changeVoter(client, random.pick(nodeIds))
     }
   }
 
@@ -299,6 +306,10 @@ export class Workload {
     }
   }
 
+  newWitness(): Witness {
+    return new Witness(this.#client('witness', streams.witness))
+  }
+
   #client(name: string, stream = this.#nextStream++): KafkaClient {
     return new KafkaClient(this.#shared, name, this.#random.fork(stream))
   }
@@ -314,9 +325,4 @@ export class Workload {
       (error: unknown) => this.#shared.fail(error),
     )
   }
-}
-
-function shuffled<T>(items: readonly T[], random: Prng): T[] {
-  const left = [...items]
-  return items.map(() => left.splice(random.between(0, left.length - 1), 1)[0] as T)
 }

@@ -6,6 +6,7 @@ export {
   parsePartitionMetadata,
   parseSegmentFileName,
 } from './directory/file-names.ts'
+export { parseInventory } from './directory/inventory-file.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'
 export { abortedEntryBytes } from './segment/transaction-index.ts'
 export * from './set-aside/stray-note.ts'

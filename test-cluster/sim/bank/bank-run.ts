@@ -5,7 +5,14 @@ import type { Failure } from '../simulation.ts'
 import { SimulatorProcess } from '../simulator-process.ts'
 import { budgetOf, judge, type Trials } from './bank.ts'
 import { mutatedSources } from './mutation.ts'
-import { type BugName, bugNames, isRaftBug, mutations, transactionsOf } from './mutations.ts'
+import {
+  type BugName,
+  bugNames,
+  isRaftBug,
+  mutations,
+  operatorsOf,
+  transactionsOf,
+} from './mutations.ts'
 import { runRaftSeeds } from './raft-seeds.ts'
 import { clipped, detailsText, type Finding, findingText, scoreOf, scoreText } from './score.ts'
 import { failureIn, runTests, type TestReport } from './scripted-tests.ts'
@@ -62,11 +69,12 @@ class Searches {
 
   async search(bug: BugName): Promise<Finding> {
     const mutation = mutations[bug]
-    const { from, bankSeeds, nodes, seconds, transactions, focus } = this.#options
+    const { from, bankSeeds, nodes, seconds, transactions, operators, focus } = this.#options
     const settings = {
       nodes,
       seconds,
       transactions: transactions ?? transactionsOf(bug),
+      operators: operators ?? operatorsOf(bug),
       focus: focus ?? mutation.focus,
     }
     try {

@@ -3,6 +3,7 @@ import { controlMutations } from './control-mutations.ts'
 import { groupMutations } from './group-mutations.ts'
 import { logMutations } from './log-mutations.ts'
 import type { Mutation } from './mutation.ts'
+import { operatorMutations } from './operator-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
@@ -15,6 +16,7 @@ const all = {
   ...controlMutations,
   ...groupMutations,
   ...transactionMutations,
+  ...operatorMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all
@@ -27,3 +29,7 @@ export const isRaftBug = (bug: BugName): boolean => Object.hasOwn(raftMutations,
 /** A bug of transactions runs with them in every seed, and any other bug in none. Without a bug the seed decides. */
 export const transactionsOf = (bug: BugName | null): boolean | undefined =>
   bug === null ? undefined : Object.hasOwn(transactionMutations, bug)
+
+/** The bugs that only operators bring out have their focus. Any other bug runs without operators. */
+export const operatorsOf = (bug: BugName | null): boolean | undefined =>
+  bug === null ? undefined : mutations[bug].focus === 'operators'

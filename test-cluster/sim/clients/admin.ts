@@ -1,5 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
-import { type KafkaClient, NoResponse } from './kafka-client.ts'
+import { answerTo, type KafkaClient, NoResponse } from './kafka-client.ts'
 
 export interface TopicSpec {
   readonly name: string
@@ -69,7 +69,7 @@ export class Admin {
       deleted.add(`${topic.topicId}/${partition}`)
     }
     this.#client.topics.delete(name)
-    const response = await this.#ask(
+    const response = await answerTo(
       this.#client.call(this.#client.anyNode(), apis.deleteTopics, {
         topics: [{ name, topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }],
         topicNames: [name],
@@ -84,7 +84,7 @@ export class Admin {
     const topic = this.#client.topics.get(name)
     if (topic === undefined || topic.partitions.length >= partitionsMax) return
     const count = topic.partitions.length + 1
-    const response = await this.#ask(
+    const response = await answerTo(
       this.#client.call(this.#client.anyNode(), apis.createPartitions, {
         topics: [{ name, count, assignments: null }],
         timeoutMs: 2_000,
@@ -95,7 +95,7 @@ export class Admin {
   }
 
   async electPreferred(): Promise<void> {
-    const response = await this.#ask(
+    const response = await answerTo(
       this.#client.call(this.#client.anyNode(), apis.electLeaders, {
         electionType: 0,
         topicPartitions: null,
@@ -116,7 +116,7 @@ export class Admin {
     config: { readonly name: string; readonly value: string },
   ): Promise<void> {
     const configs = [{ ...config, configOperation: 0 }]
-    const response = await this.#ask(
+    const response = await answerTo(
       client.call(client.anyNode(), apis.incrementalAlterConfigs, {
         resources: [{ resourceType: 2, resourceName: topic, configs }],
         validateOnly: false,
@@ -132,7 +132,7 @@ export class Admin {
     replicas: readonly number[] | null,
   ): Promise<void> {
     const partitions = [{ partitionIndex: partition, replicas }]
-    const response = await this.#ask(
+    const response = await answerTo(
       client.call(client.anyNode(), apis.alterPartitionReassignments, {
         timeoutMs: 2_000,
         topics: [{ name, partitions }],
@@ -144,50 +144,69 @@ export class Admin {
   }
 
   /** Removes the node from the voters if it is one, else adds it. */
-  async changeVoter(
-    client: KafkaClient,
-    nodeId: number,
-    asksToAdd: (nodeId: number) => void,
-  ): Promise<void> {
-    const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
-    const told = await this.#ask(client.call(client.anyNode(), apis.describeQuorum, { topics }))
-    const quorum = told?.topics[0]?.partitions[0]
-    if (quorum === undefined) return
-    const isMeant = ({ replicaId }: { readonly replicaId: number }): boolean => replicaId === nodeId
-    const voter = quorum.currentVoters.find(isMeant)
-    if (voter !== undefined) {
-      const response = await this.#ask(
-        client.call(client.anyNode(), apis.removeRaftVoter, {
-          clusterId: null,
-          voterId: nodeId,
-          voterDirectoryId: voter.replicaDirectoryId ?? '',
-        }),
-      )
-      if (response?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
-      return
+  async changeVoter(client: KafkaClient, nodeId: number): Promise<void> {
+    const { voterId, observerId } = await directoryIdsOf(client, nodeId)
+    if (voterId !== undefined) await this.#removeVoter(client, nodeId, voterId)
+    else if (observerId !== undefined) await this.#addVoter(client, nodeId, observerId)
+  }
+
+  /** Repeats the request until the node is a voter. */
+  async makeVoter(nodeId: number): Promise<void> {
+    const client = this.#client
+    for (;;) {
+      const { voterId, observerId } = await directoryIdsOf(client, nodeId)
+      if (voterId !== undefined) return
+      if (observerId !== undefined) await this.#addVoter(client, nodeId, observerId)
+      await client.sleep(50)
     }
-    const observer = quorum.observers.find(isMeant)
-    if (observer === undefined) return
-    asksToAdd(nodeId)
-    const response = await this.#ask(
+  }
+
+  async #removeVoter(
+    client: KafkaClient,
+    voterId: number,
+    voterDirectoryId: string,
+  ): Promise<void> {
+    const { voterChanges } = client.shared
+    if (!voterChanges.begin(voterId, voterDirectoryId)) return
+    const request = { clusterId: null, voterId, voterDirectoryId }
+    const response = await answerTo(client.call(client.anyNode(), apis.removeRaftVoter, request))
+    voterChanges.ended(isClear(response))
+    if (response?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
+  }
+
+  async #addVoter(client: KafkaClient, voterId: number, voterDirectoryId: string): Promise<void> {
+    const { voterChanges } = client.shared
+    if (!voterChanges.begin(voterId, voterDirectoryId)) return
+    client.shared.askedToAddVoter(voterId)
+    const response = await answerTo(
       client.call(client.anyNode(), apis.addRaftVoter, {
         clusterId: null,
         timeoutMs: 2_000,
-        voterId: nodeId,
-        voterDirectoryId: observer.replicaDirectoryId ?? '',
-        listeners: [{ name: 'CONTROLLER', host: `node-${nodeId}`, port: 9093 }],
+        voterId,
+        voterDirectoryId,
+        listeners: [{ name: 'CONTROLLER', host: `node-${voterId}`, port: 9093 }],
         ackWhenCommitted: client.random.chance(3, 4),
       }),
     )
+    voterChanges.ended(isClear(response))
     if (response?.errorCode === errorCodes.NONE) this.counts.votersAdded++
   }
+}
 
-  async #ask<T>(response: Promise<T>): Promise<T | null> {
-    try {
-      return await response
-    } catch (error) {
-      if (!(error instanceof NoResponse)) throw error
-      return null
-    }
+/** False if the request may still be on its way to the controller. */
+const isClear = (response: { readonly errorCode: number } | null): boolean =>
+  response !== null && response.errorCode !== errorCodes.REQUEST_TIMED_OUT
+
+/** Returns the id of the node's directory as the quorum lists it: among its voters, or among its observers. */
+async function directoryIdsOf(client: KafkaClient, nodeId: number) {
+  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+  const told = await answerTo(
+    client.call(client.anyNode(), apis.describeQuorum, { topics }, { version: 2 }),
+  )
+  const { currentVoters = [], observers = [] } = told?.topics[0]?.partitions[0] ?? {}
+  const idIn = (replicas: typeof observers): string | undefined => {
+    const replica = replicas.find(({ replicaId }) => replicaId === nodeId)
+    return replica && (replica.replicaDirectoryId ?? '')
   }
+  return { voterId: idIn(currentVoters), observerId: idIn(observers) }
 }

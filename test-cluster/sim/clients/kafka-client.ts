@@ -13,6 +13,7 @@ import { ClientPort, clientPlace } from '../client-network.ts'
 import type { Marks } from '../marks.ts'
 import type { SimNetwork } from '../network.ts'
 import type { SimNode } from '../node-host.ts'
+import type { VoterChanges } from '../operators/voter-changes.ts'
 import type { World } from '../world.ts'
 
 /** A request got no response, so its outcome is unknown. */
@@ -20,14 +21,26 @@ export class NoResponse extends Error {
   override readonly name = 'NoResponse'
 }
 
+/** Returns null if there is no response. */
+export async function answerTo<T>(call: Promise<T>): Promise<T | null> {
+  try {
+    return await call
+  } catch (error) {
+    if (!(error instanceof NoResponse)) throw error
+    return null
+  }
+}
+
 export interface ClientWorld {
   readonly world: World
   readonly network: SimNetwork
+  /** The brokers. */
   readonly nodes: ReadonlyMap<NodeId, SimNode>
   readonly history: History
   readonly oracle: ClientOracle
   /** Clients call this before they ask to add the node as a voter, since from then on it may be one. */
   askedToAddVoter(nodeId: NodeId): void
+  readonly voterChanges: VoterChanges
   readonly marks: Marks
   /** True once clients may not begin anything new. */
   isDraining: boolean
@@ -45,6 +58,8 @@ export interface ClientOracle {
     readonly values: readonly number[]
     readonly acks: number
   }): void
+  /** Returns a function for each topic that the node's response calls unknown. */
+  asksForMetadata(nodeId: NodeId): (topicName: string) => void
   isDeposedCoordinator(nodeId: NodeId): boolean
   mayBeginAt(topicId: string, partition: number): number
   logStart(topicId: string, partition: number, offset: number): void
@@ -196,9 +211,11 @@ export class KafkaClient {
   /** Asks any broker for metadata. Returns false if it did not answer or does not know all topics. */
   async refresh(names: readonly string[]): Promise<boolean> {
     const version = this.random.between(12, 13)
+    const nodeId = this.anyNode()
+    const denied = this.shared.oracle.asksForMetadata(nodeId)
     try {
       const response = await this.call(
-        this.anyNode(),
+        nodeId,
         apis.metadata,
         {
           topics: names.map(name => ({ name })),
@@ -210,6 +227,7 @@ export class KafkaClient {
       let isComplete = true
       for (const { errorCode, name, topicId, partitions } of response.topics) {
         if (name === null) continue
+        if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) denied(name)
         if (errorCode !== errorCodes.NONE) {
           isComplete = false
           continue

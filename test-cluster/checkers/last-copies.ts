@@ -1,0 +1,96 @@
+import { plausibleHeader } from '@trimaran/log/formats'
+import { type BatchHeader, verifyBatchCrc } from '@trimaran/protocol'
+import type { CommittedLog } from './committed-log.ts'
+import type { StoredBatch } from './stored-batch.ts'
+import { violated } from './violation.ts'
+
+/** The files of a machine, whether its node runs or not. */
+export interface Files {
+  list(directory: string): readonly string[]
+  content(path: string): Uint8Array
+}
+
+/** Returns the batches of a segment whose checksums are right, also those behind damage, and where each begins. */
+export function* wholeBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
+  for (let at = 0; at < bytes.length;) {
+    const header = plausibleHeader(bytes, at, { nextOffset: 0, roomBytes: bytes.length - at })
+    if (typeof header !== 'string' && verifyBatchCrc(bytes, at, header.sizeBytes)) {
+      yield [header, at]
+      at += header.sizeBytes
+    } else at++
+  }
+}
+
+/** A segment may have a suffix while compaction replaces it. One that waits for its deletion does not count. */
+const isSegment = (name: string): boolean => /\.log(\.swap)?$/.test(name)
+
+/** The committed batches that some disks have. Folders that were set aside count, those that are being deleted do not. */
+export class Copies {
+  /** The checksums of the batches, by their last offset and leader epoch. */
+  readonly #crcs = new Map<string, number[]>()
+
+  constructor(disks: readonly Files[], counts: (folder: string) => boolean = () => true) {
+    for (const disk of disks) {
+      for (const folder of disk.list('logs')) {
+        if (folder.endsWith('-delete') || !counts(folder)) continue
+        for (const name of disk.list(`logs/${folder}`)) {
+          if (isSegment(name)) this.#add(disk.content(`logs/${folder}/${name}`))
+        }
+      }
+    }
+  }
+
+  #add(segment: Uint8Array): void {
+    for (const [{ lastOffset, partitionLeaderEpoch, crc }] of wholeBatches(segment)) {
+      const key = `${lastOffset}/${partitionLeaderEpoch}`
+      this.#crcs.set(key, [...(this.#crcs.get(key) ?? []), crc])
+    }
+  }
+
+  /** Compaction changes the checksum of a batch. C1 checks what it leaves. */
+  has(log: CommittedLog, { lastOffset, leaderEpoch, crc }: StoredBatch): boolean {
+    const crcs = this.#crcs.get(`${lastOffset}/${leaderEpoch}`)
+    return crcs !== undefined && (log.isCompacted || crcs.includes(crc))
+  }
+}
+
+/**
+ * P17: a committed record leaves the last disk that has it only by retention, compaction, deletion or an unclean
+ * election, or by the fault itself. This reads the disks, and asks no node.
+ */
+export class LastCopies {
+  readonly #disks: () => readonly Files[]
+  readonly #destroyed = new Set<StoredBatch>()
+
+  constructor(disks: () => readonly Files[]) {
+    this.#disks = disks
+  }
+
+  check(logs: Iterable<CommittedLog>): void {
+    for (const [log, { baseOffset }] of this.#missing(logs)) {
+      violated('P17', `${log.name}@${baseOffset} is committed, and no disk has it any more`)
+    }
+  }
+
+  /** A fault beyond the budget has just struck. What no disk has now, the fault has destroyed and not the cluster. */
+  excuse(logs: Iterable<CommittedLog>): void {
+    for (const [, batch] of this.#missing(logs)) this.#destroyed.add(batch)
+  }
+
+  *#missing(logs: Iterable<CommittedLog>): Iterable<readonly [CommittedLog, StoredBatch]> {
+    const copies = new Copies(this.#disks())
+    for (const log of logs) {
+      for (const batch of log.batches) {
+        if (copies.has(log, batch) || this.#destroyed.has(batch) || mayLack(log, batch)) continue
+        yield [log, batch]
+      }
+    }
+  }
+}
+
+function mayLack(log: CommittedLog, { baseOffset, lastOffset }: StoredBatch): boolean {
+  for (let offset = baseOffset; offset <= lastOffset; offset++) {
+    if (!log.mayLack(offset)) return false
+  }
+  return true
+}

@@ -1,0 +1,109 @@
+import type { NodeId, Offset } from '@trimaran/common'
+import { apis, decodeBatch, encodeBatch, errorCodes, forEachBatch } from '@trimaran/protocol'
+import { answerTo, type KafkaClient, type PartitionAddress } from './kafka-client.ts'
+import { numberOf, Values } from './values.ts'
+
+export const witnessTopic = 'witness'
+
+const retryMs = 100
+/** A reader that has got nothing so many times in a row gives up. */
+const readTriesMax = 30
+
+/** Writes and reads one partition before and after a disaster, when the checks of other clients would not hold. */
+export class Witness {
+  readonly #client: KafkaClient
+  readonly #values = new Values(null)
+
+  constructor(client: KafkaClient) {
+    this.#client = client
+  }
+
+  async create(replicas: readonly NodeId[], minInsyncReplicas: number): Promise<void> {
+    const topic = {
+      name: witnessTopic,
+      numPartitions: -1,
+      replicationFactor: -1,
+      assignments: [{ partitionIndex: 0, brokerIds: replicas }],
+      configs: [
+        { name: 'min.insync.replicas', value: String(minInsyncReplicas) },
+        { name: 'segment.ms', value: '150' },
+      ],
+    }
+    const request = { topics: [topic], timeoutMs: 1_000, validateOnly: false }
+    while (!(await this.#client.refresh([witnessTopic]))) {
+      await answerTo(this.#client.call(this.#client.anyNode(), apis.createTopics, request))
+      await this.#client.sleep(retryMs)
+    }
+  }
+
+  /** Writes batches until so many are acknowledged with acks=all. Returns the offset and the number of the last record. */
+  async write(count: number, beforeRetry = async () => {}): Promise<readonly [Offset, number]> {
+    for (let left = count; ;) {
+      const [value = 0] = this.#values.take(1)
+      const offset = await this.#produce(value)
+      if (offset !== null && --left === 0) return [offset, value]
+      if (offset === null) {
+        await beforeRetry()
+        await this.#client.refresh([witnessTopic])
+      }
+      await this.#client.sleep(offset === null ? retryMs : 40)
+    }
+  }
+
+  /** Returns the numbers of the records, by offset, as far as they are served. */
+  async read(from: Offset, to: Offset): Promise<ReadonlyMap<Offset, number>> {
+    const values = new Map<Offset, number>()
+    for (let offset = from, tries = 0; offset < to && tries < readTriesMax; tries++) {
+      const bytes = await this.#fetch(offset)
+      forEachBatch(bytes, ({ lastOffset }, at) => {
+        for (const record of decodeBatch(bytes, at).records) {
+          values.set(record.offset, numberOf(record))
+        }
+        offset = lastOffset + 1
+        tries = 0
+      })
+      if (bytes.length > 0) continue
+      await this.#client.refresh([witnessTopic])
+      await this.#client.sleep(retryMs)
+    }
+    return values
+  }
+
+  /** Asks for an unclean election in every partition without a leader. */
+  async electUncleanly(): Promise<void> {
+    const request = { electionType: 1, topicPartitions: null, timeoutMs: 1_000 }
+    const node = this.#client.anyNode()
+    await answerTo(this.#client.call(node, apis.electLeaders, request, { version: 2 }))
+  }
+
+  /** Asks some node for the topic, which it must not deny (M6). */
+  async ask(): Promise<void> {
+    await this.#client.refresh([witnessTopic])
+  }
+
+  get #address(): PartitionAddress | undefined {
+    return this.#client.topics.get(witnessTopic)?.partitions[0]
+  }
+
+  async #produce(value: number): Promise<Offset | null> {
+    const client = this.#client
+    const { leader = -1, topicId = '' } = this.#address ?? {}
+    if (leader < 0) return null
+    const records = encodeBatch({ records: [this.#values.record(value, 300, client.wallMs)] })
+    const topicData = [{ name: witnessTopic, topicId, partitionData: [{ index: 0, records }] }]
+    const request = { transactionalId: null, acks: -1, timeoutMs: 1_500, topicData }
+    const response = await answerTo(client.call(leader, apis.produce, request))
+    const told = response?.responses[0]?.partitionResponses[0]
+    return told?.errorCode === errorCodes.NONE ? told.baseOffset : null
+  }
+
+  async #fetch(fetchOffset: Offset): Promise<Uint8Array> {
+    const { leader = -1, topicId = '' } = this.#address ?? {}
+    const maxBytes = 1_000_000
+    const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: maxBytes }]
+    const topics = [{ topic: witnessTopic, topicId, partitions }]
+    const request = { maxWaitMs: 0, minBytes: 1, maxBytes, topics, rackId: '' }
+    const response = await answerTo(this.#client.call(leader, apis.fetch, request as never))
+    return response?.responses[0]?.partitions[0]?.records ?? new Uint8Array(0)
+  }
+}

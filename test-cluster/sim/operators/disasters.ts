@@ -1,0 +1,238 @@
+/**
+ * Faults beyond the budget. The cluster may then stand still, but must not destroy the last copy of a record (P17), and
+ * must serve again when the operator has taken the way back (P18).
+ *
+ * Most invariants do not hold after such a fault. So it strikes when all other checks of the seed are over, and only
+ * P17, P18, R18, R19, M6 and those of processes go on.
+ */
+import { must, type Prng } from '@trimaran/common'
+import type { CommittedLog } from '../../checkers/committed-log.ts'
+import { Copies } from '../../checkers/last-copies.ts'
+import { violated } from '../../checkers/violation.ts'
+import { type Witness, witnessTopic } from '../clients/witness.ts'
+import { agreedVoters } from '../fault-budget.ts'
+import { clusterPicture } from '../liveness.ts'
+import type { SimNode } from '../node-host.ts'
+import { shuffled } from '../shuffled.ts'
+import { harmed, harmKinds, readFolder, writeFolder } from './harm.ts'
+import type { DisasterKind } from './profile.ts'
+import type { Stage } from './stage.ts'
+
+const stepMaxMs = 60_000
+/** Empty voters wait this long for the other voters of their settings. */
+const foundingPatienceMs = 5_000
+const askEveryMs = 400
+const folderName = `${witnessTopic}-0`
+const path = `logs/${folderName}`
+
+export class Disaster {
+  readonly #stage: Stage
+  readonly #witness: Witness
+  readonly #random: Prng
+  /** The replicas of the witness's partition, the preferred leader first. */
+  #replicas: readonly SimNode[]
+  /** The records below this offset were whole on every copy that the fault has left. */
+  #wholeEnd = 0
+  #committed: CommittedLog | null = null
+
+  constructor(stage: Stage, witness: Witness, random: Prng) {
+    this.#stage = stage
+    this.#witness = witness
+    this.#random = random
+    const brokers = stage.nodes.filter(({ spec }) => spec.roles.broker)
+    this.#replicas = shuffled(brokers, random).slice(0, 3)
+  }
+
+  run(wanted: DisasterKind): void {
+    const voters = agreedVoters(this.#stage.nodes) ?? []
+    const kind = wanted === 'lose-majority' && voters.length !== 3 ? 'harm-last-copy' : wanted
+    this.#stage.trace(`disaster: ${kind}`)
+    if (kind === 'lose-majority') this.#loseMajority(voters)
+    else if (kind === 'harm-last-copy') this.#harmLastCopy()
+    else this.#hideLoss()
+    this.#serveAgain()
+    this.#stage.mark(`disaster: ${kind}`)
+  }
+
+  /** Two of three voters lose their disks. The third runs on, is restarted, or is down until they have given up on it. */
+  #loseMajority(voters: readonly SimNode[]): void {
+    const stage = this.#stage
+    const [survivor, ...victims] = shuffled(voters, this.#random) as [SimNode, ...SimNode[]]
+    const downMs = this.#random.pick([0, 0, 100, 6_500])
+    this.#begin(2)
+    this.#settle()
+    this.#strike(
+      () => {
+        for (const victim of victims) {
+          victim.crash('lose-all')
+          victim.loseDisk()
+        }
+        if (downMs > 0) survivor.crash('process')
+      },
+      this.#replicas.filter(node => !victims.includes(node)),
+    )
+    for (const victim of victims) victim.start()
+    this.#standStill(downMs)
+    survivor.start()
+    this.#standStill(this.#random.pick([2_000, 6_500]))
+    const founder = victims.find(one => one.isForeign && one.voters.includes(survivor.id))
+    if (founder !== undefined && downMs < foundingPatienceMs) {
+      violated(
+        'R19',
+        `node ${founder.id} is in a new quorum, although its peer ${survivor.id} has the old one`,
+      )
+    }
+    stage.stop(survivor)
+    stage.trace(`the quorum is founded anew from ${survivor.id}`)
+    survivor.recoverQuorum()
+    survivor.start()
+    this.#standStill(askEveryMs)
+  }
+
+  /** The only replica, or the only one that is in sync, is harmed. */
+  #harmLastCopy(): void {
+    const random = this.#random
+    if (random.chance(1, 2)) this.#replicas = this.#replicas.slice(0, 1)
+    this.#begin(1)
+    const [victim, ...others] = this.#leaderFirst()
+    victim.backUp()
+    // Two nodes that are down may be the majority, so the others only fall out of the ISR where they are not.
+    const stopped = others.filter(node => this.#stopIfQuorumStays(node))
+    this.#write()
+    for (const node of others) if (!stopped.includes(node)) this.#takeDown(node)
+    this.#takeDown(victim)
+    const disk = victim.disks.logs
+    const kind = random.pick([
+      ...harmKinds,
+      'segment zeroed in part',
+      'segment zeroed in part',
+    ] as const)
+    const backup = readFolder(victim.backupOfLogs, path)
+    const after = harmed(kind, { folder: readFolder(disk, path), backup, random })
+    this.#stage.trace(`harm-files ${victim.id}: ${path}: ${kind}`)
+    this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
+    for (const node of this.#replicas) node.start()
+    this.#standStill(2_000)
+  }
+
+  /**
+   * The leader goes down last, by a kill, and its folder, inventory and checkpoints are put back as they were a moment before.
+   * It cannot know, leads again, and tells the others to cut committed records.
+   */
+  #hideLoss(): void {
+    this.#begin(2)
+    const [victim, ...others] = this.#leaderFirst()
+    victim.backUp()
+    this.#write()
+    this.#stage.runFor(this.#random.pick([0, 600]))
+    for (const node of others) this.#takeDown(node)
+    victim.crash('process')
+    const [disk, backup] = [victim.disks.logs, must(victim.backupOfLogs, 'there is a backup')]
+    const putBack = (): void => {
+      for (const name of disk
+        .list('logs')
+        .filter(one => /-checkpoint$|^\.trimaran_logs$/.test(one))) {
+        const file = `logs/${name}`
+        if (backup.exists(file)) disk.writeFileAtomic(file, backup.content(file))
+        else disk.removeFile(file)
+      }
+      writeFolder(disk, path, readFolder(backup, path))
+    }
+    this.#strike(() => victim.harm(putBack), this.#replicas)
+    for (const node of this.#leaderFirst()) node.start()
+    this.#standStill(4_000)
+  }
+
+  #begin(minInsyncReplicas: number): void {
+    const { oracle } = this.#stage
+    const ids = this.#replicas.map(({ id }) => id)
+    this.#stage.finish('a new topic', stepMaxMs, this.#witness.create(ids, minInsyncReplicas))
+    this.#write()
+    const topicId = oracle.metadata.latest.topicsByName.get(witnessTopic)?.id ?? ''
+    this.#committed = oracle.logs.log(topicId, 0) ?? null
+  }
+
+  get #log(): CommittedLog {
+    return must(this.#committed, 'the witness has written')
+  }
+
+  #write(): void {
+    this.#stage.finish('writing', stepMaxMs, this.#witness.write(this.#random.between(4, 12)))
+  }
+
+  #leaderFirst(): [SimNode, ...SimNode[]] {
+    const { latest } = this.#stage.oracle.metadata
+    const leader = latest.topicsByName.get(witnessTopic)?.partitions[0]?.leader
+    const rank = ({ id }: SimNode): number => (id === leader ? 0 : 1)
+    return this.#replicas.toSorted((a, b) => rank(a) - rank(b)) as [SimNode, ...SimNode[]]
+  }
+
+  #stopIfQuorumStays(node: SimNode): boolean {
+    const voters = node.node?.raft.status.voters ?? []
+    const left = voters.filter(
+      ({ nodeId }) => nodeId !== node.id && this.#stage.nodes[nodeId - 1]?.isUp,
+    )
+    if (2 * left.length <= voters.length) return false
+    this.#stage.stop(node)
+    return true
+  }
+
+  #takeDown(node: SimNode): void {
+    if (this.#random.chance(1, 2)) return this.#stage.stop(node)
+    this.#stage.trace(`kill ${node.id}`)
+    node.crash('process')
+    this.#stage.runFor(this.#random.pick([0, 300]))
+  }
+
+  /** `copies` are the nodes that still have the partition afterwards. */
+  #strike(fault: () => void, copies: readonly SimNode[]): void {
+    const { oracle } = this.#stage
+    const log = this.#log
+    oracle.checkLastCopies()
+    oracle.leaveBudget()
+    fault()
+    oracle.lastCopies.excuse([log])
+    const held = copies.map(({ disks }) => new Copies([disks.logs], name => name === folderName))
+    const lacking = log.batches.find(batch => held.some(copy => !copy.has(log, batch)))
+    this.#wholeEnd = lacking?.baseOffset ?? log.end
+  }
+
+  #standStill(forMs: number): void {
+    for (let leftMs = forMs; leftMs > 0; leftMs -= askEveryMs) {
+      void this.#witness.ask()
+      this.#stage.runFor(Math.min(leftMs, askEveryMs))
+    }
+    this.#stage.oracle.lastCopies.check([this.#log])
+  }
+
+  /** P18: after unclean elections the cluster is well, takes records, and serves those that were whole. */
+  #serveAgain(): void {
+    const [stage, witness, log] = [this.#stage, this.#witness, this.#log]
+    const elect = (): Promise<void> => witness.electUncleanly()
+    const [offset, value] = stage.finish('P18: a write', stepMaxMs, witness.write(1, elect))
+    const old = stage.finish('P18: reading', stepMaxMs, witness.read(0, this.#wholeEnd))
+    for (let at = 0; at < this.#wholeEnd; at++) {
+      if (old.get(at) === log.values[at]) continue
+      violated('P18', `${log.name}@${at} was whole on every copy, and is not served any more`)
+    }
+    const fresh = stage.finish('P18: reading', stepMaxMs, witness.read(offset, offset + 1))
+    if (fresh.get(offset) !== value) {
+      violated('P18', `${log.name}@${offset} is acknowledged after the way back, and not served`)
+    }
+    this.#settle(elect)
+  }
+
+  #settle(meanwhile: () => Promise<void> = async () => {}): void {
+    const stage = this.#stage
+    const picture = (): string | null => {
+      const images = stage.nodes.flatMap(({ node }) => node?.image ?? [])
+      const [newest] = images.toSorted((a, b) => b.endOffset - a.endOffset)
+      return clusterPicture(stage.nodes, must(newest, 'a node runs'))
+    }
+    for (let leftMs = stepMaxMs; leftMs > 0 && picture() !== null; leftMs -= askEveryMs) {
+      void meanwhile()
+      stage.runFor(askEveryMs)
+    }
+    stage.runUntil('P18: recovery', 0, () => picture() === null, picture)
+  }
+}

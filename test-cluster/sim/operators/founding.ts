@@ -1,0 +1,65 @@
+/** The nodes of a seed, and how they come to be a cluster. */
+import { must, type NodeId } from '@trimaran/common'
+import type { NodeSpec, SimNode } from '../node-host.ts'
+import type { Swarm } from '../swarm.ts'
+import type { Stage } from './stage.ts'
+
+const foundingMaxMs = 30_000
+
+/** Returns the nodes that are meant to vote, the founder first. Nodes that are only controllers come before brokers. */
+export function votersOf({ nodeCount, brokerCount, voterCount }: Swarm): NodeId[] {
+  const ids = Array.from({ length: nodeCount }, (_, at) => at + 1)
+  return [...ids.slice(brokerCount), ...ids.slice(0, brokerCount)].slice(0, voterCount)
+}
+
+export function settingsOf(
+  swarm: Swarm,
+  id: NodeId,
+): Pick<NodeSpec, 'roles' | 'voters' | 'foundingDelayMs'> {
+  const voters = votersOf(swarm)
+  const broker = id <= swarm.brokerCount
+  const isTogether = (swarm.operators?.founding ?? 'together') === 'together'
+  return {
+    roles: { broker, controller: !broker || swarm.hasVoterChanges || voters.includes(id) },
+    voters: isTogether ? voters : voters.slice(0, 1),
+    // This is the delay of real processes.
+    foundingDelayMs: swarm.operators === null ? 0 : 500,
+  }
+}
+
+/** Starts all nodes for the first time. */
+export function found(stage: Stage): void {
+  const { nodes, swarm } = stage
+  const { founding = 'together', lateMs = 0 } = swarm.operators ?? {}
+  const voters = votersOf(swarm)
+  const founder = must(nodes[(voters[0] ?? 0) - 1], 'a voter is a node')
+  const others = nodes.filter(node => node !== founder)
+  const startInTurn = (first: readonly SimNode[], later: readonly SimNode[]): void => {
+    for (const node of first) node.start()
+    if (lateMs > 0) stage.runFor(lateMs)
+    for (const node of later) node.start()
+  }
+  if (founding === 'together') return startInTurn([founder], others)
+  for (const { id } of others) stage.oracle.emptied(id)
+  founder.start()
+  stage.runUntil('founding', foundingMaxMs, () => (founder.node?.image.endOffset ?? 0) > 0)
+  if (founding === 'added') return startInTurn([], others)
+  stage.stop(founder)
+  stage.trace(`the settings name the voters ${voters.join(' ')}`)
+  for (const node of nodes) node.voters = voters
+  startInTurn(others, [founder])
+}
+
+/** Does what the log of a node that stands aside asks for: the node is emptied, and joins the cluster. */
+export function emptyNodesAside({ nodes, oracle, trace, mark }: Stage): void {
+  for (const node of nodes) {
+    const why = node.asideBecause
+    if (why === null) continue
+    oracle.histories.standsAside(node.id, why)
+    trace(`${node.id} stands aside and is emptied: ${why}`)
+    mark('second quorum: stands aside')
+    node.crash('process')
+    node.loseDisk()
+    node.start()
+  }
+}

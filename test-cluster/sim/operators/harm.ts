@@ -1,0 +1,118 @@
+/** What happens to the files of a partition while its node is down. */
+import type { Offset, Prng, TopicId } from '@trimaran/common'
+import { parseInventory, parseSegmentFileName } from '@trimaran/log/formats'
+import type { SimDisk } from '@trimaran/log/testing'
+import { wholeBatches } from '../../checkers/last-copies.ts'
+
+/** The files of a partition's folder, by name. */
+export type Folder = ReadonlyMap<string, Uint8Array>
+
+interface Before {
+  readonly folder: Folder
+  /** The folder as an older backup has it. */
+  readonly backup: Folder
+  readonly random: Prng
+}
+
+const pageBytes = 4096
+/** No checksum covers the bytes before this place in a batch. */
+const checkedFrom = 21
+const nothing = new Uint8Array(0)
+
+const isSegment = (name: string): boolean => parseSegmentFileName(name)?.kind === 'log'
+
+const without = (folder: Folder, isGone: (name: string) => boolean): Folder =>
+  new Map([...folder].filter(([name]) => !isGone(name)))
+
+/** Changes one segment that has records. */
+const ofSegment =
+  (change: (content: Uint8Array, random: Prng) => Uint8Array) =>
+  ({ folder, random }: Before): Folder => {
+    const segments = [...folder].filter(([name, { length }]) => isSegment(name) && length > 0)
+    if (segments.length === 0) return folder
+    const [name, content] = random.pick(segments)
+    return new Map([...folder, [name, change(content, random)]])
+  }
+
+const startsIn = (segment: Uint8Array): number[] => [...wholeBatches(segment)].map(([, at]) => at)
+
+/** Each returns the folder afterwards, or the same one if there is nothing to harm. An empty folder is removed. */
+const harms = {
+  'folder removed': () => new Map(),
+  'folder from a backup': ({ folder, backup }) => (backup.size === 0 ? folder : backup),
+  'segments removed': ({ folder }) => without(folder, isSegment),
+  'segments emptied': ({ folder }) =>
+    new Map([...folder].map(([name, content]) => [name, isSegment(name) ? nothing : content])),
+  'segment removed': ({ folder, random }) => {
+    const segments = [...folder.keys()].filter(isSegment)
+    if (segments.length === 0) return folder
+    const segment = random.pick(segments)
+    const prefix = random.chance(1, 2) ? segment : segment.slice(0, segment.indexOf('.'))
+    return without(folder, name => name.startsWith(prefix))
+  },
+  'segment emptied': ofSegment(() => nothing),
+  'segment cut in a batch': ofSegment((content, random) =>
+    content.slice(0, random.between(0, content.length - 1)),
+  ),
+  'segment cut between batches': ofSegment((content, random) =>
+    content.slice(0, random.pick([0, ...startsIn(content)])),
+  ),
+  'segment zeroed in part': ofSegment((content, random) => {
+    const from = random.between(0, content.length - 1)
+    const to = from + random.pick([64, 512, pageBytes])
+    const last = startsIn(content).findLast(at => at < to) ?? 0
+    return content.slice().fill(0, from, Math.max(to, last + checkedFrom))
+  }),
+  'topic id lost': ({ folder, random }) =>
+    random.chance(1, 2)
+      ? without(folder, name => name === 'partition.metadata')
+      : new Map([...folder, ['partition.metadata', nothing]]),
+  'derived files removed': ({ folder }) =>
+    without(folder, name => /index$|\.snapshot$|-checkpoint$/.test(name)),
+} as const satisfies Record<string, (before: Before) => Folder>
+
+export type HarmKind = keyof typeof harms
+export const harmKinds = Object.keys(harms) as readonly HarmKind[]
+
+export const harmed = (kind: HarmKind, before: Before): Folder => harms[kind](before)
+
+export function readFolder(disk: SimDisk | null, path: string): Folder {
+  return new Map(disk?.list(path).map(name => [name, disk.content(`${path}/${name}`)]))
+}
+
+/** The page cache stays the same one, so a killed node does not learn from it that anything has changed. */
+export function writeFolder(disk: SimDisk, path: string, folder: Folder): void {
+  for (const name of disk.list(path)) disk.removeFile(`${path}/${name}`)
+  if (folder.size === 0) void disk.removeDirectory(path)
+  else disk.makeDirectory(path)
+  for (const [name, content] of folder) disk.writeFileAtomic(`${path}/${name}`, content)
+  disk.writeBack()
+}
+
+/** Returns where the last segment ends, and whether it ends within a batch. */
+export function endOf(folder: Folder): { readonly offset: Offset; readonly isTorn: boolean } {
+  const name = [...folder.keys()].filter(isSegment).toSorted().at(-1) ?? ''
+  const content = folder.get(name) ?? nothing
+  let offset = parseSegmentFileName(name)?.baseOffset ?? 0
+  let wholeBytes = 0
+  for (const [{ lastOffset, sizeBytes }] of wholeBatches(content)) {
+    offset = lastOffset + 1
+    wholeBytes += sizeBytes
+  }
+  return { offset, isTorn: wholeBytes < content.length }
+}
+
+/** Returns how far the node's inventory says that it had the partition. */
+export function recordedEnd(disk: SimDisk, topicId: TopicId, partition: number): Offset {
+  const path = 'logs/.trimaran_logs'
+  const logs = disk.exists(path) ? [...parseInventory(disk.content(path)).logs.values()] : []
+  return logs.find(log => log.topicId === topicId && log.partition === partition)?.endOffset ?? 0
+}
+
+/** Returns how far the file among the partitions says that the quorum's store had committed entries. */
+export function recordedQuorumEnd(disk: SimDisk): Offset {
+  const path = 'logs/.trimaran_quorum'
+  if (!disk.exists(path)) return 0
+  const text = Buffer.from(disk.content(path)).toString()
+  return (JSON.parse(text) as { committedOffset: Offset }).committedOffset
+}

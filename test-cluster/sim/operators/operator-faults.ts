@@ -1,0 +1,225 @@
+import type { Prng } from '@trimaran/common'
+import type { PartitionImage, TopicImage } from '@trimaran/metadata'
+import type { FaultBudget } from '../fault-budget.ts'
+import type { SimNode } from '../node-host.ts'
+import type { Rot, RotOptions } from '../rot.ts'
+import { shuffled } from '../shuffled.ts'
+import type { Swarm } from '../swarm.ts'
+import type { World } from '../world.ts'
+import {
+  endOf,
+  type Folder,
+  harmed,
+  type HarmKind,
+  harmKinds,
+  readFolder,
+  recordedEnd,
+  recordedQuorumEnd,
+  writeFolder,
+} from './harm.ts'
+
+export interface OperatorOptions extends RotOptions {
+  readonly world: World
+  readonly swarm: Swarm
+  readonly budget: FaultBudget
+  readonly rot: Rot
+  readonly isOver: () => boolean
+}
+
+/** A deed changes the disks of a node that is down. It returns false if the budget does not allow that. */
+type Deed = 'harm-files' | 'remove-quorum' | 'restore-quorum' | 'lose-disk'
+const deeds: readonly Deed[] = ['harm-files', 'remove-quorum', 'restore-quorum', 'lose-disk']
+
+const secondBackupMs = 1_500
+/** Some kinds of harm find nothing to harm, or nothing that the budget allows. */
+const harmTriesMax = 3
+
+/** Carries out what operators do to the machines of stopped nodes, as far as the `FaultBudget` allows. */
+export class OperatorFaults {
+  readonly #options: OperatorOptions
+
+  constructor(options: OperatorOptions) {
+    this.#options = options
+  }
+
+  /** Backs all nodes up as the faults begin, and again when their logs have sealed segments. */
+  start(): void {
+    const backUp = (): void => {
+      for (const node of this.#options.nodes) node.backUp()
+    }
+    backUp()
+    this.#after(secondBackupMs, backUp)
+  }
+
+  /** Stops or kills the node, changes its disks, and starts it again. */
+  strike(deed: Deed, victim: SimNode, random: Prng): boolean {
+    const { swarm, budget } = this.#options
+    if (!victim.isUp || victim.isStopping) return false
+    if (deed !== 'harm-files' && !budget.mayLoseStore(victim)) return false
+    this.#takeDown(victim, random, isClean => {
+      this.#do(deed, victim, { random, isClean })
+      this.#startAfter(victim, random.between(5, swarm.downMaxMs))
+    })
+    return true
+  }
+
+  /** All nodes go down one after the other. The victim is the last, may be harmed, and starts first. */
+  outage(drawn: SimNode, random: Prng): boolean {
+    const { nodes, swarm, trace, mark } = this.#options
+    // A founder whose settings name no other voter is the most dangerous node to get a new disk.
+    const founder = nodes.find(node => this.#isLoneFounder(node) && random.chance(1, 2))
+    const victim = founder ?? drawn
+    if (nodes.some(node => !node.isSound || node.isStopping)) return false
+    const others = nodes.filter(node => node !== victim)
+    const gapMs = random.pick([0, 100, 700])
+    const aloneMs = random.pick([0, 200, 1_500])
+    const planned = deeds.filter(deed => swarm.faults.some(({ kinds }) => kinds.includes(deed)))
+    const deed = founder ? 'lose-disk' : random.pick<Deed>(['harm-files', ...planned])
+    const startAll = (isClean: boolean): void => {
+      if (this.#do(deed, victim, { random, isClean })) mark(`outage: ${deed}, and first to start`)
+      this.#startAfter(victim, 5)
+      for (const [at, node] of shuffled(others, random).entries()) {
+        this.#startAfter(node, 5 + aloneMs + at * random.pick([0, 300, 1_000]))
+      }
+    }
+    const next = ([node, ...rest]: readonly SimNode[]): void => {
+      if (this.#options.isOver()) return
+      if (node === undefined) return this.#takeDown(victim, random, startAll)
+      this.#takeDown(node, random, () => this.#after(gapMs, () => next(rest)))
+    }
+    trace(`outage, ${victim.id} last`)
+    next(shuffled(others, random))
+    return true
+  }
+
+  #isLoneFounder(node: SimNode): boolean {
+    return this.#options.swarm.operators?.founding === 'added' && node.voters.includes(node.id)
+  }
+
+  /** Calls `down` when the node is down, also if another fault ends it first. */
+  #takeDown(node: SimNode, random: Prng, down: (isClean: boolean) => void): void {
+    const { budget, trace, isOver } = this.#options
+    if (!node.isUp) return down(false)
+    if (random.chance(1, 2) && budget.mayKill(node)) {
+      trace(`kill ${node.id}`)
+      node.crash('process')
+      return down(false)
+    }
+    trace(`stop ${node.id}`)
+    node.stop(() => {})
+    node.whenDown(isClean =>
+      this.#after(0, () => {
+        if (isOver()) node.start()
+        else down(isClean)
+      }),
+    )
+  }
+
+  #do(deed: Deed, victim: SimNode, how: { random: Prng; isClean: boolean }): boolean {
+    const { random, isClean } = how
+    const { isOver, mark } = this.#options
+    if (isOver() || victim.isUp || victim.hasFailingDisk || victim.isForeign) return false
+    const isDone =
+      deed === 'harm-files' ? this.#harmFiles(victim, random) : this.#harmStore(deed, victim)
+    if (isDone) mark(`${deed}: after ${isClean ? 'a clean stop' : 'a kill'}`)
+    else if (random.chance(1, 2)) victim.backUp()
+    return isDone
+  }
+
+  #harmStore(deed: Deed, victim: SimNode): boolean {
+    const { budget, trace, mark } = this.#options
+    if (!budget.mayLoseStore(victim)) return false
+    if (deed === 'lose-disk') {
+      if (!budget.mayLoseLogsOfStopped(victim)) return false
+      trace(`${victim.id} loses its whole disk, including the quorum's store`)
+      if (this.#isLoneFounder(victim)) {
+        mark('lose-disk: the founder of a grown quorum')
+      }
+      victim.loseDisk()
+      return true
+    }
+    // A node can only know of a loss that its checkpoint shows.
+    const left = deed === 'remove-quorum' ? 0 : victim.storeBackupEnd
+    if (left === null || left >= recordedQuorumEnd(victim.disks.logs)) return false
+    trace(`${deed} ${victim.id}`)
+    if (deed === 'remove-quorum') victim.loseStore()
+    else victim.restoreStore()
+    return true
+  }
+
+  #harmFiles(victim: SimNode, random: Prng): boolean {
+    const { budget, swarm } = this.#options
+    if (!budget.mayHarm(victim)) return false
+    const zeroing = 'segment zeroed in part'
+    const kinds: HarmKind[] = harmKinds.filter(kind => kind !== zeroing)
+    if (swarm.operators?.zeroes === true) kinds.push(zeroing, zeroing, zeroing, zeroing)
+    return shuffled(kinds, random)
+      .slice(0, harmTriesMax)
+      .some(kind => this.#harmPartitions(victim, kind, random))
+  }
+
+  /** Harms one partition, all of a topic, or all that the node has, each in the same way. */
+  #harmPartitions(victim: SimNode, kind: HarmKind, random: Prng): boolean {
+    const { budget, image, mark } = this.#options
+    const hosted = [...image().topicsById.values()].flatMap(topic =>
+      topic.partitions
+        .filter(({ replicas }) => replicas.includes(victim.id))
+        .filter(partition => budget.isHeldBesides(victim, topic.id, partition))
+        .map(partition => ({ topic, partition })),
+    )
+    const extent = random.pick(['partition', 'topic', 'all'] as const)
+    let first: TopicImage | null = null
+    for (const { topic, partition } of shuffled(hosted, random)) {
+      if (first !== null && extent !== 'all' && (extent === 'partition' || topic !== first))
+        continue
+      if (this.#harmPartition(victim, { kind, topic, partition, random })) first ??= topic
+    }
+    if (first !== null) mark(`harm-files: ${kind}`)
+    return first !== null
+  }
+
+  #harmPartition(
+    victim: SimNode,
+    harm: { kind: HarmKind; topic: TopicImage; partition: PartitionImage; random: Prng },
+  ): boolean {
+    const { kind, topic, partition, random } = harm
+    const { rot, trace } = this.#options
+    const disk = victim.disks.logs
+    const path = victim.disks.folderOf(topic, partition.partition)
+    if (path === null) return false
+    const folder = readFolder(disk, path)
+    const after = harmed(kind, { folder, backup: readFolder(victim.backupOfLogs, path), random })
+    const recorded = recordedEnd(disk, topic.id, partition.partition)
+    if (after === folder || isHidden(kind, { folder, after, recorded })) return false
+    if (kind === 'segment zeroed in part' && !rot.damages(victim, topic.id, partition)) return false
+    trace(`harm-files ${victim.id}: ${path}: ${kind}`)
+    victim.harm(() => writeFolder(disk, path, after))
+    return true
+  }
+
+  #startAfter(node: SimNode, delayMs: number): void {
+    this.#after(delayMs, () => {
+      if (node.isUp) return
+      this.#options.trace(`start ${node.id}`)
+      node.start()
+    })
+  }
+
+  #after(delayMs: number, run: () => void): void {
+    const { world } = this.#options
+    world.after(delayMs * 1000, world.outside, run)
+  }
+}
+
+/**
+ * True if the log has lost only what its node wrote after the last note in its inventory, and looks as it did at some moment
+ * before. No node can notice that, so it is beyond the budget: see `hide-loss` in disasters.ts.
+ */
+function isHidden(
+  kind: HarmKind,
+  { folder, after, recorded }: { folder: Folder; after: Folder; recorded: number },
+): boolean {
+  const { offset, isTorn } = endOf(after)
+  if (offset < recorded || isTorn) return false
+  return kind === 'folder from a backup' || offset < endOf(folder).offset
+}
