@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import type { PartitionReport } from '../src/index.ts'
 import { leaderClient, produceSomewhere, start, until } from './support/clusters.ts'
@@ -52,6 +52,15 @@ test('explain shows the faults of nodes, links, requests and the clock', async (
   expect(text).toContain('The next Fetch request of topic orders: OFFSET_NOT_AVAILABLE.')
   expect(text).toContain('The next 3 Produce requests to node 2: NOT_LEADER_OR_FOLLOWER.')
   expect(text).toContain('The clock is 100 ms ahead.')
+})
+
+test('a warning that several nodes give is shown once', async () => {
+  const cluster = await start()
+  for (const node of [cluster.node(1), cluster.node(3)]) {
+    const status = { ...node.status(), warnings: ['Do something.'] }
+    vi.spyOn(node, 'status').mockReturnValue(status)
+  }
+  expect(String(cluster.explain())).toContain('\nWARNING of nodes 1, 3: Do something.\n')
 })
 
 test('a deposed leader that does not know it is named', async () => {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
+import { warningLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import {
   isLed,
@@ -68,6 +69,7 @@ function faultsOf(view: ClusterView, cluster: FoundCluster): readonly string[] {
   const total = count(partitions.length, 'partition')
   return [
     ...(quorum === null ? [] : [red(quorum)]),
+    ...warningLines(view.nodes).map(yellow),
     ...lossFaults(view, cluster),
     ...(offline.length === 0
       ? []

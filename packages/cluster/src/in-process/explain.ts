@@ -3,6 +3,7 @@ import type { NodeId, Offset } from '@trimaran/common'
 import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
+import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { effectOf } from './failing-rule.ts'
 import type { Cut } from './link-faults.ts'
@@ -178,6 +179,9 @@ function textOf(report: Omit<ClusterReport, 'toString'>): string {
   )
   return [
     `Cluster ${clusterId}: ${led}.`,
+    ...warningLines(
+      nodes.map(({ nodeId, status }) => ({ id: nodeId, warnings: status?.warnings ?? [] })),
+    ),
     ...strayLines(nodes),
     '',
     ...table(

@@ -16,6 +16,8 @@ export interface NodeView {
   readonly diskWaitMs: number
   /** Why the node ended by itself; null if it runs, or was stopped or killed. */
   readonly lastWords: string | null
+  /** What needs an operator, in the node's words. */
+  readonly warnings: readonly string[]
   /** The copies of logs that the node has set aside. */
   readonly strays: NodeStatus['strays']
 }
@@ -109,6 +111,7 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     // Nodes of the first build of 0.1.0 do not report it.
     diskWaitMs: own?.diskWaitMs ?? 0,
     lastWords: node.lastWords,
+    warnings: own?.warnings ?? [],
     strays: own?.strays ?? [],
   }
 }
