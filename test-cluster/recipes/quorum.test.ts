@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { allClear, Operator, seq } from './operator.ts'
+
+test('a quorum of which two voters have lost their disks is founded anew, with every record', async () => {
+  const operator = new Operator(23_940)
+  await operator.run(`
+    trimaran cluster up --detach
+    trimaran topics create orders --replica-assignment 2:3:1
+    seq 1 100 | trimaran produce orders
+    kill -KILL $(cat .trimaran/cluster/node-[23]/node.pid)
+    rm -r .trimaran/cluster/node-[23]/data`)
+  await operator.untilStatus(/^NO QUORUM/)
+  await operator.follow('Found the quorum anew')
+  await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
+  await operator.untilStatus(allClear)
+  await operator.run('seq 101 200 | trimaran produce orders')
+  expect(await operator.values('orders')).toEqual(seq(1, 200))
+}, 240_000)
+
+test('a topic that only the lost voters knew is set aside, and comes back', async () => {
+  const operator = new Operator(23_940)
+  await operator.run(`
+    trimaran cluster up --detach
+    trimaran cluster stop 1
+    trimaran topics create later --partitions 2 --replication-factor 2
+    seq 1 100 | sed 's/.*/&:&/' | trimaran produce later --key-separator :
+    trimaran cluster down
+    rm -r .trimaran/cluster/node-[23]/data/quorum`)
+  await operator.follow('Found the quorum anew')
+  await operator.run('trimaran cluster restart 2; trimaran cluster restart 3')
+  await operator.untilStatus(/^RECORDS SET ASIDE: 2 partitions[^]*did not know the topic/)
+  expect(await operator.follow('Take back what was set aside')).toContain('Restored 100 records.')
+  expect((await operator.values('later')).toSorted((a, b) => a - b)).toEqual(seq(1, 100))
+}, 240_000)
