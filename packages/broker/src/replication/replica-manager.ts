@@ -276,6 +276,7 @@ export class ReplicaManager {
     const hosted = this.#table.get(topicId, image.partition)
     if (hosted && this.#damage.mayBeginAnew(hosted, image)) {
       this.#unhost(topicId, image.partition)
+      if (hosted.hasUncutLoss) this.#options.logs.setAside(topicId, image.partition, 'cut')
       this.#beginAnew(topicId, topicName, image.partition)
     }
     const partition = this.#host(topicId, topicName, image)

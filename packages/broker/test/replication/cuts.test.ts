@@ -38,6 +38,15 @@ test.each([0, 1])(
   },
 )
 
+test('a log that is too damaged to be cut is a loss as a whole', async () => {
+  const cluster = await withRecords()
+  cluster.node(3).disk.damage(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0, 0, 70))
+  electAfterLoss(cluster)
+  await cluster.clock.run(8_000)
+  expect(cluster.replica(3)).toMatchObject({ logEndOffset: 1 })
+  expect(straysOf(cluster, 3)).toMatchObject([{ reason: 'cut', firstOffset: 0, endOffset: 3 }])
+})
+
 test('the tail that a fail-over leaves is kept, and is no loss', async () => {
   const cluster = await withRecords()
   await cluster.cutOff(1)

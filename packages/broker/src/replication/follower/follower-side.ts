@@ -110,6 +110,8 @@ export class FollowerSide {
       }
       // A truncation reads only this replica's log. It would fail again, and so the replica would never catch up.
       if (action.kind === 'truncate') {
+        const lostFrom = Math.max(action.toOffset, action.leaderLogStartOffset)
+        partition.hasUncutLoss = lostFrom < partition.highWatermark
         if (this.#context.giveUpDiverged(partition, error)) return 'stop'
         this.#log('warn', 'damaged log cannot be cut', partition, { err: error })
         return 'backOff'
