@@ -1,10 +1,11 @@
 import type { BrokerId, Clock, LogEvent } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
+import { apis } from '@trimaran/protocol'
 import type { ControllerServices, QuorumView } from './api/60-describe-cluster.ts'
 import { controllerHandlers } from './api/table.ts'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
-import type { ConnectionContext } from './connection.ts'
+import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { Dispatcher } from './dispatch.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { BrokerMetrics } from './metrics.ts'
@@ -20,7 +21,14 @@ export interface ControllerEndpointOptions {
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
   readonly quorum: () => QuorumView
+  /** False while the image may be from long before the node's start. */
+  readonly knowsMetadata: () => boolean
 }
+
+/** These are answered from the node's own image. The others go to the active controller, or are about the quorum. */
+const keysThatReadTheImage: ReadonlySet<number> = new Set(
+  [apis.describeConfigs, apis.alterConfigs, apis.listPartitionReassignments].map(({ key }) => key),
+)
 
 /**
  * Answers Kafka clients on the port to which nodes connect: Apache's tools with `--bootstrap-controller`. Every node
@@ -29,9 +37,11 @@ export interface ControllerEndpointOptions {
 export class ControllerEndpoint {
   readonly #dispatcher: Dispatcher<ControllerServices>
   readonly #imageWaiters: ImageWaiters
+  readonly #knowsMetadata: () => boolean
 
-  constructor(options: ControllerEndpointOptions) {
+  constructor({ knowsMetadata, ...options }: ControllerEndpointOptions) {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
+    this.#knowsMetadata = knowsMetadata
     const services = { ...options, imageWaiters: this.#imageWaiters }
     this.#dispatcher = new Dispatcher(services, controllerHandlers)
   }
@@ -42,6 +52,10 @@ export class ControllerEndpoint {
 
   /** Answers a request under the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+    const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
+    if (keysThatReadTheImage.has(apiKey) && !this.#knowsMetadata()) {
+      return Promise.reject(new CloseConnection('the node does not know the metadata yet'))
+    }
     return this.#dispatcher.handle(connection, frame)
   }
 

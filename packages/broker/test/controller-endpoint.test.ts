@@ -14,6 +14,7 @@ const voters = [
   { nodeId: 7, host: 'host7', port: 9093 },
 ]
 const endpoint = new ControllerEndpoint({
+  knowsMetadata: () => true,
   nodeId: 7,
   clusterId: 'cluster-of-the-test',
   config: { properties: new Map([['process.roles', 'controller']]), requestTimeoutMs: 30_000 },

@@ -208,7 +208,7 @@ export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
   return writer.finishOne()
 }
 
-/** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write, BAD_CONFIG for a later format. */
+/** Throws ClusterError CORRUPT for anything that `encodeRecords` does not write, and for a later format. */
 export function decodeRecords(payload: Uint8Array): MetadataRecord[] {
   // No element takes less than a byte, so the payload's size bounds their number.
   const reader = new Reader(payload, 0, payload.length, payload.length)
@@ -230,7 +230,7 @@ export function decodeRecords(payload: Uint8Array): MetadataRecord[] {
 function ofKnownFormat(record: MetadataRecord): MetadataRecord {
   if (record.kind !== 'formatVersion' || record.version <= newestFormatVersion) return record
   throw new ClusterError(
-    'BAD_CONFIG',
+    'CORRUPT',
     `the cluster has format ${record.version}, and this release reads up to ${newestFormatVersion}; run the release that the other nodes run`,
   )
 }

@@ -60,6 +60,7 @@ const everyRecord: readonly MetadataRecord[] = [
     state: 'nonExistent',
   },
   { kind: 'noOp' },
+  { kind: 'formatVersion', version: 2 },
 ]
 
 test.each(everyRecord.map(record => [JSON.stringify(record).slice(0, 90), record] as const))(
@@ -129,4 +130,12 @@ test.each([
   ['more records than bytes', '00ff0f1400'],
 ])('%s is CORRUPT', (_name, hex) => {
   expect(() => decodeRecords(Buffer.from(hex, 'hex'))).toThrow(ClusterError)
+})
+
+test('a node that meets a later format says which release it needs, before any record of that format', () => {
+  const payload = encodeRecords([{ kind: 'formatVersion', version: 99 }, { kind: 'noOp' }])
+  payload[payload.length - 3] = 127
+  expect(() => decodeRecords(payload)).toThrow(
+    'the cluster has format 99, and this release reads up to 2',
+  )
 })

@@ -58,6 +58,8 @@ export interface RaftStatus {
   readonly isVoter: boolean
   /** The node has led, or a leader has answered it, since its start. */
   readonly hasHeardLeader: boolean
+  /** Since its start, the node has seen an entry committed in the epoch that it was in. */
+  readonly hasCaughtUp: boolean
   /** Null unless the node takes no part in any quorum. */
   readonly asideBecause: StandingAside | null
   /** Peers of another history, with its name. */
@@ -217,6 +219,7 @@ export class RaftDriver {
       directoryId: q.directoryId,
       isVoter: q.isVoter,
       hasHeardLeader: q.hasHeardLeader,
+      hasCaughtUp: q.hasCaughtUp,
       asideBecause: q.aside,
       strangers: q.strangers,
       epoch: q.epoch,

@@ -325,6 +325,7 @@ export class ClusterNode {
       metrics,
       image: () => this.image,
       quorum: () => this.raft.status,
+      knowsMetadata: () => this.raft.status.hasCaughtUp,
     })
   }
 

@@ -391,6 +391,22 @@ describe('a broker that starts', () => {
     await nodes.run(1900)
     expect(await held).toBe('answered')
   })
+
+  test('denies no topic on the controller listener either', async () => {
+    await threeWithOrders()
+    nodes.kill(1, 2, 3)
+    const node = nodes.start(1, all, { controllerListenerName: 'CONTROLLER' })
+    const resources = [{ resourceType: 2, resourceName: 'orders', configurationKeys: null }]
+    const header = { correlationId: 1, clientId: 'test' }
+    const frame = concatBytes(
+      encodeRequest(apis.describeConfigs, 1, header, { resources }),
+    ).subarray(4)
+    const ask = () => node.handle(new ClosableContext(1, 'CONTROLLER', '127.0.0.1'), frame)
+    await expect(ask()).rejects.toThrow('does not know the metadata yet')
+    nodes.start(2, all)
+    await nodes.run(1500)
+    expect(await ask()).not.toBeNull()
+  })
 })
 
 describe('the format of the metadata', () => {

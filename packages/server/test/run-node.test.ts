@@ -186,3 +186,21 @@ test.each([
   node.child.kill('SIGUSR2')
   expect(await node.logged('flags')).toMatchObject({ isChanged })
 })
+
+test('a node keeps its cluster id when the list of voters that it followed from grows', async () => {
+  const start = async (voters: string) => {
+    const settings = {
+      ...anyPorts,
+      'log.dirs': join(scratch, 'grown'),
+      'controller.quorum.voters': voters,
+    }
+    const node = new NodeProcess(settings)
+    const started = await Promise.race([node.logged('node started'), node.exited])
+    node.child.kill('SIGKILL')
+    await node.exited
+    return started?.['clusterId']
+  }
+  const clusterId = await start('1@127.0.0.1:26651')
+  expect(clusterId).toHaveLength(22)
+  expect(await start('1@127.0.0.1:26651,2@127.0.0.1:26652,3@127.0.0.1:26653')).toBe(clusterId)
+})

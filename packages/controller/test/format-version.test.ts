@@ -1,0 +1,8 @@
+import { expect, test } from 'vitest'
+import { assertReadable } from '../src/format-version.ts'
+
+test('a record of a later format than the cluster has is never written, but for the one that raises it', () => {
+  expect(() => assertReadable(0, { kind: 'noOp' })).toThrow('all nodes can read')
+  expect(() => assertReadable(1, { kind: 'noOp' })).not.toThrow()
+  expect(() => assertReadable(1, { kind: 'formatVersion', version: 2 })).not.toThrow()
+})
