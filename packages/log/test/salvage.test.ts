@@ -26,8 +26,19 @@ const asideBytes = ({ directory, disk }: Bench): number =>
     )
     .reduce((sum, sizeBytes) => sum + sizeBytes, 0)
 
+/** Damage within a segment of the right size is found only by a read. */
+function isReadable(bench: Bench): boolean {
+  try {
+    bench.readAll()
+    return true
+  } catch {
+    return false
+  }
+}
+
 async function goOn(bench: Bench, hasOtherReplicas = false): Promise<void> {
-  await bench.directory.salvage(topicId, 0, leaderEpoch)
+  if (bench.directory.damagedLog(topicId, 0) !== undefined || !isReadable(bench))
+    await bench.directory.salvage(topicId, 0, leaderEpoch)
   bench.directory.resumeAfterLoss(bench.log, { leaderEpoch, nowWallMs: 1, hasOtherReplicas })
 }
 
@@ -88,7 +99,6 @@ test('only damage in bytes that were never synced, or a lost start, needs no unc
 test('damage that a read has met in an open log is given up, and nothing else', async () => {
   const bench = await fourSegments()
   await bench.restart()
-  expect(await bench.directory.salvage(topicId, 0, leaderEpoch)).toBe(false)
   zero(bench, 5, 150, 250)
   expect(() => bench.readAll()).toThrow(errorWith('CORRUPT'))
   await goOn(bench)
@@ -158,8 +168,6 @@ test('a salvage that a crash interrupts loses no whole batch', async () => {
       must(bench.directory.damagedLog(topicId, 0), 'the log is damaged')
       isDead = await crashAt(bench.disk, { stopAt, mode }, () => goOn(bench))
       bench.open()
-      // Damage within a segment of the right size is found by a read.
-      if (bench.directory.log(topicId, 0) !== undefined) void tryRead(bench)
       await goOn(bench)
       await settled()
       expect({ mode, stopAt, left: offsetsOf(bench) }).toEqual({
@@ -170,11 +178,3 @@ test('a salvage that a crash interrupts loses no whole batch', async () => {
     }
   }
 })
-
-function tryRead(bench: Bench): unknown {
-  try {
-    return bench.readAll()
-  } catch (error) {
-    return error
-  }
-}

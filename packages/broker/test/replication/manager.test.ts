@@ -29,6 +29,30 @@ function damageAtStart(logs: LogDirectory): readonly unknown[] {
   return damaged
 }
 
+test('a replica that damage has taken offline serves again after an unclean election', async () => {
+  const cluster = new Cluster()
+  await cluster.start([[1]])
+  await cluster.appendWithin(10, 1)
+  cluster.log(1).appendAsLeader = () => {
+    throw new ClusterError('CORRUPT', 'simulated')
+  }
+  await cluster.appendWithin(10, 1)
+  expect(cluster.replica(1)?.role).toBe('offline')
+  cluster.commit({
+    kind: 'partitionChange',
+    topicId,
+    partition: 0,
+    leader: 1,
+    isr: [1],
+    recovering: true,
+  })
+  await cluster.clock.run(10)
+  expect(await cluster.append(1, { acks: 1 })).toMatchObject({
+    errorCode: errorCodes.NONE,
+    baseOffset: 1,
+  })
+})
+
 // Produce
 
 test('acks all is answered when the in-sync replicas have it, acks 1 at once', async () => {

@@ -72,7 +72,7 @@ export interface LogOwner extends NewLog {
 interface DirectoryEvents {
   /** The log is about to create its first file, and needs its directory with the partition's identity in it. */
   directoryNeeded(path: string, log: LogIdentity): void
-  damaged(segments: Segments, error: ClusterError): void
+  damaged(log: LogIdentity, error: ClusterError): void
   grew(log: LogOwner): void
   /** Recovery is about to cut bytes that may have been acknowledged. */
   tailTorn(): void
@@ -105,6 +105,8 @@ export class LogContext {
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames
+  /** The segments of each log that has any, for its salvage. */
+  readonly segmentsOf = new WeakMap<LogOwner, Segments>()
   readonly #waiting = new Set<() => void>()
   #trashCount = 0
   #isStopped = false

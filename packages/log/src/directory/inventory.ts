@@ -69,13 +69,13 @@ export class Inventory {
     return logLine(listed)
   }
 
-  /** Notes that the log ends at `endOffset` on purpose. The note is durable before later changes of this file. */
-  lower(log: LogIdentity, endOffset: Offset): void {
+  /** Notes that the log ends at `endOffset` on purpose. */
+  lower(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
     const listed = this.#logs.get(keyOf(log))
     if (listed === undefined || listed.endOffset <= endOffset) return
     const lowered = { ...listed, endOffset }
     this.#logs.set(keyOf(log), lowered)
-    this.#append([logLine(lowered)], { isSynced: true })
+    this.#append([logLine(lowered)], { isSynced })
   }
 
   remove(log: ListedName): void {

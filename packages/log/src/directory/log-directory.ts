@@ -8,6 +8,7 @@ import {
   noEpoch,
   type Offset,
   partitionKey,
+  Slots,
   type TopicId,
   type VolumeSize,
 } from '@trimaran/common'
@@ -16,7 +17,6 @@ import { PartitionLog } from '../partition-log.ts'
 import { formerEndOf, openLogState } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
 import { DamagedLogError, filesOf, unlocatedGaps } from '../recovery/survey.ts'
-import type { Segments } from '../segment/segments.ts'
 import type { Stray } from '../set-aside/stray-folders.ts'
 import type { StrayReason } from '../set-aside/stray-note.ts'
 import { bytesOf, type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
@@ -53,6 +53,8 @@ export type DamageListener = (topicId: TopicId, partition: number, error: Cluste
 const startCheckpointDelayMs = 1000
 /** Logs closed at a time: enough to keep the device busy, few enough for the file pool. */
 const closesAtOnce = 16
+/** Logs that are salvaged at a time. Each holds two descriptors and some megabytes. */
+const salvagesAtOnce = 4
 
 /** One data directory of a broker: its partition logs, their inventory and checkpoints, and the marker of a clean stop. */
 export class LogDirectory {
@@ -74,8 +76,7 @@ export class LogDirectory {
   readonly #damaged = new Map<string, DamagedLog>()
   readonly #losses = new Map<string, Loss>()
   readonly #salvages = new Map<DamagedLog, Salvage>()
-  /** The damage that a read has met last in an open log. */
-  readonly #damageMet = new WeakMap<LogOwner, { segments: Segments; error: ClusterError }>()
+  readonly #salvageSlots = new Slots(salvagesAtOnce)
   #hasTornTail = false
   #isStartCheckpointDue = false
   #onDamage: DamageListener = () => {}
@@ -87,9 +88,7 @@ export class LogDirectory {
     this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent)
     this.#context = new LogContext(options, {
       directoryNeeded: (path, log) => this.#makeDirectory(path, log),
-      damaged: (segments, error) => {
-        const { topicId, partition } = segments.log
-        this.#damageMet.set(segments.log, { segments, error })
+      damaged: ({ topicId, partition }, error) => {
         if (this.log(topicId, partition) !== undefined) this.#onDamage(topicId, partition, error)
       },
       grew: log => this.#inventory.grew(log),
@@ -99,7 +98,7 @@ export class LogDirectory {
         this.distrustPageCache()
       },
       recoveryPointFell: log => {
-        this.#inventory.lower(log, log.logEndOffset)
+        this.#inventory.lower(log, log.logEndOffset, { isSynced: true })
         this.#checkpoints.lowerHighWatermark(log)
         this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
       },
@@ -245,8 +244,8 @@ export class LogDirectory {
   }
 
   /**
-   * Makes a log whole by giving up its damaged records: one that could not be opened, or one in which a read has met
-   * damage. The log counts as `damaged()` meanwhile. Resolves to false if it is set aside or the directory is closed
+   * Makes a log whole by giving up its damaged records: one that could not be opened, or an open one, which is closed
+   * for it. The log counts as `damaged()` meanwhile. Resolves to false if it is set aside or the directory is closed
    * before, or if another salvage of it is under way.
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
@@ -256,7 +255,7 @@ export class LogDirectory {
     const salvage = new Salvage(this.#context, damaged, damaged.remains, leaderEpoch)
     this.#salvages.set(damaged, salvage)
     try {
-      const open = await salvage.run()
+      const open = await this.#salvageSlots.run(() => salvage.run())
       if (!this.#salvages.delete(damaged)) return false
       this.#damaged.delete(partitionKey(topicId, partition))
       const log = this.#add(damaged, open)
@@ -271,10 +270,10 @@ export class LogDirectory {
 
   #closeDamaged(topicId: TopicId, partition: number): DamagedLog | undefined {
     const log = this.log(topicId, partition)
-    const met = log && this.#damageMet.get(log)
-    if (log === undefined || met === undefined) return undefined
+    const segments = log && this.#context.segmentsOf.get(log)
+    if (log === undefined || segments?.isOnDisk !== true) return undefined
     const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
-    const found = { gaps: unlocatedGaps(logStartOffset), files: filesOf(met.segments) }
+    const found = { gaps: unlocatedGaps(logStartOffset), files: filesOf(segments) }
     const remains = { logStartOffset, logEndOffset, latestEpoch, ...found }
     const formerEndOffset = Math.max(logEndOffset, this.lossOf(log)?.formerEndOffset ?? 0)
     const damaged = {
@@ -283,7 +282,7 @@ export class LogDirectory {
       partition,
       config,
       directory,
-      error: met.error,
+      error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
       formerEndOffset,
       remains,
     }

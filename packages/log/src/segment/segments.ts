@@ -54,6 +54,7 @@ export class Segments implements SegmentOwner {
     this.context = context
     this.directory = context.names.reserve(log)
     this.log = log
+    context.segmentsOf.set(log, this)
   }
 
   /** This number grows whenever bytes at offsets that stay in the log change: by a cut, by compaction, by closing. */
@@ -520,7 +521,7 @@ export class Segments implements SegmentOwner {
   }
 
   #reportDamage(err: ClusterError): void {
-    this.context.events.damaged(this, err)
+    this.context.events.damaged(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
     if (nowMs - this.#damageReportedMs < damageReportIntervalMs) return
     this.#damageReportedMs = nowMs

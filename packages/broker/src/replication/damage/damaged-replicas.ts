@@ -93,9 +93,9 @@ export class DamagedReplicas {
 
   /** True if an unclean election has just made this replica the leader, which then goes on without what is damaged. */
   maySalvage(partition: Partition, image: PartitionImage): boolean {
-    const isNewEpoch = partition.leading?.leaderEpoch !== image.leaderEpoch
-    const isElected = isNewEpoch && image.recovering && partition.failure === null
-    return isElected && this.has(partition.topicId, image.partition)
+    const { topicId, failure, leaderEpoch } = partition
+    if (!image.recovering || image.leaderEpoch === leaderEpoch) return false
+    return failure === null ? this.has(topicId, image.partition) : failure.code === 'CORRUPT'
   }
 
   onSetAside(topicId: TopicId, partition: number): void {
