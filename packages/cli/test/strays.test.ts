@@ -171,6 +171,7 @@ test('a damaged copy without a note or a topic id gives what is whole, but not w
     /1 record below the log start[^]*1 damaged place/,
   )
   expect(await contentOf('rotten')).toBe('b=2 d=4')
+  expect(existsSync(join(folder, 'stray.json')), 'it is marked as restored').toBe(false)
   await restore(folder, '--to', 'salvage')
   expect(await contentOf('salvage')).toBe('a=1 b=2 d=4')
 })

@@ -158,7 +158,8 @@ async function carryOutAll(
   return restoredCount
 }
 
-const isComplete = ({ tally }: Verdict): boolean => tally.open === 0
+/** Records below the log start may not have been deleted: the only replica starts there after it has lost its files. */
+const isComplete = ({ tally }: Verdict): boolean => tally.open === 0 && tally.deleted === 0
 
 /** Compares again if a compacted partition has got values while the user read the plan. */
 async function refreshed(

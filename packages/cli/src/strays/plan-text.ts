@@ -38,7 +38,7 @@ export function planLines(plans: readonly Plan[]): string[] {
     ],
     [
       deleted,
-      `Left out: ${records(deleted)} below the log start, deleted by retention or on request. --with-deleted takes them.`,
+      `Left out: ${records(deleted)} below the log start, which count as deleted. --with-deleted takes them.`,
     ],
     [
       superseded,
