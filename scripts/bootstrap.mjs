@@ -20,7 +20,13 @@ const commands = {
   check: ['scripts/tiers/main.ts', 'check'],
   fmt: ['node_modules/oxfmt/bin/oxfmt'],
   sim: ['test-cluster/sim/main.ts'],
-  chaos: [...vitest, '--no-file-parallelism', 'test-cluster/chaos'],
+  chaos: [
+    ...vitest,
+    '--no-file-parallelism',
+    '--exclude',
+    '**/operator-at-length.test.ts',
+    'test-cluster/chaos',
+  ],
   compat: [...vitest, '--no-file-parallelism', 'test-cluster/compat'],
   // A list of slow tests would push the results off the screen.
   walkthrough: [...vitest, '--slowTestThreshold=600000', 'test-cluster/walkthrough'],

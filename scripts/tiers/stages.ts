@@ -53,7 +53,8 @@ const purePackages =
 const cli = 'packages/cli/test/**/*'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
-const everyFault = 'test-cluster/chaos/{faults,verb}'
+const everyFault = 'test-cluster/chaos/{faults,verb,operator}'
+const operator = 'test-cluster/chaos/operator-at-length'
 const compose = 'test-cluster/chaos/compose'
 const containers = 'test-cluster/chaos/containers'
 const kafkajs = compat('kafkajs')
@@ -189,7 +190,19 @@ export const stages: readonly Stage[] = [
     name: 'more-chaos',
     about: 'groups, reassignments, voters and kcat under faults',
     files: ['test-cluster/chaos/*'],
-    except: [leaderKill, everyFault, compose, containers],
+    except: [leaderKill, everyFault, operator, compose, containers],
+  },
+  {
+    tier: 'campaign',
+    name: 'operator',
+    about: 'files of stopped nodes vanish, shrink, or come back from a backup',
+    files: [operator],
+  },
+  {
+    tier: 'campaign',
+    name: 'upgrade',
+    about: 'a cluster of the last release is upgraded node by node under load',
+    files: ['test-cluster/upgrade/*'],
   },
   {
     tier: 'campaign',

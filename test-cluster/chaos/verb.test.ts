@@ -3,35 +3,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { History, HistoryReader, judge, type Verdict } from 'trimaran/history'
+import { chaosRunIn } from './chaos-run.ts'
 import { everyFault } from './every-fault.ts'
-import { cliMain, measured, ownEnvironment, Running, seconds, until } from '../support/run.ts'
+import { measured, seconds, until } from '../support/run.ts'
 import { allPids, procText } from '../support/proc.ts'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-verb-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
 
-/** `chaos run` starts a cluster of its own. Its data are where the test can see and remove them. */
-function chaosRun(port: number, history: string, ...args: readonly string[]): Running {
-  return new Running(
-    process.execPath,
-    [
-      cliMain,
-      'chaos',
-      'run',
-      '--json',
-      '--rate',
-      '500',
-      '--seed',
-      '1',
-      '--port',
-      String(port),
-      '--history',
-      history,
-      ...args,
-    ],
-    { env: ownEnvironment({ NO_COLOR: '1', TMPDIR: scratch }) },
-  )
-}
+const chaosRun = chaosRunIn(scratch)
 
 function judgeFile(path: string): Verdict {
   const history = new History()

@@ -78,10 +78,17 @@ export class CliCluster extends ProcessCluster {
   }
 
   /** Runs `cluster up`, and resolves when the command has ended. */
-  async launch(): Promise<void> {
+  async launch(main = this.#main): Promise<void> {
     const { port, settings } = this.#options
     const shape = ['--nodes', String(this.nodeIds.length), '--port', String(port)]
-    await this.command('up', '--detach', '--json', ...shape, ...flagsOf('--override', settings))
+    await this.commandOf(
+      main,
+      'up',
+      '--detach',
+      '--json',
+      ...shape,
+      ...flagsOf('--override', settings),
+    )
     this.state = requireState(this.directory)
   }
 
@@ -99,16 +106,25 @@ export class CliCluster extends ProcessCluster {
 
   /** Runs any bundled command against this cluster. */
   trimaran(...args: readonly string[]): Promise<string> {
-    return this.#run([...args, '--bootstrap-server', this.bootstrapServers])
+    return this.#run(this.#main, [...args, '--bootstrap-server', this.bootstrapServers])
   }
 
   /** Runs `trimaran cluster …`. */
   command(...args: readonly string[]): Promise<string> {
-    return this.#run(['cluster', ...args, '--dir', this.directory])
+    return this.commandOf(this.#main, ...args)
   }
 
-  async #run(args: readonly string[]): Promise<string> {
-    const { main = cliMain, env = ownEnvironment({ NO_COLOR: '1' }) } = this.#options
+  /** Does the same with another `trimaran`. The nodes that it starts are of its version. */
+  commandOf(main: string, ...args: readonly string[]): Promise<string> {
+    return this.#run(main, ['cluster', ...args, '--dir', this.directory])
+  }
+
+  get #main(): string {
+    return this.#options.main ?? cliMain
+  }
+
+  async #run(main: string, args: readonly string[]): Promise<string> {
+    const { env = ownEnvironment({ NO_COLOR: '1' }) } = this.#options
     const options = { env, timeoutMs: commandTimeoutMs }
     return (await runOk(process.execPath, [main, ...args], options)).stdout
   }

@@ -1,0 +1,19 @@
+import { harms } from '@trimaran/chaos/faults'
+import { harmLast, harmOne, operator } from '@trimaran/chaos/scenarios/operator'
+import type { Scenario } from 'trimaran/chaos'
+
+/** `operator` draws its faults, and may miss some in five minutes. One round of this has them all. */
+export const everyHarm: Scenario = {
+  ...operator,
+  name: 'every-harm',
+  words: 'each fault of the files strikes one node while the others serve, and the last of all',
+  async round(scene) {
+    for (const play of [harmOne, harmLast]) {
+      for (const harm of harms) {
+        await play(scene, harm)
+        await scene.torture.healed()
+        await scene.wait(300, 1500)
+      }
+    }
+  },
+}

@@ -1,0 +1,23 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { harms, isHarm } from '@trimaran/chaos/faults'
+import { afterAll, expect, test } from 'vitest'
+import { faultsOfKeptRun } from './chaos-run.ts'
+
+const scratch = mkdtempSync(join(tmpdir(), 'trimaran-operator-'))
+afterAll(() => rmSync(scratch, { recursive: true, force: true }))
+
+const timeout = 1_200_000
+const run = { scratch, port: 21_540, timeout }
+
+test('five minutes of what operators do lose nothing', { timeout }, async () => {
+  const faults = await faultsOfKeptRun(run, '--scenario', 'operator', '--duration', '300')
+  expect(new Set(faults.filter(isHarm)).size).toBeGreaterThan(3)
+})
+
+test('no fault of the files loses anything', { timeout }, async () => {
+  const file = join(import.meta.dirname, 'every-harm.ts')
+  const faults = await faultsOfKeptRun(run, '--scenario', file, '--duration', '1')
+  expect(faults.filter(isHarm)).toEqual([...harms, ...harms])
+})

@@ -1,0 +1,111 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { judge } from '@trimaran/chaos/history'
+import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
+import { Load } from '@trimaran/chaos/load/load'
+import { cleaningSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
+import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
+import { ClusterClient } from 'trimaran/client'
+import { expect, onTestFinished, test } from 'vitest'
+import { startGroupWorkload } from '../chaos/group-workload.ts'
+import { kept } from '../chaos/numbers.ts'
+import { CliCluster } from '../support/cli-cluster.ts'
+import { measured, until } from '../support/run.ts'
+import { MixedCluster, type Version } from './mixed-cluster.ts'
+import { hasRelease, unpackRelease } from './release.ts'
+
+const release = 'b01e947'
+/** So many records are acknowledged in each state of the cluster before the next step. */
+const recordsPerState = 300
+
+/** Starts plain and transactional producers with acks=all and a consumer, on plain and compacted topics. */
+async function startLoad(cluster: CliCluster, path: string) {
+  const topics = topicsWithCompaction('load', 3, {})
+  for (const { name, partitions, configs } of topics)
+    await cluster.createTopic(name, partitions, configs)
+  const file = new HistoryFile(path)
+  const load = new Load({
+    bootstrapServers: cluster.bootstrapServers,
+    topics,
+    file,
+    producers: 1,
+    consumers: 1,
+    acks: -1,
+    recordsPerSecond: 200,
+    transactions: true,
+    seed: 1,
+  })
+  onTestFinished(() => load.close())
+  load.start()
+  return {
+    async goesOn(): Promise<void> {
+      const goal = load.counters.acknowledgedCount + recordsPerState
+      await until('more records are acknowledged', () => load.counters.acknowledgedCount >= goal)
+    },
+    async finish() {
+      expect(await load.finish()).toEqual([])
+      file.close()
+      return judge(await readHistory(path), { countLeaderAcks: true })
+    },
+  }
+}
+
+test.skipIf(!hasRelease(release))(
+  `a cluster of ${release} is upgraded node by node under load, and loses nothing`,
+  { timeout: 600_000 },
+  async () => {
+    const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
+    onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
+    const oldMain = await unpackRelease(release, scratch)
+    const settings = { ...cleaningSettings, ...transactionSettings }
+    const cluster = new CliCluster({ port: 21_560, settings })
+    onTestFinished(() => cluster.destroy())
+    await cluster.launch(oldMain)
+    const mixed = new MixedCluster(cluster, oldMain)
+    expect(cluster.nodeIds.map(node => mixed.versionOf(node))).toEqual(['old', 'old', 'old'])
+    const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
+    onTestFinished(() => client.close())
+    const load = await startLoad(cluster, join(scratch, 'history.jsonl'))
+    const group = await startGroupWorkload(cluster, client, 'upgraded')
+    await load.goesOn()
+
+    const serveUnder = async (version: Version, topic: string): Promise<void> => {
+      await mixed.letLead(version)
+      // The leader writes metadata that the other version has to read.
+      await cluster.createTopic(`by-${version}-${topic}`, 3, { 'retention.ms': '-1' })
+      await load.goesOn()
+      await mixed.expectOldFormat()
+    }
+    await mixed.restartAs('new', 1)
+    await serveUnder('new', 'minority')
+    await serveUnder('old', 'majority')
+    // The old leader is upgraded last. Two new nodes might hand the leadership to each other for ever.
+    const last = await cluster.controllerId()
+    await mixed.restartAs('new', last === 2 ? 3 : 2)
+    await serveUnder('old', 'minority')
+    await serveUnder('new', 'majority')
+    await mixed.restartAs('new', last === 2 ? 2 : 3)
+    await expect.poll(() => mixed.formatVersions(), { timeout: 30_000 }).toEqual([2, 2, 2])
+    // A node also starts on what was written in the new format.
+    await mixed.restartAs('new', await cluster.controllerId())
+    expect(await mixed.formatVersions()).toEqual([2, 2, 2])
+    await load.goesOn()
+
+    const [verdict, groupVerdict] = await Promise.all([load.finish(), group.finish()])
+    expect(verdict).toMatchObject({ kept: true, lost: 0, evidence: [], doubts: [] })
+    expect(verdict.transactions.committed).toBeGreaterThan(10)
+    expect(groupVerdict).toBe(kept)
+    mixed.expectNoneDied()
+    for (const { partitions, warnings, strays } of await cluster.statuses()) {
+      expect(partitions.filter(({ topic }) => topic.startsWith('by-'))).toHaveLength(4 * 3)
+      expect(warnings).toEqual([])
+      expect(strays.filter(({ isLoss }) => isLoss)).toEqual([])
+    }
+    measured(
+      `upgrade: ${verdict.records.acknowledged} records, ${verdict.transactions.committed} commits`,
+    )
+    // This fails if a node does not stop in order, or has ever logged an error.
+    await cluster.down()
+  },
+)
