@@ -1,6 +1,5 @@
 import { backoffMs, type NodeId, type Offset } from '@trimaran/common'
-import { unnamedHistory } from './history-name.ts'
-import { standAside } from './history.ts'
+import { keepCommitted } from './history.ts'
 import { askLeaderMs, lostRoundBackoffMs } from './limits.ts'
 import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
@@ -35,9 +34,7 @@ export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse
       truncateDiverging(q, role, response.hint)
       break
     case 'snapshot':
-      if (response.hint !== null && response.hint.endOffset > q.highWatermark) {
-        role.download = { id: response.hint, chunks: [], position: 0 }
-      } else retryLater(q, role)
+      beginDownload(q, role, response.hint)
       break
   }
 }
@@ -110,11 +107,17 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
   if (target >= q.log.endOffset) retryLater(q, role)
-  else if (target < q.committedOffset) {
-    // Only voters that have come back from a backup elect such a leader. This log may be the last with those entries.
-    const history = q.history ?? unnamedHistory
-    standAside(q, { cause: 'committedEntriesLost', peer: role.leaderId, history })
-  } else q.truncate(target)
+  else if (target < q.committedOffset) keepCommitted(q, role.leaderId)
+  else q.truncate(target)
+}
+
+function beginDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
+  if (id === null) retryLater(q, role)
+  // The snapshot ends among this log's committed entries, with an epoch that none of them has.
+  else if (id.endOffset <= q.committedOffset && id.epoch > q.log.lastEpoch)
+    keepCommitted(q, role.leaderId)
+  else if (id.endOffset > q.highWatermark) role.download = { id, chunks: [], position: 0 }
+  else retryLater(q, role)
 }
 
 /**

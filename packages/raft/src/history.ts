@@ -5,6 +5,7 @@ import {
   type HistoryName,
   isLeftBehindBy,
   prevails,
+  unnamedHistory,
 } from './history-name.ts'
 import type { Message } from './messages.ts'
 import type { Quorum, StandingAside } from './quorum.ts'
@@ -100,6 +101,12 @@ export function standAside(q: Quorum, why: StandingAside): void {
   if (q.role.kind === 'leader') becomeResigned(q)
   q.aside = why
   q.become({ kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 })
+}
+
+/** Only voters from a backup elect a leader that lacks committed entries. This log may be the last with them. */
+export function keepCommitted(q: Quorum, leaderId: NodeId): void {
+  const history = q.history ?? unnamedHistory
+  standAside(q, { cause: 'committedEntriesLost', peer: leaderId, history })
 }
 
 /**

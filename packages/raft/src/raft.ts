@@ -12,7 +12,7 @@ import {
   repeatTo,
 } from './election.ts'
 import { fetchIfDue, onFetchResponse } from './following.ts'
-import { admits, checkStore, isFounding, onPeerOfOtherCluster } from './history.ts'
+import { admits, checkStore, isFounding, keepCommitted, onPeerOfOtherCluster } from './history.ts'
 import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
 import { refusalOf } from './membership.ts'
 import type { Message } from './messages.ts'
@@ -178,6 +178,7 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
   q.unreachable.delete(from)
   if (!admits(q, from, message)) return
   adoptEpoch(q, from, message)
+  if (q.aside !== null) return
   switch (message.kind) {
     case 'history':
       repeatTo(q, from)
@@ -225,7 +226,9 @@ function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
     if (known === null) becomeUnattached(q)
     else becomeFollower(q, known)
   } else if (message.epoch === q.epoch && known !== null && lacksLeader(q)) {
-    becomeFollower(q, known)
+    // An epoch has a second leader only if voters have come back from backups and forgotten the first.
+    if ((q.leaderOfEpoch ?? known) === known) becomeFollower(q, known)
+    else keepCommitted(q, known)
   }
 }
 

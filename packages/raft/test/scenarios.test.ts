@@ -240,7 +240,10 @@ test('logs that diverge over several epochs become the leader’s', () => {
 })
 
 /** Node 2 has committed entries a and b, and then gets a response that tells it to cut them. */
-function deliverDivergence(responses: 'an old fetch' | 'the awaited fetch'): Lab {
+function deliverDivergence(
+  responses: 'an old fetch' | 'the awaited fetch',
+  changed: Partial<FetchResponse> = {},
+): Lab {
   const lab = quietCluster()
   lab.propose(1, 'a', 'b')
   lab.settle()
@@ -257,6 +260,7 @@ function deliverDivergence(responses: 'an old fetch' | 'the awaited fetch'): Lab
     baseOffset: 1,
     entries: [],
     hint: { epoch: 0, endOffset: 1 },
+    ...changed,
   }
   lab.deliver({ from: 1, to: 2, message: late })
   return lab
@@ -271,6 +275,24 @@ test('a follower that is told to cut what is committed stands aside instead', ()
   const { aside, log } = deliverDivergence('the awaited fetch').state(2)
   expect(aside).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
   expect(log.endOffset).toBe(4)
+})
+
+test('a follower stands aside if the snapshot of its leader has other entries where it has committed ones', () => {
+  const asideAt = (epoch: number) =>
+    deliverDivergence('the awaited fetch', {
+      outcome: 'snapshot',
+      hint: { epoch, endOffset: 3 },
+    }).state(2).aside
+  expect(asideAt(2)).toMatchObject({ cause: 'committedEntriesLost', peer: 1 })
+  expect(asideAt(1)).toBeNull()
+})
+
+test('a node stands aside if its epoch has a second leader, as after voters came back from backups', () => {
+  const lab = quietCluster({ observers: [9] })
+  lab.run(100)
+  lab.step(9, { kind: 'peerGone', nodeId: 1 })
+  lab.deliver({ from: 2, to: 9, message: { kind: 'beginQuorumEpoch', epoch: 1 } })
+  expect(lab.state(9).aside).toMatchObject({ cause: 'committedEntriesLost', peer: 2 })
 })
 
 test('a node that does not know that it is a voter votes for a good candidate all the same', () => {
@@ -442,14 +464,6 @@ test('a deposed leader that still announces itself is told the new epoch', () =>
   lab.settle()
   expect(lab.state(1).role.kind).toBe('follower')
   expect(lab.state(1).leaderId).toBe(2)
-})
-
-test('two leaders of one epoch stop the node that sees them', () => {
-  const lab = quietCluster()
-  lab.state(2).become({ kind: 'unattached', standsAtMs: Infinity, asksAtMs: Infinity, asked: 0 })
-  expect(() =>
-    lab.deliver({ from: 3, to: 2, message: { kind: 'beginQuorumEpoch', epoch: 1 } }),
-  ).toThrow('one leader per epoch')
 })
 
 test('a voter set takes effect when appended and reverts when truncated', () => {
