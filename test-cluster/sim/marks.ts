@@ -208,6 +208,6 @@ export const marksWanted: readonly string[] = [
     deed => `outage: ${deed}, and first to start`,
   ),
   'lose-disk: the founder of a grown quorum',
-  'second quorum: stands aside',
+  'stands aside: otherHistory',
   ...disasterKinds.map(kind => `disaster: ${kind}`),
 ]

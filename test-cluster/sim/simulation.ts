@@ -269,6 +269,7 @@ export class Simulation {
       swarm: this.#swarm,
       nodes: this.#nodes,
       oracle: this.#oracle,
+      survivor: null,
       trace: what => this.#note(0, `! ${what}`),
       mark: what => this.#marks.hit(what),
       runFor: forMs => this.#runFor(forMs),

@@ -51,7 +51,11 @@ export class Witness {
   }
 
   /** Returns the numbers of the records, by offset, as far as they are served. */
-  async read(from: Offset, to: Offset): Promise<ReadonlyMap<Offset, number>> {
+  async read(
+    from: Offset,
+    to: Offset,
+    beforeRetry = async () => {},
+  ): Promise<ReadonlyMap<Offset, number>> {
     const values = new Map<Offset, number>()
     for (let offset = from, tries = 0; offset < to && tries < readTriesMax; tries++) {
       const bytes = await this.#fetch(offset)
@@ -63,6 +67,7 @@ export class Witness {
         tries = 0
       })
       if (bytes.length > 0) continue
+      await beforeRetry()
       await this.#client.refresh([witnessTopic])
       await this.#client.sleep(retryMs)
     }

@@ -8,6 +8,7 @@
 import { must, type Prng } from '@trimaran/common'
 import type { CommittedLog } from '../../checkers/committed-log.ts'
 import { Copies } from '../../checkers/last-copies.ts'
+import type { StoredBatch } from '../../checkers/stored-batch.ts'
 import { violated } from '../../checkers/violation.ts'
 import { type Witness, witnessTopic } from '../clients/witness.ts'
 import { agreedVoters } from '../fault-budget.ts'
@@ -25,14 +26,33 @@ const askEveryMs = 400
 const folderName = `${witnessTopic}-0`
 const path = `logs/${folderName}`
 
+const recordsEnds = (file: string): boolean =>
+  file.endsWith('-checkpoint') || file === '.trimaran_logs'
+
+/** Returns a function that tells whether all these nodes have a batch in the partition's own folder. */
+function isHeldBy(nodes: readonly SimNode[], log: CommittedLog): (batch: StoredBatch) => boolean {
+  const held = nodes.map(({ disks }) => new Copies([disks.logs], name => name === folderName))
+  return batch => held.every(copy => copy.has(log, batch))
+}
+
+function lose(voter: SimNode, loss: 'disks' | 'stores' | 'backups'): void {
+  voter.crash(loss === 'stores' ? 'process' : 'lose-all')
+  if (loss === 'disks') voter.loseDisk()
+  else if (loss === 'stores') voter.loseStore()
+  else {
+    voter.restore()
+    voter.restoreStore()
+  }
+}
+
 export class Disaster {
   readonly #stage: Stage
   readonly #witness: Witness
   readonly #random: Prng
   /** The replicas of the witness's partition, the preferred leader first. */
   #replicas: readonly SimNode[]
-  /** The records below this offset were whole on every copy that the fault has left. */
-  #wholeEnd = 0
+  /** These batches were whole on every copy that the fault has left, and must be served in the end. */
+  #whole: readonly StoredBatch[] = []
   #committed: CommittedLog | null = null
 
   constructor(stage: Stage, witness: Witness, random: Prng) {
@@ -54,27 +74,35 @@ export class Disaster {
     this.#stage.mark(`disaster: ${kind}`)
   }
 
-  /** Two of three voters lose their disks. The third runs on, is restarted, or is down until they have given up on it. */
+  /**
+   * Two of three voters lose their disks or their stores, or come back whole from backups. The third may have missed
+   * their last work. It runs on, is restarted, or is down until they have given up on it.
+   */
   #loseMajority(voters: readonly SimNode[]): void {
-    const stage = this.#stage
-    const [survivor, ...victims] = shuffled(voters, this.#random) as [SimNode, ...SimNode[]]
-    const downMs = this.#random.pick([0, 0, 100, 6_500])
+    const [stage, random] = [this.#stage, this.#random]
+    const [survivor, ...victims] = shuffled(voters, random) as [SimNode, ...SimNode[]]
+    const loss = random.pick(['disks', 'disks', 'stores', 'backups'] as const)
+    const downMs = random.pick([0, 0, 100, 6_500])
+    stage.survivor = survivor
     this.#begin(2)
     this.#settle()
+    for (const victim of victims) victim.backUp()
+    if (loss === 'backups') this.#restart(random.pick(victims))
+    else if (random.chance(1, 2)) this.#takeDown(survivor)
+    this.#write()
+    stage.trace(`${victims.map(({ id }) => id).join(' and ')}: ${loss}`)
+    const fault = (): void => {
+      for (const victim of victims) lose(victim, loss)
+      if (downMs > 0) survivor.crash('process')
+    }
     this.#strike(
-      () => {
-        for (const victim of victims) {
-          victim.crash('lose-all')
-          victim.loseDisk()
-        }
-        if (downMs > 0) survivor.crash('process')
-      },
-      this.#replicas.filter(node => !victims.includes(node)),
+      fault,
+      loss === 'disks' ? this.#replicas.filter(node => !victims.includes(node)) : this.#replicas,
     )
     for (const victim of victims) victim.start()
     this.#standStill(downMs)
     survivor.start()
-    this.#standStill(this.#random.pick([2_000, 6_500]))
+    this.#standStill(random.pick([2_000, 6_500]))
     const founder = victims.find(one => one.isForeign && one.voters.includes(survivor.id))
     if (founder !== undefined && downMs < foundingPatienceMs) {
       violated(
@@ -82,14 +110,16 @@ export class Disaster {
         `node ${founder.id} is in a new quorum, although its peer ${survivor.id} has the old one`,
       )
     }
+    stage.mark(`disaster: a majority loses its ${loss === 'backups' ? 'latest entries' : loss}`)
+    if (loss === 'backups' && survivor.asideBecause === null) return
     stage.stop(survivor)
     stage.trace(`the quorum is founded anew from ${survivor.id}`)
     survivor.recoverQuorum()
     survivor.start()
-    this.#standStill(askEveryMs)
+    this.#standStill(2_000)
   }
 
-  /** The only replica, or the only one that is in sync, is harmed. */
+  /** The only replica, or the only one that is in sync, is harmed or loses its power. */
   #harmLastCopy(): void {
     const random = this.#random
     if (random.chance(1, 2)) this.#replicas = this.#replicas.slice(0, 1)
@@ -100,6 +130,16 @@ export class Disaster {
     const stopped = others.filter(node => this.#stopIfQuorumStays(node))
     this.#write()
     for (const node of others) if (!stopped.includes(node)) this.#takeDown(node)
+    if (random.chance(1, 4)) {
+      this.#stage.trace(`cut-power ${victim.id}`)
+      this.#strike(() => victim.crash(random.pick(['subset', 'torn'] as const)), this.#replicas)
+    } else this.#harm(victim)
+    for (const node of this.#replicas) node.start()
+    this.#standStill(2_000)
+  }
+
+  #harm(victim: SimNode): void {
+    const random = this.#random
     this.#takeDown(victim)
     const disk = victim.disks.logs
     const kind = random.pick([
@@ -111,12 +151,13 @@ export class Disaster {
     const after = harmed(kind, { folder: readFolder(disk, path), backup, random })
     this.#stage.trace(`harm-files ${victim.id}: ${path}: ${kind}`)
     this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
-    for (const node of this.#replicas) node.start()
-    this.#standStill(2_000)
+    // The only copy goes on with all that is whole, also behind the damage.
+    if (this.#replicas.length === 1)
+      this.#whole = this.#log.batches.filter(isHeldBy(this.#replicas, this.#log))
   }
 
   /**
-   * The leader goes down last, by a kill, and its folder, inventory and checkpoints are put back as they were a moment before.
+   * The leader is killed last, and its folder, inventory and checkpoints are put back as they were a moment before.
    * It cannot know, leads again, and tells the others to cut committed records.
    */
   #hideLoss(): void {
@@ -129,9 +170,7 @@ export class Disaster {
     victim.crash('process')
     const [disk, backup] = [victim.disks.logs, must(victim.backupOfLogs, 'there is a backup')]
     const putBack = (): void => {
-      for (const name of disk
-        .list('logs')
-        .filter(one => /-checkpoint$|^\.trimaran_logs$/.test(one))) {
+      for (const name of disk.list('logs').filter(recordsEnds)) {
         const file = `logs/${name}`
         if (backup.exists(file)) disk.writeFileAtomic(file, backup.content(file))
         else disk.removeFile(file)
@@ -177,6 +216,12 @@ export class Disaster {
     return true
   }
 
+  #restart(node: SimNode): void {
+    this.#stage.stop(node)
+    node.start()
+    this.#settle()
+  }
+
   #takeDown(node: SimNode): void {
     if (this.#random.chance(1, 2)) return this.#stage.stop(node)
     this.#stage.trace(`kill ${node.id}`)
@@ -192,9 +237,9 @@ export class Disaster {
     oracle.leaveBudget()
     fault()
     oracle.lastCopies.excuse([log])
-    const held = copies.map(({ disks }) => new Copies([disks.logs], name => name === folderName))
-    const lacking = log.batches.find(batch => held.some(copy => !copy.has(log, batch)))
-    this.#wholeEnd = lacking?.baseOffset ?? log.end
+    const isHeld = isHeldBy(copies, log)
+    const lacking = log.batches.findIndex(batch => !isHeld(batch))
+    this.#whole = log.batches.slice(0, lacking < 0 ? undefined : lacking)
   }
 
   #standStill(forMs: number): void {
@@ -210,12 +255,15 @@ export class Disaster {
     const [stage, witness, log] = [this.#stage, this.#witness, this.#log]
     const elect = (): Promise<void> => witness.electUncleanly()
     const [offset, value] = stage.finish('P18: a write', stepMaxMs, witness.write(1, elect))
-    const old = stage.finish('P18: reading', stepMaxMs, witness.read(0, this.#wholeEnd))
-    for (let at = 0; at < this.#wholeEnd; at++) {
+    const offsets = this.#whole.map(({ baseOffset }) => baseOffset)
+    // A read may be the first to meet the damage, and then the election is needed only now.
+    const reading = witness.read(offsets[0] ?? 0, (offsets.at(-1) ?? -1) + 1, elect)
+    const old = stage.finish('P18: reading', stepMaxMs, reading)
+    for (const at of offsets) {
       if (old.get(at) === log.values[at]) continue
       violated('P18', `${log.name}@${at} was whole on every copy, and is not served any more`)
     }
-    const fresh = stage.finish('P18: reading', stepMaxMs, witness.read(offset, offset + 1))
+    const fresh = stage.finish('P18: reading', stepMaxMs, witness.read(offset, offset + 1, elect))
     if (fresh.get(offset) !== value) {
       violated('P18', `${log.name}@${offset} is acknowledged after the way back, and not served`)
     }

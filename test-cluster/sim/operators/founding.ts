@@ -51,15 +51,18 @@ export function found(stage: Stage): void {
 }
 
 /** Does what the log of a node that stands aside asks for: the node is emptied, and joins the cluster. */
-export function emptyNodesAside({ nodes, oracle, trace, mark }: Stage): void {
+export function emptyNodesAside({ nodes, oracle, survivor, trace, mark }: Stage): void {
   for (const node of nodes) {
     const why = node.asideBecause
     if (why === null) continue
-    oracle.histories.standsAside(node.id, why)
+    const isOfDisaster = oracle.isBeyondBudget && why !== 'otherHistory'
+    if (!isOfDisaster) oracle.histories.standsAside(node.id, why)
+    if (node === survivor) continue
     trace(`${node.id} stands aside and is emptied: ${why}`)
-    mark('second quorum: stands aside')
+    mark(`stands aside: ${why}`)
     node.crash('process')
-    node.loseDisk()
+    if (isOfDisaster) node.loseStore()
+    else node.loseDisk()
     node.start()
   }
 }

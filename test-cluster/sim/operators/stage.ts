@@ -7,6 +7,8 @@ export interface Stage {
   readonly swarm: Swarm
   readonly nodes: readonly SimNode[]
   readonly oracle: Oracle
+  /** The operator keeps the store of this node even if it stands aside, to found the quorum anew from it. */
+  survivor: SimNode | null
   readonly trace: (what: string) => void
   readonly mark: (what: string) => void
   runFor(forMs: number): void
