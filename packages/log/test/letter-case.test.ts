@@ -1,6 +1,7 @@
 import { must, Prng } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { describe, expect, test } from 'vitest'
+import { parsePartitionDirectoryName } from '../src/formats.ts'
 import { SimDisk } from '../src/testing/index.ts'
 import { batch, Bench } from './support.ts'
 
@@ -44,6 +45,8 @@ describe.each([
     await bench.restart('lose-all')
     expect(ends(bench)).toEqual([1, 2, 3])
     expect(Math.max(...bench.listed().map(name => name.length))).toBeLessThanOrEqual(255)
+    // Tools such as dump-log find the logs this way.
+    expect(bench.listed().flatMap(name => parsePartitionDirectoryName(name) ?? [])).toHaveLength(3)
   })
 
   test.each([0, 1])('the deletion of topic %i leaves the other one alone', async number => {

@@ -19,13 +19,12 @@ export interface FoundLog {
  */
 export function identify(context: LogContext, name: string, former: FormerLife): FoundLog | null {
   const { disk } = context
-  const alias = names.parseAliasDirectoryName(name)
-  const parsed = alias ?? names.parsePartitionDirectoryName(name)
+  const parsed = names.parsePartitionDirectoryName(name)
   if (parsed === null) return null
   const directory = `${context.directory}/${name}`
   const path = `${directory}/${names.metadataFileName}`
   const text = disk.exists(path) ? textOf(disk.readFile(path)) : ''
-  const isAlias = alias !== null
+  const isAlias = names.isAliasDirectoryName(name)
   const topicName = (isAlias ? names.topicNameInMetadata(text) : null) ?? parsed.topicName
   const log = { topicName, partition: parsed.partition, isAlias }
   const isOwn = (topicId: TopicId | null): topicId is TopicId =>

@@ -61,7 +61,7 @@ export function partitionDirectoryName(topicName: string, partition: number): st
 export function parsePartitionDirectoryName(
   name: string,
 ): { topicName: string; partition: number } | null {
-  const match = /^([A-Za-z0-9._-]{1,249})-(0|[1-9]\d{0,9})$/.exec(name)
+  const match = /^([A-Za-z0-9._-]{1,249})-(0|[1-9]\d{0,9})(?:\.[\w-]{22}-alias)?$/.exec(name)
   if (match === null) return null
   const topicName = match[1] as string
   if (topicName === '.' || topicName === '..') return null
@@ -77,13 +77,8 @@ export function aliasDirectoryName(log: {
   return retiredDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
 }
 
-/** Returns null for other names. A very long topic name is cut, and `partition.metadata` has all of it. */
-export function parseAliasDirectoryName(
-  name: string,
-): { topicName: string; partition: number } | null {
-  const match = /^(.+)\.[\w-]{22}-alias$/.exec(name)
-  return match === null ? null : parsePartitionDirectoryName(match[1] as string)
-}
+/** An alias has only the beginning of a very long topic name, and `partition.metadata` has all of it. */
+export const isAliasDirectoryName = (name: string): boolean => name.endsWith('-alias')
 
 /** Names a deleted or set-aside directory. File systems take 255 bytes, so long topic names are cut, as in Kafka. */
 export function retiredDirectoryName(options: {
