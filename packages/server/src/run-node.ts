@@ -22,6 +22,8 @@ export interface RunNodeOptions {
   readonly environment: Environment
   /** A file that gets every line of the log as well. */
   readonly logFile?: string
+  /** The file that standard output may be. If it is, it is rotated like `logFile`. */
+  readonly outputFile?: string
   /** This is called when the HTTP listener answers, which is long before a node with large logs is open. */
   readonly onHttp?: (address: HostPort) => void
   readonly onStarted?: (node: StartedNode) => void
@@ -66,23 +68,28 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
 /** Works like `runNode`, for a caller that looks at the configuration first. */
 export async function runConfiguredNode(
   config: ServerConfig,
-  options: Pick<RunNodeOptions, 'logFile' | 'onHttp' | 'onStarted'>,
+  options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted'>,
 ): Promise<void> {
   widenThreadPool()
   const { joinLoggers, openLogger } = await import('./ports/logger.ts')
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const base = { nodeId: config.nodeId, roles: roles.filter(role => role !== '').join(',') }
-  const descriptors = options.logFile === undefined ? [1] : [1, openSync(options.logFile, 'a')]
-  const logger = joinLoggers(
-    descriptors.map(descriptor =>
-      openLogger({ level: config.logLevel, format: config.logFormat, base, descriptor }),
-    ),
-  )
+  const loggerOn = (descriptor: number, path: string | undefined): Logger =>
+    openLogger({ level: config.logLevel, format: config.logFormat, base, descriptor, path })
+  const loggers = [loggerOn(1, options.outputFile)]
+  const logger = joinLoggers(loggers)
+  try {
+    const { logFile } = options
+    if (logFile !== undefined) loggers.push(loggerOn(openSync(logFile, 'a'), logFile))
+  } catch (err) {
+    logger.logEvent('warn', 'log file cannot be opened', { err })
+  }
   const die = dieOnUnhandledErrors(logger)
   const asked = stopSignal(logger)
   const opening = open(config, logger, { die, ...options }).catch((error: unknown): never => {
     // No file operation hangs here, so the process can exit in the normal way. The log says what is wrong.
-    logFatal(logger, error)
+    logger.logEvent('fatal', fatalPhrase, { err: error })
+    logger.flush()
     process.exit(1)
   })
   const host = await Promise.race([opening, asked.then(() => sleep(openingGraceMs, null))])
@@ -95,7 +102,8 @@ export async function runConfiguredNode(
   await asked
   await host.shutdown()
   logger.logEvent('info', 'node stopped')
-  logger.flush()
+  // A write to a pipe that nobody reads holds a thread, for which `process.exit` would wait.
+  if (!(await logger.drained())) endAtOnce(0)
   // What is left, such as idle timers and a monitor's connection, must not keep the process alive.
   setImmediate(() => process.exit(0))
 }
@@ -121,16 +129,13 @@ export function readConfigFile(path: string): string {
   }
 }
 
-function logFatal(logger: Logger, error: unknown): void {
-  logger.logEvent('fatal', 'node stops at once', { err: error })
-  logger.flush()
-}
+const fatalPhrase = 'node stops at once'
 
 /** Logs the error and ends the process. An error that nothing handles may have done any harm. */
 function dieOnUnhandledErrors(logger: Logger): (error: unknown) => never {
   const die = (error: unknown): never => {
-    logFatal(logger, error)
-    return endAtOnce(1)
+    logger.logEvent('fatal', fatalPhrase, { err: error })
+    return endAtOnce(1, () => logger.flush())
   }
   process.on('uncaughtException', die)
   process.on('unhandledRejection', die)
@@ -312,15 +317,13 @@ function stopSignal(logger: Logger): Promise<void> {
     const stop = (signal: NodeJS.Signals): void => {
       if (isAsked) {
         logger.logEvent('warn', 'second signal, node stops at once', { signal })
-        logger.flush()
-        endAtOnce(130)
+        endAtOnce(130, () => logger.flush())
       }
       isAsked = true
       logger.logEvent('info', 'node is stopping', { signal })
       setTimeout(() => {
         logger.logEvent('error', 'stop took too long', { deadlineMs: shutdownDeadlineMs })
-        logger.flush()
-        endAtOnce(1)
+        endAtOnce(1, () => logger.flush())
       }, shutdownDeadlineMs).unref()
       resolve()
     }

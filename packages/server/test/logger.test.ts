@@ -1,4 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { scratchDirectory } from './support/scratch.ts'
@@ -97,3 +98,33 @@ test('a process of which nothing hangs ends with its own exit code', async () =>
   expect(await run('endAtOnce(130)')).toMatchObject({ code: 130, signal: null })
   expect(performance.now() - startMs).toBeLessThan(1_900)
 })
+
+test.skipIf(!existsSync('/dev/full'))(
+  'a process whose log is on a full disk runs on, and ends when it wants to',
+  async () => {
+    const { code, lines } = await run(`
+    const { openSync } = await import('node:fs')
+    const full = openLogger({ level: 'info', base: {}, descriptor: openSync('/dev/full', 'w') })
+    full.logEvent('info', 'first')
+    console.log(await full.drained())
+    full.logEvent('fatal', 'last')
+    endAtOnce(7, () => full.flush())
+  `)
+    expect({ code, lines }).toEqual({ code: 7, lines: ['true'] })
+  },
+)
+
+test.skipIf(process.platform === 'win32')(
+  'last words that hang in a full pipe do not keep the process',
+  async () => {
+    const pipe = join(scratch, 'nobody-reads')
+    execFileSync('mkfifo', [pipe])
+    const { signal } = await run(`
+    const { openSync } = await import('node:fs')
+    const stuck = openLogger({ level: 'info', base: {}, descriptor: openSync(${JSON.stringify(pipe)}, 'r+') })
+    stuck.logEvent('fatal', 'x'.repeat(500_000))
+    endAtOnce(1, () => stuck.flush())
+  `)
+    expect(signal).toBe('SIGKILL')
+  },
+)

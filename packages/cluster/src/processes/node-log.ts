@@ -1,17 +1,8 @@
-import { closeSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { logFile } from './state.ts'
 
-/** A log that is larger than this when its node starts is renamed, and replaces the one renamed before. */
-const logBytesMax = 64 * 1024 * 1024
 /** The end of a log that is read: it holds some dozens of lines, a stack trace among them. */
 const tailBytes = 32 * 1024
-
-/** Renames a log that is too large. The node must not run, since it writes to the file itself. */
-export function rotateLog(directory: string, id: number): void {
-  const file = logFile(directory, id)
-  const sizeBytes = statSync(file, { throwIfNoEntry: false })?.size ?? 0
-  if (sizeBytes > logBytesMax) renameSync(file, `${file}.1`)
-}
 
 /** Returns the last lines, the newest at the end; empty means that there is no log. */
 export const lastLogLines = (directory: string, id: number, lines: number): string =>

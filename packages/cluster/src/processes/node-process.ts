@@ -3,6 +3,7 @@
  * parser of the command line takes to load.
  */
 import { enableCompileCache, registerHooks, type ResolveFnOutput } from 'node:module'
+import { dirname, join } from 'node:path'
 
 enableCompileCache()
 // Our relative imports name the file itself, and our packages are the same for all of our files. So this hook skips
@@ -30,6 +31,7 @@ await runNode({
   configFile: process.argv[2] ?? null,
   overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
   environment: process.env,
+  outputFile: join(dirname(process.argv[2] ?? ''), 'node.log'),
 }).catch((error: unknown) => {
   process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`)
   process.exitCode = 1

@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url'
 import { beside } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { shellEnvironment } from './shell-environment.ts'
-import { rotateLog } from './node-log.ts'
 import {
   logFile,
   nodeDirectory,
@@ -30,10 +29,13 @@ export const mallocSettings = {
   MALLOC_TRIM_THRESHOLD_: String(12 * 1024 * 1024),
   MALLOC_MMAP_THRESHOLD_: String(4 * 1024 * 1024),
 }
+/** Some releases of Node, such as 22.15, use the pool before a program can ask for more threads (server/src/run-node.ts). */
+export const threadPoolSettings = { UV_THREADPOOL_SIZE: '16' }
 const nodeEnvironment = {
   /** Node's default directory. Set in the environment, it serves the very first module, too. */
   NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'),
   ...mallocSettings,
+  ...threadPoolSettings,
 }
 /** A controlled shutdown moves leaderships and flushes. A node that takes longer than this is killed. */
 const stopTimeoutMs = 20_000
@@ -61,7 +63,6 @@ function joinArguments(directory: string, { nodes }: LocalCluster, id: number): 
 /** Starts the node in a process group of its own, so that a terminal's Ctrl-C does not reach it directly. */
 export function spawnNode(directory: string, state: LocalCluster, id: number): number {
   const own = nodeDirectory(directory, id)
-  rotateLog(directory, id)
   const log = openSync(logFile(directory, id), 'a')
   try {
     const child = spawn(

@@ -7,7 +7,7 @@ import { parseProperties } from '@trimaran/server/config/properties-file'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { RetriableError } from '@trimaran/client'
 import { shellEnvironment } from '@trimaran/cluster/processes/shell-environment'
-import { mallocSettings } from '@trimaran/cluster/processes/processes'
+import { mallocSettings, threadPoolSettings } from '@trimaran/cluster/processes/processes'
 import { CliError, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
 import { flag, many, one } from '../options.ts'
@@ -67,14 +67,16 @@ function logDirectory({ environment }: ScriptContext): string {
   return directory
 }
 
+const outFileName = 'kafkaServer.out'
+
 async function startDaemon(context: ScriptContext, logs: string): Promise<number> {
-  const outFile = join(logs, 'kafkaServer.out')
+  const outFile = join(logs, outFileName)
   const out = openSync(outFile, 'a')
   const args = context.args.filter(arg => !/^--?daemon$/.test(arg))
   const child = spawn(process.execPath, [process.argv[1] ?? '', 'script', context.name, ...args], {
     detached: true,
     stdio: ['ignore', out, out],
-    env: { ...mallocSettings, ...process.env },
+    env: { ...mallocSettings, ...threadPoolSettings, ...process.env },
   })
   closeSync(out)
   child.unref()
@@ -133,6 +135,7 @@ async function runInForeground({ file, overrides, given, logs }: Foreground): Pr
     // Kafka itself does not take settings from the environment; only its images do.
     environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: formatArgumentsOf(given) },
     logFile: join(logs, 'server.log'),
+    outputFile: join(logs, outFileName),
     onStarted: node => {
       void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
       if (beside['controller.quorum.bootstrap.servers'] !== undefined) void growQuorum(node)
