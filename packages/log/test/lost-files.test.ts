@@ -61,6 +61,15 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(findings(bench)).toEqual(expected)
   })
 
+  test('a log with a loss has no high watermark, since a backup may hold records that were never committed', async () => {
+    const bench = await fourSegments()
+    bench.directory.checkpointHighWatermarks([{ topicName, partition: 0, offset: 20 }])
+    await stop(bench)
+    remove(bench, /15\./)
+    bench.open()
+    expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
+  })
+
   test('lost checkpoints, indexes and snapshots raise no alarm', async () => {
     const bench = await fourSegments()
     await stop(bench)

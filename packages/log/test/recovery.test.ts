@@ -297,7 +297,7 @@ test('checkpoints ahead of the log are brought back into it', async () => {
   }
   bench.kill('process')
   expect(bench.log).toMatchObject({ logEndOffset: 10, recoveryPoint: 10 })
-  expect(bench.directory.highWatermark(topicName, 0)).toBe(10)
+  expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
   bench.disk.writeFileAtomic(`data/log-start-offset-checkpoint`, Buffer.from('0\n1\norders 0 99\n'))
   bench.kill('process')
   expect(bench.log).toMatchObject({ logStartOffset: 99, logEndOffset: 99 })

@@ -139,13 +139,21 @@ export class DirectoryCheckpoints {
     this.writeHighWatermarks([{ topicName, partition, offset: logEndOffset }])
   }
 
-  /** Brings the high watermarks into their logs. The file is written if one has fallen. */
-  clampHighWatermarks(logs: Iterable<PartitionLog>): void {
+  /**
+   * Brings the high watermarks into their logs. The file is written if one has fallen. A log that `mayBeOlder` may have
+   * come from a backup, with records that were cut later, so none of its records is known to be committed.
+   */
+  clampHighWatermarks(
+    logs: Iterable<PartitionLog>,
+    mayBeOlder: (log: PartitionLog) => boolean,
+  ): void {
     let hasFallen = false
-    for (const { topicName, partition, logStartOffset, logEndOffset } of logs) {
+    for (const log of logs) {
+      const { topicName, partition, logStartOffset } = log
       const stored = this.highWatermark(topicName, partition)
-      hasFallen ||= stored > logEndOffset
-      const clamped = Math.min(Math.max(stored, logStartOffset), logEndOffset)
+      const offsetMax = mayBeOlder(log) ? logStartOffset : log.logEndOffset
+      hasFallen ||= stored > offsetMax
+      const clamped = Math.min(Math.max(stored, logStartOffset), offsetMax)
       this.#highWatermarks.set(topicName, partition, clamped)
     }
     if (hasFallen) this.#highWatermarks.write()

@@ -134,7 +134,10 @@ export class LogDirectory {
     const listed = [...this.#listed()]
     if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
       this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
-    this.#checkpoints.clampHighWatermarks(this.#logs.values())
+    this.#checkpoints.clampHighWatermarks(
+      this.#logs.values(),
+      log => this.lossOf(log)?.isOfUnsyncedTail === false,
+    )
     // A process that was killed during a truncation may have left checkpoints beyond the log's end.
     for (const log of this.#logs.values())
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
