@@ -158,7 +158,9 @@ export class Workload {
   }
 
   #produce(at: number, acks: -1 | 0 | 1, isIdempotent: boolean): void {
-    const topic = this.#random.pick(this.#writtenTopics)
+    // Two names can only collide if both topics have records.
+    const twins = this.#swarm.operators?.ignoresCase ? [this.topics[0], this.topics.at(-1)] : []
+    const topic = twins[at] ?? this.#random.pick(this.#writtenTopics)
     const producer = new Producer(
       this.#client(`producer-${at}`),
       {

@@ -7,6 +7,7 @@ const directory = at('log/src/directory/log-directory.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')
 const sealedSegments = at('log/src/recovery/sealed-segments.ts')
 const missingRecords = at('broker/src/replication/damage/missing-records.ts')
+const comparedCopies = at('controller/src/compared-copies.ts')
 const cuts = at('broker/src/replication/follower/log-cuts.ts')
 
 /** These mutations bring back bugs that this product had, and that only what operators do brings out. */
@@ -14,7 +15,10 @@ export const operatorMutations = {
   claimsLostFiles: {
     row: null,
     rule: 'a node that has lost folders or the ends of logs while it was down claims to be whole',
-    edits: [directory('if (endOffset >= formerEndOffset) return', 'return')],
+    edits: [
+      directory('if (endOffset >= formerEndOffset) return', 'return'),
+      comparedCopies("return 'behind'", 'continue'),
+    ],
     focus: 'operators',
   },
   servesGap: {

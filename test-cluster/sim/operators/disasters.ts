@@ -87,7 +87,9 @@ export class Disaster {
     this.#begin(2)
     this.#settle()
     for (const victim of victims) victim.backUp()
-    if (loss === 'backups') this.#restart(random.pick(victims))
+    // A restart adds entries to the metadata log. That of the leader would also begin an epoch.
+    const follower = victims.find(({ node }) => node?.raft.status.role !== 'leader')
+    if (loss === 'backups') this.#restart(must(follower, 'one of two does not lead'))
     else if (random.chance(1, 2)) this.#takeDown(survivor)
     this.#write()
     stage.trace(`${victims.map(({ id }) => id).join(' and ')}: ${loss}`)

@@ -5,6 +5,7 @@ import type { Swarm } from '../swarm.ts'
 import type { Stage } from './stage.ts'
 
 const foundingMaxMs = 30_000
+const ageMs = 86_400_000
 
 /** Returns the nodes that are meant to vote, the founder first. Nodes that are only controllers come before brokers. */
 export function votersOf({ nodeCount, brokerCount, voterCount }: Swarm): NodeId[] {
@@ -27,6 +28,13 @@ export function settingsOf(
   }
 }
 
+/** Wall clocks decide which of two histories is the older. This makes the first one older than any clock is wrong. */
+function startAsFounder(node: SimNode): void {
+  node.jumpWallClock(-ageMs)
+  node.start()
+  node.jumpWallClock(ageMs)
+}
+
 /** Starts all nodes for the first time. */
 export function found(stage: Stage): void {
   const { nodes, swarm } = stage
@@ -34,14 +42,16 @@ export function found(stage: Stage): void {
   const voters = votersOf(swarm)
   const founder = must(nodes[(voters[0] ?? 0) - 1], 'a voter is a node')
   const others = nodes.filter(node => node !== founder)
+  const start = (node: SimNode): void =>
+    founding === 'together' ? startAsFounder(node) : node.start()
   const startInTurn = (first: readonly SimNode[], later: readonly SimNode[]): void => {
-    for (const node of first) node.start()
+    for (const node of first) start(node)
     if (lateMs > 0) stage.runFor(lateMs)
-    for (const node of later) node.start()
+    for (const node of later) start(node)
   }
   if (founding === 'together') return startInTurn([founder], others)
   for (const { id } of others) stage.oracle.emptied(id)
-  founder.start()
+  startAsFounder(founder)
   stage.runUntil('founding', foundingMaxMs, () => (founder.node?.image.endOffset ?? 0) > 0)
   if (founding === 'added') return startInTurn([], others)
   stage.stop(founder)

@@ -1,6 +1,6 @@
 import type { Prng } from '@trimaran/common'
 import type { PartitionImage, TopicImage } from '@trimaran/metadata'
-import type { FaultBudget } from '../fault-budget.ts'
+import { agreedVoters, type FaultBudget } from '../fault-budget.ts'
 import type { SimNode } from '../node-host.ts'
 import type { Rot, RotOptions } from '../rot.ts'
 import { shuffled } from '../shuffled.ts'
@@ -67,14 +67,15 @@ export class OperatorFaults {
   outage(drawn: SimNode, random: Prng): boolean {
     const { nodes, swarm, trace, mark } = this.#options
     // A founder whose settings name no other voter is the most dangerous node to get a new disk.
-    const founder = nodes.find(node => this.#isLoneFounder(node) && random.chance(1, 2))
+    const isGrown = swarm.operators?.founding === 'added'
+    const founder = nodes.find(node => isGrown && this.#isLoneFounder(node) && random.chance(1, 2))
     const victim = founder ?? drawn
     if (nodes.some(node => !node.isSound || node.isStopping)) return false
     const others = nodes.filter(node => node !== victim)
     const gapMs = random.pick([0, 100, 700])
     const aloneMs = random.pick([0, 200, 1_500])
     const planned = deeds.filter(deed => swarm.faults.some(({ kinds }) => kinds.includes(deed)))
-    const deed = founder ? 'lose-disk' : random.pick<Deed>(['harm-files', ...planned])
+    const deed = founder ? 'lose-disk' : random.pick<Deed>(['harm-files', 'harm-files', ...planned])
     const startAll = (isClean: boolean): void => {
       if (this.#do(deed, victim, { random, isClean })) mark(`outage: ${deed}, and first to start`)
       this.#startAfter(victim, 5)
@@ -93,7 +94,7 @@ export class OperatorFaults {
   }
 
   #isLoneFounder(node: SimNode): boolean {
-    return this.#options.swarm.operators?.founding === 'added' && node.voters.includes(node.id)
+    return node.voters.length === 1 && node.voters.includes(node.id)
   }
 
   /** Calls `down` when the node is down, also if another fault ends it first. */
@@ -127,13 +128,16 @@ export class OperatorFaults {
   }
 
   #harmStore(deed: Deed, victim: SimNode): boolean {
-    const { budget, trace, mark } = this.#options
+    const { budget, nodes, trace, mark } = this.#options
     if (!budget.mayLoseStore(victim)) return false
     if (deed === 'lose-disk') {
       if (!budget.mayLoseLogsOfStopped(victim)) return false
       trace(`${victim.id} loses its whole disk, including the quorum's store`)
+      const voters = agreedVoters(nodes) ?? []
       if (this.#isLoneFounder(victim)) {
-        mark('lose-disk: the founder of a grown quorum')
+        if (voters.includes(victim)) mark('lose-disk: the founder of a grown quorum')
+        // No node would ever call a founder that has left the voters, so its settings must name them.
+        else victim.voters = voters.map(({ id }) => id)
       }
       victim.loseDisk()
       return true

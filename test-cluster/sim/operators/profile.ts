@@ -61,7 +61,7 @@ export function withOperators(swarm: Swarm, random: Prng, isFocus: boolean): Swa
     properties: new Map([...swarm.properties, ['log.roll.ms', String(random.pick([400, 1_000]))]]),
     topics: drawTopics(swarm, operators, random),
     // Operators take the place of some clients, so that the seed costs about the same.
-    producers: Math.min(swarm.producers, 2),
+    producers: operators.ignoresCase ? 2 : Math.min(swarm.producers, 2),
     plainProducers: Math.min(swarm.plainProducers, 1),
     operators,
   }
