@@ -1,3 +1,15 @@
+/** The memory that the records of a connection's fetch may take. All connections of a node share one budget. */
+export interface RecordRoom {
+  /**
+   * Reserves room before records are read, and returns how many bytes of them the response may have. The first batch is
+   * read whole, so `batchBytes` are reserved if that is more. Without room it returns 0, and calls `granted` as soon as
+   * the next call will succeed.
+   */
+  reserve(wantedBytes: number, batchBytes: number, granted: () => void): number
+  /** Ends the reservation, or the wait for one. `sizeBytes` stay reserved until the listener has the response. */
+  keep(sizeBytes: number): void
+}
+
 /** The listener describes a client connection with this. Handlers may keep state by `id` until `onClose`. */
 export interface ConnectionContext {
   readonly id: number
@@ -7,6 +19,7 @@ export interface ConnectionContext {
   readonly closed: boolean
   /** When the request that is being handled arrived, on the node's monotonic clock. */
   readonly requestSinceMs?: number
+  readonly recordRoom?: RecordRoom | undefined
   /** Calls `gone` once when the connection is gone. Returns a function that removes the callback. */
   onClose(gone: () => void): () => void
   /** The client names its software in ApiVersions v3 and later (KIP-511). */

@@ -4,7 +4,7 @@ export { partitionBeans, registryBeans, type Bean, type BeanValue } from './bean
 export { Broker, type BrokerOptions, type BrokerStatus } from './broker.ts'
 export * from './channels.ts'
 export { brokerConfig, type BrokerConfig, type BrokerIdentity } from './config.ts'
-export { CloseConnection, type ConnectionContext } from './connection.ts'
+export { CloseConnection, type ConnectionContext, type RecordRoom } from './connection.ts'
 export { ControllerEndpoint, type ControllerEndpointOptions } from './controller-endpoint.ts'
 export { ImageWaiters } from './image-waiters.ts'
 export { itemMetricsText } from './item-metrics.ts'

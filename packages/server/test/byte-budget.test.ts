@@ -6,21 +6,21 @@ test('over the budget no client is read until bytes are released, and then the o
   const [a, b, c] = [{}, {}, {}]
   const resumed: object[] = []
   budget.hold(100)
-  budget.handling(a)
+  budget.finished(a, 100)
   expect(budget.mayRead(b)).toBe(false)
   budget.wait(b, () => resumed.push(b))
   budget.wait(c, () => resumed.push(c))
   expect(resumed).toEqual([])
-  budget.handled()
-  budget.release(50)
+  budget.release(50, 50)
   expect(resumed).toEqual([b, c])
 })
 
-test('if only unfinished frames fill the budget, one of them may be finished, and then the next', () => {
+test('if unfinished frames fill their half, one of them may be finished, and then the next, beside a long poll', () => {
   const budget = new ByteBudget(100)
-  const [a, b] = [{}, {}]
+  const [a, b, polling] = [{}, {}, {}]
   const resumed: object[] = []
-  budget.hold(100)
+  budget.hold(51)
+  budget.finished(polling, 1)
   budget.wait(a, () => resumed.push(a))
   budget.wait(b, () => resumed.push(b))
   expect(resumed).toEqual([a])
@@ -28,4 +28,20 @@ test('if only unfinished frames fill the budget, one of them may be finished, an
   expect(budget.mayRead(b)).toBe(false)
   budget.leave(a)
   expect(resumed).toEqual([a, b])
+})
+
+test('any number of waiters is resumed, although each calls back', () => {
+  const budget = new ByteBudget(100)
+  budget.hold(100)
+  budget.finished({}, 100)
+  let resumed = 0
+  for (let at = 0; at < 20_000; at++) {
+    const client = {}
+    budget.wait(client, () => {
+      resumed++
+      budget.leave(client)
+    })
+  }
+  budget.release(100, 100)
+  expect(resumed).toBe(20_000)
 })

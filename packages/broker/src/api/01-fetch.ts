@@ -4,6 +4,7 @@
  * - Waits until minBytes are there, or for maxWaitMs; maxBytes is capped by `fetch.max.bytes`, and by 4 MiB: an answer
  *   is read in one go, and held until its client takes it. The first batch of the first partition with data is always
  *   whole (KIP-74). The order of the request is the order of service: clients rotate it for fairness.
+ * - While the node's memory for responses is short, an answer has fewer records or none: see `fetch-room.ts`.
  * - v9+ checks leader epochs (KIP-320). v12+ tells divergence (KIP-595) and the present leader, v16+ its endpoint as
  *   well (KIP-951). v13+ names topics by id (KIP-516). Consumers of v11+ may read from followers (KIP-392), as with
  *   Kafka.
@@ -18,6 +19,7 @@ import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { nearReplica } from '../near-replica.ts'
 import type { FetchPartition, FetchResult, HostedPartition } from '../replication/types.ts'
+import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
@@ -52,6 +54,7 @@ interface Plan {
   readonly topics: { readonly request: TopicRequest; readonly slots: readonly Slot[] }[]
   /** A consumer that is sent elsewhere does not wait for records here. */
   readonly isUrgent: boolean
+  readonly batchBytesMax: number
 }
 
 export const fetch = handler({
@@ -75,6 +78,7 @@ export const fetch = handler({
         maxWaitMs: plan.isUrgent ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
         minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
         maxBytes,
+        batchBytesMax: plan.batchBytesMax,
         isolation: request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted',
         allowFollower: context.header.apiVersion >= 11,
         partitions: plan.reads,
@@ -110,11 +114,16 @@ function planReads(request: Request, context: HandlerContext): Plan {
   const reads: FetchPartition[] = []
   const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : ''
   let isUrgent = false
+  let batchBytesMax = 0
   const topics = request.topics.map(topicRequest => {
     const byId = apiVersion >= 13
     const topic = byId
       ? image.topicsById.get(topicRequest.topicId)
       : image.topicsByName.get(topicRequest.topic)
+    if (topic !== undefined) {
+      const { maxMessageBytes } = topicConfig(image, context.config, context.nodeId, topic.name)
+      batchBytesMax = Math.max(batchBytesMax, maxMessageBytes)
+    }
     const unknown = byId ? errorCodes.UNKNOWN_TOPIC_ID : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     const slots = topicRequest.partitions.map((asked): Slot => {
       const slot = { partitionIndex: asked.partition, topicName: topic?.name ?? null }
@@ -146,7 +155,7 @@ function planReads(request: Request, context: HandlerContext): Plan {
     })
     return { request: topicRequest, slots }
   })
-  return { reads, topics, isUrgent }
+  return { reads, topics, isUrgent, batchBytesMax }
 }
 
 function answer(plan: Plan, results: readonly FetchResult[], context: HandlerContext): Response {

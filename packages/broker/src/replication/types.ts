@@ -14,6 +14,7 @@ import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
 import type { ControllerChannel, ReplicaFetchChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
+import type { RecordRoom } from '../connection.ts'
 
 export interface ReplicaManagerOptions {
   readonly brokerId: BrokerId
@@ -148,6 +149,8 @@ export interface FetchRequest {
   readonly isolation: Isolation
   /** Consumers of Fetch v11 and later may read from followers (KIP-392). */
   readonly allowFollower: boolean
+  /** The largest `max.message.bytes` of the topics: the first batch of a response may be as large. */
+  readonly batchBytesMax?: number
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
 }
@@ -178,6 +181,8 @@ export interface FetchResult {
 /** A requester that may go away while its request is parked. A `ConnectionContext` is one. */
 export interface Requester {
   readonly closed: boolean
+  /** Fetches of the node itself have none, and are not limited. */
+  readonly recordRoom?: RecordRoom | undefined
   /** Returns a function that removes the listener. */
   onClose(listener: () => void): () => void
 }

@@ -232,7 +232,7 @@ function limitsOf(settings: Settings): ListenerLimits {
   }
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
-    queuedMaxBytes: queued < 0 ? defaultQueuedBytesMax : queued,
+    queuedMaxBytes: queued <= 0 ? defaultQueuedBytesMax : Math.max(queued, 1024 * 1024),
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
     maxConnections: settings.number('max.connections'),
     maxConnectionsPerIp: settings.number('max.connections.per.ip'),

@@ -1,6 +1,8 @@
 import type { Socket } from 'node:net'
+import { apis } from '@trimaran/protocol'
 import type { BacklogPace } from './backlog-pace.ts'
-import type { ByteBudget, UnreadBudget } from './byte-budget.ts'
+import type { ByteBudget } from './byte-budget.ts'
+import { Reservation, type ResponseBudget } from './response-budget.ts'
 
 /** Requests that one connection may have in flight. */
 const inFlightMax = 64
@@ -17,15 +19,37 @@ const unreadBytesMax = 1024 * 1024
 const requestBytesMax = 8 * 1024 * 1024
 /** For so long a client must have had more requests waiting than it may have in flight to count as backlogged. */
 const backlogMs = 250
-/** While others wait for room, a client that reads nothing for this long is closed. At worst, 5 MiB/s is too slow. */
+/** A connection that holds fewer request bytes than this is always read, so small requests never wait for large ones. */
+const ownRequestBytes = 16 * 1024
+/** While others wait for room, a client is closed if it takes longer than this to read a response. */
 const unreadStallMs = 10_000
+/** While others wait for room, a client is closed if it sends less than `progressBytes` of its frame in this time. */
+const unfinishedStallMs = 5_000
+const progressBytes = 64 * 1024
 /** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
-const produceKey = 0
+const produceKey = apis.produce.key
+const fetchKey = apis.fetch.key
+/** These never wait for room. A response is about as large as its request, and a fetch reserves for its records. */
+const neverWaitingKeys: ReadonlySet<number> = new Set(
+  [
+    apis.fetch,
+    apis.apiVersions,
+    apis.heartbeat,
+    apis.leaveGroup,
+    apis.offsetCommit,
+    apis.findCoordinator,
+    apis.listOffsets,
+    apis.initProducerId,
+    apis.addPartitionsToTxn,
+    apis.addOffsetsToTxn,
+    apis.txnOffsetCommit,
+    apis.endTxn,
+  ].map(({ key }) => key),
+)
 
 export interface SharedLimits {
   readonly requests: ByteBudget
-  /** Bytes of responses that are written and that clients have not read. */
-  readonly unread: UnreadBudget
+  readonly responses: ResponseBudget
   readonly pace: BacklogPace
   /** Requests in flight beyond those that each connection may always have. */
   pipelinedCount: number
@@ -49,16 +73,25 @@ export interface RequestInFlight {
  * request waits for the response to the one before.)
  */
 export class Admission {
+  readonly recordRoom: Reservation
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
   readonly #askAgain: () => void
   /** Bytes of this client that `requests` has counted: received, and in flight. */
   #heldBytes = 0
+  /** Those of `heldBytes` that belong to whole frames. */
+  #wholeBytes = 0
   #inFlightBytes = 0
-  /** Bytes of this client that `unread` has counted. */
+  /** Bytes of responses that wait for those before them. */
+  #unwrittenBytes = 0
+  /** Bytes of responses that are written and that the client has not read. */
   #unreadBytes = 0
   #readMs: number
+  /** Since when the client is being read without making progress with its frame; null while it is not read. */
+  #sendsSinceMs: number | null = null
+  #sentBytes = 0
+  #hasLeft = false
   /** Since when the client has always had more requests than it may have in flight; null if it has not. */
   #backlogSinceMs: number | null = null
   /** This timer runs while the client has to pause. */
@@ -73,53 +106,88 @@ export class Admission {
     this.#nowMs = nowMs
     this.#askAgain = askAgain
     this.#readMs = nowMs()
+    this.recordRoom = new Reservation(shared.responses)
   }
 
   get readMs(): number {
     return this.#readMs
   }
 
-  /** Whether the client may finish its frame above the node's limit; see ByteBudget. */
-  get isPrivileged(): boolean {
-    return this.#shared.requests.isPrivileged(this)
-  }
-
-  /** Returns whether the client reads nothing while others wait for the room that its responses take. */
-  isStalled(nowMs: number): boolean {
-    if (this.#unreadBytes === 0 || this.#shared.unread.hasRoom) return false
-    return nowMs - this.#readMs > unreadStallMs
+  /** Returns why the client has to give up room that others wait for; null if it need not. */
+  stallReason(nowMs: number): string | null {
+    const { requests, responses } = this.#shared
+    const holdsUpRequests = requests.hasWaiters && this.#heldBytes >= ownRequestBytes
+    const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
+    if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
+      return `it has not read its response in ${unreadStallMs} ms, and others wait for the memory`
+    const isSlowSender = nowMs - (this.#sendsSinceMs ?? nowMs) > unfinishedStallMs
+    if (isSlowSender && holdsUpRequests && this.#heldBytes > this.#wholeBytes)
+      return `it has not gone on with its request in ${unfinishedStallMs} ms, and others wait for the memory`
+    return null
   }
 
   received(byteCount: number): void {
     this.#heldBytes += byteCount
     this.#shared.requests.hold(byteCount)
+    this.#sentBytes += byteCount
+    if (this.#sentBytes >= progressBytes) this.#progressed()
   }
 
-  countUnread(): void {
+  /** A frame of this size, including its size field, is whole. */
+  finished(byteCount: number): void {
+    this.#wholeBytes += byteCount
+    this.#shared.requests.finished(this, byteCount)
+    this.#progressed()
+  }
+
+  #progressed(): void {
+    this.#sentBytes = 0
+    this.#sendsSinceMs = null
+  }
+
+  /** Counts what the client has not read. `writtenBytes` of responses have been written since the last call. */
+  countUnread(writtenBytes = 0): void {
     const unreadBytes = this.#socket.destroyed ? 0 : this.#socket.writableLength
     const change = unreadBytes - this.#unreadBytes
-    if (change === 0) return
+    if (change === 0 && writtenBytes === 0) return
     if (change < 0 || this.#unreadBytes === 0) this.#readMs = this.#nowMs()
     this.#unreadBytes = unreadBytes
-    if (change > 0) this.#shared.unread.hold(change)
-    else this.#shared.unread.release(-change)
+    this.#unwrittenBytes -= writtenBytes
+    this.#shared.responses.change(change - writtenBytes)
   }
 
   /** Reads on from the client, or stops reading until the node has room for more requests. */
   readOn(): void {
     const { requests } = this.#shared
-    if (requests.mayRead(this)) this.#socket.resume()
-    else {
+    const isSmall = this.#heldBytes < ownRequestBytes
+    if (!isSmall && !requests.mayRead(this)) {
       // The pause comes first, because `wait` may call back at once.
-      this.#socket.pause()
+      this.#stopReading()
       requests.wait(this, this.#askAgain)
+      return
     }
+    this.#socket.resume()
+    const isAmidFrame = this.#heldBytes > this.#wholeBytes
+    if (isAmidFrame) this.#sendsSinceMs ??= this.#nowMs()
+    // A client without a large unfinished frame may stay silent for long, so it must not keep the privilege.
+    if (isSmall || !isAmidFrame) requests.leave(this)
+  }
+
+  /** Stops reading from a client whose next request has to wait. */
+  holdBack(): void {
+    this.#stopReading()
+    this.#shared.requests.leave(this)
+  }
+
+  #stopReading(): void {
+    this.#socket.pause()
+    this.#sendsSinceMs = null
   }
 
   /** After a refusal, ask again when a response is written, the client has read, or `askAgain` is called. */
   mayHandle(apiKey: number, inFlight: readonly RequestInFlight[]): boolean {
     if (this.#pause !== null) return false
-    const { unread, pipelinedCount } = this.#shared
+    const { responses, pipelinedCount } = this.#shared
     if (
       inFlight.length >= inFlightMax ||
       (inFlight.length >= ownInFlight && (this.#isPaced || pipelinedCount >= pipelinedMax))
@@ -132,8 +200,10 @@ export class Admission {
     }
     if (apiKey === produceKey) return true
     if (inFlight.some(request => request.apiKey === apiKey)) return false
-    if (unread.hasRoom) return true
-    unread.wait(this, this.#askAgain)
+    // While room is short, a client gets no further response before it has read those that it has.
+    if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
+    if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
+    responses.wait(this, this.#askAgain)
     return false
   }
 
@@ -163,30 +233,32 @@ export class Admission {
   begin(request: RequestInFlight, inFlightCount: number, nowMs: number): void {
     if (this.#backlogSinceMs === null) this.#shared.pace.servesOthers(nowMs)
     this.#inFlightBytes += request.heldBytes
-    this.#shared.requests.handling(this)
     request.isPipelined = inFlightCount >= ownInFlight
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
 
-  end(request: RequestInFlight): void {
-    this.#shared.requests.handled()
+  /** The request has its response, of `responseBytes`, which counts from now on. */
+  end(request: RequestInFlight, responseBytes: number): void {
     if (request.isPipelined) this.#shared.pipelinedCount--
+    if (this.#hasLeft) return
+    this.#unwrittenBytes += responseBytes
+    this.#shared.responses.change(responseBytes)
+    if (request.apiKey === fetchKey) this.recordRoom.keep(0)
     this.#inFlightBytes -= request.heldBytes
-    this.#release(request.heldBytes)
+    this.#heldBytes -= request.heldBytes
+    this.#wholeBytes -= request.heldBytes
+    this.#shared.requests.release(request.heldBytes, request.heldBytes)
   }
 
   /** The socket is closed. What is still being handled ends later. */
   leave(): void {
+    this.#hasLeft = true
     if (this.#pause !== null) clearTimeout(this.#pause)
-    this.#release(this.#heldBytes)
-    this.#shared.requests.leave(this)
-    this.countUnread()
-    this.#shared.unread.leave(this)
-  }
-
-  #release(byteCount: number): void {
-    const released = Math.min(byteCount, this.#heldBytes)
-    this.#heldBytes -= released
-    this.#shared.requests.release(released)
+    const { requests, responses } = this.#shared
+    requests.leave(this)
+    requests.release(this.#heldBytes, this.#wholeBytes)
+    responses.leave(this)
+    this.recordRoom.close()
+    this.countUnread(this.#unwrittenBytes)
   }
 }

@@ -1,85 +1,17 @@
 /**
- * Limits the bytes of requests that a node holds: frames being received and frames being handled. Above the limit
- * connections stop reading until bytes are released, and the one that has waited longest goes on first. If all held
- * bytes belong to unfinished frames, none would ever be released. Then the connection that has waited longest may
- * finish its frame above the limit, as the only one.
+ * Limits the bytes of requests that a node holds: unfinished frames, and whole ones that wait or are being handled.
+ * Above the limit connections stop reading until bytes are released, and the one that has waited longest goes on first.
+ *
+ * Unfinished frames release nothing, so they may take only half of the limit. From there on one connection at a time is
+ * privileged to finish its frame, as long as whole frames take less than the other half.
  */
 export class ByteBudget {
   readonly #limitBytes: number
   readonly #waiting = new Map<object, () => void>()
   #heldBytes = 0
-  #handling = 0
+  #wholeBytes = 0
   #privileged: object | null = null
-
-  constructor(limitBytes: number) {
-    this.#limitBytes = limitBytes
-  }
-
-  get heldBytes(): number {
-    return this.#heldBytes
-  }
-
-  mayRead(client: object): boolean {
-    return this.#heldBytes < this.#limitBytes || this.#privileged === client
-  }
-
-  isPrivileged(client: object): boolean {
-    return this.#privileged === client
-  }
-
-  hold(count: number): void {
-    this.#heldBytes += count
-  }
-
-  release(count: number): void {
-    this.#heldBytes -= count
-    this.#admit()
-  }
-
-  /** `client` has received a whole frame. Its bytes are released when it has been handled. */
-  handling(client: object): void {
-    this.#handling++
-    if (this.#privileged === client) this.#privileged = null
-  }
-
-  handled(): void {
-    this.#handling--
-    this.#admit()
-  }
-
-  /** `resume` is called once, when `client` may read again. */
-  wait(client: object, resume: () => void): void {
-    this.#waiting.set(client, resume)
-    this.#admit()
-  }
-
-  leave(client: object): void {
-    this.#waiting.delete(client)
-    if (this.#privileged === client) this.#privileged = null
-    this.#admit()
-  }
-
-  #admit(): void {
-    while (this.#waiting.size > 0) {
-      const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
-      if (this.#heldBytes >= this.#limitBytes) {
-        if (this.#handling > 0 || this.#privileged !== null) return
-        this.#privileged = client
-      }
-      this.#waiting.delete(client)
-      resume()
-    }
-  }
-}
-
-/**
- * Limits the bytes of responses that clients have not read yet. Above the limit, requests whose responses may be large
- * wait until clients have read some. Each waiter is called once.
- */
-export class UnreadBudget {
-  readonly #limitBytes: number
-  readonly #waiting = new Map<object, () => void>()
-  #heldBytes = 0
+  #isAdmitting = false
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes
@@ -90,27 +22,61 @@ export class UnreadBudget {
   }
 
   get hasRoom(): boolean {
-    return this.#heldBytes < this.#limitBytes
+    const unfinishedBytes = this.#heldBytes - this.#wholeBytes
+    return this.#heldBytes < this.#limitBytes && unfinishedBytes < this.#limitBytes / 2
+  }
+
+  get hasWaiters(): boolean {
+    return this.#waiting.size > 0
+  }
+
+  mayRead(client: object): boolean {
+    return this.hasRoom || this.#privileged === client
   }
 
   hold(count: number): void {
     this.#heldBytes += count
   }
 
-  release(count: number): void {
+  /** `count` of the held bytes have become a whole frame of `client`. */
+  finished(client: object, count: number): void {
+    this.#wholeBytes += count
+    if (this.#privileged === client) this.#privileged = null
+  }
+
+  /** Releases `count` bytes, of which `wholeCount` belong to whole frames. */
+  release(count: number, wholeCount: number): void {
     this.#heldBytes -= count
-    while (this.hasRoom && this.#waiting.size > 0) {
+    this.#wholeBytes -= wholeCount
+    this.#admit()
+  }
+
+  /** `resume` is called once, when `client` may read again. */
+  wait(client: object, resume: () => void): void {
+    this.#waiting.set(client, resume)
+    this.#admit()
+  }
+
+  /** `client` neither waits nor needs the privilege any longer. */
+  leave(client: object): void {
+    this.#waiting.delete(client)
+    if (this.#privileged === client) this.#privileged = null
+    this.#admit()
+  }
+
+  /** A client that is resumed calls back into this budget, so the calls would nest as deep as there are waiters. */
+  #admit(): void {
+    if (this.#isAdmitting) return
+    this.#isAdmitting = true
+    while (this.#waiting.size > 0) {
       const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
+      if (!this.hasRoom) {
+        if (this.#wholeBytes >= this.#limitBytes / 2 || this.#privileged !== null) break
+        this.#privileged = client
+      }
       this.#waiting.delete(client)
       resume()
     }
-  }
-
-  wait(client: object, resume: () => void): void {
-    this.#waiting.set(client, resume)
-  }
-
-  leave(client: object): void {
-    this.#waiting.delete(client)
+    this.#isAdmitting = false
   }
 }

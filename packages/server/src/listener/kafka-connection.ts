@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
+import { CloseConnection, type ConnectionContext, type RecordRoom } from '@trimaran/broker'
 import { free, isOwned, type LogEvent } from '@trimaran/common'
 import { FrameReader, FramingError } from '@trimaran/protocol'
 import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
@@ -11,8 +11,6 @@ const framesPerTurn = 64
  * not read never reports a reset, so a dead client would keep its memory until its long poll ends.
  */
 const readAheadBytes = 64 * 1024
-/** A client that may finish its frame above the node's limit is closed if it sends nothing for this long. */
-const privilegedStallMs = 5_000
 /** TCP does not tell whether a client that has sent FIN still reads. It may be gone, with a 24-day long poll open. */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
@@ -42,6 +40,7 @@ export interface ConnectionHost {
 /** The place of a response in the order of the requests. */
 interface Slot extends RequestInFlight {
   response: readonly Uint8Array[] | null | undefined
+  responseBytes: number
   closeReason: string | null
 }
 
@@ -56,6 +55,8 @@ export class KafkaConnection {
   readonly #frames: FrameReader
   readonly #admission: Admission
   readonly #slots: Slot[] = []
+  /** Buffers whose write has failed. */
+  readonly #unsent: Uint8Array[] = []
   /** The next frame, if it has been read and has to wait. */
   #next: Uint8Array | null = null
   /** When the next frame began to wait; null if it does not. */
@@ -76,6 +77,7 @@ export class KafkaConnection {
     this.#frames = new FrameReader(host.limits.requestMaxBytes)
     this.#lastActiveMs = host.nowMs()
     this.#admission = new Admission(socket, host.shared, host.nowMs, () => this.#work())
+    context.recordRoom = this.#admission.recordRoom
     socket.setNoDelay(true)
     socket.on('data', chunk => this.#received(chunk))
     socket.on('drain', () => {
@@ -101,10 +103,13 @@ export class KafkaConnection {
       const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, readMs)
       if (nowMs - sinceMs > halfClosedMaxMs) return true
     }
-    if (this.#admission.isStalled(nowMs)) return true
+    const reason = this.#admission.stallReason(nowMs)
+    if (reason !== null) {
+      this.#logClose(reason)
+      return true
+    }
     if (isBusy) return false
     const idleMs = nowMs - this.#lastActiveMs
-    if (this.#admission.isPrivileged && idleMs > privilegedStallMs) return true
     return connectionsMaxIdleMs >= 0 && idleMs > connectionsMaxIdleMs
   }
 
@@ -146,7 +151,7 @@ export class KafkaConnection {
     }
     if (this.#closing) return
     if (!isFull && this.#inputEndedMs !== null) this.finish()
-    else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#socket.pause()
+    else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
     else this.#admission.readOn()
   }
 
@@ -154,12 +159,13 @@ export class KafkaConnection {
     if (this.#next !== null) return this.#next
     try {
       this.#next = this.#frames.next()
+      if (this.#next !== null) this.#admission.finished(sizeFieldBytes + this.#next.length)
       return this.#next
     } catch (error) {
       if (!(error instanceof FramingError)) throw error
       // The error takes its place in the order, so that the responses to earlier requests are still written.
       const ended = { heldBytes: 0, isPipelined: false, response: null, closeReason: error.message }
-      this.#slots.push({ apiKey: -1, ...ended })
+      this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
       this.finish()
       return null
     }
@@ -171,6 +177,7 @@ export class KafkaConnection {
       heldBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
       response: undefined,
+      responseBytes: 0,
       closeReason: null,
     }
     this.#next = null
@@ -194,7 +201,8 @@ export class KafkaConnection {
   }
 
   #settled(slot: Slot): void {
-    this.#admission.end(slot)
+    for (const part of slot.response ?? []) slot.responseBytes += part.length
+    this.#admission.end(slot, slot.responseBytes)
     if (this.context.closed) return
     this.#lastActiveMs = this.#host.nowMs()
     this.#flush()
@@ -203,18 +211,20 @@ export class KafkaConnection {
 
   #flush(): void {
     let done = 0
+    let writtenBytes = 0
     let reason: string | null = null
     while (done < this.#slots.length && reason === null) {
       const slot = this.#slots[done] as Slot
       if (slot.response === undefined) break
       if (slot.response !== null) this.#write(slot.response)
+      writtenBytes += slot.responseBytes
       reason = slot.closeReason
       done++
     }
     if (done > 0) {
       this.#slots.splice(0, done)
       this.#uncork()
-      this.#admission.countUnread()
+      this.#admission.countUnread(writtenBytes)
     }
     if (reason !== null) this.#close(reason)
     else if (this.#closing && this.#slots.length === 0) this.#end()
@@ -223,9 +233,15 @@ export class KafkaConnection {
   #write(response: readonly Uint8Array[]): void {
     if (this.#socket.writableCorked === 0) this.#socket.cork()
     for (const part of response) {
-      if (isOwned(part)) this.#socket.write(part, error => givenBack(part, error))
+      if (isOwned(part)) this.#socket.write(part, error => this.#giveBack(part, error))
       else this.#socket.write(part)
     }
+  }
+
+  /** Gives a buffer back after it was written. After a failure the system may read it until the socket is closed. */
+  #giveBack(part: Uint8Array, error: Error | null | undefined): void {
+    if (error === null || error === undefined || this.context.closed) free(part)
+    else this.#unsent.push(part)
   }
 
   /**
@@ -261,8 +277,12 @@ export class KafkaConnection {
     this.#work()
   }
 
-  #close(reason: string): void {
+  #logClose(reason: string): void {
     this.#host.logEvent('info', 'connection closed by this broker', { ...this.#names(), reason })
+  }
+
+  #close(reason: string): void {
+    this.#logClose(reason)
     this.#closing = true
     this.#slots.length = 0
     this.#end()
@@ -283,8 +303,10 @@ export class KafkaConnection {
   }
 
   #gone(): void {
+    this.#closing = true
     this.#admission.leave()
     this.#slots.length = 0
+    for (const part of this.#unsent.splice(0)) free(part)
     this.context.close()
     this.#host.closed(this)
   }
@@ -293,11 +315,6 @@ export class KafkaConnection {
     const { listenerName, remoteAddress } = this.context
     return { listener: listenerName, remoteAddress }
   }
-}
-
-/** Gives a buffer back after it was written. After a failure the system may still be reading it. */
-function givenBack(part: Uint8Array, error: Error | null | undefined): void {
-  if (error === null || error === undefined) free(part)
 }
 
 /** Returns the api key, with which the header begins; −1 if the frame is too short for one. */
@@ -311,6 +328,7 @@ export class ClosableContext implements ConnectionContext {
   readonly remoteAddress: string
   closed = false
   requestSinceMs = 0
+  recordRoom: RecordRoom | undefined = undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(id: number, listenerName: string, remoteAddress: string) {

@@ -3,7 +3,8 @@ import type { Clock, LogEvent } from '@trimaran/common'
 import type { ConnectionContext } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
-import { ByteBudget, UnreadBudget } from './byte-budget.ts'
+import { ByteBudget } from './byte-budget.ts'
+import { ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
 import { systemClock } from '../ports/clock.ts'
@@ -62,8 +63,8 @@ export class KafkaListener {
     this.#host = {
       ...options,
       shared: {
-        requests: new ByteBudget(Math.max(limits.queuedMaxBytes, limits.requestMaxBytes)),
-        unread: new UnreadBudget(limits.unreadMaxBytes ?? defaultUnreadBytesMax),
+        requests: new ByteBudget(limits.queuedMaxBytes),
+        responses: new ResponseBudget(limits.unreadMaxBytes ?? defaultUnreadBytesMax),
         pace: new BacklogPace(nowMs, busyShare),
         pipelinedCount: 0,
       },
@@ -89,7 +90,7 @@ export class KafkaListener {
   }
 
   get unreadBytes(): number {
-    return this.#host.shared.unread.heldBytes
+    return this.#host.shared.responses.heldBytes
   }
 
   get backlogWaitMs(): number {

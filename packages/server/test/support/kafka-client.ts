@@ -55,9 +55,10 @@ export class KafkaClient {
     topic: string,
     partition: number,
     value: string,
+    timestampMs = Date.now(),
   ): Promise<{ errorCode: number; baseOffset: number }> {
     const records = encodeBatch({
-      records: [{ key: null, value: Buffer.from(value), headers: [], timestampMs: Date.now() }],
+      records: [{ key: null, value: Buffer.from(value), headers: [], timestampMs }],
     })
     const { responses } = await this.request(apis.produce, 9, {
       transactionalId: null,

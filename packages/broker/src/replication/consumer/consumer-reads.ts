@@ -18,7 +18,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { divergenceOf } from '../epoch-ends.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
-import type { PartitionWaiters } from '../partition-waiters.ts'
+import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type {
   FetchPartition,
@@ -31,15 +31,16 @@ import type {
   ProducersResult,
   Requester,
 } from '../types.ts'
-import { FetchPurgatory } from './fetch-purgatory.ts'
+import { type Attempted, FetchPurgatory } from './fetch-purgatory.ts'
+import { fitToRoom, type FittedRequest, keepRoom, roomWaitMinMs } from './fetch-room.ts'
 import { FileFetches, type InFile, type Loaded } from './file-fetches.ts'
 import { listOffset, listOffsetError, wantedTimestamp } from './list-offsets.ts'
 
 const nothingLoaded: Loaded = new Map()
+const nothing = (): void => {}
 
 /** With 'wait' a part whose records are not in memory is read on the event loop. */
-interface Attempt {
-  readonly request: FetchRequest
+interface Attempt extends FittedRequest {
   readonly files: Loaded | 'wait'
 }
 
@@ -52,21 +53,41 @@ export class ConsumerReads {
   constructor(context: ReplicationContext) {
     this.#context = context
     this.#files = new FileFetches(context, request => this.#inFiles(request))
-    this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => {
-      const { request } = fetch
-      const answer = (files: Loaded): readonly FetchResult[] | null =>
-        this.#attempt({ request, files }, fetch.isDue)
-      const inFiles = this.#inFiles(request)
-      return inFiles.length === 0 ? answer(nothingLoaded) : this.#files.load(fetch, inFiles, answer)
-    })
+    this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
+  }
+
+  #retry(fetch: ParkedFetch): Attempted | Promise<Attempted> {
+    const { request, requester } = fetch
+    const fit = (): FittedRequest =>
+      fitToRoom(request, requester, () => this.purgatory.wakeFetch(fetch))
+    const answer = (fitted: FittedRequest, files: Loaded): Attempted =>
+      this.#attemptIn(requester, { ...fitted, files }, fetch.isDue)
+    const inFiles = this.#inFiles(request)
+    if (inFiles.length === 0) return answer(fit(), nothingLoaded)
+    return this.#files.load(fetch, inFiles, fit, answer)
+  }
+
+  /** A fetch that has neither room nor results keeps its place among those that wait for room. */
+  #attemptIn(requester: Requester, attempt: Attempt, isDue: boolean): Attempted {
+    const results = this.#attempt(attempt, isDue)
+    if (results !== null || attempt.hasRoom) keepRoom(requester, results)
+    return results
   }
 
   /** Waits for `minBytes` or an error, but no longer than `maxWaitMs` or the connection lasts. Never rejects. */
-  fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
-    const needsFiles = this.#inFiles(request).length > 0
-    if (!needsFiles || requester.closed) {
+  fetch(asked: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
+    const needsFiles = this.#inFiles(asked).length > 0
+    const fitted = fitToRoom(asked, requester, nothing)
+    const { hasRoom } = fitted
+    const request = hasRoom
+      ? asked
+      : { ...asked, maxWaitMs: Math.max(asked.maxWaitMs, roomWaitMinMs) }
+    const triesParked = (needsFiles || !hasRoom) && !requester.closed
+    if (triesParked) keepRoom(requester, null)
+    else {
       const isDue = request.maxWaitMs <= 0 || requester.closed
-      const results = this.#attempt({ request, files: nothingLoaded }, isDue)
+      const attempt = { request: fitted.request, hasRoom, files: nothingLoaded }
+      const results = this.#attemptIn(requester, attempt, isDue)
       if (results) return Promise.resolve(results)
     }
     const parkedAt: PartitionWaiters[] = []
@@ -74,7 +95,7 @@ export class ConsumerReads {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) parkedAt.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park({ request, requester, parkedAt }, needsFiles)
+    return this.purgatory.park({ request, requester, parkedAt }, triesParked)
   }
 
   /** Lists the parts that have records to give which are not in memory. */
@@ -94,7 +115,7 @@ export class ConsumerReads {
 
   /** Answers a fetch at once, even if that waits for the disk. It is for the test kit, not for requests. */
   peek(request: FetchRequest): readonly FetchResult[] {
-    return this.#attempt({ request, files: 'wait' }, true) ?? []
+    return this.#attempt({ request, hasRoom: true, files: 'wait' }, true) ?? []
   }
 
   /** A lookup by time waits for the disk here, so requests take `listOffsetAsync`. */
@@ -168,7 +189,7 @@ export class ConsumerReads {
     let isUrgent = isDue
     for (const part of request.partitions) {
       const room = request.maxBytes - sizeBytes
-      const result = this.#read(part, attempt, room, sizeBytes === 0)
+      const result = this.#read(part, attempt, room, sizeBytes === 0 && attempt.hasRoom)
       results.push(result)
       sizeBytes += result.records.length
       // Batches that compaction has emptied must not wake a consumer: it would ask for them again and again.

@@ -3,7 +3,7 @@ import type { ParkedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
 
-type Attempted = readonly FetchResult[] | null
+export type Attempted = readonly FetchResult[] | null
 /** Gives null if there is not enough yet and the fetch is not due. It returns a promise if files have to be read. */
 type AttemptFetch = (fetch: ParkedFetch) => Attempted | Promise<Attempted>
 
@@ -61,6 +61,12 @@ export class FetchPurgatory {
     const fetches = partition.waiters?.fetches
     if (!fetches) return
     for (const fetch of fetches) this.#woken.add(fetch)
+    this.#endOfTurn.request()
+  }
+
+  /** The fetch has waited for memory, and has it now. */
+  wakeFetch(fetch: ParkedFetch): void {
+    this.#woken.add(fetch)
     this.#endOfTurn.request()
   }
 

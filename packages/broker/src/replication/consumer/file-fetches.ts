@@ -4,6 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 import { FileFetch } from '../file-fetch.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { ColdReadThrottle } from './cold-read-throttle.ts'
+import type { FittedRequest } from './fetch-room.ts'
 
 /**
  * At most this many fetches of old records are served at a time. Each holds as much memory as one answer. The others
@@ -42,21 +43,37 @@ export class FileFetches {
     this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
 
-  /** Calls `answer` in the very turn in which everything is loaded, so that nothing changes in between. */
-  load<T>(asked: Asked, inFiles: readonly InFile[], response: (loaded: Loaded) => T): Promise<T> {
+  /**
+   * Calls `fit` when the reads are about to begin, and `answer` in the very turn in which everything is loaded, so that
+   * nothing changes in between.
+   */
+  load<T>(
+    asked: Asked,
+    inFiles: readonly InFile[],
+    fit: () => FittedRequest,
+    answer: (fitted: FittedRequest, loaded: Loaded) => T,
+  ): Promise<T> {
     let coldBytes = 0
     for (const { part, log } of inFiles)
       if (log.isCold(part.fetchOffset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(asked, response)
+    if (coldBytes === 0) return this.#load(asked.requester, fit(), answer)
     return this.#coldSlots.run(async () => {
-      await this.#coldReadThrottle.turn(Math.min(coldBytes, asked.request.maxBytes))
-      return this.#load(asked, response)
+      const fitted = fit()
+      if (fitted.hasRoom) {
+        await this.#coldReadThrottle.turn(Math.min(coldBytes, fitted.request.maxBytes))
+      }
+      return this.#load(asked.requester, fitted, answer)
     })
   }
 
-  async #load<T>(asked: Asked, answer: (loaded: Loaded) => T): Promise<T> {
+  async #load<T>(
+    requester: Requester,
+    fitted: FittedRequest,
+    answer: (fitted: FittedRequest, loaded: Loaded) => T,
+  ): Promise<T> {
+    const asked = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
-    while (!asked.requester.closed) {
+    while (fitted.hasRoom && !requester.closed) {
       // Logs change during a read, so an answer that would be empty looks again at what it lacks.
       const parts = this.#inFiles(asked.request)
       const lacking = parts.filter(({ part, log }) => !loaded.get(part)?.isOf(log))
@@ -67,7 +84,7 @@ export class FileFetches {
       if (hasRecords || lacking.length === 0) break
       if ((await loadParts(lacking, asked, loaded)) === 'enough') break
     }
-    return answer(loaded)
+    return answer(fitted, loaded)
   }
 }
 

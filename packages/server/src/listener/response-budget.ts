@@ -1,0 +1,148 @@
+import type { RecordRoom } from '@trimaran/broker'
+
+/** Records may take this share of the limit. The rest is kept for other responses, so they never wait for consumers. */
+const recordShare = 7 / 8
+/** A fetch gets at most this share of the free room: the more consumers hold room, the smaller their responses. */
+const grantShare = 1 / 8
+const grantBytesMin = 64 * 1024
+/** A fetch reserves at most this share for a first batch of unknown size, so that four can always read at once. */
+const batchShare = 1 / 4
+
+/**
+ * Limits the bytes of responses that a node holds, from before they are built until their clients have read them.
+ * Fetches reserve room for their records through a `Reservation`. Other responses count as soon as they exist.
+ */
+export class ResponseBudget {
+  readonly #limitBytes: number
+  readonly #recordBytesMax: number
+  readonly #fetches = new Set<Reservation>()
+  readonly #others = new Map<object, () => void>()
+  #heldBytes = 0
+  #isAdmitting = false
+
+  constructor(limitBytes: number) {
+    this.#limitBytes = limitBytes
+    this.#recordBytesMax = limitBytes * recordShare
+  }
+
+  get heldBytes(): number {
+    return this.#heldBytes
+  }
+
+  get hasRoom(): boolean {
+    return this.#heldBytes < this.#limitBytes
+  }
+
+  get hasRoomForRecords(): boolean {
+    return this.#heldBytes < this.#recordBytesMax
+  }
+
+  /** Adds `count` to the held bytes; a negative one releases them. */
+  change(count: number): void {
+    this.#heldBytes += count
+    if (count >= 0) return
+    if (this.#others.size > 0) this.#admitOther()
+    if (this.#fetches.size === 0) return
+    for (const fetch of this.#fetches) {
+      if (!this.hasRoomForRecords) return
+      this.#fetches.delete(fetch)
+      fetch.admit()
+    }
+  }
+
+  /** Returns how many bytes of records a fetch may have that wants `wantedBytes`. */
+  grantOf(wantedBytes: number): number {
+    const shareBytes = Math.floor((this.#recordBytesMax - this.#heldBytes) * grantShare)
+    return Math.min(wantedBytes, Math.max(shareBytes, grantBytesMin))
+  }
+
+  get batchBytesMax(): number {
+    return Math.floor(this.#recordBytesMax * batchShare)
+  }
+
+  enqueue(fetch: Reservation): void {
+    this.#fetches.add(fetch)
+  }
+
+  dequeue(fetch: Reservation): void {
+    this.#fetches.delete(fetch)
+  }
+
+  /** `resume` is called once, when there is room for a response without records. */
+  wait(client: object, resume: () => void): void {
+    this.#others.set(client, resume)
+  }
+
+  leave(client: object): void {
+    this.#others.delete(client)
+  }
+
+  /** Resumes one waiter in each turn of the event loop, so that its response is counted before the next is built. */
+  #admitOther(): void {
+    if (this.#isAdmitting || !this.hasRoom) return
+    this.#isAdmitting = true
+    setImmediate(() => {
+      this.#isAdmitting = false
+      const [first] = this.#others
+      if (first === undefined || !this.hasRoom) return
+      this.#others.delete(first[0])
+      first[1]()
+      this.#admitOther()
+    })
+  }
+}
+
+/** The room of one connection, which has one fetch at a time. */
+export class Reservation implements RecordRoom {
+  readonly #budget: ResponseBudget
+  #heldBytes = 0
+  #grantedBytes = 0
+  #wantedBytes = 0
+  #batchBytes = 0
+  #granted: () => void = () => {}
+  #isClosed = false
+
+  constructor(budget: ResponseBudget) {
+    this.#budget = budget
+  }
+
+  reserve(wantedBytes: number, batchBytes: number, granted: () => void): number {
+    if (this.#isClosed) return 0
+    this.#wantedBytes = Math.max(wantedBytes, 1)
+    this.#batchBytes = Math.min(batchBytes, this.#budget.batchBytesMax)
+    if (this.#grantedBytes > 0 || this.#budget.hasRoomForRecords) this.#take()
+    else {
+      this.#granted = granted
+      this.#budget.enqueue(this)
+    }
+    return this.#grantedBytes
+  }
+
+  keep(sizeBytes: number): void {
+    this.#budget.dequeue(this)
+    this.#grantedBytes = 0
+    if (!this.#isClosed) this.#hold(sizeBytes)
+  }
+
+  /** The fetch has waited, and it is its turn. */
+  admit(): void {
+    this.#take()
+    this.#granted()
+  }
+
+  close(): void {
+    this.keep(0)
+    this.#isClosed = true
+  }
+
+  #take(): void {
+    this.#grantedBytes ||= this.#budget.grantOf(this.#wantedBytes)
+    this.#hold(Math.max(this.#grantedBytes, this.#batchBytes, this.#heldBytes))
+  }
+
+  #hold(sizeBytes: number): void {
+    const change = sizeBytes - this.#heldBytes
+    this.#heldBytes = sizeBytes
+    this.#budget.change(change)
+  }
+}
