@@ -58,6 +58,7 @@ class Trio {
     const { clock, disk } = lab
     const logEvent = (): void => {}
     const logs = LogDirectory.open({
+      random: new Prng(1),
       disk: writeThrough(disk),
       directory: join(lab.directory, `${name}${brokerId}`),
       clock,

@@ -11,6 +11,7 @@ const clock = new SimClock()
 
 const open = (): LogDirectory =>
   LogDirectory.open({
+    random: new Prng(1),
     disk: writeThrough(disk),
     directory: 'logs',
     clock,

@@ -9,7 +9,7 @@ import {
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { writeThrough } from '@trimaran/common'
+import { Prng, writeThrough } from '@trimaran/common'
 import type { Contest, Lab, Measure } from '@trimaran/common/testing/measure'
 import { crc32c, encodeBatch, readBatchHeader, setInt32 } from '@trimaran/protocol'
 import { type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
@@ -33,6 +33,7 @@ const batchOf = (valueBytes: number, recordCount: number, producerId = -1): Uint
 
 const openDirectory = (lab: Lab, config: Partial<LogConfig> = {}): LogDirectory =>
   LogDirectory.open({
+    random: new Prng(1),
     disk: writeThrough(lab.disk),
     directory: join(lab.directory, 'logs'),
     clock: lab.clock,

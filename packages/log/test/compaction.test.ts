@@ -122,6 +122,51 @@ test('only the newest record of each key is left below the active segment, at it
   expect(brief(bench)).toBe('2:a=2 5:b=2 6:c=2 7:d=1')
 })
 
+test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart', async () => {
+  const bench = new Bench({ config, compactionKeyBytesMax: 60 })
+  appendAndRoll(
+    bench,
+    [...'abacdcb'].map(key => put(key, '1')),
+  )
+  compact(bench)
+  expect([bench.log.firstDirtyOffset, brief(bench)]).toEqual([
+    3,
+    '1:b=1 2:a=1 3:c=1 4:d=1 5:c=1 6:b=1',
+  ])
+  await bench.restart()
+  compact(bench)
+  expect([bench.log.firstDirtyOffset, brief(bench)]).toEqual([6, '1:b=1 2:a=1 4:d=1 5:c=1 6:b=1'])
+  compact(bench)
+  expect([bench.log.firstDirtyOffset, brief(bench)]).toEqual([7, '2:a=1 4:d=1 5:c=1 6:b=1'])
+  expect(compact(bench)).toBe(false)
+})
+
+test('the time of a tombstone begins with the pass that has noted it, not with one that ends before it', () => {
+  const bench = new Bench({ config, compactionKeyBytesMax: 40 })
+  append(bench, [put('a', '1')])
+  appendAndRoll(bench, [put('b', null), put('c', '1'), put('a', null)])
+  for (let hours = 0; compact(bench, startMs + hours * 3_600_000); hours++);
+  expect(brief(bench)).toBe('1:b=null 2:c=1 3:a=null')
+})
+
+test('a segment from which nothing goes is not written again', () => {
+  const bench = new Bench({ config })
+  const copied = () => bench.events.filter(({ phrase }) => phrase === 'segment compacted')
+  append(bench, [put('a', 'x'.repeat(200))], {
+    producerId: 1,
+    baseSequence: 0,
+    isTransactional: true,
+  })
+  bench.log.roll()
+  bench.log.appendAsLeader(marker({ producerId: 1, committed: true }), 0)
+  appendAndRoll(bench, [put('b', '1')])
+  compact(bench)
+  expect([bench.log.firstDirtyOffset, copied()]).toEqual([3, []])
+  appendAndRoll(bench, [put('b', '2')])
+  compact(bench)
+  expect(copied()).toMatchObject([{ fields: { baseOffset: 1 } }])
+})
+
 test('a batch of which all is kept stays byte for byte', () => {
   const bench = new Bench({ config })
   appendAndRoll(bench, [put('a', '1'), put('b', '1')])

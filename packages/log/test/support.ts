@@ -75,6 +75,7 @@ interface BenchOptions {
   disk?: SimDisk
   warmBytes?: number
   indexBytesMax?: number
+  compactionKeyBytesMax?: number
 }
 
 /** A data directory with one log, whose process can be stopped, killed and started again. */
@@ -86,6 +87,7 @@ export class Bench {
   config: LogConfig
   readonly warmBytes: number | undefined
   readonly indexBytesMax: number | undefined
+  readonly compactionKeyBytesMax: number | undefined
   directory!: LogDirectory
   /** `disk` as the open directory sees it. */
   servingDisk!: ServingDisk
@@ -93,6 +95,7 @@ export class Bench {
   constructor(options: BenchOptions = {}) {
     this.warmBytes = options.warmBytes
     this.indexBytesMax = options.indexBytesMax
+    this.compactionKeyBytesMax = options.compactionKeyBytesMax
     this.disk = options.disk ?? new SimDisk({ random: new Prng(options.seed ?? 1) })
     this.config = { ...defaultLogConfig, ...options.config }
     this.open()
@@ -102,12 +105,14 @@ export class Bench {
     this.clock.forgetWakes()
     this.servingDisk = writeThrough(this.disk)
     this.directory = LogDirectory.open({
+      random: new Prng(1),
       disk: this.servingDisk,
       directory: 'data',
       clock: this.clock,
       configFor: () => this.config,
       ...(this.warmBytes !== undefined && { warmBytes: this.warmBytes }),
       ...(this.indexBytesMax !== undefined && { indexBytesMax: this.indexBytesMax }),
+      compactionKeyBytesMax: this.compactionKeyBytesMax,
       flushed: elapsedMs => this.flushesMs.push(elapsedMs),
       logEvent: (level, phrase, fields) => this.events.push({ level, phrase, fields }),
     })

@@ -52,7 +52,9 @@ class History {
 
   constructor(seed: number) {
     this.#prng = new Prng(seed)
-    this.bench = new Bench({ config, seed })
+    // Two of three histories have room for so few keys that passes end inside segments and batches.
+    const compactionKeyBytesMax = [40, 100, undefined][seed % 3]
+    this.bench = new Bench({ config, seed, compactionKeyBytesMax })
   }
 
   async step(): Promise<void> {

@@ -337,8 +337,12 @@ export class ClusterNode {
       disk: this.#disk,
       directory: config.logDirectory,
       clock: this.#ports.clock,
+      random: this.#ports.random,
       logEvent: this.#ports.logEvent,
       configFor: () => log,
+      compactionKeyBytesMax: new Settings(config.properties).number(
+        'log.cleaner.dedupe.buffer.size',
+      ),
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
       ...(indexBytesMax !== undefined && { indexBytesMax }),

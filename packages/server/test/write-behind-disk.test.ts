@@ -225,6 +225,7 @@ describe('checkpoints on a late disk', () => {
   const records = [{ timestampMs: 1, key: Buffer.from('key'), value: Buffer.from('value') }]
   const open = (disk: ServingDisk) =>
     LogDirectory.open({
+      random: new Prng(1),
       disk,
       directory: root,
       clock: new SimClock(),

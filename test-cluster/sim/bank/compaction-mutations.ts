@@ -50,7 +50,7 @@ export const compactionMutations = {
     edits: [
       filter(
         'if (isPastHorizon) return false',
-        'if (isPastHorizon || record.value === null) return false',
+        'if (isPastHorizon || value === null) return false',
       ),
     ],
   },

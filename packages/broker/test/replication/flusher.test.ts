@@ -17,6 +17,7 @@ function open() {
   })
   const config = { ...defaultLogConfig, flushMessages: 1 }
   const directory = LogDirectory.open({
+    random: new Prng(1),
     disk: writeThrough(disk),
     directory: 'logs',
     clock: new SimClock(),

@@ -56,6 +56,7 @@ class ClusterNode {
     const logEvent: LogEvent = (_level, phrase) => this.phrases.push(phrase)
     const configFor = () => defaultLogConfig
     this.logs = LogDirectory.open({
+      random: new Prng(1),
       disk: this.disk.serving(),
       directory: 'data',
       clock,

@@ -138,6 +138,7 @@ export class TestCluster {
       },
     )
     const logs = LogDirectory.open({
+      random: new Prng(1),
       disk: writeThrough(new SimDisk({ random: new Prng(nodeId) })),
       directory: 'data',
       clock,

@@ -11,7 +11,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { writeThrough } from '@trimaran/common'
+import { Prng, writeThrough } from '@trimaran/common'
 import { defaultLogConfig } from '@trimaran/log/testing'
 import { systemClock, NodeDisk } from '@trimaran/server/testing'
 import { LogDirectory, type LogConfig, type PartitionLog } from '@trimaran/log'
@@ -162,6 +162,7 @@ async function write(
 ) {
   const all = { ...defaultLogConfig, retentionMs: -1, indexIntervalBytes: 512, ...config }
   const directory = LogDirectory.open({
+    random: new Prng(1),
     disk: writeThrough(new NodeDisk(samples)),
     directory: '.',
     clock: systemClock,

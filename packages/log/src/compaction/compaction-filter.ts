@@ -2,37 +2,9 @@ import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import { type BatchHeader, type DecodedRecord, encodeBatch } from '@trimaran/protocol'
 import type { LeaderEpochs } from '../leader-epochs.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
-import { storedRecords } from '../segment/stored-records.ts'
+import { everyStoredRecord, storedRecords } from '../segment/stored-records.ts'
 import type { AbortedTransaction } from '../segment/transaction-index.ts'
-
-/** A pass notes this many keys and leaves the rest to the next. 500,000 × ~100 B = 50 MB while a pass runs. */
-const keyCountMax = 500_000
-/** Bounds the memory of a pass if keys are much longer than usual. */
-const keyBytesMax = 64 * 1024 * 1024
-
-/** The newest offset of each key in the dirty part of the log. It holds whole keys, because hashes could collide. */
-export class NewestByKey {
-  readonly #offsets = new Map<string, Offset>()
-  #keyBytes = 0
-
-  get isFull(): boolean {
-    return this.#offsets.size >= keyCountMax || this.#keyBytes >= keyBytesMax
-  }
-
-  set(key: Uint8Array, offset: Offset): void {
-    const text = textOf(key)
-    if (!this.#offsets.has(text)) this.#keyBytes += key.length
-    this.#offsets.set(text, offset)
-  }
-
-  isSuperseded(key: Uint8Array, offset: Offset): boolean {
-    const newest = this.#offsets.get(textOf(key))
-    return newest !== undefined && newest > offset
-  }
-}
-
-const textOf = (key: Uint8Array): string =>
-  Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
+import type { NewestByKey } from './newest-by-key.ts'
 
 /** The aborted transactions of a log. Those of one producer do not overlap, and are added in their order. */
 export class AbortedData {
@@ -69,13 +41,23 @@ export class AbortedData {
  * A stored batch may unpack to this size. Its leader accepted it within 32 times `max.message.bytes`, but that setting
  * may have been much larger then.
  */
-const unpackedBytesMax = 1024 ** 3
+export const unpackedBytesMax = 1024 ** 3
 
-export const recordsOf = (batch: Uint8Array): readonly DecodedRecord[] =>
+const recordsOf = (batch: Uint8Array): readonly DecodedRecord[] =>
   storedRecords(batch, unpackedBytesMax)
 
-export interface FilterRules {
+/** What a pass has learnt of the dirty records. */
+export interface NotedKeys {
   readonly newest: NewestByKey
+  /** The keys of the records from `fromOffset` up to `endOffset` are noted. Either may lie inside a batch. */
+  readonly fromOffset: Offset
+  readonly endOffset: Offset
+  /** The noted records below this offset have a key and a value, and are the newest of their keys. */
+  readonly liveEndOffset: Offset
+}
+
+export interface FilterRules {
+  readonly noted: NotedKeys
   readonly aborted: AbortedData
   readonly producers: ProducerStates
   readonly epochs: LeaderEpochs
@@ -104,12 +86,19 @@ export function filterBatch(
 ): Uint8Array | null {
   if (header.isControl) return filterMarker(bytes, header, rules)
   if (rules.aborted.has(header)) return emptied(header, rules)
+  if (staysUnopened(bytes, header, rules.noted)) {
+    if (header.isTransactional) rules.withData.add(header.producerId)
+    return bytes
+  }
+  const { newest, endOffset } = rules.noted
   const records = recordsOf(bytes)
   const isPastHorizon = isPast(header, rules)
+  // A tombstone that is not noted has deleted nothing yet, and the horizon is one for the whole batch.
+  const isNoted = header.lastOffset < endOffset
   let needsHorizon = false
-  const kept = records.filter(record => {
-    if (record.key === null || rules.newest.isSuperseded(record.key, record.offset)) return false
-    if (record.value !== null) return true
+  const kept = records.filter(({ key, value, offset }) => {
+    if (key === null || newest.isSuperseded(key, 0, key.length, offset)) return false
+    if (value !== null || !isNoted) return true
     if (isPastHorizon) return false
     needsHorizon ||= !header.hasDeleteHorizon
     return true
@@ -119,6 +108,23 @@ export function filterBatch(
   if (kept.length === records.length && !needsHorizon) return bytes
   const horizonMs = needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null
   return rewritten(header, kept, horizonMs)
+}
+
+/** Returns true if it is known without decoding its records that a batch stays as it is. */
+function staysUnopened(bytes: Uint8Array, header: BatchHeader, noted: NotedKeys): boolean {
+  if (header.recordCount === 0) return false
+  if (header.baseOffset >= noted.endOffset) return true
+  if (header.baseOffset >= noted.fromOffset && header.lastOffset < noted.liveEndOffset) return true
+  // A compressed batch would be unpacked a second time if something goes.
+  if (header.compression !== 'none') return false
+  return everyStoredRecord(
+    bytes,
+    unpackedBytesMax,
+    ({ bytes: records, keyAt, keyLength, valueLength }, offset) =>
+      keyLength >= 0 &&
+      valueLength >= 0 &&
+      !noted.newest.isSuperseded(records, keyAt, keyLength, offset),
+  )
 }
 
 /** A marker goes when all batches of its transaction are gone, and readers have had the time to pass it (KIP-534). */

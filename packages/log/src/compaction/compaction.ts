@@ -1,5 +1,10 @@
 import type { Offset, ProducerId } from '@trimaran/common'
-import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
+import {
+  type BatchHeader,
+  readBatchHeader,
+  type RecordCursor,
+  verifyBatchCrc,
+} from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { guarded, type LogState } from '../log-state.ts'
 import type { KeptSnapshot } from '../producers/snapshots.ts'
@@ -15,16 +20,18 @@ import {
 } from '../segment/reading.ts'
 import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
+import { everyStoredRecord } from '../segment/stored-records.ts'
 import { abortedAt, appendAborted } from '../segment/transaction-index.ts'
 import {
   AbortedData,
   closingBatch,
   filterBatch,
   type FilterRules,
-  NewestByKey,
-  recordsOf,
+  type NotedKeys,
   type SegmentRules,
+  unpackedBytesMax,
 } from './compaction-filter.ts'
+import { NewestByKey } from './newest-by-key.ts'
 
 /** Log bytes that one step reads. At some 100 MB/s of decoding it holds the event loop for ten milliseconds. */
 const stepBytesMax = 1024 * 1024
@@ -58,7 +65,7 @@ export function compactionLimits(
   return { ...terms, stableOffset: Math.min(highWatermark, firstUnstable ?? highWatermark) }
 }
 
-/** The first `count` segments are compacted. Those below `dirtyFrom` have been compacted before. */
+/** The first `count` segments are compacted. The records below `dirtyFrom` have been compacted before. */
 interface CompactionPlan {
   readonly count: number
   readonly dirtyFrom: Offset
@@ -112,6 +119,8 @@ function* isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): R
 /**
  * One pass over a log. It notes the newest offset of each key in the dirty part, then copies the segments without
  * superseded records, in groups that make one segment each. Offsets stay. Short steps keep the event loop free.
+ *
+ * A full table of keys ends the pass at that record, and the next pass goes on from there.
  */
 export class Compaction implements CompactionPass {
   readonly #state: LogState
@@ -166,10 +175,10 @@ export class Compaction implements CompactionPass {
       for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at))
       yield
     }
-    const newest = new NewestByKey()
-    const noted = yield* this.#noteKeys(sources, dirtyFrom, { newest, aborted })
+    const ends = sources.map((_, number) => segments.endOffset(number, Infinity))
+    const noted = yield* this.#noteKeys({ sources, ends }, dirtyFrom, aborted)
     const rules: FilterRules = {
-      newest,
+      noted,
       aborted,
       producers,
       epochs,
@@ -178,17 +187,24 @@ export class Compaction implements CompactionPass {
       deleteRetentionMs: config.deleteRetentionMs,
       withData: new Set(),
     }
-    const ends = sources.map((_, number) => segments.endOffset(number, Infinity))
-    let copied = 0
-    const groups = groupsOf(sources.slice(0, noted), { ends, segmentBytes: config.segmentBytes })
-    for (const group of groups) {
-      copied += group.length
-      const endOffset = ends[copied - 1] as Offset
+    const reached = { sources: sources.filter(each => each.baseOffset < noted.endOffset), ends }
+    for (let done = 0; done < reached.sources.length; yield) {
+      const group = groupFrom(done, reached, config.segmentBytes)
+      const first = group[0] as Segment
+      // Small neighbours are not worth a copy of a larger segment, until they have grown to its size.
+      const mayStay = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
+      if (mayStay && (yield* this.#staysWhole(first, ends[done] as Offset, rules))) {
+        // Recovery takes a segment below the checkpoint of compaction for a durable one.
+        if ((ends[done] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
+        done++
+        continue
+      }
+      done += group.length
+      const endOffset = ends[done - 1] as Offset
       const atEnd = yield* segments.keptAt(endOffset)
       this.#replace(group, yield* this.#copy(group, endOffset, rules), atEnd)
-      yield
     }
-    state.firstDirtyOffset = ends[noted - 1] as Offset
+    state.firstDirtyOffset = noted.endOffset
     state.context.logEvent('debug', 'log compacted', {
       directory: segments.directory,
       endOffset: state.firstDirtyOffset,
@@ -217,28 +233,85 @@ export class Compaction implements CompactionPass {
     })
   }
 
-  /** Notes the keys and returns how many segments that covers. A full map ends the pass at the end of a segment. */
+  /** Notes the keys from `fromOffset` on, until the sources end or the table is full. */
   *#noteKeys(
-    sources: readonly Segment[],
-    dirtyFrom: Offset,
-    into: { readonly newest: NewestByKey; readonly aborted: AbortedData },
-  ): Steps<number> {
-    const { segments } = this.#state
+    { sources, ends }: Sources,
+    fromOffset: Offset,
+    aborted: AbortedData,
+  ): Steps<NotedKeys> {
+    const { compactionKeyBytesMax, random } = this.#state.context
+    const newest = new NewestByKey(compactionKeyBytesMax, random.bytes(16))
+    let endOffset = ends.at(-1) as Offset
+    let firstDeletion = Infinity
+    const note = (
+      { bytes, keyAt, keyLength, valueLength }: RecordCursor,
+      offset: Offset,
+    ): boolean => {
+      if (offset < fromOffset) return true
+      if (keyLength < 0 || valueLength < 0) firstDeletion = Math.min(firstDeletion, offset)
+      if (keyLength < 0 || newest.set(bytes, keyAt, keyLength, offset)) return true
+      // Each pass gets further, even in a batch that gives all its records one offset.
+      endOffset = Math.max(offset, fromOffset + 1)
+      return false
+    }
+    const fits = ({ bytes, header }: WholeBatch): boolean =>
+      header.lastOffset < fromOffset ||
+      header.isControl ||
+      aborted.has(header) ||
+      everyStoredRecord(bytes, unpackedBytesMax, note)
+    let hasRoom = true
     for (const [number, segment] of sources.entries()) {
-      if (segments.endOffset(number, Infinity) <= dirtyFrom) continue
-      if (number > 0 && into.newest.isFull) return number
-      for (let position = 0; position < segment.sizeBytes; yield) {
+      if ((ends[number] as Offset) <= fromOffset) continue
+      for (let position = 0; hasRoom && position < segment.sizeBytes; yield) {
         const step = yield* readStep(segment, position)
-        for (const { bytes, header } of step.batches) {
-          if (header.isControl || into.aborted.has(header)) continue
-          for (const record of recordsOf(bytes)) {
-            if (record.key !== null) into.newest.set(record.key, record.offset)
-          }
-        }
+        hasRoom = step.batches.every(fits)
         position = step.endPosition
       }
     }
-    return sources.length
+    const liveEndOffset = Math.min(endOffset, firstDeletion, newest.firstSuperseded)
+    return { newest, fromOffset, endOffset, liveEndOffset }
+  }
+
+  /** Returns true if a copy of the segment would be the same. Only then `rulesOfPass` learns of its transactions. */
+  *#staysWhole(segment: Segment, endOffset: Offset, rulesOfPass: FilterRules): Steps<boolean> {
+    const withData = new Set(rulesOfPass.withData)
+    const rules = { ...rulesOfPass, withData, openAtStart: new Set<ProducerId>() }
+    let knowsOpen = false
+    let nextOffset = segment.baseOffset
+    for (let position = 0; position < segment.sizeBytes; yield) {
+      const step = yield* readStep(segment, position)
+      knowsOpen ||= yield* this.#learnOpen(segment.baseOffset, step.batches, rules)
+      for (const { bytes, header } of step.batches) {
+        const losesEntry =
+          header.isControl && !withData.has(header.producerId) && rules.aborted.of(header) !== null
+        const kept = filterBatch(bytes, header, rules)
+        nextOffset = header.lastOffset + 1
+        const isClosing =
+          header.recordCount === 0 && header.producerId < 0 && nextOffset === endOffset
+        const isSame = kept === bytes || (kept !== null && Buffer.compare(kept, bytes) === 0)
+        if (losesEntry || !(isSame || isClosing)) return false
+      }
+      position = step.endPosition
+    }
+    if (nextOffset < endOffset) return false
+    rulesOfPass.withData.clear()
+    for (const producerId of withData) rulesOfPass.withData.add(producerId)
+    return true
+  }
+
+  /**
+   * Fills `openAtStart` and returns true, if the batches have a marker. So the snapshot is never read in a log without
+   * transactions.
+   */
+  *#learnOpen(
+    baseOffset: Offset,
+    batches: readonly WholeBatch[],
+    rules: SegmentRules,
+  ): Reading<boolean> {
+    if (!batches.some(({ header }) => header.isControl)) return false
+    const atStart = yield* this.#state.segments.producersAt(baseOffset)
+    for (const { producerId } of atStart.openTransactions()) rules.openAtStart.add(producerId)
+    return true
   }
 
   /** Copies a group of segments into one, with its indexes. `endOffset` is where the next segment begins. */
@@ -264,13 +337,7 @@ export class Compaction implements CompactionPass {
       for (const segment of group) {
         for (let position = 0; position < segment.sizeBytes; yield) {
           const step = yield* readStep(segment, position)
-          // The snapshot is read when the first marker needs it, so never in a log without transactions.
-          if (!knowsOpen && step.batches.some(({ header }) => header.isControl)) {
-            const atStart = yield* segments.producersAt(cleaned.baseOffset)
-            for (const { producerId } of atStart.openTransactions())
-              rules.openAtStart.add(producerId)
-            knowsOpen = true
-          }
+          knowsOpen ||= yield* this.#learnOpen(cleaned.baseOffset, step.batches, rules)
           append(this.#filter(step.batches, rules, aborted))
           last = step.batches.at(-1)?.header ?? last
           position = step.endPosition
@@ -342,26 +409,22 @@ function* readStep(
   return { batches, endPosition }
 }
 
-function groupsOf(
-  sources: readonly Segment[],
-  limits: { readonly ends: readonly Offset[]; readonly segmentBytes: number },
-): Segment[][] {
-  const groups: Segment[][] = []
+/** Sealed segments, and the offset at which each one ends. */
+interface Sources {
+  readonly sources: readonly Segment[]
+  readonly ends: readonly Offset[]
+}
+
+/** Returns the segment of number `first`, and those after it that fit into one segment with it. */
+function groupFrom(first: number, { sources, ends }: Sources, segmentBytes: number): Segment[] {
+  const { baseOffset } = sources[first] as Segment
   let sizeBytes = 0
-  let firstBase = 0
-  for (const [number, segment] of sources.entries()) {
+  let end = first
+  for (; end < sources.length; end++) {
+    sizeBytes += (sources[end] as Segment).sizeBytes
     const fits =
-      number > 0 &&
-      sizeBytes + segment.sizeBytes <= limits.segmentBytes &&
-      (limits.ends[number] as Offset) - firstBase <= relativeOffsetMax
-    if (fits) {
-      groups.at(-1)?.push(segment)
-    } else {
-      groups.push([segment])
-      sizeBytes = 0
-      firstBase = segment.baseOffset
-    }
-    sizeBytes += segment.sizeBytes
+      sizeBytes <= segmentBytes && (ends[end] as Offset) - baseOffset <= relativeOffsetMax
+    if (!fits && end > first) break
   }
-  return groups
+  return sources.slice(first, end)
 }

@@ -4,6 +4,7 @@ import {
   type ServingDisk,
   type LogEvent,
   type Offset,
+  type Random,
   Slots,
   type TopicId,
 } from '@trimaran/common'
@@ -30,6 +31,8 @@ const warmBytes = 64 * 1024 * 1024
 const indexBytesMax = 64 * 1024 * 1024
 /** Recently appended batches in memory: 64 logs with tails of 1 MiB, or fewer if some are read from further back. */
 const tailBytesMax = 64 * 1024 * 1024
+/** The default of `log.cleaner.dedupe.buffer.size`: 5.3 million keys of 25 B. */
+const compactionKeyBytesMax = 128 * 1024 * 1024
 /** Syncs of names get a quarter of a node's file system threads, because each may wait a second for the device. */
 const nameSyncsAtOnce = 4
 
@@ -37,6 +40,10 @@ export interface LogDirectoryOptions {
   readonly disk: ServingDisk
   readonly directory: string
   readonly clock: Clock
+  /** Each pass of compaction draws the secret of its hash from it. */
+  readonly random: Random
+  /** The bound of the table in which a pass of compaction notes keys. */
+  readonly compactionKeyBytesMax?: number
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   readonly openFileCountMax?: number
@@ -88,6 +95,8 @@ export class LogContext {
   readonly disk: ServingDisk
   readonly clock: Clock
   readonly logEvent: LogEvent
+  readonly random: Random
+  readonly compactionKeyBytesMax: number
   readonly events: DirectoryEvents
   /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
   readonly warmBytes: number
@@ -116,6 +125,8 @@ export class LogContext {
     this.disk = options.disk
     this.clock = options.clock
     this.logEvent = options.logEvent
+    this.random = options.random
+    this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? compactionKeyBytesMax
     this.events = events
     this.warmBytes = options.warmBytes ?? warmBytes
     const bytesMax = options.indexBytesMax ?? indexBytesMax

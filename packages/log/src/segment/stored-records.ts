@@ -1,10 +1,13 @@
-import { ClusterError } from '@trimaran/common'
+import { ClusterError, type Offset } from '@trimaran/common'
 import {
+  type BatchHeader,
   decodeBatch,
   type DecodedRecord,
   DECOMPRESSED_BYTES_MAX,
   ProtocolError,
   readBatchHeader,
+  type RecordCursor,
+  recordCursor,
 } from '@trimaran/protocol'
 
 /**
@@ -16,15 +19,51 @@ export function storedRecords(
   batch: Uint8Array,
   maxDecompressedBytes = DECOMPRESSED_BYTES_MAX,
 ): readonly DecodedRecord[] {
-  const { baseOffset, lastOffset, compression } = readBatchHeader(batch, 0)
-  const where = `the ${compression} batch of offsets ${baseOffset} to ${lastOffset}`
-  try {
+  const header = readBatchHeader(batch, 0)
+  return unpacking(header, () => {
     const { records } = decodeBatch(batch, 0, { maxDecompressedBytes })
-    const stray = records.find(({ offset }) => offset < baseOffset || offset > lastOffset)
-    if (stray === undefined) return records
-    throw new ClusterError('CORRUPT', `${where} holds a record of offset ${stray.offset}`)
+    for (const { offset } of records) checkOffset(header, offset)
+    return records
+  })
+}
+
+/**
+ * Works like `storedRecords().every`, and makes no object for a record.
+ * @throws ClusterError CORRUPT as `storedRecords` does
+ */
+export function everyStoredRecord(
+  batch: Uint8Array,
+  maxDecompressedBytes: number,
+  holds: (record: RecordCursor, offset: Offset) => boolean,
+): boolean {
+  const header = readBatchHeader(batch, 0)
+  return unpacking(header, () => {
+    const cursor = recordCursor(batch, 0, header, maxDecompressedBytes)
+    for (let left = header.recordCount; left > 0; left--) {
+      cursor.next()
+      const offset = header.baseOffset + cursor.offsetDelta
+      checkOffset(header, offset)
+      if (!holds(cursor, offset)) return false
+    }
+    if (cursor.remaining === 0) return true
+    throw new ProtocolError(`${cursor.remaining} bytes follow the last record of a batch`)
+  })
+}
+
+const nameOf = ({ compression, baseOffset, lastOffset }: BatchHeader): string =>
+  `the ${compression} batch of offsets ${baseOffset} to ${lastOffset}`
+
+function checkOffset(header: BatchHeader, offset: Offset): void {
+  if (offset < header.baseOffset || offset > header.lastOffset)
+    throw new ClusterError('CORRUPT', `${nameOf(header)} holds a record of offset ${offset}`)
+}
+
+function unpacking<T>(header: BatchHeader, unpack: () => T): T {
+  try {
+    return unpack()
   } catch (cause) {
     if (!(cause instanceof ProtocolError)) throw cause
-    throw new ClusterError('CORRUPT', `${where} cannot be unpacked: ${cause.message}`, { cause })
+    const message = `${nameOf(header)} cannot be unpacked: ${cause.message}`
+    throw new ClusterError('CORRUPT', message, { cause })
   }
 }

@@ -60,7 +60,6 @@ const tuning: readonly string[] = [
   'group.coordinator.threads',
   'initial.broker.registration.timeout.ms',
   'kafka.metrics.',
-  'log.cleaner.dedupe.buffer.size',
   'log.cleaner.io.buffer.load.factor',
   'log.cleaner.io.buffer.size',
   'log.cleaner.threads',

@@ -1,0 +1,122 @@
+import type { Offset } from '@trimaran/common'
+import { SipHash } from './sip-hash.ts'
+
+/** A slot has the four words of a digest, then the offset's distance from the base, plus one. Zero there means free. */
+const slotWords = 5
+const slotBytes = 4 * slotWords
+const distanceMax = 2 ** 31 - 2
+/** At this load a search for a missing key looks at 13 slots. A key thus takes 20 B / 0.8 = 25 B. */
+const loadMax = 0.8
+/** The table is made of shards that grow one by one, so that no growth holds the event loop or doubles the memory. */
+const shardBytesMax = 512 * 1024
+/** What a shard has outgrown waits for the garbage collector: a third of its size at most. */
+const growthFactor = 4
+const firstSlotCountMin = 16
+
+interface Shard {
+  slots: Int32Array
+  keyCount: number
+}
+
+/**
+ * The newest offset of each key in the dirty part of a log, in hash tables with linear probing that grow up to a bound.
+ *
+ * A key is known by a digest of 128 bits under a secret of this table, so a producer cannot choose keys that collide.
+ * By chance, one of 10^9 records meets one of 10^7 other keys in fewer than one of 10^22 passes.
+ */
+export class NewestByKey {
+  /** The lowest offset that was noted and then superseded. */
+  firstSuperseded: Offset = Infinity
+  readonly #hash: SipHash
+  readonly #shards: readonly Shard[]
+  readonly #slotCountMax: number
+  #baseOffset: Offset | null = null
+
+  /** `secret` has 16 random bytes. The table takes one key, however low `bytesMax` is. */
+  constructor(bytesMax: number, secret: Uint8Array) {
+    this.#hash = new SipHash(secret)
+    const shardCount = Math.max(1, Math.ceil(bytesMax / shardBytesMax))
+    this.#slotCountMax = Math.max(2, Math.floor(bytesMax / shardCount / slotBytes))
+    const none = new Int32Array(0)
+    this.#shards = Array.from({ length: shardCount }, () => ({ slots: none, keyCount: 0 }))
+  }
+
+  get sizeBytes(): number {
+    return this.#shards.reduce((sum, { slots }) => sum + slots.byteLength, 0)
+  }
+
+  /** Notes the key of `length` bytes at `from`. Returns false if the table has no room for it. */
+  set(bytes: Uint8Array, from: number, length: number, offset: Offset): boolean {
+    const baseOffset = (this.#baseOffset ??= offset)
+    if (offset - baseOffset > distanceMax) return false
+    // Only a compressed batch that nobody has checked can have its offsets out of order.
+    if (offset < baseOffset) return true
+    const shard = this.#shardOf(bytes, from, length)
+    const hasRoom = hasRoomIn(shard) || this.#grow(shard)
+    const { digest } = this.#hash
+    const { slots } = shard
+    const at = find(slots, digest, 0)
+    const former = slots[at + 4] as number
+    const noted = offset - baseOffset + 1
+    if (former === 0) {
+      if (!hasRoom) return false
+      for (let word = 0; word < 4; word++) slots[at + word] = digest[word] as number
+      shard.keyCount++
+    } else {
+      const older = baseOffset + Math.min(former, noted) - 1
+      this.firstSuperseded = Math.min(this.firstSuperseded, older)
+    }
+    slots[at + 4] = Math.max(former, noted)
+    return true
+  }
+
+  isSuperseded(bytes: Uint8Array, from: number, length: number, offset: Offset): boolean {
+    const { slots, keyCount } = this.#shardOf(bytes, from, length)
+    if (keyCount === 0) return false
+    const noted = slots[find(slots, this.#hash.digest, 0) + 4] as number
+    return noted !== 0 && (this.#baseOffset as Offset) + noted - 1 > offset
+  }
+
+  /** Leaves the key's digest in the hash. */
+  #shardOf(bytes: Uint8Array, from: number, length: number): Shard {
+    this.#hash.hash(bytes, from, length)
+    return this.#shards[((this.#hash.digest[1] as number) >>> 1) % this.#shards.length] as Shard
+  }
+
+  /** Returns false if the shard has its full size. The sizes are counted down from that one, so the last step is whole. */
+  #grow(shard: Shard): boolean {
+    const old = shard.slots
+    if (old.length === this.#slotCountMax * slotWords) return false
+    const least = Math.max(firstSlotCountMin, (2 * old.length) / slotWords)
+    let slotCount = this.#slotCountMax
+    while (slotCount / growthFactor >= least) slotCount = Math.floor(slotCount / growthFactor)
+    const slots = new Int32Array(slotCount * slotWords)
+    for (let from = 0; from < old.length; from += slotWords) {
+      if (old[from + 4] === 0) continue
+      const to = find(slots, old, from)
+      for (let word = 0; word < slotWords; word++) slots[to + word] = old[from + word] as number
+    }
+    shard.slots = slots
+    return true
+  }
+}
+
+const hasRoomIn = ({ slots, keyCount }: Shard): boolean =>
+  (keyCount + 1) * slotWords <= slots.length * loadMax
+
+/** Returns the slot that has the digest at `from` in `words`, or else the free one where it belongs. */
+function find(slots: Int32Array, words: Int32Array, from: number): number {
+  const first = words[from] as number
+  let at = ((first >>> 1) % (slots.length / slotWords)) * slotWords
+  while (slots[at + 4] !== 0) {
+    const isSame =
+      slots[at] === first &&
+      slots[at + 1] === words[from + 1] &&
+      slots[at + 2] === words[from + 2] &&
+      slots[at + 3] === words[from + 3]
+    if (isSame) break
+    at += slotWords
+    if (at === slots.length) at = 0
+  }
+  return at
+}

@@ -1,0 +1,83 @@
+/** SipHash-1-3 with 128 bits of output. Without the secret, nobody can choose inputs that collide. */
+export class SipHash {
+  /** The digest of the last input, as four little-endian words. */
+  readonly digest = new Int32Array(4)
+  readonly #secret: Int32Array
+
+  /** `secret` has 16 bytes. */
+  constructor(secret: Uint8Array) {
+    this.#secret = Int32Array.from([0, 4, 8, 12], at => wordAt(secret, at, 16))
+  }
+
+  /** The four 64-bit words of the state are kept as halves, because a BigInt would be allocated at each step. */
+  hash(bytes: Uint8Array, from: number, length: number): void {
+    const secret = this.#secret
+    let low0 = (secret[0] as number) ^ 0x70736575
+    let high0 = (secret[1] as number) ^ 0x736f6d65
+    let low1 = (secret[2] as number) ^ 0x6e646f6d ^ 0xee
+    let high1 = (secret[3] as number) ^ 0x646f7261
+    let low2 = (secret[0] as number) ^ 0x6e657261
+    let high2 = (secret[1] as number) ^ 0x6c796765
+    let low3 = (secret[2] as number) ^ 0x79746573
+    let high3 = (secret[3] as number) ^ 0x74656462
+    const end = from + length
+    const blockCount = (length >>> 3) + 1
+    // Each block takes one round, and each half of the digest three more.
+    for (let round = 0; round < blockCount + 6; round++) {
+      const low = wordAt(bytes, from + 8 * round, end)
+      let high = wordAt(bytes, from + 8 * round + 4, end)
+      if (round === blockCount - 1) high |= length << 24
+      else if (round === blockCount) low2 ^= 0xee
+      else if (round === blockCount + 3) low1 ^= 0xdd
+      low3 ^= low
+      high3 ^= high
+
+      high0 = (high0 + high1 + carry(low0, low1)) | 0
+      low0 = (low0 + low1) | 0
+      let turned = shifted(low1, high1, 13)
+      high1 = shifted(high1, low1, 13) ^ high0
+      low1 = turned ^ low0
+      high2 = (high2 + high3 + carry(low2, low3)) | 0
+      low2 = (low2 + low3) | 0
+      turned = shifted(low3, high3, 16)
+      high3 = shifted(high3, low3, 16) ^ high2
+      low3 = turned ^ low2
+
+      // The halves of words 0 and 2 change places, which rotates them by 32 bits.
+      turned = (low0 + high3 + carry(high0, low3)) | 0
+      low0 = (high0 + low3) | 0
+      high0 = turned
+      turned = shifted(low3, high3, 21)
+      high3 = shifted(high3, low3, 21) ^ high0
+      low3 = turned ^ low0
+      turned = (high2 + high1 + carry(low2, low1)) | 0
+      high2 = (low2 + low1) | 0
+      low2 = turned
+      turned = shifted(low1, high1, 17)
+      high1 = shifted(high1, low1, 17) ^ low2
+      low1 = turned ^ high2
+
+      low0 ^= low
+      high0 ^= high
+      if (round === blockCount + 2 || round === blockCount + 5) {
+        const at = round === blockCount + 2 ? 0 : 2
+        this.digest[at] = low0 ^ low1 ^ low2 ^ low3
+        this.digest[at + 1] = high0 ^ high1 ^ high2 ^ high3
+      }
+    }
+  }
+}
+
+const carry = (a: number, b: number): number => ((a & b) | ((a | b) & ~(a + b))) >>> 31
+
+/** Returns one half of a 64-bit word that is rotated to the left. */
+const shifted = (half: number, other: number, bits: number): number =>
+  (half << bits) | (other >>> (32 - bits))
+
+/** Reads a little-endian word. Bytes from `end` on count as zeros. */
+function wordAt(bytes: Uint8Array, at: number, end: number): number {
+  let word = 0
+  for (let next = Math.min(at + 4, end) - 1; next >= at; next--)
+    word = (word << 8) | (bytes[next] as number)
+  return word
+}

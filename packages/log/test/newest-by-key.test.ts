@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest'
+import { NewestByKey } from '../src/compaction/newest-by-key.ts'
+import { SipHash } from '../src/compaction/sip-hash.ts'
+
+const secret = Uint8Array.from({ length: 16 }, (_, at) => at)
+
+// The digests are those of `openssl mac -macopt hexkey:0001…0f -macopt c-rounds:1 -macopt d-rounds:3 SIPHASH`.
+test.each([
+  [0, 'e77ebcb22788a5befd62db6add303001'],
+  [7, 'dfc70bd4762b173ecce9e9cacf5d4899'],
+  [8, '73a0265a47fcbd46c8ab9f0f5a33952d'],
+  [21, 'e20eb1a9d195cde6b1627e70f94d1340'],
+])('the hash of %i bytes is SipHash-1-3', (length, digest) => {
+  const hash = new SipHash(secret)
+  hash.hash(Buffer.from('..abcdefghijklmnopqrstu..'), 2, length)
+  expect(Buffer.from(hash.digest.buffer).toString('hex')).toBe(digest)
+})
+
+test('the table grows with its keys up to its bound, at 25 bytes a key, and forgets none', () => {
+  const bytesMax = 2 * 1024 * 1024
+  const table = new NewestByKey(bytesMax, secret)
+  const key = Buffer.alloc(4)
+  const keyOf = (number: number) => (key.writeInt32LE(number), [key, 0, 4] as const)
+  const base = 2 ** 40
+  let count = 0
+  for (; count < 1000; count++) table.set(...keyOf(count), base + count)
+  expect(table.sizeBytes).toBeLessThan(bytesMax / 10)
+  while (table.set(...keyOf(count), base + count)) count++
+  expect(table.sizeBytes).toBeLessThanOrEqual(bytesMax)
+  expect(bytesMax / count).toBeLessThan(26)
+  let wrong = 0
+  for (let number = 0; number < 2 * count; number++) {
+    if (table.isSuperseded(...keyOf(number), base + number)) wrong++
+    if (table.isSuperseded(...keyOf(number), base + number - 1) !== number < count) wrong++
+  }
+  expect(wrong).toBe(0)
+  expect(table.set(...keyOf(5), base + count)).toBe(true)
+  expect(table.firstSuperseded).toBe(base + 5)
+})
+
+test('an offset that is too far from the first one for a slot finds no room', () => {
+  const table = new NewestByKey(1000, secret)
+  const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(secret, 0, 1, offset))
+  expect(fits).toEqual([true, true, false])
+})
