@@ -88,6 +88,7 @@ export class ClusterNode {
       logEvent,
       metrics: this.metrics,
       root: config.logDirectory,
+      openFileCountMax: options.openFileCountMax,
       failed: this.#diskFailed,
     })
     this.#disk = guarded

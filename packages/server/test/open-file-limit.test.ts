@@ -8,6 +8,7 @@ const directory = scratchDirectory()
 
 test.each([
   [null, 512],
+  [256, 128],
   [1024, 512],
   [20_000, 2500],
   [1_048_576, 4096],

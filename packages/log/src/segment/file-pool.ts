@@ -8,8 +8,9 @@ import { type FileCreation, PendingFile } from './pending-files.ts'
 export class FilePool {
   readonly #disk: ServingDisk
   readonly #openCountMax: number
-  /** The least recently used file comes first: a Map keeps insertion order, and each use inserts the file anew. */
   readonly #open = new Map<PooledFile, ServingFile>()
+  /** The open files without calls under way. The least recently used one comes first: each use inserts it anew. */
+  readonly #idle = new Set<PooledFile>()
   #newest: PooledFile | null = null
 
   constructor(disk: ServingDisk, openCountMax: number) {
@@ -22,8 +23,7 @@ export class FilePool {
     let handle = this.#open.get(file)
     if (handle !== undefined) {
       if (this.#newest !== file) {
-        this.#open.delete(file)
-        this.#open.set(file, handle)
+        if (this.#idle.delete(file)) this.#idle.add(file)
         this.#newest = file
       }
       return handle
@@ -36,25 +36,32 @@ export class FilePool {
   adopt(file: PooledFile, handle: ServingFile): void {
     this.#open.set(file, handle)
     this.#newest = file
-    if (this.#open.size > this.#openCountMax) this.#closeOldest()
+    if (file.callsUnderWay === 0) this.#idle.add(file)
+    for (const oldest of this.#idle) {
+      if (this.#open.size <= this.#openCountMax || oldest === file) break
+      this.close(oldest)
+    }
   }
 
   close(file: PooledFile): void {
     const handle = this.#open.get(file)
     if (handle === undefined) return
     this.#open.delete(file)
+    this.#idle.delete(file)
     if (this.#newest === file) this.#newest = null
     handle.close()
   }
 
-  #closeOldest(): void {
-    for (const [file, handle] of this.#open) {
-      // A file stays open while the disk works on it.
-      if (file.callsUnderWay > 0 || file === this.#newest) continue
-      this.#open.delete(file)
-      handle.close()
-      return
-    }
+  /** A file stays open while the disk works on it. */
+  callBegan(file: PooledFile): void {
+    file.callsUnderWay++
+    this.#idle.delete(file)
+  }
+
+  callEnded(file: PooledFile): void {
+    if (--file.callsUnderWay > 0) return
+    if (file.isClosed || this.#open.size > this.#openCountMax) this.close(file)
+    else this.#idle.add(file)
   }
 }
 
@@ -165,12 +172,11 @@ export class PooledFile {
 
   async #underWay<T>(call: (handle: ServingFile) => Promise<T>): Promise<T> {
     const handle = this.#handle
-    this.callsUnderWay++
+    this.#pool.callBegan(this)
     try {
       return await call(handle)
     } finally {
-      this.callsUnderWay--
-      if (this.callsUnderWay === 0 && this.#isClosed) this.#pool.close(this)
+      this.#pool.callEnded(this)
     }
   }
 

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname } from 'node:path'
 import type { Random } from '@trimaran/common'
-import { entriesAt, isBelow } from '../write-behind/pending-names.ts'
+import { isBelow, PathMap } from '../write-behind/path-map.ts'
 
 /** How much of a file is durable. It stays the same object when the file is renamed. */
 export class FileState {
@@ -55,7 +55,7 @@ const zeroTailBytesMax = 4096
  * Paths are absolute. There is one small object for each file that was opened.
  */
 export class UnsyncedWrites {
-  readonly #files = new Map<string, FileState>()
+  readonly #files = new PathMap<FileState>()
   #names: NameChange[] = []
 
   opened(path: string, isNew: boolean, sizeBytes: number): FileState {
@@ -75,10 +75,8 @@ export class UnsyncedWrites {
    * A rename over an existing file is not undone: after a power cut either content is valid, but the name must exist.
    */
   renamed(from: string, to: string, replaces: boolean): void {
-    for (const [path, state] of entriesAt(this.#files, from)) {
-      this.#files.delete(path)
+    for (const [path, state] of this.#files.take(from))
       this.#files.set(to + path.slice(from.length), state)
-    }
     this.#names = this.#names.map(change =>
       isBelow(change.path, from)
         ? { ...change, path: to + change.path.slice(from.length) }
@@ -88,7 +86,7 @@ export class UnsyncedWrites {
   }
 
   removed(path: string): void {
-    for (const [known] of entriesAt(this.#files, path)) this.#files.delete(known)
+    this.#files.take(path)
     this.#names = this.#names.filter(change => change.path !== path && !isBelow(change.path, path))
   }
 
@@ -105,7 +103,7 @@ export class UnsyncedWrites {
   cutPower(random: Random): Lost {
     let bytes = 0
     let files = 0
-    for (const [path, { durableBytes }] of this.#files) {
+    for (const [path, { durableBytes }] of this.#files.entries()) {
       const lost = cutFile(path, durableBytes, random)
       bytes += lost
       files += lost > 0 ? 1 : 0

@@ -11,6 +11,7 @@ export function stackDisk(
   options: {
     readonly root: string
     readonly failed: (error: unknown) => void
+    readonly openFileCountMax: number | undefined
     readonly clock: Clock
     readonly logEvent: LogEvent
     readonly metrics: MetricsRegistry

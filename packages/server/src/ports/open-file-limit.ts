@@ -12,7 +12,8 @@ const openSegmentFilesMax = 4096
  */
 export function openSegmentFiles(limit: number | null): number {
   if (limit === null) return openSegmentFilesMin
-  return Math.max(openSegmentFilesMin, Math.min(Math.floor(limit / 8), openSegmentFilesMax))
+  const least = Math.min(openSegmentFilesMin, Math.floor(limit / 2))
+  return Math.max(least, Math.min(Math.floor(limit / 8), openSegmentFilesMax))
 }
 
 /**

@@ -5,6 +5,8 @@
  */
 export class KeyedQueue {
   readonly #last = new Map<string, Promise<void>>()
+  /** Unfinished work from the last `waitForAll` on, which stands for everything before it. */
+  readonly #recent = new Set<Promise<void>>()
   readonly #failed: (error: unknown) => void
   /** A failure wakes these callers of `settled`. A race against a promise of it would leak with each call. */
   readonly #waiters = new Set<() => void>()
@@ -29,7 +31,9 @@ export class KeyedQueue {
 
   /** Makes later work under a key wait for all earlier work under every key. */
   waitForAll(key: string): void {
-    if (this.#last.size > 0) void this.#add([key], [...this.#last.values()], async () => {})
+    const before = [...this.#recent]
+    this.#recent.clear()
+    if (before.length > 0) void this.#add([key], before, async () => {})
   }
 
   /** Resolves when all work is done, or when the earlier work of one key is done. Also resolves after a failure. */
@@ -53,11 +57,13 @@ export class KeyedQueue {
     work: () => Promise<void>,
   ): Promise<void> {
     const begun = before.length === 0 ? this.#begin(work) : this.#after(before, work)
-    const done: Promise<void> = begun.then(() => {
-      for (const key of keys) if (this.#last.get(key) === done) this.#last.delete(key)
+    const ended: Promise<void> = begun.then(() => {
+      this.#recent.delete(ended)
+      for (const key of keys) if (this.#last.get(key) === ended) this.#last.delete(key)
     })
-    for (const key of keys) this.#last.set(key, done)
-    return done
+    for (const key of keys) this.#last.set(key, ended)
+    this.#recent.add(ended)
+    return ended
   }
 
   async #after(before: readonly Promise<void>[], work: () => Promise<void>): Promise<void> {

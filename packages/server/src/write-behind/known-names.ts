@@ -1,4 +1,4 @@
-import { isBelow, parentOf } from './pending-names.ts'
+import { isBelow, parentOf, PathMap } from './path-map.ts'
 
 const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
@@ -7,7 +7,7 @@ const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
  * only after a change of that directory that is under way, which may take the device seconds.
  */
 export class KnownNames {
-  readonly #inDirectory = new Map<string, Set<string>>()
+  readonly #inDirectory = new PathMap<Set<string>>()
   readonly #root: string
   readonly #ask: (directory: string) => readonly string[]
 
@@ -38,18 +38,17 @@ export class KnownNames {
 
   removed(path: string): void {
     this.#in(parentOf(path)).delete(nameOf(path))
-    for (const directory of this.#knownFrom(path)) this.#inDirectory.delete(directory)
+    this.#inDirectory.take(path)
   }
 
   moved(from: string, to: string): void {
     // Everything below keeps its names and moves along.
-    const below = this.#knownFrom(from).map(
-      directory => [to + directory.slice(from.length), this.#in(directory)] as const,
-    )
+    const below = this.#inDirectory.take(from)
     this.removed(from)
     this.removed(to)
     this.made(to)
-    for (const [directory, names] of below) this.#inDirectory.set(directory, names)
+    for (const [directory, names] of below)
+      this.#inDirectory.set(to + directory.slice(from.length), names)
   }
 
   #in(directory: string): Set<string> {
@@ -60,11 +59,5 @@ export class KnownNames {
     const names = new Set(this.#ask(directory))
     this.#inDirectory.set(directory, names)
     return names
-  }
-
-  /** Returns the directories at and below a path, as far as their names are known. */
-  #knownFrom(path: string): string[] {
-    if (!this.#inDirectory.has(path)) return []
-    return [path, ...[...this.#inDirectory.keys()].filter(each => isBelow(each, path))]
   }
 }

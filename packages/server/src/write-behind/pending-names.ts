@@ -1,52 +1,42 @@
-/** Returns the directory that a path lies in; empty for a name alone. */
-export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')))
-
-export const isBelow = (path: string, directory: string): boolean =>
-  path.startsWith(`${directory}/`)
-
-/**
- * Returns the entry of a file, or those below a directory. Retention and compaction rename thousands of files, so a file
- * that is known is found without a walk over the others.
- */
-export function entriesAt<T>(byFile: ReadonlyMap<string, T>, path: string): [string, T][] {
-  const own = byFile.get(path)
-  if (own !== undefined) return [[path, own]]
-  const below: [string, T][] = []
-  const prefix = `${path}/`
-  byFile.forEach((value, file) => {
-    if (file.startsWith(prefix)) below.push([file, value])
-  })
-  return below
-}
+import { isBelow, parentOf } from './path-map.ts'
 
 /** A null `from` makes a new name with nothing below it. A null `to` removes the name with all below it. */
 interface NameChange {
+  /** Changes are numbered in the order of the calls. */
+  readonly number: number
   readonly from: string | null
   readonly to: string | null
 }
 
 /** Changes of names that every caller sees already, but the disk perhaps does not. */
 export class PendingNames {
-  /** The changes are in the order of the calls. */
-  readonly #changes: NameChange[] = []
+  /** The changes from or to each path, oldest first. */
+  readonly #byPath = new Map<string, NameChange[]>()
+  #count = 0
 
   /** Call the result when the change is made on the disk. */
   made(path: string): () => void {
-    return this.#add({ from: null, to: path })
+    return this.#add(null, path)
   }
 
   removed(path: string): () => void {
-    return this.#add({ from: path, to: null })
+    return this.#add(path, null)
   }
 
   moved(from: string, to: string): () => void {
-    return this.#add({ from, to })
+    return this.#add(from, to)
   }
 
-  #add(change: NameChange): () => void {
-    this.#changes.push(change)
+  #add(from: string | null, to: string | null): () => void {
+    const change = { number: this.#count++, from, to }
+    const paths = [from, to].filter(path => path !== null)
+    for (const path of paths) this.#byPath.set(path, [...(this.#byPath.get(path) ?? []), change])
     return () => {
-      this.#changes.splice(this.#changes.indexOf(change), 1)
+      for (const path of paths) {
+        const others = this.#byPath.get(path)?.filter(each => each !== change) ?? []
+        if (others.length === 0) this.#byPath.delete(path)
+        else this.#byPath.set(path, others)
+      }
     }
   }
 
@@ -57,14 +47,23 @@ export class PendingNames {
   placesOf(path: string): readonly string[] {
     let at = path
     const places = [path]
-    for (let number = this.#changes.length - 1; number >= 0; number--) {
-      const { from, to } = this.#changes[number] as NameChange
-      if (to !== null && (at === to || isBelow(at, to))) {
-        if (from === null) return [path]
-        at = from + at.slice(to.length)
-        places.unshift(at)
-      } else if (from !== null && (at === from || isBelow(at, from))) return [path]
+    let change = this.#lastBefore(Infinity, at)
+    for (; change !== null; change = this.#lastBefore(change.number, at)) {
+      const { from, to } = change
+      if (from === null || to === null || !(at === to || isBelow(at, to))) return [path]
+      at = from + at.slice(to.length)
+      places.unshift(at)
     }
     return places
+  }
+
+  /** Returns the last change before that of `number` to a path or to a directory above it. */
+  #lastBefore(number: number, path: string): NameChange | null {
+    let last: NameChange | null = null
+    for (let at = path; at !== ''; at = parentOf(at)) {
+      const change = this.#byPath.get(at)?.findLast(each => each.number < number)
+      if (change !== undefined && (last === null || change.number > last.number)) last = change
+    }
+    return last
   }
 }

@@ -5,13 +5,16 @@ import type {
   AsyncDisk,
   AsyncFile,
   OpenOptions,
+  Slots,
   VolumeSize,
 } from '@trimaran/common'
+import { Descriptors } from './descriptors.ts'
 import type { DiskWatch } from './disk-watch.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { KnownNames } from './known-names.ts'
-import { entriesAt, isBelow, PendingNames, parentOf } from './pending-names.ts'
+import { isBelow, parentOf, PathMap } from './path-map.ts'
+import { PendingNames } from './pending-names.ts'
 
 /**
  * A disk that never makes the event loop wait. A change is visible to every caller at once, and is made on the disk off
@@ -29,7 +32,8 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #names = new PendingNames()
   readonly #known: KnownNames
   /** Files that are open or have changes under way, by their paths. */
-  readonly #files = new Map<string, WriteBehindFile>()
+  readonly #files = new PathMap<WriteBehindFile>()
+  readonly #descriptors: Descriptors
   #isWriteBehind = false
 
   /** `failed` is called with the first failure. No further change is made after it. */
@@ -38,7 +42,12 @@ export class WriteBehindDisk implements ServingDisk {
     readonly root: string
     readonly failed: (error: unknown) => void
     readonly watch?: DiskWatch
+    /** Descriptors that may be open at a time, those of calls under way included. */
+    readonly openFileCountMax?: number | undefined
   }) {
+    this.#descriptors = new Descriptors(options.openFileCountMax ?? Infinity, file =>
+      this.#hasName(file),
+    )
     this.#watch = options.watch ?? null
     this.#disk = options.disk
     this.#root = options.root
@@ -87,13 +96,13 @@ export class WriteBehindDisk implements ServingDisk {
       this.#known.made(path)
       const made = this.#names.made(path)
       const done = this.#change('create', file, async () => {
-        file.real = await this.#disk.openAsync(path, { create: true })
+        await this.#real(file, path, { create: true })
         made()
         if (file.written === done) file.written = null
       })
       file.written = done
     } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
-      file.real = this.#disk.open(path, options)
+      this.#descriptors.keep(file, this.#disk.open(path, options))
       if (!isThere) this.#known.made(path)
     }
     this.#files.set(path, file)
@@ -144,8 +153,7 @@ export class WriteBehindDisk implements ServingDisk {
       this.#known.moved(from, to)
     }
     this.#files.delete(to)
-    for (const [path, file] of entriesAt(this.#files, from)) {
-      this.#files.delete(path)
+    for (const [path, file] of this.#files.take(from)) {
       file.path = to + path.slice(from.length)
       this.#files.set(file.path, file)
     }
@@ -173,14 +181,15 @@ export class WriteBehindDisk implements ServingDisk {
   async removeDirectory(directory: string): Promise<void> {
     this.#known.removed(directory)
     const removed = this.#names.removed(directory)
-    for (const path of this.#files.keys()) if (isBelow(path, directory)) this.#files.delete(path)
+    this.#files.take(directory)
     let failure: unknown = null
-    await this.#run('remove directory', [directory], async () => {
+    const remove = async (): Promise<void> => {
       await this.#disk.removeDirectory(directory).catch((error: unknown) => {
         failure = error
       })
       removed()
-    })
+    }
+    await this.#run('remove directory', [directory], remove, this.#descriptors.removals)
     if (failure === null) return
     this.#known.made(directory)
     throw failure
@@ -318,10 +327,14 @@ export class WriteBehindDisk implements ServingDisk {
     const late = landedEnd === end ? null : file.read(landedEnd, end - landedEnd)
     file.useCount++
     try {
-      // The file is opened in order, because its name may belong to another one before or after a rename.
-      const { path } = file
-      const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
-      const landed = await real.readAsync(position, landedEnd - position)
+      const read = async (): Promise<Uint8Array> => {
+        // The file is opened in order, because its name may belong to another one before or after a rename.
+        const { path } = file
+        if (this.#isGone(file)) throw missing('read', path)
+        const real = file.real ?? (await this.#look('open', path, () => this.#real(file, path)))
+        return real.readAsync(position, landedEnd - position)
+      }
+      const landed = await this.#descriptors.reads.run(() => this.#descriptors.using(file, read))
       return late === null ? landed : joined(landed, late)
     } finally {
       this.release(file)
@@ -332,9 +345,14 @@ export class WriteBehindDisk implements ServingDisk {
   async sync(file: WriteBehindFile): Promise<void> {
     file.useCount++
     try {
-      if (this.#isWriteBehind)
-        await this.#change('open', file, async path => void (await this.#real(file, path)))
-      await this.#realNow(file).sync()
+      await this.#descriptors.syncs.run(() =>
+        this.#descriptors.using(file, async () => {
+          if (this.#isGone(file)) return
+          if (this.#isWriteBehind)
+            await this.#change('open', file, async path => void (await this.#real(file, path)))
+          await this.#realNow(file).sync()
+        }),
+      )
     } finally {
       this.release(file)
     }
@@ -350,9 +368,17 @@ export class WriteBehindDisk implements ServingDisk {
   release(file: WriteBehindFile): void {
     file.useCount--
     if (file.useCount > 0) return
-    file.real?.close()
-    file.real = null
-    if (this.#files.get(file.path) === file) this.#files.delete(file.path)
+    this.#descriptors.close(file)
+    if (this.#hasName(file)) this.#files.delete(file.path)
+  }
+
+  /** Returns false if the file was removed, or another one has taken its name. */
+  #hasName(file: WriteBehindFile): boolean {
+    return this.#files.get(file.path) === file
+  }
+
+  #isGone(file: WriteBehindFile): boolean {
+    return file.real === null && !this.#hasName(file)
   }
 
   /** Queues work on a file in the order of its directory. */
@@ -365,19 +391,30 @@ export class WriteBehindDisk implements ServingDisk {
     const { path } = file
     const done = this.#queue.run([this.#keyOf(path)], () =>
       // When the work begins, the disk has the file at this path, even if it has been renamed here since.
-      this.#timed(doing, path, () => work(path)),
+      this.#timed(doing, path, () => this.#descriptors.using(file, () => work(path))),
     )
     void done.then(() => this.release(file))
     return done
   }
 
-  #run(doing: string, paths: readonly string[], work: () => Promise<void>): Promise<void> {
+  #run(
+    doing: string,
+    paths: readonly string[],
+    work: () => Promise<void>,
+    slots?: Slots,
+  ): Promise<void> {
     const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
-    return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work))
+    return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work, slots))
   }
 
-  #timed(doing: string, path: string, work: () => Promise<void>): Promise<void> {
-    return this.#watch?.time(doing, path, work) ?? work()
+  /** Does the work when it has a slot, and measures it from then on. */
+  #timed(
+    doing: string,
+    path: string,
+    work: () => Promise<void>,
+    slots = this.#descriptors.changes,
+  ): Promise<void> {
+    return slots.run(() => this.#watch?.time(doing, path, work) ?? work())
   }
 
   #keyOf(path: string): string {
@@ -398,17 +435,18 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #realNow(file: WriteBehindFile): AsyncFile {
-    file.real ??= this.#whereItIs(file.path, real => this.#disk.open(real))
-    return file.real
+    if (file.real !== null) return file.real
+    const opened = this.#whereItIs(file.path, real => this.#disk.open(real))
+    return this.#descriptors.keep(file, opened)
   }
 
   /** `path` is where the disk has the file at the moment. */
-  async #real(file: WriteBehindFile, path = file.path): Promise<AsyncFile> {
+  async #real(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
     if (file.real !== null) return file.real
-    const opened = await this.#disk.openAsync(path)
+    const opened = await this.#disk.openAsync(path, options)
     // A read may have opened it meanwhile.
-    if (file.real !== null) opened.close()
-    file.real ??= opened
+    if (file.real === null) return this.#descriptors.keep(file, opened)
+    opened.close()
     return file.real
   }
 }

@@ -23,6 +23,9 @@ export class WriteBehindFile {
   #sizeBytes: number | (() => number)
   /** The number of open handles, and changes under way. */
   useCount = 0
+  /** The calls that use `real` at this moment. */
+  callsUnderWay = 0
+  /** Only `Descriptors` sets this. */
   real: AsyncFile | null = null
   nextWrite: NextWrite | null = null
   /** Resolves when everything that was appended is in the file; null if it is. */
