@@ -146,6 +146,16 @@ test('a log that is removed at once after its first record is noticed', async ()
   expect(findings(bench)).toEqual(short('null of 1'))
 })
 
+test('a first record that a kill has kept from being written is not taken for damage', async () => {
+  const bench = new Bench()
+  bench.directory.beginLife(brokerEpoch)
+  bench.append()
+  bench.disk.crash('process')
+  shorten(bench, 0, 0)
+  bench.open()
+  expect([...bench.directory.losses()]).toMatchObject([{ isOfUnsyncedTail: true }])
+})
+
 test('a first segment that is removed after a loss of power is noticed', async () => {
   const bench = await fourSegments()
   await bench.log.flush()

@@ -462,8 +462,9 @@ export class LogDirectory {
     const endOffset = log?.logEndOffset ?? 0
     if (endOffset >= formerEndOffset) return
     const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
-    const isOfUnsyncedTail =
-      former?.brokerEpoch === noEpoch && (topicId === null || endOffset >= recoveryPoint)
+    const mayBeUnwritten =
+      former?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
+    const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
     const logEndOffset = log === null ? null : endOffset
     const loss = { topicId, topicName, partition, formerEndOffset, logEndOffset, isOfUnsyncedTail }
     this.#losses.set(keyOf(loss), loss)

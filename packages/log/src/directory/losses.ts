@@ -10,7 +10,7 @@ export interface Loss extends ListedName {
   readonly formerEndOffset: Offset
   /** This is null if the log's directory is missing. */
   readonly logEndOffset: Offset | null
-  /** The machine has stopped, and no record is known to be missing that was synced. */
+  /** The machine has stopped or the log's first record was on its way, and no synced record is known to be missing. */
   readonly isOfUnsyncedTail: boolean
 }
 
