@@ -106,7 +106,9 @@ function epochsFit(q: Quorum, entries: FetchResponse['entries']): boolean {
  */
 function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): void {
   const target = hint === null ? q.log.endOffset : q.log.sharedEnd(hint)
-  if (target >= q.log.endOffset) retryLater(q, role)
+  const isInSnapshot = hint !== null && q.log.endOffsetForEpoch(hint.epoch) === null
+  if (isInSnapshot) keepCommitted(q, role.leaderId)
+  else if (target >= q.log.endOffset) retryLater(q, role)
   else if (target < q.committedOffset) keepCommitted(q, role.leaderId)
   else q.truncate(target)
 }

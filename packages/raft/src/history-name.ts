@@ -24,6 +24,9 @@ export const recoveredName = (former: HistoryName, part: HistoryName, end: LogEn
 export const continues = (name: HistoryName, former: HistoryName): boolean =>
   name.startsWith(`${former}.`)
 
+export const shareFounding = (a: HistoryName, b: HistoryName): boolean =>
+  a.split('.', 1)[0] === b.split('.', 1)[0]
+
 /** Raft §5.4.1: the log with the later last epoch is more up to date, then the longer one. */
 export const compareLogs = (a: LogEnd, b: LogEnd): number =>
   a.lastEpoch - b.lastEpoch || a.endOffset - b.endOffset

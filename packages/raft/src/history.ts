@@ -5,6 +5,7 @@ import {
   type HistoryName,
   isLeftBehindBy,
   prevails,
+  shareFounding,
   unnamedHistory,
 } from './history-name.ts'
 import type { Message } from './messages.ts'
@@ -60,10 +61,25 @@ function meet(q: Quorum, from: NodeId, theirs: HistoryName, message: Message): v
     q.strangers.set(from, theirs)
     const hasLeader =
       message.kind === 'beginQuorumEpoch' || ('leaderId' in message && message.leaderId !== null)
-    if (hasLeader && prevails(theirs, own)) {
+    if (hasLeader && givesWay(q, from, own, theirs, message)) {
       standAside(q, { cause: 'otherHistory', peer: from, history: theirs })
     }
   }
+}
+
+/**
+ * A node that was a voter of one history, and is in another now, has lost its disk and founded again. That tells which
+ * came first better than the clocks in their names do.
+ */
+function givesWay(
+  q: Quorum,
+  from: NodeId,
+  own: HistoryName,
+  theirs: HistoryName,
+  { knowsReceiver }: Message,
+): boolean {
+  const isTold = !shareFounding(own, theirs) && knowsReceiver !== q.knows(from)
+  return isTold ? knowsReceiver : prevails(theirs, own)
 }
 
 /** The node knows of nothing committed. What it has written of a founding of its own gives way. */

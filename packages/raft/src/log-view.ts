@@ -20,11 +20,18 @@ export class LogView {
   #startOffset: Offset
   /** Epoch of the entry before `startOffset`: the snapshot's, or 0. */
   #startEpoch: QuorumEpoch
+  /** The process that led that epoch, if the snapshot says so. */
+  #startIncarnationId: Uuid | null
   #entries: Entry[]
   /** First offset of each epoch that has entries here, rising. */
   #epochStarts: EpochStart[] = []
 
-  constructor(snapshot: SnapshotId | null, entries: readonly Entry[]) {
+  constructor(
+    snapshot: SnapshotId | null,
+    entries: readonly Entry[],
+    incarnationId: Uuid | null = null,
+  ) {
+    this.#startIncarnationId = incarnationId
     this.#startOffset = snapshot?.endOffset ?? 0
     this.#startEpoch = snapshot?.epoch ?? 0
     this.#entries = []
@@ -51,6 +58,7 @@ export class LogView {
 
   /** The process that led the epoch; null if this log does not say. */
   incarnationOf(epoch: QuorumEpoch): Uuid | null {
+    if (epoch === this.#startEpoch) return this.#startIncarnationId
     return this.#epochStarts.findLast(start => start.epoch === epoch)?.change?.incarnationId ?? null
   }
 
@@ -75,6 +83,7 @@ export class LogView {
   /** Removes the entries below a snapshot's end, which lies in the log. */
   dropPrefix(snapshot: SnapshotId): void {
     assert(snapshot.endOffset <= this.endOffset, 'a snapshot ends within the log it was made from')
+    this.#startIncarnationId = this.incarnationOf(snapshot.epoch)
     this.#entries.splice(0, snapshot.endOffset - this.#startOffset)
     this.#startOffset = snapshot.endOffset
     this.#startEpoch = snapshot.epoch
@@ -89,7 +98,8 @@ export class LogView {
   }
 
   /** Forgets all entries. The log goes on after a snapshot that came from the leader. */
-  restartAfter(snapshot: SnapshotId): void {
+  restartAfter(snapshot: SnapshotId, incarnationId: Uuid | null = null): void {
+    this.#startIncarnationId = incarnationId
     this.#entries = []
     this.#epochStarts = []
     this.#startOffset = snapshot.endOffset

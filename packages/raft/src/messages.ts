@@ -29,6 +29,8 @@ export interface SnapshotId {
 export type Message = MessageBody & {
   /** The sender's history; empty while it has none. A node of format 1 sends null. */
   readonly history: HistoryName | null
+  /** The sender's log names the receiver as a voter, with a directory. So the receiver has once been in that history. */
+  readonly knowsReceiver: boolean
 }
 
 /**

@@ -14,7 +14,7 @@ import type {
   Snapshot,
 } from './ports.ts'
 import type { Role } from './roles.ts'
-import { decodeVoters, encodeVoters, noVoters, VoterHistory } from './voters.ts'
+import { decodeVoters, encodeVoters, incarnationIn, noVoters, VoterHistory } from './voters.ts'
 
 /** Why a node takes no part in any quorum. */
 export interface StandingAside {
@@ -112,7 +112,11 @@ export class Quorum {
     this.snapshot = durable.snapshot
     const snapshotEnd = durable.snapshot?.id.endOffset ?? 0
     assert(durable.logStartOffset === snapshotEnd, 'the log starts where the snapshot ends')
-    this.log = new LogView(durable.snapshot?.id ?? null, durable.entries)
+    this.log = new LogView(
+      durable.snapshot?.id ?? null,
+      durable.entries,
+      incarnationIn(durable.snapshot),
+    )
     this.voters = new VoterHistory(
       durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters),
     )
@@ -201,17 +205,24 @@ export class Quorum {
 
   /** Sends a message as soon as its epoch is durable, which is usually at once. */
   send(to: NodeId, message: MessageBody): void {
-    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#signed(message))
-    else this.out.sendAfterWrite(to, this.#signed(message))
+    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#signed(to, message))
+    else this.out.sendAfterWrite(to, this.#signed(to, message))
   }
 
   /** Sends a message after all writes so far, because it promises that a vote or entries are durable. */
   sendWhenDurable(to: NodeId, message: MessageBody): void {
-    this.out.sendAfterWrite(to, this.#signed(message))
+    this.out.sendAfterWrite(to, this.#signed(to, message))
   }
 
-  #signed(message: MessageBody): Message {
-    return { ...message, history: this.history ?? '' }
+  #signed(to: NodeId, message: MessageBody): Message {
+    return { ...message, history: this.history ?? '', knowsReceiver: this.knows(to) }
+  }
+
+  /** True if the node has shown a directory as a voter of this history. */
+  knows(nodeId: NodeId): boolean {
+    const { voters, lost } = this.voters.currentSet
+    const isIt = (voter: Voter): boolean => voter.nodeId === nodeId && voter.directoryId !== null
+    return voters.some(isIt) || lost.some(isIt)
   }
 
   setHistory(history: HistoryName): void {
@@ -297,7 +308,7 @@ export class Quorum {
   /** Everything below `endOffset` must be committed and applied. */
   saveSnapshot(state: Uint8Array, endOffset: Offset): void {
     const id = { endOffset, epoch: this.log.epochBefore(endOffset) }
-    const voters = encodeVoters(this.voters.asOf(endOffset))
+    const voters = encodeVoters(this.voters.asOf(endOffset), this.log.incarnationOf(id.epoch))
     this.snapshot = { id, voters, state }
     this.log.dropPrefix(this.snapshot.id)
     this.voters.dropPrefix(this.snapshot.id.endOffset)
@@ -313,7 +324,7 @@ export class Quorum {
     // Only a leader of format 1 gives a snapshot to a node without a history.
     if (this.history === null) this.setHistory(unnamedHistory)
     this.snapshot = snapshot
-    this.log.restartAfter(id)
+    this.log.restartAfter(id, incarnationIn(snapshot))
     this.voters.restart(voters)
     this.out.truncate(id.endOffset)
     this.out.saveSnapshot(snapshot)

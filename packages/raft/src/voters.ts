@@ -71,8 +71,22 @@ export const noVoters: VoterSet = Object.freeze({ voters: [], lost: [] })
  * Writes ASCII JSON. Equal sets have equal bytes, since keys and voters are written in one order, and people can read a
  * dump of the store. `lost` is written only if it is not empty.
  */
-export function encodeVoters({ voters, lost }: VoterSet): Uint8Array {
-  return encodeJson({ voters: inOrder(voters), ...(lost.length > 0 && { lost: inOrder(lost) }) })
+export function encodeVoters(
+  { voters, lost }: VoterSet,
+  incarnationId: Uuid | null = null,
+): Uint8Array {
+  return encodeJson({
+    voters: inOrder(voters),
+    ...(lost.length > 0 && { lost: inOrder(lost) }),
+    ...(incarnationId !== null && { incarnationId }),
+  })
+}
+
+/** Returns the process that led the epoch in which a snapshot ends, which the snapshot has beside its voters. */
+export function incarnationIn(snapshot: { readonly voters: Uint8Array } | null): Uuid | null {
+  const decoded = snapshot === null ? null : decodeJson(snapshot.voters)
+  const incarnationId = isObject(decoded) ? decoded['incarnationId'] : null
+  return typeof incarnationId === 'string' ? incarnationId : null
 }
 
 const inOrder = (voters: readonly Voter[]): readonly Voter[] =>

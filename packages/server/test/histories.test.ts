@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
+import { encodeSnapshot } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
 import { ClosableContext } from '../src/listener/kafka-connection.ts'
@@ -171,6 +172,20 @@ describe('two histories', () => {
     )
   })
 
+  test('a second quorum stands aside also if its clock says that it came first', async () => {
+    await grownWithOrders()
+    nodes.kill(1, 2, 3)
+    nodes.wipe(1)
+    const { wallMs } = nodes.clock
+    nodes.clock.wallMs = () => 0
+    nodes.start(1, [1])
+    nodes.clock.wallMs = wallMs
+    await nodes.run(1000)
+    for (const id of [2, 3]) nodes.start(id, [1])
+    await nodes.run(3000)
+    expect(all.map(id => nodes.running.get(id).raft.standsAside)).toEqual([true, false, false])
+  })
+
   test('the survivor does not follow voters that founded a quorum while it was down', async () => {
     await threeWithOrders()
     nodes.kill(1, 2, 3)
@@ -251,30 +266,35 @@ describe('a store that has lost what it promised', () => {
     expect(warningsOf(1)).toContain('without metadata that were committed')
   })
 
-  test('an epoch that restored voters hold a second time is told from the first', async () => {
-    await threeWithOrders()
-    nodes.kill(1, 2, 3)
-    const backups = [2, 3].map(id => [
-      nodes.backupOfStore(id),
-      nodes.machine(id).disk.readFile('logs/.trimaran_quorum'),
-    ])
-    for (const id of all) nodes.start(id, all)
-    await nodes.run(2500)
-    const { epoch } = nodes.status(1).quorum
-    nodes.kill(1, 2, 3)
-    for (const id of [2, 3]) {
-      const [store, checkpoint] = backups[id - 2]
-      nodes.machine(id).store = store
-      nodes.machine(id).disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
-      nodes.start(id, all)
-    }
-    await nodes.run(2000)
-    for (let count = 0; count < 20; count++) await nodes.createTopic(2, `other-${count}`)
-    expect(nodes.status(2).quorum.epoch).toBe(epoch)
-    nodes.start(1, all)
-    await nodes.run(2000)
-    expect(warningsOf(1)).toContain('without metadata that were committed')
-  })
+  test.each(['its log', 'its snapshot'])(
+    'an epoch that restored voters hold a second time is told from the first by %s',
+    async where => {
+      await threeWithOrders()
+      nodes.kill(1, 2, 3)
+      const backups = [2, 3].map(id => [
+        nodes.backupOfStore(id),
+        nodes.machine(id).disk.readFile('logs/.trimaran_quorum'),
+      ])
+      for (const id of all) nodes.start(id, all)
+      await nodes.run(2500)
+      const { epoch } = nodes.status(1).quorum
+      const { raft, image } = nodes.running.get(1)
+      if (where === 'its snapshot') raft.saveSnapshot(encodeSnapshot(image), image.endOffset)
+      nodes.kill(1, 2, 3)
+      for (const id of [2, 3]) {
+        const [store, checkpoint] = backups[id - 2]
+        nodes.machine(id).store = store
+        nodes.machine(id).disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
+        nodes.start(id, all)
+      }
+      await nodes.run(2000)
+      for (let count = 0; count < 20; count++) await nodes.createTopic(2, `other-${count}`)
+      expect(nodes.status(2).quorum.epoch).toBe(epoch)
+      nodes.start(1, all)
+      await nodes.run(2000)
+      expect(warningsOf(1)).toContain('without metadata that were committed')
+    },
+  )
 
   test.each([
     ['gone', () => new DurableLog()],

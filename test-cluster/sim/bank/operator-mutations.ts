@@ -79,7 +79,7 @@ export const operatorMutations = {
   twoQuorumsRun: {
     row: null,
     rule: 'new voters of a longer list found a second quorum, which runs on beside the first',
-    edits: [history('if (hasLeader && prevails(theirs, own)) {', 'if (false) {')],
+    edits: [history('if (hasLeader && givesWay(q, from, own, theirs, message)) {', 'if (false) {')],
     focus: 'operators',
   },
   deniesAtStart: {

@@ -108,7 +108,10 @@ const bodies: {
 export const quorumMessages = Object.fromEntries(
   Object.entries(bodies).map(([kind, { number, fields }]) => [
     kind,
-    { number, fields: { ...fields, history: nullable(text(15)) } as Fields },
+    {
+      number,
+      fields: { ...fields, knowsReceiver: bool(14), history: nullable(text(15)) } as Fields,
+    },
   ]),
 ) as Record<Kind, { readonly number: number; readonly fields: Fields }>
 
