@@ -25,8 +25,10 @@ export interface ControllerChannel {
 
 /** Followers fetch from a leader broker: many partitions in one request, long-polled. */
 export interface ReplicaFetchChannel {
-  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT after maxWaitMs and a margin. */
+  /** Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, RPC_TIMEOUT if the response is lost or stands still. */
   fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>
+  /** Returns true while a large response of this leader is on its way. */
+  isResponseArriving?(leader: BrokerId): boolean
 }
 
 /** Incremental (after KIP-227): a request names only the partitions that changed since the last one of the session. */

@@ -157,6 +157,16 @@ export class RaftDriver {
     this.#feed({ kind: 'peerOfOtherCluster', nodeId })
   }
 
+  /** The name of the peer, or that of this node, is being looked up. Call it again for as long as that lasts. */
+  lookingUp(nodeId: NodeId): void {
+    this.#feed({ kind: 'lookingUp', nodeId })
+  }
+
+  /** A part of a large message has come from the peer, or has reached it. */
+  messageMoved(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
+    this.#feed({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
+  }
+
   /** Returns null if this node does not lead, or if no entry of its epoch is committed yet. */
   propose(payloads: readonly Uint8Array[]): Proposal | null {
     if (this.#stopped) return null

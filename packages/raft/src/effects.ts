@@ -14,6 +14,10 @@ export type Input =
   | { readonly kind: 'peerReachable'; readonly nodeId: NodeId }
   /** The peer has refused the link, because it has another cluster id. */
   | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }
+  /** The name of this node, or of a peer, is being looked up for the first time. */
+  | { readonly kind: 'lookingUp'; readonly nodeId: NodeId }
+  /** A part of a large message has come from the peer, or has reached it. */
+  | { readonly kind: 'partReceived' | 'partDelivered'; readonly nodeId: NodeId }
   | { readonly kind: 'saveSnapshot'; readonly state: Uint8Array; readonly endOffset: Offset }
   | { readonly kind: 'resign' }
   | { readonly kind: 'deadline' }

@@ -48,6 +48,14 @@ export function noteLeaderAlive(q: Quorum, role: Follower): void {
   role.fetchesAtMs = q.nowMs
 }
 
+/** A response that needs long on a slow link is not asked for again, and its leader is not silent. */
+export function onPartReceived(q: Quorum, from: NodeId): void {
+  const { role } = q
+  if (role.kind !== 'follower' || from !== role.leaderId) return
+  role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.patienceMs)
+  role.fetchesAtMs = Math.max(role.fetchesAtMs, q.nowMs + role.patienceMs - parkedFetchMs(q.config))
+}
+
 /** Sends the request that is due, at the end of each step. */
 export function fetchIfDue(q: Quorum): void {
   const { role } = q

@@ -140,3 +140,15 @@ export const isFounding = (q: Quorum): boolean =>
 export function onPeerOfOtherCluster(q: Quorum, nodeId: NodeId): void {
   if (q.peers.includes(nodeId)) q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
 }
+
+/**
+ * The waits before a founding begin when names are known: a voter that could not be dialled yet may have the quorum. A
+ * sole voter waits to be dialled, and takes the time that its own name needs for the time that others need for it.
+ */
+export function onLookingUp(q: Quorum, nodeId: NodeId): void {
+  const { role, config } = q
+  if (!isFounding(q)) return
+  if (q.peers.includes(nodeId)) q.foundsAloneAtMs = q.nowMs + q.limits.foundingPatienceMs
+  else if (q.peers.length === 0 && role.kind === 'unattached' && config.foundingDelayMs > 0)
+    role.standsAtMs = Math.max(role.standsAtMs, q.nowMs + 2 * config.foundingDelayMs)
+}

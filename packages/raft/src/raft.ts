@@ -11,8 +11,15 @@ import {
   onVoteResponse,
   repeatTo,
 } from './election.ts'
-import { fetchIfDue, onFetchResponse } from './following.ts'
-import { admits, checkStore, isFounding, keepCommitted, onPeerOfOtherCluster } from './history.ts'
+import { fetchIfDue, onFetchResponse, onPartReceived } from './following.ts'
+import {
+  admits,
+  checkStore,
+  isFounding,
+  keepCommitted,
+  onLookingUp,
+  onPeerOfOtherCluster,
+} from './history.ts'
 import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
 import { refusalOf } from './membership.ts'
 import type { Message } from './messages.ts'
@@ -23,6 +30,7 @@ import {
   changeVoters,
   onFetchRequest,
   onLeaderTime,
+  onPartDelivered,
   propose,
 } from './replication.ts'
 import { onFetchSnapshotRequest, onFetchSnapshotResponse, saveSnapshot } from './snapshot.ts'
@@ -140,6 +148,15 @@ export class Raft {
         break
       case 'peerOfOtherCluster':
         onPeerOfOtherCluster(q, input.nodeId)
+        break
+      case 'lookingUp':
+        onLookingUp(q, input.nodeId)
+        break
+      case 'partReceived':
+        onPartReceived(q, input.nodeId)
+        break
+      case 'partDelivered':
+        onPartDelivered(q, input.nodeId)
         break
       case 'saveSnapshot':
         saveSnapshot(q, input.state, input.endOffset)

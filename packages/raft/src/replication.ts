@@ -91,6 +91,12 @@ export function noteContact(
   return replica
 }
 
+/** A replica cannot fetch while it receives a response, so the progress of that counts as its sign of life. */
+export function onPartDelivered(q: Quorum, to: NodeId): void {
+  const replica = q.role.kind === 'leader' ? q.role.replicas.get(to) : undefined
+  if (replica?.hasFetched) replica.lastFetchMs = q.nowMs
+}
+
 /** The high watermark may move when a voter acknowledges and when the leader's own write is durable. */
 export function advanceHighWatermark(q: Quorum): void {
   const { role } = q

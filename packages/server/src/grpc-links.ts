@@ -1,17 +1,27 @@
 import type { Socket } from 'node:net'
 import { ClusterError } from '@trimaran/common'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
-import { GrpcTransport } from './grpc-transport.ts'
+import { Dialer, type DialEvents, refusalPrefix } from './dialer.ts'
+import { authority, GrpcTransport } from './grpc-transport.ts'
+import { HostNames, type LookUp } from './host-names.ts'
 import type { LinkStream } from './link-stream.ts'
+import { LinkTroubles } from './link-troubles.ts'
+import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { decodeEnvelope, encodeEnvelope, type Hello } from './rpc/envelope.ts'
-import { cutFrame, FrameAssembler, frameBytesMax } from './rpc/frame-assembler.ts'
-import type { PeerAddress, PeerLinks, PeerReceiver } from './rpc/peer-links.ts'
+import { type Framing, LaneFraming, waitingBytesMax } from './rpc/lane-framing.ts'
+import type {
+  Direction,
+  Lane,
+  PeerAddress,
+  PeerLinks,
+  PeerReceiver,
+  Transfer,
+  UnreachablePeer,
+} from './rpc/peer-links.ts'
 import { sizeOf } from './rpc/wire.ts'
 
 /** If a stream broke and a dial gets no answer in this time, the peer is gone (docs/decisions.md, 15). */
 const goneAfterMs = 200
-/** A dial is given up after this: a peer that starts up can be slow without being gone. */
-const dialTimeoutMs = 1_000
 const redialBackoffMinMs = 20
 const redialBackoffMaxMs = 200
 /**
@@ -19,16 +29,17 @@ const redialBackoffMaxMs = 200
  * or is still linked to a former process of this node.
  */
 const refusedBackoffMs = 500
-/** A peer to which nothing was sent for this long is not dialled again by itself. */
+/** A peer to which nothing was sent for this long is dialled again only if it is a member, and less often. */
 const interestMs = 10_000
+const memberBackoffMs = 1_000
+/** Interval at which the receiver hears of look-ups that are under way. A sole voter waits 500 ms before it founds. */
+const lookingUpIntervalMs = 100
 /** A stream that sends no hello for this long is closed. */
 const helloTimeoutMs = 2_000
-/** Interval at which the configured addresses are dialled until any node is linked, and the time limit of each dial. */
+/** Interval at which the configured addresses are dialled until any node is linked. */
 const seekIntervalMs = 500
 /** Stands for the peer's node id in the hello of a dial that knows only an address. */
 const anyNodeId = -1
-/** Bytes that may wait for a slow peer: one of the largest frames and ten usual ones. Beyond, frames are dropped. */
-const queuedBytesMax = frameBytesMax + 16 * 1024 * 1024
 
 export interface GrpcLinksOptions {
   readonly clock: Clock
@@ -43,11 +54,14 @@ export interface GrpcLinksOptions {
   readonly advertised: HostPort
   /** Where peers are dialled, whatever they advertise: proxies that make links fail on command. */
   readonly detours?: readonly PeerAddress[]
+  /** Finds the addresses of a name. The default is the system's resolver. */
+  readonly lookUp?: LookUp
   readonly logEvent: LogEvent
 }
 
 interface Link {
   readonly stream: LinkStream
+  readonly framing: Framing
   readonly incarnationId: Uuid
 }
 
@@ -56,11 +70,14 @@ interface Peer {
   address: PeerAddress | null
   /** The first link is in use; another may exist when both sides dialled at the same time. */
   links: Link[]
-  dialing: LinkStream | null
+  readonly dialer: Dialer
   /** This is true from the break of the last link until a dial has shown whether the peer is gone. */
   suspect: boolean
+  cancelJudgement: () => void
   backoffMs: number
   wantedUntilMs: number
+  /** The next dial is one of the rare ones to a member. A frame does not wait for it. */
+  isIdle: boolean
   cancelRedial: (() => void) | null
   /** Last refusal that was logged, so that each is logged once. */
   refusal: string | null
@@ -73,12 +90,15 @@ interface Peer {
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
   readonly #transport: GrpcTransport
+  readonly #names: HostNames
+  readonly #troubles: LinkTroubles
   readonly #peers = new Map<NodeId, Peer>()
   readonly #anonymous = new Set<LinkStream>()
   #receiver: PeerReceiver | null = null
   #port: number
   #closed = false
-  #sought: readonly HostPort[] = []
+  #sought: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
+  #cancelLookingUp: () => void = () => {}
   #cancelSeek: (() => void) | null = null
   /** The last refusal that was logged while seeking, so that each is logged once. */
   #seekRefusal: string | null = null
@@ -108,6 +128,8 @@ export class GrpcLinks implements PeerLinks {
     this.#options = options
     this.#transport = transport
     this.#port = port
+    this.#names = new HostNames(options.clock, host => this.#resolved(host), options.lookUp)
+    this.#troubles = new LinkTroubles(options)
   }
 
   get port(): number {
@@ -124,6 +146,8 @@ export class GrpcLinks implements PeerLinks {
       else this.#dial(peer)
     }
     this.#seekAnybody()
+    if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
+    this.#tellLookUps()
   }
 
   learn(told: PeerAddress): void {
@@ -134,12 +158,17 @@ export class GrpcLinks implements PeerLinks {
     if (known !== null && known.host === address.host && known.port === address.port) return
     peer.address = address
     peer.backoffMs = redialBackoffMinMs
+    // The address must be known before a link breaks: the dial that follows has 200 ms.
+    this.#names.refresh(address.host)
     if (peer.cancelRedial !== null) this.#dial(peer)
   }
 
   seek(servers: readonly HostPort[]): void {
     const { host, port } = this.#options.advertised
-    this.#sought = servers.filter(server => server.host !== host || server.port !== port)
+    for (const { dialer } of this.#sought) dialer.stop()
+    this.#sought = servers
+      .filter(server => server.host !== host || server.port !== port)
+      .map(server => ({ server, dialer: this.#serverDialer(server) }))
     if (this.#receiver !== null) this.#seekAnybody()
   }
 
@@ -147,18 +176,36 @@ export class GrpcLinks implements PeerLinks {
     return this.#peers.get(nodeId)?.address ?? null
   }
 
-  send(to: NodeId, frame: readonly Uint8Array[]): boolean {
+  send(to: NodeId, frame: readonly Uint8Array[], lane: Lane = 'quorum'): boolean {
     if (this.#closed) return false
     const peer = this.#peer(to)
     peer.wantedUntilMs = this.#options.clock.monotonicMs() + interestMs
     const link = peer.links[0]
     if (link === undefined) {
-      if (peer.dialing === null && peer.cancelRedial === null) this.#dial(peer)
+      this.#troubles.droppedWithoutLink(to)
+      if (peer.cancelRedial === null || peer.isIdle) this.#dial(peer)
       return false
     }
-    if (link.stream.queuedBytes > queuedBytesMax || sizeOf(frame) > frameBytesMax) return false
-    for (const message of cutFrame(frame)) link.stream.write(message)
-    return true
+    const refusal =
+      link.stream.queuedBytes > waitingBytesMax
+        ? 'the peer does not read what is sent to it'
+        : link.framing.send(frame, lane)
+    if (refusal !== null) this.#troubles.dropped(to, sizeOf(frame), refusal)
+    return refusal === null
+  }
+
+  transfer(nodeId: NodeId, lane: Lane, direction: Direction): Transfer | null {
+    // The peer may write to another link than this node does.
+    let latest: Transfer | null = null
+    for (const { framing } of this.#peers.get(nodeId)?.links ?? []) {
+      const transfer = framing.transfer(lane, direction)
+      if (transfer !== null && transfer.movedMs >= (latest?.movedMs ?? -Infinity)) latest = transfer
+    }
+    return latest
+  }
+
+  unreachable(): readonly UnreachablePeer[] {
+    return this.#troubles.unreachable()
   }
 
   /** Breaks every link at once and stops listening. To the peers it looks like a killed process. */
@@ -166,9 +213,12 @@ export class GrpcLinks implements PeerLinks {
     if (this.#closed) return
     this.#closed = true
     this.#cancelSeek?.()
+    this.#cancelLookingUp()
+    for (const { dialer } of this.#sought) dialer.stop()
     for (const peer of this.#peers.values()) {
       peer.cancelRedial?.()
-      peer.dialing?.destroy()
+      peer.cancelJudgement()
+      peer.dialer.stop()
       for (const { stream } of peer.links) stream.destroy()
     }
     for (const stream of this.#anonymous) stream.destroy()
@@ -182,10 +232,12 @@ export class GrpcLinks implements PeerLinks {
         nodeId,
         address: null,
         links: [],
-        dialing: null,
+        dialer: this.#peerDialer(nodeId),
+        cancelJudgement: () => {},
         suspect: false,
         backoffMs: redialBackoffMinMs,
         wantedUntilMs: 0,
+        isIdle: false,
         cancelRedial: null,
         refusal: null,
       }
@@ -199,52 +251,104 @@ export class GrpcLinks implements PeerLinks {
     const port = advertised.port === 0 ? this.#port : advertised.port
     return encodeEnvelope({
       kind: 'hello',
-      hello: { clusterId, nodeId, incarnationId, host: advertised.host, port, toNodeId },
+      hello: {
+        clusterId,
+        nodeId,
+        incarnationId,
+        host: advertised.host,
+        port,
+        toNodeId,
+        hasLanes: true,
+      },
     })
+  }
+
+  #dialer(
+    toNodeId: NodeId,
+    greeted: (stream: LinkStream, hello: Hello) => string | null,
+    failed: DialEvents['failed'],
+  ): Dialer {
+    const ports = { clock: this.#options.clock, transport: this.#transport, names: this.#names }
+    return new Dialer(ports, {
+      opened: (stream, answered) => {
+        this.#firstFrame(stream, hello => answered(() => greeted(stream, hello)))
+        stream.write(this.#hello(toNodeId))
+      },
+      failed,
+    })
+  }
+
+  #peerDialer(nodeId: NodeId): Dialer {
+    const greeted = (stream: LinkStream, hello: Hello): string | null => {
+      const objection = this.#objection(hello, nodeId)
+      if (objection === null) this.#established(this.#peer(nodeId), stream, hello)
+      return objection
+    }
+    return this.#dialer(nodeId, greeted, (reason, refusal) =>
+      this.#dialFailed(this.#peer(nodeId), reason, refusal),
+    )
   }
 
   #dial(peer: Peer): void {
     peer.cancelRedial?.()
     peer.cancelRedial = null
-    if (this.#closed || peer.address === null || peer.dialing !== null) return
-    const { clock } = this.#options
-    const stream = this.#transport.dial(peer.address.host, peer.address.port)
-    peer.dialing = stream
-    const startMs = clock.monotonicMs()
-    const cancelGone = clock.wakeAt(startMs + goneAfterMs, () => this.#judge(peer))
-    const cancelTimeout = clock.wakeAt(startMs + dialTimeoutMs, () => stream.destroy())
-    const settled = (): void => {
-      cancelGone()
-      cancelTimeout()
-      if (peer.dialing === stream) peer.dialing = null
-    }
-    stream.onClose(reason => {
-      settled()
-      this.#dialFailed(peer, reason)
-    })
-    this.#firstFrame(stream, hello => {
-      settled()
-      const objection = this.#objection(hello, peer.nodeId)
-      if (objection === null) this.#established(peer, stream, hello)
-      else {
-        this.#refused(peer, objection)
-        stream.destroy()
-      }
-    })
-    stream.write(this.#hello(peer.nodeId))
+    if (this.#closed) return
+    if (peer.address !== null) peer.dialer.dial(peer.address)
   }
 
-  #dialFailed(peer: Peer, reason: string | null): void {
+  /** A name has its first addresses, or other ones than before. Dials to the former ones are given up. */
+  #resolved(host: string): void {
     if (this.#closed) return
-    this.#options.logEvent('debug', 'dial failed', { peer: peer.nodeId, reason })
-    if (reason?.startsWith(refusalPrefix) === true) this.#refused(peer, reason)
+    for (const peer of this.#peers.values()) {
+      const isDialled = peer.dialer.isDialing || peer.cancelRedial !== null
+      if (peer.address?.host !== host || !isDialled) continue
+      peer.dialer.stop()
+      this.#dial(peer)
+    }
+    if (this.#cancelSeek === null || this.#isLinked()) return
+    for (const { server, dialer } of this.#sought) {
+      if (server.host !== host) continue
+      dialer.stop()
+      dialer.dial(server)
+    }
+  }
+
+  /** Tells the receiver which of the names that it has started with have no answer yet, until all have one. */
+  #tellLookUps(): void {
+    const { clock, nodeId, advertised } = this.#options
+    const own = [advertised, ...this.#sought.map(({ server }) => server)]
+    const waiting = [...own.map(address => ({ nodeId, address })), ...this.#peers.values()]
+    this.#cancelLookingUp = clock.wakeAt(clock.monotonicMs() + lookingUpIntervalMs, () => {
+      const pending = waiting.filter(
+        ({ address }) => address !== null && this.#names.isFirstPending(address.host),
+      )
+      if (pending.length > 0) this.#tellLookUps()
+      for (const each of pending) this.#receiver?.lookingUp?.(each.nodeId)
+    })
+  }
+
+  #dialFailed(peer: Peer, reason: string, refusal: string | null): void {
+    if (this.#closed) return
+    const { clock, logEvent } = this.#options
+    const { nodeId, address } = peer
+    logEvent('debug', 'dial failed', { peer: nodeId, reason })
+    if (refusal !== null) this.#refused(peer, refusal)
     this.#judge(peer)
-    const { clock } = this.#options
+    if (peer.links.length > 0 || address === null) return
     const nowMs = clock.monotonicMs()
-    if (peer.links.length > 0 || nowMs > peer.wantedUntilMs || peer.cancelRedial !== null) return
-    const waitMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
+    const isWanted = nowMs <= peer.wantedUntilMs
+    if (!isWanted && this.#receiver?.isMember?.(nodeId) !== true) {
+      this.#troubles.forget(nodeId)
+      return
+    }
+    this.#troubles.dialFailed(nodeId, authority(address.host, address.port), reason)
+    if (peer.cancelRedial !== null) return
+    const wantedMs = peer.refusal === null ? peer.backoffMs : refusedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
-    peer.cancelRedial = clock.wakeAt(nowMs + waitMs, () => this.#dial(peer))
+    peer.isIdle = !isWanted
+    peer.cancelRedial = clock.wakeAt(nowMs + (isWanted ? wantedMs : memberBackoffMs), () =>
+      this.#dial(peer),
+    )
   }
 
   /** Reports a peer as gone if its last link broke and the dial after that was refused or not answered in time. */
@@ -264,9 +368,9 @@ export class GrpcLinks implements PeerLinks {
 
   /** Dials the configured addresses as long as no node is linked. The first node that is linked knows the others. */
   #seekAnybody(): void {
-    const isLinked = [...this.#peers.values()].some(({ links }) => links.length > 0)
-    if (this.#closed || this.#cancelSeek !== null || this.#sought.length === 0 || isLinked) return
-    for (const server of this.#sought) this.#dialServer(server)
+    if (this.#closed || this.#cancelSeek !== null || this.#sought.length === 0) return
+    if (this.#isLinked()) return
+    for (const { server, dialer } of this.#sought) dialer.dial(server)
     const { clock } = this.#options
     this.#cancelSeek = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => {
       this.#cancelSeek = null
@@ -274,29 +378,25 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  #dialServer({ host, port }: HostPort): void {
-    const { clock } = this.#options
-    const stream = this.#transport.dial(host, port)
-    const cancel = clock.wakeAt(clock.monotonicMs() + seekIntervalMs, () => stream.destroy())
-    stream.onClose(reason => {
-      cancel()
-      if (reason?.startsWith(refusalPrefix) !== true || this.#seekRefusal === reason) return
-      this.#seekRefusal = reason
-      this.#options.logEvent('warn', 'link refused', { server: `${host}:${port}`, reason })
-    })
-    this.#firstFrame(stream, hello => {
-      cancel()
-      const peer = this.#peer(hello.nodeId)
+  #isLinked(): boolean {
+    return [...this.#peers.values()].some(({ links }) => links.length > 0)
+  }
+
+  #serverDialer({ host, port }: HostPort): Dialer {
+    const server = authority(host, port)
+    const greeted = (stream: LinkStream, hello: Hello): string | null => {
       const objection = this.#objection(hello, null)
-      if (objection !== null) {
-        this.#refused(peer, objection)
-        stream.destroy()
-        return
-      }
+      if (objection !== null) return objection
       this.learn({ nodeId: hello.nodeId, host: hello.host, port: hello.port })
-      this.#established(peer, stream, hello)
+      this.#established(this.#peer(hello.nodeId), stream, hello)
+      return null
+    }
+    return this.#dialer(anyNodeId, greeted, (reason, refusal) => {
+      if (!this.#isLinked()) this.#troubles.dialFailed(null, server, reason)
+      if (refusal === null || this.#seekRefusal === refusal) return
+      this.#seekRefusal = refusal
+      this.#options.logEvent('warn', 'link refused', { server, reason: refusal })
     })
-    stream.write(this.#hello(anyNodeId))
   }
 
   #accept(stream: LinkStream): void {
@@ -366,27 +466,34 @@ export class GrpcLinks implements PeerLinks {
     return null
   }
 
-  #established(peer: Peer, stream: LinkStream, { incarnationId }: Hello): void {
+  #established(peer: Peer, stream: LinkStream, { incarnationId, hasLanes }: Hello): void {
     const isFirst = peer.links.length === 0
-    peer.links.push({ stream, incarnationId })
+    const ports = {
+      clock: this.#options.clock,
+      write: (message: readonly Uint8Array[]) => stream.write(message),
+      quorumFrameMoved: (way: Direction) => this.#receiver?.quorumFrameMoved?.(peer.nodeId, way),
+    }
+    const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
+    peer.links.push({ stream, framing, incarnationId })
+    peer.cancelJudgement()
     peer.suspect = false
     peer.refusal = null
     peer.backoffMs = redialBackoffMinMs
     peer.cancelRedial?.()
     peer.cancelRedial = null
-    const assembler = new FrameAssembler()
-    stream.onMessage(message => this.#received(peer, stream, assembler, message))
-    stream.onClose(() => this.#linkClosed(peer, stream))
+    stream.onMessage(message => this.#received(peer, stream, framing, message))
+    stream.onClose(reason => this.#linkClosed(peer, stream, reason))
     if (!isFirst) return
+    this.#troubles.linked(peer.nodeId)
     this.#options.logEvent('debug', 'link is up', { peer: peer.nodeId })
     this.#receiver?.reachable(peer.nodeId)
   }
 
-  #received(peer: Peer, stream: LinkStream, assembler: FrameAssembler, message: Buffer): void {
+  #received(peer: Peer, stream: LinkStream, framing: Framing, message: Buffer): void {
     if (this.#closed) return
     let frame: Uint8Array | null
     try {
-      frame = assembler.add(message)
+      frame = framing.receive(message)
     } catch (err) {
       this.#options.logEvent('warn', 'link closed after an invalid frame', {
         peer: peer.nodeId,
@@ -398,12 +505,17 @@ export class GrpcLinks implements PeerLinks {
     if (frame !== null) this.#receiver?.frame(peer.nodeId, frame)
   }
 
-  #linkClosed(peer: Peer, stream: LinkStream): void {
+  #linkClosed(peer: Peer, stream: LinkStream, reason: string | null): void {
     const at = peer.links.findIndex(link => link.stream === stream)
     if (this.#closed || at < 0) return
-    peer.links.splice(at, 1)
+    const { clock, logEvent } = this.#options
+    const unsentBytes = (peer.links.splice(at, 1)[0]?.framing.queuedBytes ?? 0) + stream.queuedBytes
+    if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
     if (peer.links.length === 0) {
       peer.suspect = true
+      peer.cancelJudgement = clock.wakeAt(clock.monotonicMs() + goneAfterMs, () =>
+        this.#judge(peer),
+      )
       this.#dial(peer)
       this.#seekAnybody()
     } else if (at === 0) {
@@ -413,7 +525,5 @@ export class GrpcLinks implements PeerLinks {
   }
 }
 
-/** Begins the gRPC status text of a refusal by name, so that the dialling node can tell it from a dead peer. */
-const refusalPrefix = 'refused: '
 /** Begins the reason of a refusal for the cluster id, in every release. */
 const otherClusterText = 'cluster id '

@@ -12,7 +12,7 @@ import { sizeOf } from './rpc/wire.ts'
 
 /** The HTTP/2 window of each stream and connection. With Node's 64 KiB, a message of that size is 3 times slower. */
 const windowBytes = 4 * 1024 * 1024
-/** Chunks are 1 MiB (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
+/** Parts and chunks have 1 MiB at most (rpc/frame-assembler.ts); nothing larger is ever sent, so nothing larger is taken. */
 const messageBytesMax = 2 * 1024 * 1024
 /** A half-open connection (a pulled cable) is found within the sum of these two. Session timeouts are near 9 s. */
 const keepaliveTimeMs = 5_000
@@ -99,7 +99,7 @@ export class GrpcTransport {
     return this.#port
   }
 
-  /** Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. */
+  /** Makes one attempt on connections of its own, so that gRPC's back-off cannot delay it. `host` is an IP address. */
   dial(host: string, port: number): LinkStream {
     const linkId = randomUUID()
     const address = authority(host, port)
@@ -191,7 +191,7 @@ class Gathered {
 
 const asBuffer = (message: Gathered): Buffer => message as unknown as Buffer
 
-const authority = (host: string, port: number): string =>
+export const authority = (host: string, port: number): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 
 const methodAt = (path: string) => ({

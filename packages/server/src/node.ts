@@ -33,6 +33,7 @@ import { checkSender } from './rpc/check-sender.ts'
 import { PeerControllerChannel } from './rpc/controller-channel.ts'
 import { decodeEnvelope, encodeEnvelope, isBrokerCall } from './rpc/envelope.ts'
 import type { PeerRequestKind, PeerRequests } from './rpc/envelope.ts'
+import type { UnreachablePeer } from './rpc/peer-links.ts'
 import { PeerRpc } from './rpc/peer-rpc.ts'
 
 export type { ClusterNodeOptions } from './node/node-options.ts'
@@ -105,12 +106,7 @@ export class ClusterNode {
     this.controller = config.roles.controller ? this.#makeController(settings) : null
     this.#activation = new Activation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
-    this.#rpc = new PeerRpc({
-      ...this.#ports,
-      send: (to, frame) => !this.#failStop.isHalted && options.links.send(to, frame),
-      serve: (from, call, request) => this.#serve(from, call, request),
-      history: () => this.raft.history,
-    })
+    this.#rpc = this.#makeRpc(settings)
     this.#channel = new PeerControllerChannel({
       clock,
       nodeId: config.nodeId,
@@ -151,6 +147,11 @@ export class ClusterNode {
     return this.#channel
   }
 
+  /** The nodes that this one has not reached for some seconds. */
+  get unreachable(): readonly UnreachablePeer[] {
+    return this.#options.links.unreachable?.() ?? []
+  }
+
   /** Resolves as soon as the metadata that this node has applied fulfil the condition; never after a halt. */
   whenImage(fulfils: (image: Image) => boolean): Promise<void> {
     return this.#imageWaiters.withoutDeadline(fulfils)
@@ -167,6 +168,9 @@ export class ClusterNode {
         this.#watch.metOtherCluster(nodeId)
         failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
       },
+      quorumFrameMoved: (nodeId, way) => failStop.guard(() => this.raft.messageMoved(nodeId, way)),
+      lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
+      isMember: nodeId => this.#addresses.isMember(nodeId),
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
@@ -218,6 +222,7 @@ export class ClusterNode {
       image,
       broker,
       warnings: this.#watch.warnings,
+      unreachable: this.unreachable,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
     })
   }
@@ -285,6 +290,18 @@ export class ClusterNode {
       },
       store: { write: (write, done) => store.write(write, () => this.#failStop.guard(done)) },
       listener: this.#raftListener(),
+    })
+  }
+
+  #makeRpc(settings: Settings): PeerRpc {
+    const { links } = this.#options
+    return new PeerRpc({
+      ...this.#ports,
+      send: (to, frame, lane) => !this.#failStop.isHalted && links.send(to, frame, lane),
+      transfer: (peer, lane, direction) => links.transfer?.(peer, lane, direction) ?? null,
+      socketTimeoutMs: settings.number('replica.socket.timeout.ms'),
+      serve: (from, call, request) => this.#serve(from, call, request),
+      history: () => this.raft.history,
     })
   }
 

@@ -20,6 +20,7 @@ class Side {
   readonly sent: { to: NodeId; envelope: Envelope }[] = []
   readonly up = new Set<NodeId>([2, 3])
   readonly served: string[] = []
+  readonly transfers = new Map()
   readonly rpc: PeerRpc
 
   constructor(seed = 1) {
@@ -39,6 +40,8 @@ class Side {
       },
       logEvent: () => {},
       history: () => null,
+      transfer: (_peer, lane, direction) => this.transfers.get(`${lane} ${direction}`) ?? null,
+      socketTimeoutMs: 30_000,
     })
   }
 
@@ -76,6 +79,19 @@ const codeOf = (promise: Promise<unknown>): Promise<string> =>
 
 const unregister = (from: Side, to: NodeId = 2, timeoutMs = 1000): Promise<Unregistered> =>
   from.rpc.request(to, 'unregisterBroker', { brokerId: 9 }, timeoutMs)
+
+const fetchFrom2 = () =>
+  new PeerBrokerChannel(side.rpc).fetch(2, {
+    replicaId: 1,
+    brokerEpoch: 5,
+    sessionId: 1,
+    sessionEpoch: 0,
+    maxWaitMs: 500,
+    minBytes: 1,
+    maxBytes: 1000,
+    partitions: [],
+    forgotten: [],
+  })
 
 let side: Side
 beforeEach(() => {
@@ -132,19 +148,7 @@ test('requests of peers are answered on their link, and errors travel by their c
 })
 
 test('a follower fetch waits for its long poll and a margin, no longer', async () => {
-  const fetch = codeOf(
-    new PeerBrokerChannel(side.rpc).fetch(2, {
-      replicaId: 1,
-      brokerEpoch: 5,
-      sessionId: 1,
-      sessionEpoch: 0,
-      maxWaitMs: 500,
-      minBytes: 1,
-      maxBytes: 1000,
-      partitions: [],
-      forgotten: [],
-    }),
-  )
+  const fetch = codeOf(fetchFrom2())
   side.clock.advance(2499)
   await nextTurn()
   expect(side.sent).toHaveLength(1)
@@ -280,4 +284,45 @@ test('an answer to a request from before a restart does not match a new request'
   now.rpc.receive(2, decodeEnvelope(concatBytes(encodeEnvelope(late))))
   now.answer(0, { errorCode: 7, errorMessage: null })
   expect(await asked).toMatchObject({ errorCode: 7 })
+})
+
+const stateOf = (code: Promise<string>) => Promise.race([code, nextTurn().then(() => 'pending')])
+
+function move(lane: string, seconds: number): void {
+  for (let second = 0; second < seconds; second++) {
+    side.transfers.set(lane, { movedMs: side.clock.monotonicMs(), isUnfinished: true })
+    side.clock.advance(1000)
+  }
+}
+
+test.each(['records incoming', 'broker outgoing'])(
+  'a fetch waits while %s moves, and for replica.socket.timeout.ms when it stands',
+  async lane => {
+    const fetch = codeOf(fetchFrom2())
+    move(lane, 100)
+    side.clock.advance(28_999)
+    expect(await stateOf(fetch)).toBe('pending')
+    side.clock.advance(1)
+    expect(await stateOf(fetch)).toBe('RPC_TIMEOUT')
+  },
+)
+
+test('a lost fetch times out as early as ever while other frames move', async () => {
+  const lost = codeOf(fetchFrom2())
+  move('records outgoing', 3)
+  expect(await stateOf(lost)).toBe('RPC_TIMEOUT')
+  const overtaken = codeOf(fetchFrom2())
+  void fetchFrom2()
+  side.answer(2, { sessionUnknown: false, partitions: [] })
+  move('records incoming', 3)
+  expect(await stateOf(overtaken)).toBe('RPC_TIMEOUT')
+})
+
+test('a request to the controller outlasts its time while it moves', async () => {
+  const channel = side.channel()
+  channel.leaderChanged(2)
+  const asked = codeOf(channel.request('unregisterBroker', { brokerId: 9 }, 1500))
+  move('controller outgoing', 10)
+  side.answer(0)
+  expect([await asked, side.sent.length]).toEqual(['answered', 1])
 })

@@ -150,6 +150,20 @@ describe('founding', () => {
     expect(leaders()).toEqual([-1, -1])
     expect(warningsOf(2)).toContain('voter 1 has another cluster id')
   })
+
+  test.each([
+    ['a majority of new voters founds', [2, 3], all, {}],
+    ['a new sole voter founds', [1], [1], { foundingDelayMs: 500 }],
+  ])('%s a quorum only after the name of node 1 is looked up', async (_, ids, voters, more) => {
+    for (const id of ids) nodes.start(id, voters, more)
+    for (let passedMs = 0; passedMs < 8000; passedMs += 100) {
+      for (const id of ids) nodes.receiver(id).lookingUp(1)
+      await nodes.run(100)
+    }
+    expect(new Set(leaders())).toEqual(new Set([-1]))
+    await nodes.run(8000)
+    expect(leaders()).not.toContain(-1)
+  })
 })
 
 describe('two histories', () => {

@@ -1,6 +1,6 @@
 import { channel } from 'node:diagnostics_channel'
 import { connect } from 'node:http2'
-import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net'
 import {
   Client,
   credentials,
@@ -36,7 +36,14 @@ afterEach(() => {
 
 async function peer(
   nodeId: NodeId,
-  options: { port?: number; clusterId?: string; detours?: readonly PeerAddress[] } = {},
+  options: {
+    port?: number
+    clusterId?: string
+    detours?: readonly PeerAddress[]
+    lookUp?
+    clock?
+    host?
+  } = {},
 ): Promise<Peer> {
   const seen: string[] = []
   const frames: Uint8Array[] = []
@@ -50,11 +57,12 @@ async function peer(
     for (const { wake } of due) wake()
   }
   const links = await GrpcLinks.open({
-    clock: systemClock,
+    clock: options.clock ?? systemClock,
+    lookUp: options.lookUp,
     clusterId: options.clusterId ?? 'cluster-a',
     nodeId,
     incarnationId: uuidFromBytes(systemRandom().bytes(16)),
-    listen: { host: '127.0.0.1', port: options.port ?? 0 },
+    listen: { host: options.host ?? '127.0.0.1', port: options.port ?? 0 },
     clients: socket => {
       clients.push(socket)
       note('client')
@@ -75,6 +83,7 @@ async function peer(
     gone: from => note(`gone ${from}`),
     reachable: from => note(`reachable ${from}`),
     ofOtherCluster: from => note(`other cluster ${from}`),
+    isMember: id => id !== 9,
   })
   return {
     links,
@@ -386,4 +395,111 @@ test('links that cannot listen leave nothing behind', async () => {
   } finally {
     taken.close()
   }
+})
+
+/** A clock that runs 20 times too fast, for waits of seconds. */
+const fastClock = {
+  ...systemClock,
+  monotonicMs: () => performance.now() * 20,
+  wakeAt: (deadlineMs, wake) => systemClock.wakeAt(deadlineMs / 20, wake),
+}
+
+/** A name server whose answers the test gives. */
+function nameServer() {
+  const asked = []
+  const lookUp = host => new Promise((resolve, reject) => asked.push({ host, resolve, reject }))
+  return { asked, lookUp }
+}
+
+test.each(['peer', 'bootstrap server'])(
+  'a %s is dialled when its name has resolved, however long the one look-up takes',
+  async kind => {
+    const { asked, lookUp } = nameServer()
+    let aheadMs = 0
+    const clock = {
+      ...systemClock,
+      monotonicMs: () => performance.now() + aheadMs,
+      wakeAt: (deadlineMs, wake) => systemClock.wakeAt(deadlineMs - aheadMs, wake),
+    }
+    const [a, b] = [await peer(1, { lookUp, clock }), await peer(2)]
+    const address = { nodeId: 2, host: 'two.test', port: b.port }
+    if (kind === 'peer') {
+      a.links.learn(address)
+      a.links.send(2, frame(0))
+    } else a.links.seek([address])
+    aheadMs = 6_000
+    await a.next(`${kind} is unreachable`)
+    expect(a.links.unreachable()).toMatchObject([
+      {
+        address: `two.test:${b.port}`,
+        reason: 'the name server has not answered for two.test yet',
+      },
+    ])
+    expect(asked).toHaveLength(1)
+    // Nothing listens at the first address.
+    asked[0].resolve(['127.0.0.2', '127.0.0.1'])
+    await a.next('peer is reachable again')
+    expect(a.links.unreachable()).toEqual([])
+  },
+)
+
+test('a peer is dialled at its last address while the name server is silent, and followed to a new one', async () => {
+  const { asked, lookUp } = nameServer()
+  const [a, b] = [await peer(1, { lookUp }), await peer(2)]
+  a.links.learn({ nodeId: 2, host: 'two.test', port: b.port })
+  a.links.send(2, frame(0))
+  asked[0].resolve(['127.0.0.1'])
+  await a.next('reachable 2')
+  b.links.close()
+  await a.next('gone 2')
+  await expect.poll(() => asked.length).toBe(2)
+  const back = a.next('reachable 2')
+  const again = await peer(2, { port: b.port })
+  await back
+  again.links.close()
+  await peer(2, { port: b.port, host: '127.0.0.2' })
+  expect(asked).toHaveLength(2)
+  asked[1].resolve(['127.0.0.2'])
+  await a.next('reachable 2')
+})
+
+test('a member that stays out of reach is named with the reason, once, and a stranger is forgotten', async () => {
+  const lookUp = () => Promise.reject(Object.assign(new Error('no'), { code: 'ENOTFOUND' }))
+  const a = await peer(1, { lookUp, clock: fastClock })
+  for (const nodeId of [2, 9]) {
+    a.links.learn({ nodeId, host: 'nobody.test', port: 1 })
+    a.links.send(nodeId, frame(0))
+  }
+  await expect
+    .poll(() => a.links.unreachable()[0]?.forMs, { timeout: 5_000 })
+    .toBeGreaterThan(15_000)
+  await expect
+    .poll(() => a.links.unreachable())
+    .toMatchObject([{ nodeId: 2, reason: 'the name nobody.test does not resolve (ENOTFOUND)' }])
+  const warned = a.log.filter(({ phrase }) => phrase === 'peer is unreachable')
+  expect(warned.filter(({ fields }) => fields.peer === 2)).toHaveLength(1)
+})
+
+test('a peer is linked although every dial takes more than a second', async () => {
+  const [a, b] = [await peer(1), await peer(2)]
+  const proxy = createServer(near => {
+    near.on('error', () => {})
+    setTimeout(() => {
+      const far = connectTcp(b.port, '127.0.0.1').on('error', () => near.destroy())
+      near.pipe(far).pipe(near)
+    }, 1_100)
+  }).listen(0, '127.0.0.1')
+  await new Promise(resolve => proxy.once('listening', resolve))
+  a.links.learn({ nodeId: 2, host: '127.0.0.1', port: proxy.address().port })
+  a.links.send(2, frame(0))
+  await a.next('reachable 2')
+  proxy.close()
+  expect(a.links.send(2, frame(1))).toBe(true)
+})
+
+test('a frame that is dropped is logged with the reason', async () => {
+  const [a] = await linkedPair()
+  const huge = Array.from({ length: 113 }).fill(new Uint8Array(1024 * 1024))
+  expect(a.links.send(2, huge, 'controller')).toBe(false)
+  expect(a.log.at(-1)).toMatchObject({ phrase: 'frame dropped', fields: { peer: 2 } })
 })

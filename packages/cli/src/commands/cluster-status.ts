@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
-import { warningLines } from '@trimaran/server/warning-lines'
+import { unreachableLines, warningLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
 import {
   isLed,
@@ -161,6 +161,7 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
     ...(faults.length > 0
       ? faults
       : [green(`${count(partitions.length, 'partition')}, every replica in sync`)]),
+    ...unreachableLines(view.nodes).map(yellow),
     `cluster ${bold(view.clusterId)} · controller ${controller} (epoch ${view.epoch})`,
     ...(cluster instanceof ComposeCluster
       ? [dim(`containers of the compose project "${cluster.project}"`)]

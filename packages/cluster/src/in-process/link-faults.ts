@@ -1,5 +1,12 @@
 import type { HostPort, NodeId } from '@trimaran/common'
-import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server/rpc/peer-links'
+import type {
+  Direction,
+  Lane,
+  PeerAddress,
+  PeerLinks,
+  PeerReceiver,
+  Transfer,
+} from '@trimaran/server/rpc/peer-links'
 import { sizeOf } from '@trimaran/server/rpc/wire'
 import type { PauseGate } from './pause-gate.ts'
 
@@ -127,11 +134,15 @@ class FaultyLinks implements PeerLinks {
     return this.#links.addressOf?.(nodeId) ?? null
   }
 
-  send(to: NodeId, frame: readonly Uint8Array[]): boolean {
+  transfer(peer: NodeId, lane: Lane, direction: Direction): Transfer | null {
+    return this.#links.transfer?.(peer, lane, direction) ?? null
+  }
+
+  send(to: NodeId, frame: readonly Uint8Array[], lane?: Lane): boolean {
     // Work that was under way when the node was paused may still end. What it sends then waits.
-    if (this.#gate.isPaused) return this.#hold(sizeOf(frame), () => this.send(to, frame))
+    if (this.#gate.isPaused) return this.#hold(sizeOf(frame), () => this.send(to, frame, lane))
     if (this.#faults.isCut(this.#nodeId, to)) return true
-    const isSent = this.#links.send(to, frame)
+    const isSent = this.#links.send(to, frame, lane)
     if (isSent) this.#faults.sent(this.#nodeId, to)
     return isSent
   }

@@ -18,6 +18,8 @@ export interface NodeView {
   readonly lastWords: string | null
   /** What needs an operator, in the node's words. */
   readonly warnings: readonly string[]
+  /** The nodes that this one does not reach. */
+  readonly unreachable: NodeStatus['unreachable']
   /** The copies of logs that the node has set aside. */
   readonly strays: NodeStatus['strays']
 }
@@ -112,6 +114,7 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     diskWaitMs: own?.diskWaitMs ?? 0,
     lastWords: node.lastWords,
     warnings: own?.warnings ?? [],
+    unreachable: own?.unreachable ?? [],
     strays: own?.strays ?? [],
   }
 }

@@ -79,7 +79,6 @@ const tuning: readonly string[] = [
   'producer.purgatory.purge.interval.requests',
   'queued.max.requests',
   'replica.socket.receive.buffer.bytes',
-  'replica.socket.timeout.ms',
   'share.',
   'socket.connection.setup.timeout.max.ms',
   'socket.connection.setup.timeout.ms',

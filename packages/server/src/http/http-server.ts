@@ -7,6 +7,7 @@ import { answerJolokia } from './jolokia/answer.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { addressesOf } from '../ports/addresses.ts'
+import { unreachableText } from '../warning-lines.ts'
 import { answerProfile } from './profile.ts'
 
 /** An `import` of this module reads every export, and so loads WebSockets: 45 ms and 14 MB for nothing. */
@@ -82,7 +83,12 @@ function answer(
   }
   if (path === '/healthz') {
     const ill = node === null ? 'starting' : unhealthyReason(node)
-    send(ill === null ? 200 : 503, textType, `${ill ?? 'ok'}\n`)
+    const peers = (node?.unreachable ?? []).map(unreachableText)
+    if (peers.length > 0) response.setHeader('trimaran-unreachable', asHeader(peers))
+    // Scripts compare the body with `ok`. They must not take all nodes for ill because one is down.
+    const isVerbose = ill !== null || /[?&]verbose\b/.test(request.url ?? '')
+    const lines = [ill ?? 'ok', ...(isVerbose ? peers : [])]
+    send(ill === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
   }
   // A restart would not bring a missing quorum back, and would lose the node's memory. So /livez does not look at it.
   else if (path === '/livez') send(200, textType, 'ok\n')
@@ -93,6 +99,13 @@ function answer(
   else if (path === '/status') send(200, jsonType, JSON.stringify(node.status()))
   else send(404, textType, 'try /healthz, /livez, /metrics, /jolokia, /status or /profile\n')
 }
+
+/** A header takes only printable ASCII, and clients limit its length. */
+const asHeader = (texts: readonly string[]): string =>
+  texts
+    .join('; ')
+    .replaceAll(/[^ -~]/g, '?')
+    .slice(0, 2_000)
 
 /** Returns why the node does not serve clients; null if it does. */
 function unhealthyReason(node: ClusterNode): string | null {

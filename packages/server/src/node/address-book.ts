@@ -56,6 +56,12 @@ export class AddressBook {
     return this.#links.addressOf?.(nodeId) ?? null
   }
 
+  /** Returns true for voters and registered brokers. Until the log names voters, the configured ones count. */
+  isMember(nodeId: NodeId): boolean {
+    const voters = this.#voters.length > 0 ? this.#voters : this.#config.voters
+    return this.#brokers.has(nodeId) || voters.some(voter => voter.nodeId === nodeId)
+  }
+
   #learnFromQuorum(peer: PeerAddress): void {
     const isKnown = this.#isConfigured(peer.nodeId) || this.#brokers.has(peer.nodeId)
     if (!isKnown && peer.nodeId !== this.#config.nodeId) this.#links.learn(peer)

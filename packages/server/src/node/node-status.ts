@@ -12,6 +12,7 @@ import type { ControllerRequests, Image, QuorumReplica } from '@trimaran/metadat
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainDamagedLeader, leaderlessLines } from '../leaderless.ts'
+import type { UnreachablePeer } from '../rpc/peer-links.ts'
 import type { NodeConfig } from './node-options.ts'
 
 /** What a node reports on /status, for the CLI and for tests. Ids are −1 where there is none. */
@@ -29,6 +30,8 @@ export interface NodeStatus {
   readonly formatVersion: number
   /** What needs an operator, and what to do about it. */
   readonly warnings: readonly string[]
+  /** The nodes that this one has not reached for some seconds, and why. */
+  readonly unreachable: readonly UnreachablePeer[]
   readonly quorum: {
     /** Names the founding that this quorum comes from; null until the node has joined one. */
     readonly history: string | null
@@ -114,6 +117,7 @@ const stateNames: Readonly<Record<LifecycleState, BrokerStateName>> = {
 const damageWarningsMax = 10
 
 export interface StatusSources {
+  readonly unreachable: readonly UnreachablePeer[]
   readonly config: NodeConfig
   readonly raft: RaftDriver
   readonly image: Image
@@ -135,6 +139,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     diskWaitMs: Math.round(sources.diskWaitMs),
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...damageWarnings(config.nodeId, partitions)],
+    unreachable: sources.unreachable,
     quorum: {
       history: raft.status.history,
       epoch,

@@ -13,7 +13,7 @@ import type { BrokerRequests } from './envelope.ts'
 import type { PeerRpc } from './peer-rpc.ts'
 import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.ts'
 
-/** A response may take this much longer than its long poll: for the transfer, and for busy event loops. */
+/** A response that has not begun to arrive this long after its long poll is lost. One that moves is waited for. */
 const fetchMarginMs = 2_000
 /** A coordinator may wait a second for metadata and then has to commit a record. Both calls are repeated afterwards. */
 const transactionCallTimeoutMs = 3_000
@@ -27,6 +27,10 @@ export class PeerBrokerChannel implements BrokerChannel {
 
   fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     return this.#rpc.request(leader, 'replicaFetch', request, request.maxWaitMs + fetchMarginMs)
+  }
+
+  isResponseArriving(leader: BrokerId): boolean {
+    return this.#rpc.isAnswerArriving(leader, 'replicaFetch')
   }
 
   addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse> {

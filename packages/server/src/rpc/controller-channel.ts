@@ -28,11 +28,13 @@ export interface PeerControllerChannelOptions {
 interface Call {
   readonly kind: Kind
   readonly request: never
-  readonly deadlineMs: number
+  deadlineMs: number
   /** Number of the newest attempt. Answers to earlier ones, at older leaders, are ignored. */
   attempt: number
   /** How often a leader was asked. Each may have carried out the request, even if no answer came. */
   asked: number
+  /** The newest attempt has neither an answer nor a failure yet. */
+  isAwaited: boolean
   failures: number
   cancelRetry: () => void
   lastError: ClusterError
@@ -69,6 +71,7 @@ export class PeerControllerChannel implements ControllerChannel {
         deadlineMs,
         attempt: 0,
         asked: 0,
+        isAwaited: false,
         failures: 0,
         cancelRetry: () => {},
         lastError: new ClusterError('RPC_UNAVAILABLE', 'no leader of the quorum is known'),
@@ -110,6 +113,7 @@ export class PeerControllerChannel implements ControllerChannel {
     const leaderId = this.#leaderId
     if (leaderId === null) return
     call.asked++
+    call.isAwaited = true
     this.#ask(leaderId, call).then(
       response => {
         if (!this.#calls.has(call) || call.attempt !== attempt) return
@@ -131,6 +135,7 @@ export class PeerControllerChannel implements ControllerChannel {
   }
 
   #failed(call: Call, error: unknown): void {
+    call.isAwaited = false
     if (!(error instanceof ClusterError) || !error.retriable) {
       this.#finish(call)
       call.settle.reject(error as ClusterError)
@@ -145,11 +150,22 @@ export class PeerControllerChannel implements ControllerChannel {
   }
 
   #expire(call: Call): void {
-    if (!this.#calls.has(call)) return
+    if (!this.#calls.has(call) || this.#waitsForTransfer(call)) return
     this.#finish(call)
     const { code, message } = call.lastError
     const text = `${call.kind} had no answer in time: ${message}`
     call.settle.reject(new ClusterError(code === 'STOPPING' ? 'RPC_UNAVAILABLE' : code, text))
+  }
+
+  /** Moves the deadline if the call is on its way over a slow link. */
+  #waitsForTransfer(call: Call): boolean {
+    const { clock, rpc } = this.#options
+    if (!call.isAwaited || this.#leaderId === null) return false
+    const nowMs = clock.monotonicMs()
+    if (rpc.transferDeadlineMs(this.#leaderId, call.kind) <= nowMs) return false
+    call.deadlineMs = nowMs + retryBackoffMaxMs
+    call.cancelDeadline = clock.wakeAt(call.deadlineMs, () => this.#expire(call))
+    return true
   }
 
   #finish(call: Call): void {

@@ -1,5 +1,5 @@
 import { assert, type NodeId, type Uuid } from '@trimaran/common'
-import { bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
+import { bool, bytes, int, text, type MessageOf } from '@trimaran/common/message-fields'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
@@ -46,6 +46,8 @@ const hello = {
   port: int(5),
   /** The node that the sender wants to talk to; −1 if it knows only an address. */
   toNodeId: int<NodeId>(6),
+  /** The sender reads parts and receipts. Two such nodes use them in place of chunks. */
+  hasLanes: bool(7),
 }
 export type Hello = MessageOf<typeof hello>
 
@@ -59,6 +61,19 @@ const chunk = {
   piece: bytes(2),
 }
 export type Chunk = MessageOf<typeof chunk>
+
+/** A piece of an envelope that other lanes' messages may follow. The receiver answers each with a receipt. */
+const part = {
+  /** The place of the lane in `lanes`. */
+  lane: int(1),
+  sizeBytes: int(2),
+  piece: bytes(3),
+}
+export type Part = MessageOf<typeof part>
+
+/** Says when a part arrived, by the monotonic clock of its receiver. */
+const receipt = { arrivedMs: int(1) }
+type Receipt = MessageOf<typeof receipt>
 
 export type Envelope =
   | { readonly kind: 'hello'; readonly hello: Hello }
@@ -87,6 +102,8 @@ export const envelopeMessages = { hello, failure, chunk }
 
 const helloCodec = codecOf<Hello>('hello', hello)
 const failureCodec = codecOf<Failure>('failure', failure)
+const partCodec = codecOf<Part>('part', part)
+const receiptCodec = codecOf<Receipt>('receipt', receipt)
 const chunkCodec = codecOf<Chunk>('chunk', chunk)
 
 interface CallCodecs {
@@ -105,7 +122,16 @@ for (const [call, { number, request, response }] of Object.entries(calls)) {
   })
 }
 
-const numbers = { hello: 1, quorum: 2, request: 3, response: 4, failure: 5, chunk: 6 } as const
+const numbers = {
+  hello: 1,
+  quorum: 2,
+  request: 3,
+  response: 4,
+  failure: 5,
+  chunk: 6,
+  part: 7,
+  receipt: 8,
+} as const
 
 /** The first byte of a frame tells its content, so that a link can recognize a chunk without decoding other frames. */
 export const isChunkFrame = (frame: Uint8Array): boolean => frame[0] === delimitedTag(numbers.chunk)
@@ -153,6 +179,42 @@ export function encodeChunk(
     writer.uint32(delimitedTag(chunk.piece.number)).uint32(sizeOf(pieces))
     for (const piece of pieces) writer.raw(piece)
     writer.ldelim()
+  })
+}
+
+/** Parts and receipts end at the link, so `decodeEnvelope` does not know them. */
+export const isPart = (message: Uint8Array): boolean => message[0] === delimitedTag(numbers.part)
+export const isReceipt = (message: Uint8Array): boolean =>
+  message[0] === delimitedTag(numbers.receipt)
+
+export const encodeReceipt = (arrivedMs: number): readonly Uint8Array[] =>
+  encodePieces(writer => writeMessage(writer, numbers.receipt, receiptCodec, { arrivedMs }))
+
+/** Throws RPC_INVALID. */
+export const decodeReceipt = (message: Uint8Array): Receipt => decodeContent(message, receiptCodec)
+
+export function encodePart(
+  lane: number,
+  sizeBytes: number,
+  pieces: readonly Uint8Array[],
+): readonly Uint8Array[] {
+  return encodePieces(writer => {
+    writer.uint32(delimitedTag(numbers.part)).fork()
+    writeInt(writer.uint32(varintTag(part.lane.number)), lane)
+    writeInt(writer.uint32(varintTag(part.sizeBytes.number)), sizeBytes)
+    writer.uint32(delimitedTag(part.piece.number)).uint32(sizeOf(pieces))
+    for (const piece of pieces) writer.raw(piece)
+    writer.ldelim()
+  })
+}
+
+/** Throws RPC_INVALID. */
+export const decodePart = (message: Uint8Array): Part => decodeContent(message, partCodec)
+
+function decodeContent<T>(message: Uint8Array, codec: MessageCodec<T>): T {
+  return decodeFrame(message, reader => {
+    reader.uint32()
+    return readMessage(reader, codec)
   })
 }
 

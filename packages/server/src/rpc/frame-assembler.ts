@@ -5,8 +5,8 @@ import { sizeOf } from './wire.ts'
 /** The bytes of a frame in one gRPC message. With a chunk's header they stay well below a peer's limit of 2 MiB. */
 export const pieceBytesMax = 1024 * 1024
 /**
- * Largest frame that is cut or put together: one fetch response of many partitions (replica.fetch.response.max.bytes,
- * 10 MiB) or one batch as large as a client may send (socket.request.max.bytes, 100 MiB), and room for headers.
+ * Largest frame that a node without lanes takes, and the largest of any lane but that of records: a request of a client
+ * with the default of socket.request.max.bytes, 100 MiB, and room for headers.
  */
 export const frameBytesMax = 112 * 1024 * 1024
 
@@ -35,35 +35,69 @@ export function cutFrame(frame: readonly Uint8Array[]): readonly (readonly Uint8
   return messages
 }
 
-/** Puts the chunks of one stream together again. It holds only bytes that have come, however many were announced. */
-export class FrameAssembler {
-  #pieces: Uint8Array[] = []
+/**
+ * Joins the pieces of one frame after another. The frame is allocated when a quarter of it has come, so a length from
+ * the wire allocates nothing by itself, and a large frame is never held twice.
+ */
+export class PieceJoiner {
+  readonly #bytesMax: number
+  #early: Uint8Array[] = []
+  #frame: Uint8Array | null = null
   #sizeBytes = 0
   #announcedBytes = 0
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+  }
+
+  get isUnfinished(): boolean {
+    return this.#sizeBytes > 0
+  }
+
+  /** Returns the frame of `sizeBytes` if `piece` completes it, or null. Throws RPC_INVALID. */
+  add(sizeBytes: number, piece: Uint8Array): Uint8Array | null {
+    if (!this.isUnfinished) this.#announcedBytes = sizeBytes
+    if (sizeBytes !== this.#announcedBytes || sizeBytes > this.#bytesMax || piece.length === 0) {
+      throw invalid(`a piece of a frame of ${sizeBytes} bytes`)
+    }
+    if (piece.length === sizeBytes && !this.isUnfinished) return piece
+    this.#sizeBytes += piece.length
+    if (this.#sizeBytes > sizeBytes) throw invalid('more pieces than were announced')
+    this.#early.push(piece)
+    if (this.#sizeBytes * 4 < sizeBytes) return null
+    const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
+    let at = this.#sizeBytes - sizeOf(this.#early)
+    for (const each of this.#early) {
+      frame.set(each, at)
+      at += each.length
+      free(each)
+    }
+    this.#early = []
+    if (this.#sizeBytes < sizeBytes) return null
+    this.#frame = null
+    this.#sizeBytes = 0
+    return markOwned(frame)
+  }
+}
+
+/** Puts the chunks of one stream together again. */
+export class FrameAssembler {
+  readonly #joiner = new PieceJoiner(frameBytesMax)
+
+  get isUnfinished(): boolean {
+    return this.#joiner.isUnfinished
+  }
 
   /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   add(message: Uint8Array): Uint8Array | null {
     if (!isChunkFrame(message)) {
-      if (this.#pieces.length > 0) throw invalid('a frame between the chunks of another')
+      if (this.isUnfinished) throw invalid('a frame between the chunks of another')
       return message
     }
     const envelope = decodeEnvelope(message)
     if (envelope.kind !== 'chunk') throw invalid('not a chunk')
-    const { sizeBytes, piece } = envelope.chunk
-    if (this.#pieces.length === 0) this.#announcedBytes = sizeBytes
-    if (sizeBytes !== this.#announcedBytes || sizeBytes > frameBytesMax || piece.length === 0) {
-      throw invalid(`a chunk of a frame of ${sizeBytes} bytes`)
-    }
-    this.#pieces.push(piece)
-    this.#sizeBytes += piece.length
-    if (this.#sizeBytes < this.#announcedBytes) return null
-    if (this.#sizeBytes > this.#announcedBytes) throw invalid('more chunks than were announced')
-    const frame = markOwned(Buffer.concat(this.#pieces))
-    for (const piece of this.#pieces) free(piece)
-    this.#pieces = []
-    this.#sizeBytes = 0
-    return frame
+    return this.#joiner.add(envelope.chunk.sizeBytes, envelope.chunk.piece)
   }
 }
 
-const invalid = (what: string): ClusterError => new ClusterError('RPC_INVALID', what)
+export const invalid = (what: string): ClusterError => new ClusterError('RPC_INVALID', what)

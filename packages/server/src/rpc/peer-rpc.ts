@@ -1,9 +1,12 @@
 import { ClusterError, clusterErrorCodes } from '@trimaran/common'
 import type { Clock, ClusterErrorCode, LogEvent, NodeId, Random } from '@trimaran/common'
 import type { HistoryName } from '@trimaran/raft'
-import { encodeEnvelope } from './envelope.ts'
+import { encodeEnvelope, isBrokerCall } from './envelope.ts'
 import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelope.ts'
+import type { Lane, PeerLinks, Transfer } from './peer-links.ts'
 
+/** When a large frame has arrived, the next of its lane or the answer to it may take this long to begin. */
+const afterTransferMs = 2_000
 /** Requests to one peer that have no answer yet: heartbeats, fetches and admin requests are few per peer. */
 const pendingPerPeerMax = 4096
 
@@ -19,7 +22,10 @@ const idsPerRange = 2 ** 20
 export interface PeerRpcOptions {
   readonly clock: Clock
   readonly random: Random
-  readonly send: (to: NodeId, frame: readonly Uint8Array[]) => boolean
+  readonly send: PeerLinks['send']
+  readonly transfer: NonNullable<PeerLinks['transfer']>
+  /** How long a large frame may stand still before the requests that wait for it fail: replica.socket.timeout.ms. */
+  readonly socketTimeoutMs: number
   readonly serve: PeerServer
   /** This node's history. Epochs of brokers and leaders mean something else in another, so its requests are refused. */
   readonly history: () => HistoryName | null
@@ -39,17 +45,25 @@ interface Pending {
   frame: readonly Uint8Array[] | null
   readonly resolve: (response: never) => void
   readonly reject: (error: ClusterError) => void
-  readonly cancelTimeout: () => void
+  readonly timeoutMs: number
+  cancelTimeout: () => void
 }
+
+const requestLane = (call: PeerRequestKind): Lane => (isBrokerCall(call) ? 'broker' : 'controller')
+const responseLane = (call: PeerRequestKind): Lane =>
+  call === 'replicaFetch' ? 'records' : requestLane(call)
 
 /**
  * Requests and answers over the links. Requests fail as soon as the link on which they were sent breaks. A request that
- * is made without a link waits for one until its time is out or the peer is gone.
+ * is made without a link waits for one until its time is out or the peer is gone. The time is not out while
+ * the request, its answer or a frame before them is moving.
  */
 export class PeerRpc {
   readonly #options: PeerRpcOptions
   readonly #pending = new Map<number, Pending>()
   readonly #countByPeer = new Map<NodeId, number>()
+  /** The highest id that each peer has answered, for each kind of call. */
+  readonly #answered = new Map<NodeId, Map<PeerRequestKind, number>>()
   #nextId: number
   #stopped = false
 
@@ -75,22 +89,34 @@ export class PeerRpc {
     return new Promise((resolve, reject) => {
       const id = this.#nextId++
       const { clock } = this.#options
-      const cancelTimeout = clock.wakeAt(clock.monotonicMs() + timeoutMs, () => {
-        const text = `node ${to} has not answered ${call} within ${timeoutMs} ms`
-        this.#take(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
-      })
+      const cancelTimeout = clock.wakeAt(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
       const history = this.#options.history()
       const frame = encodeEnvelope({ kind: 'request', id, call, body, ...(history && { history }) })
-      const sent = this.#options.send(to, frame)
+      const sent = this.#options.send(to, frame, requestLane(call))
       this.#pending.set(id, {
         to,
         call,
         frame: sent ? null : frame,
         resolve,
         reject,
+        timeoutMs,
         cancelTimeout,
       })
     })
+  }
+
+  /** Returns the time until which calls of this kind wait for a transfer. It is in the past if there is none. */
+  transferDeadlineMs(to: NodeId, call: PeerRequestKind): number {
+    const { socketTimeoutMs } = this.#options
+    const deadlines = this.#transfers(to, call).map(
+      ({ movedMs, isUnfinished }) => movedMs + (isUnfinished ? socketTimeoutMs : afterTransferMs),
+    )
+    return Math.max(-Infinity, ...deadlines)
+  }
+
+  /** Returns true if a part of an answer to this kind of call has come, and the rest has not. */
+  isAnswerArriving(from: NodeId, call: PeerRequestKind): boolean {
+    return this.#options.transfer(from, responseLane(call), 'incoming')?.isUnfinished === true
   }
 
   receive(from: NodeId, envelope: Envelope): void {
@@ -102,7 +128,14 @@ export class PeerRpc {
       case 'response': {
         const pending = this.#pending.get(envelope.id)
         // Answers that come after the timeout, or from a node that was not asked, are dropped.
-        if (pending === undefined || pending.to !== from || pending.call !== envelope.call) return
+        if (pending === undefined || pending.to !== from || pending.call !== envelope.call) {
+          this.#options.logEvent('info', 'late response dropped', {
+            peer: from,
+            call: envelope.call,
+          })
+          return
+        }
+        this.#noteAnswered(pending, envelope.id)
         this.#take(envelope.id)?.resolve(envelope.body as never)
         return
       }
@@ -125,7 +158,8 @@ export class PeerRpc {
   reachable(nodeId: NodeId): void {
     for (const [id, pending] of this.#of(nodeId)) {
       if (pending.frame === null) this.#fail(id, nodeId)
-      else if (this.#options.send(nodeId, pending.frame)) pending.frame = null
+      else if (this.#options.send(nodeId, pending.frame, requestLane(pending.call)))
+        pending.frame = null
     }
   }
 
@@ -145,6 +179,42 @@ export class PeerRpc {
     this.#stopped = true
     for (const { cancelTimeout } of this.#pending.values()) cancelTimeout()
     this.#pending.clear()
+  }
+
+  #transfers(peer: NodeId, call: PeerRequestKind): Transfer[] {
+    const { transfer } = this.#options
+    return [
+      transfer(peer, requestLane(call), 'outgoing'),
+      transfer(peer, responseLane(call), 'incoming'),
+    ].filter(each => each !== null)
+  }
+
+  #noteAnswered({ to, call }: Pending, id: number): void {
+    let answered = this.#answered.get(to)
+    if (answered === undefined) this.#answered.set(to, (answered = new Map()))
+    if (id > (answered.get(call) ?? -1)) answered.set(call, id)
+  }
+
+  #expire(id: number): void {
+    const pending = this.#pending.get(id)
+    if (pending === undefined) return
+    const { to, call, timeoutMs } = pending
+    const { clock, logEvent, socketTimeoutMs } = this.#options
+    const nowMs = clock.monotonicMs()
+    // A later call has got through, so this one is lost. A lane that is always busy must not hide that.
+    const isOvertaken = id < (this.#answered.get(to)?.get(call) ?? -1)
+    const deadlineMs = isOvertaken ? nowMs : this.transferDeadlineMs(to, call)
+    if (deadlineMs > nowMs) {
+      const wakeMs = Math.min(deadlineMs, nowMs + afterTransferMs)
+      pending.cancelTimeout = clock.wakeAt(wakeMs, () => this.#expire(id))
+      return
+    }
+    let text = `node ${to} has not answered ${call} within ${timeoutMs} ms`
+    if (!isOvertaken && this.#transfers(to, call).some(({ isUnfinished }) => isUnfinished)) {
+      text = `${call} to node ${to} has not moved for ${socketTimeoutMs} ms (replica.socket.timeout.ms)`
+      logEvent('warn', 'transfer stands still', { peer: to, reason: text })
+    }
+    this.#take(id)?.reject(new ClusterError('RPC_TIMEOUT', text))
   }
 
   #of(nodeId: NodeId): [number, Pending][] {
@@ -170,7 +240,7 @@ export class PeerRpc {
 
   #serve(from: NodeId, { id, call, body, history }: Extract<Envelope, { body: unknown }>): void {
     const reply = (envelope: Envelope): void => {
-      if (!this.#stopped) this.#options.send(from, encodeEnvelope(envelope))
+      if (!this.#stopped) this.#options.send(from, encodeEnvelope(envelope), responseLane(call))
     }
     const own = this.#options.history()
     if (history !== undefined && history !== own) {

@@ -73,6 +73,7 @@ const writeWaitMaxMs = 20
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
+const none: ReadonlySet<Followed> = new Set()
 
 /**
  * Fetches all partitions that this broker follows from one leader broker, in one incremental session. The next fetch
@@ -180,10 +181,12 @@ export class ReplicaFetcher {
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { brokerId, brokerEpoch, config } = this.#context
     const { peers, leader } = this.#options
+    const held = this.#inFlight === 1 && peers.isResponseArriving?.(leader) ? this.#unmoved() : none
+    if (held.size > 0 && held.size === this.#changed.size) return
     if (this.#sessionEpoch > sessionEpochMax) this.#beginAnew()
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
-    const partitions = this.#nameChanged(sessionEpoch)
+    const partitions = this.#nameChanged(sessionEpoch, held)
     const request = {
       replicaId: brokerId,
       brokerEpoch: brokerEpoch(),
@@ -209,9 +212,20 @@ export class ReplicaFetcher {
     )
   }
 
-  #nameChanged(sessionEpoch: number): ReplicaFetchPartition[] {
+  /**
+   * Returns the changed partitions whose records may be in the response that is arriving. Naming them now would make
+   * that response out of date, and the leader would send the same records again.
+   */
+  #unmoved(): ReadonlySet<Followed> {
+    const isUnmoved = ({ asked, partition }: Followed): boolean =>
+      asked?.fetchOffset === partition.log.logEndOffset
+    return new Set([...this.#changed].filter(isUnmoved))
+  }
+
+  #nameChanged(sessionEpoch: number, held: ReadonlySet<Followed>): ReplicaFetchPartition[] {
     const named: ReplicaFetchPartition[] = []
     for (const followed of this.#changed) {
+      if (held.has(followed)) continue
       const { partition, follower } = followed
       // Only durable records may be claimed, whichever process wrote them. The flusher resumes the partition.
       if (!partition.mayClaimAll) {
@@ -231,6 +245,7 @@ export class ReplicaFetcher {
       })
     }
     this.#changed.clear()
+    for (const followed of held) this.#changed.add(followed)
     return named
   }
 

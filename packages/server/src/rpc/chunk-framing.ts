@@ -1,0 +1,39 @@
+import { isChunkFrame } from './envelope.ts'
+import { cutFrame, FrameAssembler, frameBytesMax } from './frame-assembler.ts'
+import type { Framing, FramingPorts } from './lane-framing.ts'
+import type { Direction, Lane, Transfer } from './peer-links.ts'
+import { sizeOf } from './wire.ts'
+
+/**
+ * The framing for a peer of a release without lanes: one frame after the other, large ones in chunks of 1 MiB, and no
+ * receipts. Whatever is awaited from that peer may be behind the chunks that come, so they count for every lane.
+ */
+export class ChunkFraming implements Framing {
+  readonly queuedBytes = 0
+  readonly #ports: FramingPorts
+  readonly #assembler = new FrameAssembler()
+  #receivedMs: number | null = null
+
+  constructor(ports: FramingPorts) {
+    this.#ports = ports
+  }
+
+  send(frame: readonly Uint8Array[]): string | null {
+    if (sizeOf(frame) > frameBytesMax)
+      return `the peer runs a release that takes frames of ${frameBytesMax} bytes at most: upgrade it`
+    for (const message of cutFrame(frame)) this.#ports.write(message)
+    return null
+  }
+
+  receive(message: Uint8Array): Uint8Array | null {
+    if (isChunkFrame(message)) this.#receivedMs = this.#ports.clock.monotonicMs()
+    const frame = this.#assembler.add(message)
+    if (frame === null) this.#ports.quorumFrameMoved('incoming')
+    return frame
+  }
+
+  transfer(_lane: Lane, direction: Direction): Transfer | null {
+    if (direction === 'outgoing' || this.#receivedMs === null) return null
+    return { movedMs: this.#receivedMs, isUnfinished: this.#assembler.isUnfinished }
+  }
+}

@@ -1,0 +1,218 @@
+import { type Clock, free, lend } from '@trimaran/common'
+import {
+  decodePart,
+  decodeReceipt,
+  encodePart,
+  encodeReceipt,
+  isPart,
+  isReceipt,
+} from './envelope.ts'
+import { FrameAssembler, frameBytesMax, invalid, PieceJoiner } from './frame-assembler.ts'
+import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts'
+import { SendWindow } from './send-window.ts'
+import { sizeOf } from './wire.ts'
+
+/** A frame of this size does not wait for the window: votes, heartbeats and most fetches. */
+const smallBytesMax = 8 * 1024
+/**
+ * A response holds one batch of any size. The size of a batch is an int32, and the settings of today say nothing about
+ * the batches that a log has taken earlier, or on another node.
+ */
+const recordsFrameBytesMax = 2 ** 31 + frameBytesMax
+/**
+ * Bytes that may wait behind the first frames of the lanes. A peer awaits few responses at a time, so only one that asks
+ * on and does not read gets near it.
+ */
+export const waitingBytesMax = 128 * 1024 * 1024
+
+const bytesMaxOf = (lane: Lane): number =>
+  lane === 'records' ? recordsFrameBytesMax : frameBytesMax
+
+/** Turns frames into the messages of one link, and back. */
+export interface Framing {
+  /** Returns null, or why the frame is dropped. */
+  send(frame: readonly Uint8Array[], lane: Lane): string | null
+  /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
+  receive(message: Uint8Array): Uint8Array | null
+  transfer(lane: Lane, direction: Direction): Transfer | null
+  /** Bytes of frames that are not written yet. */
+  readonly queuedBytes: number
+}
+
+export interface FramingPorts {
+  readonly clock: Pick<Clock, 'monotonicMs'>
+  readonly write: (message: readonly Uint8Array[]) => void
+  readonly quorumFrameMoved: (direction: Direction) => void
+}
+
+/** A frame that is written part by part. */
+class Outgoing {
+  readonly pieces: readonly Uint8Array[]
+  readonly sizeBytes: number
+  leftBytes: number
+  #index = 0
+  #at = 0
+
+  constructor(pieces: readonly Uint8Array[], sizeBytes: number) {
+    this.pieces = pieces
+    this.sizeBytes = sizeBytes
+    this.leftBytes = sizeBytes
+  }
+
+  /** Returns the next bytes. Nothing is copied. */
+  take(bytesMax: number): Uint8Array[] {
+    const taken: Uint8Array[] = []
+    for (let room = Math.min(bytesMax, this.leftBytes); room > 0;) {
+      const piece = this.pieces[this.#index] as Uint8Array
+      const view = piece.subarray(this.#at, this.#at + room)
+      // Each message gives its views back when it is sent, and the buffer must last until the last one is.
+      taken.push(lend(view))
+      room -= view.length
+      this.leftBytes -= view.length
+      this.#at += view.length
+      if (this.#at < piece.length) continue
+      this.#index++
+      this.#at = 0
+    }
+    if (this.leftBytes === 0) for (const piece of this.pieces) free(piece)
+    return taken
+  }
+}
+
+class LaneState {
+  readonly name: Lane
+  readonly number: number
+  readonly queue: Outgoing[] = []
+  queuedBytes = 0
+  /** Parts of frames with several, whose receipts have not come. */
+  partsUnderWay = 0
+  deliveredMs: number | null = null
+  readonly joiner: PieceJoiner
+  receivedMs: number | null = null
+
+  constructor(name: Lane, number: number) {
+    this.name = name
+    this.number = number
+    this.joiner = new PieceJoiner(bytesMaxOf(name))
+  }
+
+  get isSending(): boolean {
+    return this.queue.length > 0 || this.partsUnderWay > 0
+  }
+}
+
+/**
+ * Shares a link between the lanes. Large frames are cut into parts, the lanes take turns, and the window keeps all but a
+ * few parts here. So a vote never waits behind a batch, and both ends see that a transfer moves. A frame that fits into
+ * the window is written as it is.
+ */
+export class LaneFraming implements Framing {
+  readonly #ports: FramingPorts
+  readonly #lanes = lanes.map((name, number) => new LaneState(name, number))
+  readonly #window = new SendWindow()
+  /** For each receipt that is due, the lane whose transfer it moves; null if its part was a whole frame. */
+  readonly #awaited: (LaneState | null)[] = []
+  /** Lanes with frames to write. The first has the next turn. */
+  readonly #turns: LaneState[] = []
+  readonly #chunks = new FrameAssembler()
+
+  constructor(ports: FramingPorts) {
+    this.#ports = ports
+  }
+
+  get queuedBytes(): number {
+    return this.#lanes.reduce((sum, lane) => sum + lane.queuedBytes, 0)
+  }
+
+  send(frame: readonly Uint8Array[], name: Lane): string | null {
+    const lane = this.#lane(name)
+    const sizeBytes = sizeOf(frame)
+    const [first] = lane.queue
+    if (first === undefined && sizeBytes <= smallBytesMax) {
+      this.#ports.write(frame)
+      return null
+    }
+    if (sizeBytes > bytesMaxOf(name)) return `a frame may have ${bytesMaxOf(name)} bytes`
+    if (this.#waitingBytes() > waitingBytesMax)
+      return `more than ${waitingBytesMax} bytes wait for the link already`
+    const nowMs = this.#ports.clock.monotonicMs()
+    const wasSending = lane.isSending
+    if (first === undefined) this.#turns.push(lane)
+    lane.queue.push(new Outgoing(frame, sizeBytes))
+    lane.queuedBytes += sizeBytes
+    this.#writeParts(nowMs)
+    if (!wasSending && lane.isSending) lane.deliveredMs = nowMs
+    return null
+  }
+
+  receive(message: Uint8Array): Uint8Array | null {
+    if (isPart(message)) return this.#receivePart(message)
+    if (!isReceipt(message)) return this.#chunks.add(message)
+    const lane = this.#awaited.shift()
+    if (lane === undefined) throw invalid('a receipt for nothing')
+    const nowMs = this.#ports.clock.monotonicMs()
+    this.#window.received(decodeReceipt(message).arrivedMs, nowMs)
+    if (lane !== null) {
+      lane.partsUnderWay--
+      lane.deliveredMs = nowMs
+    }
+    this.#writeParts(nowMs)
+    if (lane?.name === 'quorum') this.#ports.quorumFrameMoved('outgoing')
+    return null
+  }
+
+  transfer(name: Lane, direction: Direction): Transfer | null {
+    const lane = this.#lane(name)
+    const isIncoming = direction === 'incoming'
+    const movedMs = isIncoming ? lane.receivedMs : lane.deliveredMs
+    if (movedMs === null) return null
+    return { movedMs, isUnfinished: isIncoming ? lane.joiner.isUnfinished : lane.isSending }
+  }
+
+  #waitingBytes(): number {
+    let sizeBytes = 0
+    for (const { queuedBytes, queue } of this.#turns)
+      sizeBytes += queuedBytes - (queue[0]?.leftBytes ?? 0)
+    return sizeBytes
+  }
+
+  #lane(name: Lane): LaneState {
+    return this.#lanes[lanes.indexOf(name)] as LaneState
+  }
+
+  #writeParts(nowMs: number): void {
+    while (this.#turns.length > 0) {
+      const roomBytes = this.#window.room(nowMs)
+      if (roomBytes === 0) return
+      const lane = this.#turns.shift() as LaneState
+      const frame = lane.queue[0] as Outgoing
+      const { sizeBytes, leftBytes } = frame
+      const partBytes = Math.min(leftBytes, roomBytes)
+      const isWhole = partBytes === sizeBytes
+      lane.queuedBytes -= partBytes
+      if (partBytes === leftBytes) lane.queue.shift()
+      if (lane.queue.length > 0) this.#turns.push(lane)
+      if (isWhole && this.#window.sentUnasked(sizeBytes, nowMs)) {
+        this.#ports.write(frame.pieces)
+        continue
+      }
+      this.#window.sent(partBytes, nowMs)
+      this.#awaited.push(isWhole ? null : lane)
+      if (!isWhole) lane.partsUnderWay++
+      this.#ports.write(encodePart(lane.number, sizeBytes, frame.take(partBytes)))
+    }
+  }
+
+  #receivePart(message: Uint8Array): Uint8Array | null {
+    const { lane: number, sizeBytes, piece } = decodePart(message)
+    const lane = this.#lanes[number]
+    if (lane === undefined) throw invalid(`a part of lane ${number}`)
+    const isWhole = piece.length === sizeBytes
+    const frame = lane.joiner.add(sizeBytes, piece)
+    const nowMs = this.#ports.clock.monotonicMs()
+    this.#ports.write(encodeReceipt(Math.round(nowMs)))
+    if (!isWhole) lane.receivedMs = nowMs
+    if (frame === null && lane.name === 'quorum') this.#ports.quorumFrameMoved('incoming')
+    return frame
+  }
+}
