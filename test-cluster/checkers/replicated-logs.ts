@@ -203,7 +203,9 @@ export class ReplicatedLogs {
     try {
       return log.read(from, { maxBytes: scanBytes, endOffset: logEndOffset, minOneBatch: true })
     } catch (error) {
-      const stored = mirror.isRotten ? mirror.log.knownAt(from) : undefined
+      // The damaged batch may be one that was never committed, and that only this replica had.
+      const own = mirror.before?.batches.find(({ baseOffset }) => baseOffset === from)
+      const stored = mirror.isRotten ? (own ?? mirror.log.knownAt(from)) : undefined
       const isTold = error instanceof ClusterError && error.code === 'CORRUPT'
       if (!isTold || stored === undefined) throw error
       mirror.batches.push(stored)

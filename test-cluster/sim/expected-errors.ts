@@ -20,6 +20,7 @@ const ofFailingDisk: ReadonlySet<string> = new Set([
 const ofRot: ReadonlySet<string> = new Set([
   'log damaged',
   'replica damaged',
+  'end of a log is missing',
   'damaged records are not served',
   'damaged log is not compacted',
   'transaction coordinator cannot load its partition',
