@@ -200,6 +200,13 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'bounds',
+    about: 'nodes with little memory under a full load',
+    files: ['test-cluster/bounds/*'],
+    workers: 1,
+  },
+  {
+    tier: 'campaign',
     name: 'upgrade',
     about: 'a cluster of the last release is upgraded node by node under load',
     files: ['test-cluster/upgrade/*'],

@@ -8,7 +8,7 @@ import { until, untilHealed } from '@trimaran/cluster/processes/wait-until'
 import { must } from '@trimaran/common'
 import type { NodeStatus } from '@trimaran/server'
 import { CliCluster, logEntries, statusTimeoutMs, type Settings } from './cli-cluster.ts'
-import { acceptedSockets, residentBytes, type TcpSocket } from './proc.ts'
+import { acceptedSockets, memoryBytes, residentBytes, type TcpSocket } from './proc.ts'
 import { children, cliMain, ownEnvironment, within } from './run.ts'
 
 const readyTimeoutMs = 30_000
@@ -29,6 +29,7 @@ export class NodeProcess {
   readonly directory: string
   readonly ports: Readonly<Record<PortKind, number>>
   readonly #settings: Settings
+  readonly #main: string
   #child: ChildProcess | null = null
   #exited: Promise<ExitOutcome> = Promise.resolve({ code: 0, signal: null })
 
@@ -37,7 +38,9 @@ export class NodeProcess {
     readonly directory: string
     readonly ports: NodeProcess['ports']
     readonly settings: Settings
+    readonly main?: string | undefined
   }) {
+    this.#main = options.main ?? cliMain
     this.nodeId = options.nodeId
     this.directory = options.directory
     this.ports = options.ports
@@ -63,7 +66,7 @@ export class NodeProcess {
     const settings = { 'log.dirs': this.dataDirectory, ...this.#settings, ...overrides }
     writeFileSync(config, propertiesText(Object.entries(settings)))
     const log = openSync(this.#logPath, 'a')
-    const child = spawn(process.execPath, [cliMain, 'start', '--config', config], {
+    const child = spawn(process.execPath, [this.#main, 'start', '--config', config], {
       stdio: ['ignore', log, log],
       env: ownEnvironment(),
     })
@@ -100,6 +103,11 @@ export class NodeProcess {
 
   rssBytes(): number {
     return residentBytes(this.#child?.pid ?? 0)
+  }
+
+  /** Returns the most that the process has had resident. */
+  peakBytes(): number {
+    return memoryBytes(this.#child?.pid ?? 0, 'VmHWM')
   }
 
   /** Returns the number of sockets that the node has accepted at these ports, the listening ones included. */
@@ -142,6 +150,8 @@ export interface ChildClusterOptions {
   readonly port: number
   readonly nodes?: number
   readonly settings?: Settings
+  /** Node runs this file as the `trimaran` command. */
+  readonly main?: string
   readonly settingsOf?: (nodeId: number) => Settings
 }
 
@@ -162,6 +172,7 @@ export class ChildCluster extends CliCluster {
       usual.delete('advertised.listeners')
       return new NodeProcess({
         nodeId: node.id,
+        main: options.main,
         directory: nodeDirectory(this.directory, node.id),
         ports: { client: node.port, node: node.nodePort, http: node.httpPort },
         settings: {

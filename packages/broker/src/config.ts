@@ -58,6 +58,7 @@ const minuteMs = 60_000
 export function brokerConfig(
   given: ReadonlyMap<string, string>,
   { endpoints, nodeHost, nodePort, directoryId }: BrokerIdentity,
+  budgets: Pick<ReplicaConfig, 'unwrittenBytesMax'> = {},
 ): BrokerConfig {
   const settings = new Settings(given)
   const logDirs = settings.text('log.dirs') ?? settings.text('log.dir') ?? ''
@@ -87,7 +88,7 @@ export function brokerConfig(
     producerIdExpirationMs: settings.number('producer.id.expiration.ms'),
     consumerOffsetsTopic: offsetsTopic(settings),
     transactionStateTopic: stateTopic(settings),
-    replication: replicationConfig(settings),
+    replication: { ...replicationConfig(settings), ...budgets },
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
   }

@@ -89,9 +89,9 @@ export class TailCache {
     const last = this.#batches.at(-1) as TailBatch
     const bytesPerOffset = this.#sizeBytes / (last.endOffset - first.baseOffset)
     const neededBytes = (last.endOffset - offset) * bytesPerOffset
-    if (neededBytes <= this.#bytesMax || neededBytes > widenedBytesMax) return
+    if (neededBytes <= this.#bytesMax || neededBytes > this.#budget.logBytesMax) return
     if (this.#bytesMax === usualBytesMax) this.#narrowWhenQuiet()
-    this.#bytesMax = Math.min(2 * neededBytes, widenedBytesMax)
+    this.#bytesMax = Math.min(2 * neededBytes, this.#budget.logBytesMax)
   }
 
   #narrowWhenQuiet(): void {
@@ -224,11 +224,14 @@ export class TailCache {
 export class TailBudget {
   readonly #bytesMax: number
   readonly later: (delayMs: number, work: () => void) => void
+  /** A tail widens no further, so that one log does not clear all others, and then itself. */
+  readonly logBytesMax: number
   readonly #sizes = new Map<TailCache, number>()
   #totalBytes = 0
 
   constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void) {
     this.#bytesMax = bytesMax
+    this.logBytesMax = Math.min(bytesMax / 4, widenedBytesMax)
     this.later = later
   }
 

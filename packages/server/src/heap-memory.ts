@@ -1,12 +1,8 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import type { Random } from '@trimaran/common'
-
-/**
- * How much the heap may grow, as a percentage of what survives a collection; docs/performance.md compares several
- * values. V8 itself adds only 16 MB to a heap of 20 MB.
- */
-const heapGrowthPercent = 250
+import { Settings } from '@trimaran/metadata'
+import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
 
 /**
  * Sets V8 up for a node. A node's heap is small, and its traffic passes through buffers outside of the heap, which only
@@ -21,10 +17,11 @@ const heapGrowthPercent = 250
  *
  * Call it only in a process that is a node and nothing else, and after loading: these flags invalidate the compile cache.
  */
-export function letHeapGrow(): void {
-  setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`)
+export function letHeapGrow(memory = memoryBudgets(new Settings(new Map()))): void {
+  setFlagsFromString(`--heap-growing-percent=${memory.heapGrowthPercent}`)
   setFlagsFromString('--semi-space-growth-factor=1')
   setFlagsFromString('--no-parallel-scavenge')
+  deadBytesMax = memory.deadBytes
   deadBytes = 0
 }
 
@@ -39,7 +36,7 @@ export function optimizeEarly(): void {
 }
 
 /** The young generation is collected after this many bytes, long before V8 would mark the whole heap for them. */
-const deadBytesMax = 8 * 1024 * 1024
+let deadBytesMax = Infinity
 /** This is null in a process that is more than a node, whose collections are left to V8. */
 let deadBytes: number | null = null
 
@@ -50,6 +47,30 @@ export function noteDeadBuffers(sizeBytes: number): void {
   if (deadBytes < deadBytesMax) return
   deadBytes = 0
   collector()({ type: 'minor' })
+}
+
+/** V8 collects the whole heap by itself when this many bytes of buffers have been added. */
+const v8GarbageBytes = 64 * 1024 * 1024
+/** At 200 MB/s, 10 MB of buffers pass between two looks. */
+const buffersLookEveryMs = 50
+
+/**
+ * Collects the heap of a node with little memory sooner than V8 would. A buffer that has waited for a disk or a socket
+ * is in the old generation, where `noteDeadBuffers` does not reach it.
+ */
+export function limitGarbage(memory: MemoryBudgets): void {
+  if (memory.garbageBytes >= v8GarbageBytes) return
+  const usualBytes = memory.requestBytes + memory.responseBytes + memory.tailBytes
+  let liveBytes = usualBytes
+  const timer = setInterval(() => {
+    const bytes = getHeapStatistics().external_memory
+    liveBytes = Math.min(liveBytes, Math.max(bytes, usualBytes))
+    if (bytes < liveBytes + memory.garbageBytes) return
+    collector()()
+    // V8 frees the buffers in the background, so the next looks tell what has survived.
+    liveBytes = bytes
+  }, buffersLookEveryMs)
+  timer.unref()
 }
 
 /**

@@ -14,6 +14,7 @@ import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
 import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
+import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
 import { stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from './node/guarded-disk.ts'
 import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
@@ -115,9 +116,11 @@ export class ClusterNode {
         ? { request: (kind, request) => this.#serve(config.nodeId, kind, request) }
         : null,
     })
-    const own = config.roles.broker ? brokerConfig(config.properties, config) : null
+    const memory = memoryBudgets(settings)
+    const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
+    const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
-    this.#logs = own === null ? null : this.#openLogs(own, metrics)
+    this.#logs = own === null ? null : this.#openLogs(own, metrics, memory)
     if (own === null) this.#disk.makeDirectory(config.logDirectory)
     this.#writeBehindDisk?.startWriteBehind()
     this.broker =
@@ -347,7 +350,7 @@ export class ClusterNode {
     })
   }
 
-  #openLogs(own: BrokerConfig, metrics: BrokerMetrics): LogDirectory {
+  #openLogs(own: BrokerConfig, metrics: BrokerMetrics, memory: MemoryBudgets): LogDirectory {
     const { config, warmLogBytes, indexBytesMax, openFileCountMax, birthsPerTurn } = this.#options
     // The configurations of topics come with the metadata. Until then every log has the broker's own values.
     const { log } = topicReplicaConfig(emptyImage, own, config.nodeId, '')
@@ -363,7 +366,8 @@ export class ClusterNode {
       ),
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
-      ...(indexBytesMax !== undefined && { indexBytesMax }),
+      indexBytesMax: indexBytesMax ?? memory.indexBytes,
+      tailBytesMax: memory.tailBytes,
       ...(birthsPerTurn !== undefined && { newLogsPerTurn: birthsPerTurn }),
       ...(openFileCountMax !== undefined && { openFileCountMax }),
     })

@@ -61,6 +61,7 @@ export async function runNode(options: RunNodeOptions): Promise<void> {
     ...(options.configFile === null ? {} : { file: readConfigFile(options.configFile) }),
     environment: options.environment,
     overrides: options.overrides,
+    constrainedBytes: process.constrainedMemory(),
   })
   await runConfiguredNode(config, options)
 }
@@ -194,7 +195,7 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
   })
   const node = host.start(config.voters)
   await watchDiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() })
-  if (config.tunesV8) await tuneV8(random)
+  if (config.tunesV8) await tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
     endpoints: host.endpoints.map(
@@ -243,9 +244,10 @@ async function watchDiskSpace(options: DiskSpaceOptions): Promise<void> {
   new DiskSpace(options).watch()
 }
 
-async function tuneV8(random: Random): Promise<void> {
-  const { letHeapGrow, optimizeEarly, releaseMemoryWhenQuiet } = await import('./heap-memory.ts')
-  letHeapGrow()
+async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
+  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } = await import('./heap-memory.ts')
+  letHeapGrow(memory)
+  limitGarbage(memory)
   optimizeEarly()
   releaseMemoryWhenQuiet(random)
 }

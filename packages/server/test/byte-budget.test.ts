@@ -45,3 +45,14 @@ test('any number of waiters is resumed, although each calls back', () => {
   budget.release(100, 100)
   expect(resumed).toBe(20_000)
 })
+
+test('long polls that never end do not keep unfinished frames from being finished', () => {
+  const budget = new ByteBudget(100)
+  const producer = {}
+  budget.hold(100)
+  budget.finished({}, 40)
+  budget.wait(producer, () => {})
+  expect(budget.mayRead(producer)).toBe(false)
+  budget.unblock()
+  expect(budget.mayRead(producer)).toBe(true)
+})

@@ -129,7 +129,7 @@ test('requests that have waited for room are handled one by one, so that each re
   expect(handled).toBe(2)
 })
 
-test('clients that send half a frame hold up no small request, and are closed together (bound: unfinished requests)', async () => {
+test('clients that send half a frame hold up others only once they fill the room, then no small request, and are closed together (bound: unfinished requests)', async () => {
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs }
   const { dial, listener, log } = await listening(echo, { queuedMaxBytes: 2 * MiB }, { clock })
   const whole = framed(Buffer.alloc(400 * KiB, 1))
@@ -137,8 +137,13 @@ test('clients that send half a frame hold up no small request, and are closed to
     dial().send(whole.subarray(0, 200 * KiB))
     await expect.poll(() => listener.requestBytes).toBe(at * 200 * KiB)
   }
-  dial().send(whole.subarray(0, 200 * KiB))
-  await expect.poll(() => listener.requestBytes).toBe(1_200 * KiB)
+  for (let at = 6; at <= 9; at++) {
+    const passing = dial()
+    passing.send(whole)
+    await passing.receive(whole.length)
+    dial().send(whole.subarray(0, 200 * KiB))
+    await expect.poll(() => listener.requestBytes).toBe(at * 200 * KiB)
+  }
   const [small, large] = [dial(), dial()]
   large.send(whole)
   for (let round = 1; round <= 20; round++) {

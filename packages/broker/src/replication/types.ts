@@ -46,6 +46,8 @@ export interface ReplicaConfig {
   readonly replicaFetchMaxBytes: number
   /** replica.fetch.response.max.bytes (10485760) */
   readonly replicaFetchResponseMaxBytes: number
+  /** Bytes from one leader that may wait in memory for the disk; 16 MiB by default. */
+  readonly unwrittenBytesMax?: number
   /** replica.fetch.backoff.ms (1000) */
   readonly replicaFetchBackoffMs: number
   /** replica.high.watermark.checkpoint.interval.ms (5000) */

@@ -93,6 +93,7 @@ async function configure(
       'log.dirs': dataDirectory(readMountPoints()),
     },
     environment,
+    constrainedBytes: process.constrainedMemory(),
     ...(place?.isAbove === true
       ? { overrides: { ...Object.fromEntries(parseProperties(file)), ...overrides } }
       : { file, overrides }),

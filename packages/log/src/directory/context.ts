@@ -52,6 +52,7 @@ export interface LogDirectoryOptions {
   /** See LogContext. A simulation sets these low in order to meet cold reads and unloaded indexes. */
   readonly warmBytes?: number
   readonly indexBytesMax?: number
+  readonly tailBytesMax?: number
   /** Receives the duration of each fsync of a segment. */
   readonly flushed?: (elapsedMs: number) => void
 }
@@ -102,7 +103,7 @@ export class LogContext {
   readonly warmBytes: number
   readonly files: FilePool
   readonly pendingFiles: PendingFiles
-  readonly tails = new TailBudget(tailBytesMax, (delayMs, work) => this.later(delayMs, work))
+  readonly tails: TailBudget
   /** The indexes of sealed segments. Unloading one writes what its files do not hold yet. */
   readonly indexes: LoadedIndexes<Segment>
   /** An append cannot wait for the indexes of the active segment, so a log that has to give them up is rolled. */
@@ -129,6 +130,9 @@ export class LogContext {
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? compactionKeyBytesMax
     this.events = events
     this.warmBytes = options.warmBytes ?? warmBytes
+    this.tails = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
+      this.later(delayMs, work),
+    )
     const bytesMax = options.indexBytesMax ?? indexBytesMax
     this.indexes = new LoadedIndexes(bytesMax, segment => this.#unload(segment))
     this.activeIndexes = new LoadedIndexes(bytesMax, segments =>

@@ -9,6 +9,7 @@ compressed.batches.inspect | boolean | true | R |  | Whether compressed batches 
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
 log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.
 log.level | string | info | R |  | The least severe level that is logged, or silent.
+memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.

@@ -8,6 +8,7 @@ import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
 import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } from './listeners.ts'
+import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { parseProperties } from './properties-file.ts'
@@ -29,6 +30,7 @@ export interface ServerConfig extends NodeAddresses {
   readonly dataDirectory: string
   readonly metadataDirectory: string
   readonly limits: ListenerLimits
+  readonly memory: MemoryBudgets
   readonly logLevel: LogLevel | 'silent'
   readonly logFormat: 'json' | 'text'
   /** The known keys that are given, and the defaults that differ from Kafka's. `Settings` reads them. */
@@ -55,12 +57,14 @@ export interface ConfigSources {
   readonly file?: string
   readonly environment?: Environment
   readonly overrides?: Readonly<Record<string, string>>
+  /** The value of `process.constrainedMemory()`, for a node that has its process to itself. */
+  readonly constrainedBytes?: number
 }
 
 /** Kafka's /tmp/kafka-logs is emptied by many systems at boot. */
 const defaultDataDirectory = 'data'
-/** Kafka's queued.max.request.bytes has no default limit. This is two of the largest frames, or 5,000 of 50 KiB. */
-const defaultQueuedBytesMax = 256 * 1024 * 1024
+/** With less, the small requests of long polls could fill the budget. */
+const queuedBytesMin = 1024 * 1024
 /**
  * Kafka's default is 2 s. Here a heartbeat is one small frame on an open stream, so it can be sent more often, and the
  * controller notices a stall sooner.
@@ -90,7 +94,9 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   const isOnly = roles.broker && ownVoters.length === 1 && ownVoters[0]?.nodeId === nodeId
   const properties = withOwnDefaults(given, isOnly)
   properties.set('node.id', String(nodeId))
+  notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
   const settings = new Settings(properties)
+  const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
   const zookeeper = zookeeperNotices(given, { nodeId, isAlone, isContainer, ...addresses })
   const dataDirectory = dataDirectoryOf(given)
@@ -108,7 +114,8 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     httpListener,
     dataDirectory,
     metadataDirectory: given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`,
-    limits: limitsOf(settings),
+    limits: limitsOf(settings, memory),
+    memory,
     ...testSettingsOf(settings),
     logLevel: logLevelOf(settings),
     tunesV8: settings.boolean('v8.tuning'),
@@ -225,14 +232,15 @@ function clusterIdOf(given: string | null, voters: readonly VoterAddress[] | nul
   return uuidFromBytes(createHash('sha256').update(text).digest().subarray(0, 16))
 }
 
-function limitsOf(settings: Settings): ListenerLimits {
+function limitsOf(settings: Settings, memory: MemoryBudgets): ListenerLimits {
   const queued = settings.number('queued.max.request.bytes')
   if (settings.text('max.connections.per.ip.overrides') !== '') {
     throw badConfig('max.connections.per.ip.overrides is not supported; use max.connections.per.ip')
   }
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
-    queuedMaxBytes: queued <= 0 ? defaultQueuedBytesMax : Math.max(queued, 1024 * 1024),
+    queuedMaxBytes: queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin),
+    unreadMaxBytes: memory.responseBytes,
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
     maxConnections: settings.number('max.connections'),
     maxConnectionsPerIp: settings.number('max.connections.per.ip'),

@@ -26,6 +26,8 @@ const unreadStallMs = 10_000
 /** While others wait for room, a client is closed if it sends less than `progressBytes` of its frame in this time. */
 const unfinishedStallMs = 5_000
 const progressBytes = 64 * 1024
+/** A client that may finish its frame before all others loses that privilege when it is silent for this long. */
+const privilegedSilenceMs = 50
 /** Produce responses are always small, and Produce is the only request that clients pipeline for speed. */
 const produceKey = apis.produce.key
 const fetchKey = apis.fetch.key
@@ -90,7 +92,10 @@ export class Admission {
   #readMs: number
   /** Since when the client is being read without making progress with its frame; null while it is not read. */
   #sendsSinceMs: number | null = null
+  /** For how long it was read without progress before that. */
+  #silentMs = 0
   #sentBytes = 0
+  #privilegeTimer: NodeJS.Timeout | null = null
   #hasLeft = false
   /** Since when the client has always had more requests than it may have in flight; null if it has not. */
   #backlogSinceMs: number | null = null
@@ -120,8 +125,8 @@ export class Admission {
     const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
     if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
       return `it has not read its response in ${unreadStallMs} ms, and others wait for the memory`
-    const isSlowSender = nowMs - (this.#sendsSinceMs ?? nowMs) > unfinishedStallMs
-    if (isSlowSender && holdsUpRequests && this.#heldBytes > this.#wholeBytes)
+    const isSlowSender = this.#sendsSinceMs !== null && this.#silentMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
+    if (isSlowSender && holdsUpRequests)
       return `it has not gone on with its request in ${unfinishedStallMs} ms, and others wait for the memory`
     return null
   }
@@ -142,6 +147,7 @@ export class Admission {
 
   #progressed(): void {
     this.#sentBytes = 0
+    this.#silentMs = 0
     this.#sendsSinceMs = null
   }
 
@@ -156,8 +162,8 @@ export class Admission {
     this.#shared.responses.change(change - writtenBytes)
   }
 
-  /** Reads on from the client, or stops reading until the node has room for more requests. */
-  readOn(): void {
+  /** Reads on from the client, or stops reading until the node has room. With `isWaiting` a whole frame waits. */
+  readOn(isWaiting: boolean): void {
     const { requests } = this.#shared
     const isSmall = this.#heldBytes < ownRequestBytes
     if (!isSmall && !requests.mayRead(this)) {
@@ -167,10 +173,14 @@ export class Admission {
       return
     }
     this.#socket.resume()
-    const isAmidFrame = this.#heldBytes > this.#wholeBytes
+    const isAmidFrame = !isWaiting && this.#heldBytes > this.#wholeBytes
     if (isAmidFrame) this.#sendsSinceMs ??= this.#nowMs()
     // A client without a large unfinished frame may stay silent for long, so it must not keep the privilege.
     if (isSmall || !isAmidFrame) requests.leave(this)
+    else if (requests.isPrivileged(this)) {
+      this.#privilegeTimer ??= setTimeout(() => requests.passOn(this), privilegedSilenceMs).unref()
+      this.#privilegeTimer.refresh()
+    }
   }
 
   /** Stops reading from a client whose next request has to wait. */
@@ -181,6 +191,7 @@ export class Admission {
 
   #stopReading(): void {
     this.#socket.pause()
+    if (this.#sendsSinceMs !== null) this.#silentMs += this.#nowMs() - this.#sendsSinceMs
     this.#sendsSinceMs = null
   }
 

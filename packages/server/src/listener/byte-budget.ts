@@ -1,9 +1,14 @@
+/** Unfinished frames may take this share of the limit if their clients have fallen silent. */
+const passOnShare = 7 / 8
+/** Whole frames of up to this share may be long polls, so no unfinished frame waits for their release. */
+const parkedShare = 1 / 8
+
 /**
  * Limits the bytes of requests that a node holds: unfinished frames, and whole ones that wait or are being handled.
  * Above the limit connections stop reading until bytes are released, and the one that has waited longest goes on first.
  *
  * Unfinished frames release nothing, so they may take only half of the limit. From there on one connection at a time is
- * privileged to finish its frame, as long as whole frames take less than the other half.
+ * privileged to finish its frame, as long as whole frames do not fill the rest.
  */
 export class ByteBudget {
   readonly #limitBytes: number
@@ -22,8 +27,11 @@ export class ByteBudget {
   }
 
   get hasRoom(): boolean {
-    const unfinishedBytes = this.#heldBytes - this.#wholeBytes
-    return this.#heldBytes < this.#limitBytes && unfinishedBytes < this.#limitBytes / 2
+    return this.#heldBytes < this.#limitBytes && this.#unfinishedBytes < this.#limitBytes / 2
+  }
+
+  get #unfinishedBytes(): number {
+    return this.#heldBytes - this.#wholeBytes
   }
 
   get hasWaiters(): boolean {
@@ -32,6 +40,17 @@ export class ByteBudget {
 
   mayRead(client: object): boolean {
     return this.hasRoom || this.#privileged === client
+  }
+
+  isPrivileged(client: object): boolean {
+    return this.#privileged === client
+  }
+
+  /** `client` has the privilege and sends nothing. The next one gets it, unless such frames take too much already. */
+  passOn(client: object): void {
+    if (this.#privileged === client && this.#unfinishedBytes < this.#limitBytes * passOnShare) {
+      this.leave(client)
+    }
   }
 
   hold(count: number): void {
@@ -64,6 +83,16 @@ export class ByteBudget {
     this.#admit()
   }
 
+  /** Called now and then, so that unfinished frames get on even if long polls take more than `parkedShare`. */
+  unblock(): void {
+    const [first] = this.#waiting
+    if (first === undefined || this.#privileged !== null) return
+    if (this.#wholeBytes >= this.#limitBytes) return
+    this.#privileged = first[0]
+    this.#waiting.delete(first[0])
+    first[1]()
+  }
+
   /** A client that is resumed calls back into this budget, so the calls would nest as deep as there are waiters. */
   #admit(): void {
     if (this.#isAdmitting) return
@@ -71,7 +100,9 @@ export class ByteBudget {
     while (this.#waiting.size > 0) {
       const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
       if (!this.hasRoom) {
-        if (this.#wholeBytes >= this.#limitBytes / 2 || this.#privileged !== null) break
+        const isFull = this.#heldBytes >= this.#limitBytes
+        if (this.#privileged !== null) break
+        if (isFull && this.#wholeBytes >= this.#limitBytes * parkedShare) break
         this.#privileged = client
       }
       this.#waiting.delete(client)

@@ -152,7 +152,7 @@ export class KafkaConnection {
     if (this.#closing) return
     if (!isFull && this.#inputEndedMs !== null) this.finish()
     else if (isFull && this.#frames.bufferedBytes >= readAheadBytes) this.#admission.holdBack()
-    else this.#admission.readOn()
+    else this.#admission.readOn(isFull)
   }
 
   #peek(): Uint8Array | null {

@@ -14,8 +14,8 @@ import { TcpPorts } from './tcp-ports.ts'
 export interface ListenerLimits extends ConnectionLimits {
   /** The value of `queued.max.request.bytes`, which limits the requests held, unfinished ones included. */
   readonly queuedMaxBytes: number
-  /** The limit on all clients' unread response bytes. The default is seventy of the largest fetches. */
-  readonly unreadMaxBytes?: number
+  /** The limit on all clients' unread response bytes. */
+  readonly unreadMaxBytes: number
   readonly maxConnections: number
   readonly maxConnectionsPerIp: number
 }
@@ -32,8 +32,6 @@ export interface KafkaListenerOptions {
   failed(error: unknown): void
 }
 
-/** This is room for seventy of the largest fetch answers (4 MiB), or five thousand of 55 KiB. */
-const defaultUnreadBytesMax = 275 * 1024 * 1024
 const sweepIntervalMs = 1_000
 /** Refused connections are counted, not logged one by one. */
 const refusalLogIntervalMs = 10_000
@@ -64,7 +62,7 @@ export class KafkaListener {
       ...options,
       shared: {
         requests: new ByteBudget(limits.queuedMaxBytes),
-        responses: new ResponseBudget(limits.unreadMaxBytes ?? defaultUnreadBytesMax),
+        responses: new ResponseBudget(limits.unreadMaxBytes),
         pace: new BacklogPace(nowMs, busyShare),
         pipelinedCount: 0,
       },
@@ -187,5 +185,6 @@ export class KafkaListener {
 
   #closeStalled(): void {
     for (const connection of this.#connections) if (connection.isStalled()) connection.destroy()
+    this.#host.shared.requests.unblock()
   }
 }

@@ -25,6 +25,7 @@ afterEach(() => {
 const defaults: ListenerLimits = {
   requestMaxBytes: 1_000_000,
   queuedMaxBytes: 10_000_000,
+  unreadMaxBytes: 275 * 1024 * 1024,
   connectionsMaxIdleMs: 600_000,
   maxConnections: 1000,
   maxConnectionsPerIp: 1000,

@@ -1,0 +1,110 @@
+/**
+ * Every budget of a node's buffers, derived from the memory that its process may have. The write-behind queue and the
+ * links need none of their own: a leader queues only what the requests hold, a follower `unwrittenBytes` for each
+ * leader, and a response to a follower has less than 1 MiB beside its first batch.
+ */
+import { Settings } from '@trimaran/metadata'
+import type { ConfigNotice } from './notices.ts'
+
+const MiB = 1024 * 1024
+const limitKey = 'memory.limit.bytes'
+
+/** Each budget without a limit, and the least with which a node still works. */
+const ranges = {
+  /** Two of the largest frames, or 5,000 of 50 KiB. Kafka's `queued.max.request.bytes` has no default limit. */
+  requestBytes: { most: 256 * MiB, least: 4 * MiB },
+  /** Sixty of the largest responses to a fetch, and an eighth for other responses. */
+  responseBytes: { most: 275 * MiB, least: 4 * MiB },
+  tailBytes: { most: 64 * MiB, least: 2 * MiB },
+  /** This is for sealed segments, and as much again is for active ones. A full segment of 1 GiB needs 2 MiB. */
+  indexBytes: { most: 64 * MiB, least: 4 * MiB },
+  /** Records of one leader that wait for a follower's disk. */
+  unwrittenBytes: { most: 16 * MiB, least: MiB },
+  compactionKeyBytes: { most: 128 * MiB, least: 2 * MiB },
+  /** Buffers that libraries have dropped before the young generation is collected. */
+  deadBytes: { most: 8 * MiB, least: 2 * MiB },
+} as const
+
+/** What an idle node has resident, 110 MiB, and room for its heap to grow under load. */
+const baseBytes = 128 * MiB
+/** From this limit on all budgets have their full size. They add up to half of it; the rest is for garbage and state. */
+const ampleBytes = 2048 * MiB
+/** The smallest limit under which a node has held a full load (test-cluster/bounds). */
+const limitBytesMin = 192 * MiB
+
+export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
+  /** This is infinite if the process has no limit. */
+  readonly limitBytes: number
+  /** One request is held twice while its pieces are joined, and once more in the tail of its log. */
+  readonly frameBytes: number
+  /** Buffers that may be garbage before the whole heap is collected. */
+  readonly garbageBytes: number
+  /** How much V8's old generation may grow beyond what survives a collection; docs/performance.md compares values. */
+  readonly heapGrowthPercent: number
+}
+
+export function memoryBudgets(settings: Settings): MemoryBudgets {
+  const given = settings.number(limitKey)
+  const limitBytes = given > 0 ? given : Infinity
+  const spareBytes = Math.max(limitBytes - baseBytes, 0)
+  const share = Math.min(spareBytes / (ampleBytes - baseBytes), 1)
+  const sizeOf = (name: keyof typeof ranges): number =>
+    Math.max(Math.floor(ranges[name].most * share), ranges[name].least)
+  return {
+    limitBytes,
+    requestBytes: sizeOf('requestBytes'),
+    responseBytes: sizeOf('responseBytes'),
+    tailBytes: sizeOf('tailBytes'),
+    indexBytes: sizeOf('indexBytes'),
+    unwrittenBytes: sizeOf('unwrittenBytes'),
+    compactionKeyBytes: sizeOf('compactionKeyBytes'),
+    deadBytes: sizeOf('deadBytes'),
+    frameBytes: Math.max(Math.floor(spareBytes / 4), 4 * MiB),
+    garbageBytes: Math.max(Math.floor(spareBytes / 6), 4 * MiB),
+    // A heap of 25 MiB may grow by an eighth of the spare memory.
+    heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 250)),
+  }
+}
+
+/**
+ * Adds the limit of the process to the properties, and lowers those of Kafka's defaults that do not fit into it.
+ * `constrainedBytes` is the value of `process.constrainedMemory()`: the lower of a cgroup's hard and soft limit, 0 if
+ * there is no cgroup, and 2^64 if the cgroup has no limit. Returns warnings about given values that do not fit.
+ */
+export function fitToMemory(
+  properties: Map<string, string>,
+  constrainedBytes: number,
+): ConfigNotice[] {
+  const settings = new Settings(properties)
+  const isConstrained = constrainedBytes > 0 && constrainedBytes <= Number.MAX_SAFE_INTEGER
+  if (isConstrained && settings.number(limitKey) < 0) {
+    properties.set(limitKey, String(constrainedBytes))
+  }
+  const { limitBytes, frameBytes, compactionKeyBytes } = memoryBudgets(settings)
+  if (limitBytes === Infinity) return []
+  const lower = (key: string, bytes: number): void => {
+    if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
+  }
+  // A request has a header around its largest batch.
+  lower('socket.request.max.bytes', Math.max(frameBytes, settings.number('message.max.bytes') + MiB))
+  lower('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
+  return warningsOf(settings, limitBytes, frameBytes)
+}
+
+function warningsOf(settings: Settings, limitBytes: number, frameBytes: number): ConfigNotice[] {
+  const tooLarge = [
+    'message.max.bytes',
+    'socket.request.max.bytes',
+    'queued.max.request.bytes',
+    'log.cleaner.dedupe.buffer.size',
+  ].filter(key => settings.number(key) > frameBytes)
+  const limit = `this node may have ${Math.floor(limitBytes / MiB)} MiB of memory`
+  const texts = tooLarge.map(
+    key =>
+      `${key} is ${settings.text(key)}, but ${limit} and may be killed under load; set it to ${frameBytes} or less, or give the node more memory`,
+  )
+  if (limitBytes < limitBytesMin) {
+    texts.unshift(`${limit} and may be killed under load; give it ${limitBytesMin / MiB} MiB or more`)
+  }
+  return texts.map(text => ({ level: 'warn', phrase: 'memory may not suffice', fields: { hint: text } }))
+}
