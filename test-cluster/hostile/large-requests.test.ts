@@ -202,7 +202,7 @@ test.each(requests)(
   },
 )
 
-test('a request of a million topics ends its connection before anything is made of it', async () => {
+test('a request of a million topics ends its connection before anything is made of it (bound: elements in a request)', async () => {
   const topics = Array.from({ length: 1_000_000 }, () => ({ name: 't' }))
   const request = requestBytes(apis.metadata, 4, { topics, allowAutoTopicCreation: true })
   const client = await RawClient.connect(target.ports.client)

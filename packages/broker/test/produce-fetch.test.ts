@@ -433,7 +433,7 @@ test('fetch.max.bytes caps what one answer holds', async () => {
   expect(valuesIn(firstFetched(response)?.records).length).toBeLessThan(5)
 })
 
-test('no answer is so large that reading it keeps everybody else waiting', async () => {
+test('no answer is so large that reading it keeps everybody else waiting (bound: records in responses)', async () => {
   await using large = await TestCluster.start({})
   await large.addTopic('orders', [[1]])
   const asking = large.client()

@@ -231,7 +231,7 @@ test('an empty group keeps its metadata while it has a pending offset, and expir
   expect(world.groupState).toBe('Dead')
 })
 
-test('a commit of many offsets is one batch, and pending offsets are bounded', async () => {
+test('a commit of many offsets is one batch, and pending offsets are bounded (bound: offsets in open transactions)', async () => {
   const partitions = Array.from({ length: pendingOffsetsMax / 10 }, (_, partition) => ({
     partition,
     offset: 1,

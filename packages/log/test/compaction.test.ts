@@ -122,7 +122,7 @@ test('only the newest record of each key is left below the active segment, at it
   expect(brief(bench)).toBe('2:a=2 5:b=2 6:c=2 7:d=1')
 })
 
-test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart', async () => {
+test('a full table ends a pass inside a batch, and the next one goes on there, also after a restart (bound: keys in one pass of compaction)', async () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 60 })
   appendAndRoll(
     bench,

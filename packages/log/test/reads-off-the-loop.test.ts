@@ -191,7 +191,7 @@ test('a read of a log that is closed meanwhile ends with an error', async () => 
   await expect(fetching).rejects.toEqual(errorWith('STOPPING'))
 })
 
-test('a log whose active indexes exceed the budget is rolled, so that no append has to load them', async () => {
+test('a log whose active indexes exceed the budget is rolled, so that no append has to load them (bound: indexes in memory)', async () => {
   const { bench, log, disk } = await filled({
     indexBytesMax: 100,
     config: { indexIntervalBytes: 1 },

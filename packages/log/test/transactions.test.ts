@@ -177,7 +177,7 @@ test('a guard does not outlive the memory of a marker that has overtaken it', ()
   )
 })
 
-test('a leader opens a limited number of transactions, and those go on and end', () => {
+test('a leader opens a limited number of transactions, and those go on and end (bound: open transactions)', () => {
   const bench = new Bench()
   for (let producerId = 1; producerId <= openTransactionCountMax; producerId++)
     begin(bench, producerId)

@@ -118,7 +118,7 @@ describe('lengths', () => {
     expect(() => reader.arrayLength(1)).toThrow('too many')
   })
 
-  test('a request of more than 131,072 elements is refused unless the reader is told otherwise', () => {
+  test('a request of more than 131,072 elements is refused unless the reader is told otherwise (bound: elements in a request)', () => {
     const claim = (count: number): Uint8Array => {
       const bytes = Buffer.alloc(4 + count)
       bytes.writeInt32BE(count)

@@ -245,7 +245,8 @@ async function watchDiskSpace(options: DiskSpaceOptions): Promise<void> {
 }
 
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
-  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } = await import('./heap-memory.ts')
+  const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } =
+    await import('./heap-memory.ts')
   letHeapGrow(memory)
   limitGarbage(memory)
   optimizeEarly()

@@ -7,7 +7,7 @@ import { CloseConnection } from '@trimaran/broker'
 import { processMetricsText, watchNode } from '../src/metrics.ts'
 import { echo, framed, listening, text } from './support/listening.ts'
 
-test('a size that is negative, zero or above the limit closes the connection, and no other (K1, K2, K4)', async () => {
+test('a size that is negative, zero or above the limit closes the connection, and no other (K1, K2, K4) (bound: size of a request)', async () => {
   const { dial, log } = await listening(echo)
   const bystander = dial()
   bystander.send(text('before'))
@@ -329,7 +329,7 @@ test('a reset is heard while a request waits for a parked one of its kind (K20)'
   expect(listener.connectionCount).toBe(0)
 })
 
-test('a client that does not read stops being served until it does', async () => {
+test('a client that does not read stops being served until it does (bound: unread responses)', async () => {
   const big = Buffer.alloc(256 * 1024, 1)
   let handled = 0
   const { dial } = await listening(() => {
@@ -373,7 +373,7 @@ test('records that an answer alone holds are given back when the socket has take
   expect(shared).toHaveLength(3 * 1024 * 1024)
 })
 
-test('connections above the limits are refused (K27)', async () => {
+test('connections above the limits are refused (K27) (bound: connections)', async () => {
   const { dial, log, listener } = await listening(echo, { maxConnectionsPerIp: 2 })
   const [first, second] = [dial(), dial()]
   first.send(text('a'))

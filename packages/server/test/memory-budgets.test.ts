@@ -2,9 +2,12 @@ import { expect, test } from 'vitest'
 import { loadConfig } from '../src/config/server-config.ts'
 
 const MiB = 1024 * 1024
-const under = (limitMiB, overrides = {}) => loadConfig({ constrainedBytes: limitMiB * MiB, overrides })
+const under = (limitMiB, overrides = {}) =>
+  loadConfig({ constrainedBytes: limitMiB * MiB, overrides })
 const warningsOf = ({ notices }) =>
-  notices.filter(({ phrase }) => phrase === 'memory may not suffice').map(({ fields }) => fields.hint)
+  notices
+    .filter(({ phrase }) => phrase === 'memory may not suffice')
+    .map(({ fields }) => fields.hint)
 
 test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
   'a process whose limit is given as %d has the full budgets',
@@ -43,7 +46,9 @@ test('a value that cannot fit is kept, and a warning names one that can', () => 
   const config = under(192, { 'queued.max.request.bytes': `${100 * MiB}` })
   expect(config.limits.queuedMaxBytes).toBe(100 * MiB)
   expect(warningsOf(config)).toEqual([
-    expect.stringMatching(/^queued.max.request.bytes is 104857600, .* 192 MiB .* to 16777216 or less/),
+    expect.stringMatching(
+      /^queued.max.request.bytes is 104857600, .* 192 MiB .* to 16777216 or less/,
+    ),
   ])
   expect(warningsOf(under(128))).toEqual([expect.stringMatching(/give it 192 MiB or more/)])
 })

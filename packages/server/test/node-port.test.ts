@@ -98,7 +98,7 @@ test('a preface with noise behind it ends that connection alone', async () => {
   expect(await answersPing(link)).toBe(true)
 })
 
-test('max.connections holds for clients on this port, and never for nodes', async () => {
+test('max.connections holds for clients on this port, and never for nodes (bound: connections)', async () => {
   const { client, node, listener } = await shared({ maxConnections: 1 })
   const first = client()
   first.send(text('first'))

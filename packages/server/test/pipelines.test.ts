@@ -5,7 +5,7 @@ import { framed, listening, type Handle } from './support/listening.ts'
 /** A frame with the api key of Produce and nothing else. */
 const produce = framed(Buffer.from([0, 0]))
 
-test('produce requests are handled without waiting for earlier answers, at most 21 at a time (K18)', async () => {
+test('produce requests are handled without waiting for earlier answers, at most 21 at a time (K18) (bound: requests in flight)', async () => {
   let inFlight = 0
   let most = 0
   const responses: (() => void)[] = []
@@ -34,7 +34,7 @@ test('produce requests are handled without waiting for earlier answers, at most 
   expect(most).toBe(21)
 })
 
-test('many pipelines together have few requests under way beyond five each, and come to their end', async () => {
+test('many pipelines together have few requests under way beyond five each, and come to their end (bound: requests in flight)', async () => {
   const responses: (() => void)[] = []
   const handled = new Map<number, number>()
   const { dial } = await listening((connection, frame) => {

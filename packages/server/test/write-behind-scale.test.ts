@@ -25,7 +25,7 @@ class CountingDisk extends SimDisk {
   }
 }
 
-test('descriptors are bounded, however many files are created, written, synced, read and removed at once', async () => {
+test('descriptors are bounded, however many files are created, written, synced, read and removed at once (bound: open log files)', async () => {
   const disk = new CountingDisk({
     random: new Prng(1),
     afterSync: setImmediate,

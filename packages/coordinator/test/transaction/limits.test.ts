@@ -12,7 +12,7 @@ test.each([
   [1, 0, 'INVALID_TRANSACTION_TIMEOUT'],
   [1, 900_001, 'INVALID_TRANSACTION_TIMEOUT'],
 ] as const)(
-  'an id of %i characters with a time-out of %i ms gets %s',
+  'an id of %i characters with a time-out of %i ms gets %s (bound: transactional ids)',
   async (length, transactionTimeoutMs, name) => {
     const world = await new TransactionWorld().elect(0)
     const { errorCode } = await world.init({
@@ -23,7 +23,7 @@ test.each([
   },
 )
 
-test('the largest transaction of the longest id begins in one batch, takes no more partitions, and can end', async () => {
+test('the largest transaction of the longest id begins in one batch, takes no more partitions, and can end (bound: partitions of one transaction)', async () => {
   const world = await new TransactionWorld().elect(0)
   world.holdMarkers()
   const id = { transactionalId: '€'.repeat(10_900) }
@@ -45,7 +45,7 @@ test('a partition holds a limited number of unanswered requests', async () => {
   expect(await world.add(producer, [2])).toEqual([NONE])
 })
 
-test('a partition that is full serves its ids, and takes new ones when those have expired', async () => {
+test('a partition that is full serves its ids, and takes new ones when those have expired (bound: transactional ids)', async () => {
   const world = await new TransactionWorld({
     statePartitionCount: () => idsBytesMax / 256,
     idExpirationMs: 1,

@@ -86,7 +86,10 @@ export function fitToMemory(
     if (!properties.has(key) && bytes < settings.number(key)) properties.set(key, String(bytes))
   }
   // A request has a header around its largest batch.
-  lower('socket.request.max.bytes', Math.max(frameBytes, settings.number('message.max.bytes') + MiB))
+  lower(
+    'socket.request.max.bytes',
+    Math.max(frameBytes, settings.number('message.max.bytes') + MiB),
+  )
   lower('log.cleaner.dedupe.buffer.size', compactionKeyBytes)
   return warningsOf(settings, limitBytes, frameBytes)
 }
@@ -104,7 +107,13 @@ function warningsOf(settings: Settings, limitBytes: number, frameBytes: number):
       `${key} is ${settings.text(key)}, but ${limit} and may be killed under load; set it to ${frameBytes} or less, or give the node more memory`,
   )
   if (limitBytes < limitBytesMin) {
-    texts.unshift(`${limit} and may be killed under load; give it ${limitBytesMin / MiB} MiB or more`)
+    texts.unshift(
+      `${limit} and may be killed under load; give it ${limitBytesMin / MiB} MiB or more`,
+    )
   }
-  return texts.map(text => ({ level: 'warn', phrase: 'memory may not suffice', fields: { hint: text } }))
+  return texts.map(text => ({
+    level: 'warn',
+    phrase: 'memory may not suffice',
+    fields: { hint: text },
+  }))
 }

@@ -125,7 +125,8 @@ export class Admission {
     const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
     if (isSlowReader && (holdsUpRequests || !responses.hasRoomForRecords))
       return `it has not read its response in ${unreadStallMs} ms, and others wait for the memory`
-    const isSlowSender = this.#sendsSinceMs !== null && this.#silentMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
+    const isSlowSender =
+      this.#sendsSinceMs !== null && this.#silentMs + nowMs - this.#sendsSinceMs > unfinishedStallMs
     if (isSlowSender && holdsUpRequests)
       return `it has not gone on with its request in ${unfinishedStallMs} ms, and others wait for the memory`
     return null

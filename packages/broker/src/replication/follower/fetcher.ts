@@ -176,7 +176,12 @@ export class ReplicaFetcher {
 
   /** Sends the next fetch if none is in flight, or if there is news for a leader that has parked one. */
   send(): void {
-    if (this.#isStopped || this.#backOff || this.#unwrittenBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)) return
+    if (
+      this.#isStopped ||
+      this.#backOff ||
+      this.#unwrittenBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)
+    )
+      return
     if (this.#inFlight > 1 || (this.#inFlight === 1 && this.#changed.size === 0)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { brokerId, brokerEpoch, config } = this.#context
