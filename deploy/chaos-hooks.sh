@@ -48,7 +48,7 @@ case "$action" in
   reconnect) docker network connect --alias "$container" "$(cat "$remembered")" "$container" ;;
   slow-disk) fault 'slow-disk?ms=300' ;;
   repair-disk) fault repaired-disk ;;
-  fill-disk) fault full-disk && until_gone ;;
+  fill-disk) fault full-disk ;;
   # It dies in the middle of the answer.
   cut-power) fault power-cut || true; until_gone ;;
   *) echo "$0 does not know $action" >&2; exit 2 ;;

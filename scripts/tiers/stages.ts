@@ -207,6 +207,12 @@ export const stages: readonly Stage[] = [
   },
   {
     tier: 'campaign',
+    name: 'full-disk',
+    about: 'three nodes on file systems of 200 MB, and a producer that does not stop',
+    files: ['test-cluster/full-disk/*'],
+  },
+  {
+    tier: 'campaign',
     name: 'upgrade',
     about: 'a cluster of the last release is upgraded node by node under load',
     files: ['test-cluster/upgrade/*'],

@@ -7,7 +7,7 @@ const inTurn = [
   ['deafen', 'reconnect'],
   ['slow-links', 'reconnect'],
   ['slow-disk', 'repair-disk'],
-  ['fill-disk', 'start'],
+  ['fill-disk', 'repair-disk'],
   ['cut-power', 'start'],
 ] as const
 

@@ -1,53 +1,58 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { within } from '../support/run.ts'
-import { mountSmallDisk, type SmallDisk } from './support/damage.ts'
+import { until } from '../support/run.ts'
+import { cannotMount, mountSmallDisk, type SmallDisk } from '../support/small-disk.ts'
 import { Scene } from './support/scene.ts'
 
 const place = mkdtempSync(join(tmpdir(), 'trimaran-small-'))
-const elsewhere = mkdtempSync(join(tmpdir(), 'trimaran-elsewhere-'))
 let disk: SmallDisk | null = null
 let scene: Scene | null = null
 
 beforeAll(async () => {
-  disk = mountSmallDisk(place, '48m')
+  disk = await mountSmallDisk(place, '48m')
   if (disk === null) return
   const { directory } = disk
   scene = await Scene.open({
     port: 28_200,
-    // The quorum's log is on another disk, because a failed write to it would stop the node by itself.
-    settingsOf: nodeId =>
-      nodeId === 3
-        ? { 'log.dirs': join(directory, 'data'), 'metadata.log.dir': join(elsewhere, 'quorum') }
-        : {},
+    settingsOf: nodeId => (nodeId === 3 ? { 'log.dirs': join(directory, 'data') } : {}),
   })
 })
 afterAll(async () => {
   await scene?.close()
   disk?.unmount()
-  for (const path of [place, elsewhere]) rmSync(path, { recursive: true, force: true })
+  rmSync(place, { recursive: true, force: true })
 })
 
-test('a node whose disk is full stops and says so; the others go on; with room it comes back (F15)', async context => {
-  if (disk === null || scene === null) return context.skip('no file system can be mounted here')
-
+test('a node whose disk is filled to the last byte lives and starts; the others go on; with room it returns (F15)', async context => {
+  if (disk === null || scene === null) return context.skip(cannotMount)
   const full = scene.cluster.node(3)
   await scene.bystander.madeProgress(100)
-  disk.fill()
-  const outcome = await within(full.exited, 15_000, 'the node with the full disk lives on')
-  expect(outcome.code).toBeGreaterThan(0)
-  expect(full.log()).toMatch(/ENOSPC|no space left/i)
-  await scene.expectHealthy([scene.cluster.node(1), scene.cluster.node(2)])
+  await until('the node has its ballast', () => {
+    const path = join(full.dataDirectory, 'quorum/.ballast')
+    return (statSync(path, { throwIfNoEntry: false })?.size ?? 0) >= 768 * 1024
+  })
 
-  // The node cannot start either.
-  full.start()
-  const again = await within(full.exited, 15_000, 'the node with the full disk starts')
-  expect(again.code).toBeGreaterThan(0)
+  disk.fill()
+  // The quorum's log has to grow by more than its last block holds.
+  await scene.createTopic('while-full', { partitions: 200, replicationFactor: 1 })
+  await until('the node has left the ISRs', async () => {
+    const { partitions = [] } = (await scene.cluster.node(1).status()) ?? {}
+    const shared = partitions.filter(
+      ({ topic }) => topic !== 'while-full' && !topic.startsWith('__'),
+    )
+    return shared.every(({ isr }) => !isr.includes(3))
+  })
+  expect((await full.status())?.warnings.join()).toMatch(/The disk of node 3 is full/)
   await scene.bystander.madeProgress(100)
 
-  disk.grow('256m')
+  await full.kill()
+  disk.fill()
   full.start()
+  await until('the node serves', async () => (await full.status())?.broker?.state === 'RUNNING')
+
+  disk.removeFiller()
   await scene.expectHealthy()
+  expect(full.log()).not.toContain('"fatal"')
 })

@@ -9,6 +9,7 @@ const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition o
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
+  'disk is full, its reserve is used up',
   'partition offline',
   'checkpoint failed',
   'group coordinator cannot load its partition',

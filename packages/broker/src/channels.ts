@@ -1,6 +1,7 @@
 import type {
   BrokerEpoch,
   BrokerId,
+  DiskState,
   LeaderEpoch,
   Offset,
   PartitionEpoch,
@@ -44,6 +45,8 @@ export interface ReplicaFetchRequest {
   readonly maxBytes: number
   readonly partitions: readonly ReplicaFetchPartition[]
   readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
+  /** The state of the follower's disk. Earlier releases do not send it, which reads as `hasRoom`. */
+  readonly diskState: DiskState
 }
 export interface ReplicaFetchPartition {
   readonly topicId: TopicId

@@ -21,8 +21,8 @@ const faultTable = {
   'slow-links': { remedy: 'reconnect', by: 'proxy' },
   /** Every operation that waits for the disk takes longer. */
   'slow-disk': { remedy: 'repair-disk', by: 'route' },
-  /** The next write is cut short, for lack of room; the node is expected to stop by itself. */
-  'fill-disk': { remedy: 'start', by: 'route' },
+  /** The disk takes no byte, and the next write is cut short; the node is expected to live. */
+  'fill-disk': { remedy: 'repair-disk', by: 'route' },
   /** The node dies, and loses what it had not synced. */
   'cut-power': { remedy: 'start', by: 'route' },
   /** Folders of partitions vanish. This fault and the following ones strike a node that is down. */

@@ -36,7 +36,6 @@ const outcomes: Partial<Record<Action, string>> = {
   pause: 'hang',
   resume: 'wake up',
   reconnect: 'be reachable',
-  'fill-disk': 'stop by itself',
   'cut-power': 'die',
 }
 

@@ -59,7 +59,8 @@ test('a single node whose metadata log is destroyed goes on with the topics of i
     rebuiltTopics: ['__consumer_offsets', 'orders'],
     isDone: false,
   })
-  expect(readdirSync(join(dataOf(1), 'quorum')).sort()).toEqual(['last-durable', 'level'])
+  const names = readdirSync(join(dataOf(1), 'quorum')).filter(name => name !== '.ballast')
+  expect(names.sort()).toEqual(['last-durable', 'level'])
   const done = await trimaran('quorum', 'recover', dataOf(1), '--json')
   expect(existsSync(join(JSON.parse(done.stdout).formerLog, 'level'))).toBe(true)
   await local('cluster', 'up', '-d')

@@ -313,7 +313,7 @@ export class PartitionLog {
       maxTimestampMs,
       nowWallMs,
     }
-    if (needsRoll(state.segments.active, this.config, incoming)) this.roll()
+    if (needsRoll(state.segments.active, this.config, incoming, this.#context.room)) this.roll()
     const segment = state.segments.active
     // Loading may rebuild the indexes, and that may fail, so it comes before the write.
     const indexes = state.segments.indexesOf(segment)

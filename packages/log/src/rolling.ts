@@ -1,4 +1,4 @@
-import type { Offset } from '@trimaran/common'
+import type { DiskRoom, Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import type { Segment } from './segment/segment.ts'
 
@@ -10,8 +10,14 @@ interface Incoming {
 }
 
 /** Returns whether the next append needs a new segment. An empty segment is never rolled. */
-export function needsRoll(segment: Segment, config: LogConfig, incoming: Incoming): boolean {
+export function needsRoll(
+  segment: Segment,
+  config: LogConfig,
+  incoming: Incoming,
+  room: DiskRoom,
+): boolean {
   if (segment.isEmpty) return false
+  if (segment.sizeBytes >= room.segmentBytesMax) return true
   if (isTooOld(segment, config, incoming)) return true
   return segment.isFullFor(incoming.lastOffset, incoming.sizeBytes, config)
 }

@@ -1,6 +1,6 @@
 import type { ConnectionContext } from '@trimaran/broker'
 import { randomUuid } from '@trimaran/common'
-import type { Clock, Disk, HostPort, LogEvent, Random, VolumeSize } from '@trimaran/common'
+import type { Clock, Disk, HostPort, LogEvent, Random } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
@@ -12,6 +12,7 @@ import { GrpcLinks } from './grpc-links.ts'
 import { KafkaListener } from './listener/kafka-listener.ts'
 import { keepRates, registerProcessGauges, watchNode } from './metrics.ts'
 import { ClusterNode } from './node.ts'
+import type { Ballast } from './node/disk-space.ts'
 import { openFileLimit, openSegmentFiles } from './ports/open-file-limit.ts'
 import type { PeerLinks } from './rpc/peer-links.ts'
 
@@ -19,6 +20,7 @@ import type { PeerLinks } from './rpc/peer-links.ts'
 export interface NodeStorage {
   readonly identity: DirectoryIdentity
   readonly disk: Disk
+  readonly ballast?: Ballast
   readonly logDirectory: string
   readonly durable: DurableState
   readonly store: QuorumStore
@@ -177,14 +179,9 @@ export class NodeHost {
     return { clients: this.#bound.map(({ port }) => port), nodes: this.#links.port }
   }
 
-  /** Returns the size of the data disk and how full it is; null if that is unknown. */
-  async volume(): Promise<VolumeSize | null> {
-    return this.#storage.disk.volume()
-  }
-
   start(voters: readonly VoterAddress[]): ClusterNode {
     const { config, clusterId, clock, random, logEvent, onFatal, faults } = this.#options
-    const { identity, disk, durable, store, logDirectory } = this.#storage
+    const { identity, disk, ballast, durable, store, logDirectory } = this.#storage
     const { host, port } = this.nodeAddress
     const node = new ClusterNode({
       config: {
@@ -205,6 +202,7 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       random,
       disk,
+      ...(ballast && { ballast }),
       durable,
       store,
       links: faults?.links(this.#links) ?? this.#links,

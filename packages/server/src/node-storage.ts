@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, NodeId, Random } from '@trimaran/common'
 import { claimDirectory, type DirectoryIdentity } from './config/data-directory.ts'
 import type { NodeStorage } from './node-host.ts'
-import { LevelQuorumStore } from './quorum-store/level-quorum-store.ts'
+import { LevelQuorumStore, type WhenFull } from './quorum-store/level-quorum-store.ts'
 import { MemoryDisk } from './ports/memory-disk.ts'
 import { MemoryQuorumStore } from './quorum-store/memory-quorum-store.ts'
 import { NodeDisk } from './ports/node-disk.ts'
@@ -19,6 +19,7 @@ export interface DiskStorageOptions {
   readonly nodeId: NodeId
   readonly random: Random
   readonly onFailure: (error: ClusterError) => void
+  readonly whenFull?: WhenFull
 }
 
 /**
@@ -37,6 +38,7 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
     const store = await LevelQuorumStore.open({
       directory: metadataDirectory,
       onFailure: options.onFailure,
+      whenFull: options.whenFull,
     })
     try {
       return {

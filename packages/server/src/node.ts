@@ -15,6 +15,7 @@ import { LogDirectory } from '@trimaran/log'
 import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
 import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
+import type { DiskSpace } from './node/disk-space.ts'
 import { stackDisk } from './node/disk-stack.ts'
 import type { GuardedDisk } from './node/guarded-disk.ts'
 import type { WriteBehindDisk } from './write-behind/write-behind-disk.ts'
@@ -62,6 +63,7 @@ export class ClusterNode {
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent'>
   readonly #disk: GuardedDisk
   readonly #writeBehindDisk: WriteBehindDisk | null
+  readonly #space: DiskSpace
   readonly #loader: MetadataLoader
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
@@ -85,17 +87,11 @@ export class ClusterNode {
     this.#failStop = new FailStop(options, () => this.#haltParts())
     const { clock, logEvent } = this.#failStop
     this.#ports = { clock, random, logEvent }
-    const { guarded, writeBehind } = stackDisk(options.disk, {
-      clock,
-      logEvent,
-      metrics: this.metrics,
-      root: config.logDirectory,
-      openFileCountMax: options.openFileCountMax,
-      failed: this.#diskFailed,
-    })
+    const settings = new Settings(config.properties)
+    const { guarded, writeBehind, space } = this.#stackDisk(settings)
     this.#disk = guarded
     this.#writeBehindDisk = writeBehind
-    const settings = new Settings(config.properties)
+    this.#space = space
     this.#addresses = new AddressBook(config, options.links)
     this.#gate = new StartGate(clock)
     this.#checkpoint = new QuorumCheckpointWriter(this.#disk, config, clock)
@@ -162,6 +158,7 @@ export class ClusterNode {
 
   start(): void {
     const failStop = this.#failStop
+    this.#space.start()
     this.#addresses.learnConfigured()
     this.#options.links.start({
       frame: (from, frame) => failStop.guard(() => this.#frame(from, frame)),
@@ -224,7 +221,7 @@ export class ClusterNode {
       raft,
       image,
       broker,
-      warnings: this.#watch.warnings,
+      warnings: [...this.#space.warnings, ...this.#watch.warnings],
       unreachable: this.unreachable,
       diskWaitMs: this.#writeBehindDisk?.waitMs ?? 0,
     })
@@ -233,6 +230,7 @@ export class ClusterNode {
   #haltParts(): void {
     this.raft.stop()
     this.#disk.halt()
+    this.#space.stop()
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()
@@ -243,6 +241,7 @@ export class ClusterNode {
   async #shutdown(handOver: boolean): Promise<void> {
     if (this.#failStop.isHalted) return
     if (handOver) await this.#handOver(this.broker?.controlledShutdown())
+    this.#space.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
@@ -277,6 +276,20 @@ export class ClusterNode {
   readonly #diskFailed = (error: unknown): void => {
     this.#logs?.distrustPageCache()
     this.#failStop.fail(error)
+  }
+
+  #stackDisk(settings: Settings): ReturnType<typeof stackDisk> {
+    const { config, disk, ballast, openFileCountMax } = this.#options
+    return stackDisk(disk, {
+      ...this.#ports,
+      metrics: this.metrics,
+      root: config.logDirectory,
+      openFileCountMax,
+      failed: this.#diskFailed,
+      nodeId: config.nodeId,
+      reserveBytes: settings.number('disk.reserve.bytes'),
+      ballast,
+    })
   }
 
   #makeRaft(settings: Settings): RaftDriver {
@@ -364,6 +377,7 @@ export class ClusterNode {
       compactionKeyBytesMax: new Settings(config.properties).number(
         'log.cleaner.dedupe.buffer.size',
       ),
+      room: this.#space,
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
       indexBytesMax: indexBytesMax ?? memory.indexBytes,

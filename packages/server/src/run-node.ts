@@ -6,7 +6,6 @@ import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
-import type { DiskSpaceOptions } from './disk-space.ts'
 import type { FaultSwitches } from './faults/switches.ts'
 import type { ClusterNode } from './node.ts'
 import type { HttpServer } from './http/http-server.ts'
@@ -159,23 +158,24 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     { systemClock },
     { systemRandom },
     { claimDirectory, storedClusterId },
+    { StartRoom },
   ] = await Promise.all([
     import('./node-host.ts'),
     import('./node-storage.ts'),
     import('./ports/clock.ts'),
     import('./ports/random.ts'),
     import('./config/data-directory.ts'),
+    import('./start-room.ts'),
     import('@grpc/grpc-js'),
     import('level'),
   ])
   const random = systemRandom()
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))
-  const { clusterId } = claimDirectory(
-    config.dataDirectory,
-    { ...config, clusterId: wanted },
-    random,
+  const room = new StartRoom(config, logEvent)
+  const { clusterId } = await room.with(() =>
+    claimDirectory(config.dataDirectory, { ...config, clusterId: wanted }, random),
   )
-  const faults = config.testFaults ? await openFaults(logger, die, random) : null
+  const faults = config.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
   // This comes first: a supervisor that restarts what hangs must hear from a node that recovers its logs for minutes.
   await answerHttp(config, { faults, node: () => host?.node ?? null, logEvent, onHttp })
@@ -186,7 +186,9 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     random,
     logEvent,
     openStorage: async () => {
-      const storage = await openDiskStorage({ ...config, clusterId, random, onFailure: die })
+      const whenFull = { ballast: room.ofQuorum, logEvent }
+      const wishes = { ...config, clusterId, random, onFailure: die, whenFull }
+      const storage = { ...(await room.with(() => openDiskStorage(wishes))), ballast: room.ofLogs }
       return faults?.wrap(storage) ?? storage
     },
     onFatal: die,
@@ -194,7 +196,6 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     foundingDelayMs: config.clusterId === null ? 0 : foundingDelayMs,
   })
   const node = host.start(config.voters)
-  await watchDiskSpace({ metrics: node.metrics, logEvent, volume: () => host.volume() })
   if (config.tunesV8) await tuneV8(random, config.memory)
   logEvent('info', 'node started', {
     clusterId,
@@ -239,11 +240,6 @@ async function answerHttp({ httpListener }: ServerConfig, options: HttpOptions):
   onHttp?.({ host: httpListener.host, port })
 }
 
-async function watchDiskSpace(options: DiskSpaceOptions): Promise<void> {
-  const { DiskSpace } = await import('./disk-space.ts')
-  new DiskSpace(options).watch()
-}
-
 async function tuneV8(random: Random, memory: ServerConfig['memory']): Promise<void> {
   const { letHeapGrow, limitGarbage, optimizeEarly, releaseMemoryWhenQuiet } =
     await import('./heap-memory.ts')
@@ -267,11 +263,7 @@ function clusterIdToClaim(
 }
 
 /** Loads the fault switches, which only a node with `test.faults` has. */
-async function openFaults(
-  logger: Logger,
-  onFailure: (error: ClusterError) => void,
-  random: Random,
-): Promise<FaultSwitches> {
+async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches> {
   const { FaultSwitches: Switches } = await import('./faults/switches.ts')
   const { logEvent } = logger
   logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
@@ -281,7 +273,7 @@ async function openFaults(
     // The first process of a container ignores a SIGKILL that it sends to itself.
     process.exit(137)
   }
-  return new Switches({ random, logEvent, onFailure, die })
+  return new Switches({ random, logEvent, die })
 }
 
 /**

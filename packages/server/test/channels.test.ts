@@ -91,6 +91,7 @@ const fetchFrom2 = () =>
     maxBytes: 1000,
     partitions: [],
     forgotten: [],
+    diskState: 'hasRoom',
   })
 
 let side: Side

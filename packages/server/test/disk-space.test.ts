@@ -1,48 +1,75 @@
 import { expect, test } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { DiskSpace } from '../src/disk-space.ts'
+import { SimClock } from '@trimaran/common/testing/sim-clock'
+import { defaultReserveBytes, DiskSpace } from '../src/node/disk-space.ts'
 
-const gibibyte = 1024 ** 3
+const mebibyte = 1024 ** 2
 
-test('a disk that fills up is logged once, and the metrics say how full it is', async () => {
-  const lines: unknown[] = []
+function watched(totalMebibytes, more = {}) {
+  const volume = { totalBytes: totalMebibytes * mebibyte, usableBytes: totalMebibytes * mebibyte }
+  const phrases = []
   const metrics = new MetricsRegistry()
-  let usableBytes = 3 * gibibyte
   const space = new DiskSpace({
-    volume: async () => ({ totalBytes: 10 * gibibyte, usableBytes }),
+    volume: async () => ({ ...volume }),
+    clock: new SimClock(),
     metrics,
-    logEvent: (level, phrase, fields) => lines.push([level, phrase, fields]),
+    logEvent: (_level, phrase) => phrases.push(phrase),
+    nodeId: 1,
+    reserveBytes: -1,
+    ...more,
   })
-  for (const left of [3, 0.9, 1.5, 0.5]) {
-    usableBytes = left * gibibyte
+  const stateAt = async freeMebibytes => {
+    volume.usableBytes = freeMebibytes * mebibyte
     await space.look()
+    return space.state
   }
-  const told = [
-    'warn',
-    'disk nearly full, the node ends when it is',
-    { totalBytes: 10 * gibibyte, usableBytes: 0.9 * gibibyte },
-  ]
-  expect(lines).toEqual([told])
-  expect(metrics.prometheusText()).toContain(
-    `kafka_log_logmanager_volumeusablebytes ${0.5 * gibibyte}\n`,
+  return { space, phrases, metrics, stateAt }
+}
+
+test('the reserve grows with the volume, and a large disk that is 99 % full still has room', async () => {
+  const reserves = [200, 1024, 10_240, 51_200, 1_024_000].map(
+    total => defaultReserveBytes(total * mebibyte) / mebibyte,
   )
-  usableBytes = 2 * gibibyte
-  await space.look()
-  usableBytes = 0.9 * gibibyte
-  await space.look()
-  expect(lines).toEqual([told, told])
+  expect(reserves).toEqual([25, 128, 128, 256, 512])
+  expect(await watched(102_400).stateAt(1024)).toBe('hasRoom')
+  expect(await watched(102_400, { reserveBytes: 2048 * mebibyte }).stateAt(1024)).toBe('full')
+})
+
+test('a disk that hovers at its reserve changes its state once, and says so', async () => {
+  const { stateAt, phrases, metrics, space } = watched(200)
+  const states = []
+  for (const free of [100, 40, 24, 26, 24, 0.1, 10]) states.push(await stateAt(free))
+  expect(states).toEqual(['hasRoom', 'hasRoom', 'full', 'full', 'full', 'exhausted', 'full'])
+  expect(metrics.prometheusText()).toContain('kafka_log_logmanager_volumefull 1\n')
+  expect(space.warnings[0]).toContain('The disk of node 1 is full (10.0 MiB free')
+  expect(await stateAt(29)).toBe('hasRoom')
+  expect(phrases).toEqual([
+    'disk nearly full',
+    'disk is full, producers are refused',
+    'disk is full, its reserve is used up',
+    'disk is full, producers are refused',
+    'disk has room again',
+  ])
+})
+
+test('bytes that wait for the disk count before any look has seen them', async () => {
+  const { stateAt, space } = watched(200)
+  await stateAt(100)
+  space.queued(80 * mebibyte)
+  expect(space.state).toBe('full')
+  await Promise.resolve()
+  expect(await stateAt(100)).toBe('full')
+  space.written(80 * mebibyte)
+  expect(await stateAt(100)).toBe('hasRoom')
+})
+
+test('a volume that says it has no size is not taken for full', async () => {
+  expect(await watched(0).stateAt(0)).toBe('hasRoom')
 })
 
 test('a disk that hangs is asked once', async () => {
   let asked = 0
-  const space = new DiskSpace({
-    volume: () => {
-      asked++
-      return new Promise(() => {})
-    },
-    metrics: new MetricsRegistry(),
-    logEvent: () => {},
-  })
+  const { space } = watched(200, { volume: () => new Promise(() => asked++) })
   void space.look()
   await space.look()
   expect(asked).toBe(1)

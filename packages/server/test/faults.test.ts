@@ -118,7 +118,6 @@ test('a slow disk delays fsyncs and quorum writes, in order', async () => {
   const store = new FaultyQuorumStore(
     { write: (write, done) => (written.push(write.truncateTo ?? -1), done()) },
     trouble,
-    () => {},
   )
   const done = Promise.withResolvers<void>()
   store.write({ truncateTo: 1 }, () => {})
@@ -139,14 +138,12 @@ afterEach(() => {
 async function switches(): Promise<{
   url: string
   storage: NodeStorage
-  failures: string[]
   deaths: number
 }> {
-  const state = { failures: [] as string[], deaths: 0 }
+  const state = { deaths: 0 }
   const faults = new FaultSwitches({
     random: new Prng(1),
     logEvent: () => {},
-    onFailure: error => state.failures.push(error.code),
     die: () => state.deaths++,
   })
   const identity = { clusterId: 'c', nodeId: 1, directoryId: 'd' }
@@ -163,10 +160,12 @@ test('switches are thrown over HTTP', async () => {
   const post = async (fault: string): Promise<number> =>
     (await fetch(`${state.url}/${fault}`, { method: 'POST' })).status
   expect(await post('full-disk')).toBe(200)
-  state.storage.store.write({}, () => {})
-  expect(state.failures).toEqual(['DISK_FULL'])
+  let isWritten = false
+  state.storage.store.write({}, () => (isWritten = true))
+  expect(await state.storage.disk.volume()).toMatchObject({ usableBytes: 0 })
+  expect(isWritten).toBe(false)
   expect(await post('repaired-disk')).toBe(200)
-  await new Promise<void>(done => state.storage.store.write({}, done))
+  await expect.poll(() => isWritten).toBe(true)
   expect(await post('slow-disk?ms=50')).toBe(200)
   for (const absurd of ['0', '-1', 'x', '99999', '1e3', '']) {
     expect(await post(`slow-disk?ms=${absurd}`)).toBe(400)

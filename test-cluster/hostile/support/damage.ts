@@ -1,8 +1,5 @@
-import { execFileSync } from 'node:child_process'
 import {
   closeSync,
-  fsyncSync,
-  mkdirSync,
   openSync,
   readdirSync,
   readSync,
@@ -43,51 +40,3 @@ export const filesOf = (directory: string, suffix: string): string[] =>
 
 export const activeSegment = (dataDirectory: string, topic: string, partition: number): string =>
   filesOf(join(dataDirectory, `${topic}-${partition}`), '.log').at(-1) as string
-
-/** Mounts a file system of this size. Null means that this process may not mount one. */
-export function mountSmallDisk(directory: string, size: string): SmallDisk | null {
-  mkdirSync(directory, { recursive: true })
-  try {
-    execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${size}`, 'trimaran', directory], {
-      stdio: 'ignore',
-    })
-  } catch {
-    return null
-  }
-  return new SmallDisk(directory)
-}
-
-export class SmallDisk {
-  readonly directory: string
-
-  constructor(directory: string) {
-    this.directory = directory
-  }
-
-  /** Writes a file until no byte is left. */
-  fill(): void {
-    const fd = openSync(join(this.directory, 'filler'), 'a')
-    const block = Buffer.alloc(64 * 1024)
-    try {
-      for (let length = block.length; length > 0;) {
-        try {
-          const written = writeSync(fd, block, 0, length)
-          if (written < length) length = 1
-        } catch {
-          length = Math.floor(length / 2)
-        }
-      }
-      fsyncSync(fd)
-    } finally {
-      closeSync(fd)
-    }
-  }
-
-  grow(size: string): void {
-    execFileSync('mount', ['-o', `remount,size=${size}`, this.directory])
-  }
-
-  unmount(): void {
-    execFileSync('umount', ['-l', this.directory])
-  }
-}

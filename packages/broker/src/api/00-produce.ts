@@ -257,9 +257,12 @@ function partitionResponseOf(
   }
   const result = results[outcome] as AppendResult
   count(checked, result.errorCode, context)
+  // Clients of v3 do not know KAFKA_STORAGE_ERROR and would not retry it, so Kafka sends them this instead.
+  const isUnknown =
+    result.errorCode === errorCodes.KAFKA_STORAGE_ERROR && context.header.apiVersion <= 3
   const partition: PartitionResponse = {
     index,
-    errorCode: result.errorCode,
+    errorCode: isUnknown ? errorCodes.NOT_LEADER_OR_FOLLOWER : result.errorCode,
     errorMessage: result.errorMessage,
     recordErrors: [],
     baseOffset: result.baseOffset,

@@ -9,6 +9,7 @@ import type {
 } from '@trimaran/common'
 import type { ControllerChannel } from '../channels.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
+import type { FullDisks } from './full-disks.ts'
 import type { PartitionEvents } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
@@ -21,6 +22,7 @@ export interface ReplicationContext {
   readonly random: Random
   readonly timers: TimerQueue
   readonly table: PartitionTable
+  readonly disks: FullDisks
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   readonly metrics: ReplicationMetrics

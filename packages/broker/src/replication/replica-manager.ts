@@ -28,6 +28,7 @@ import { LostReplicas } from './damage/lost-replicas.ts'
 import { MissingRecords } from './damage/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
+import { FullDisks } from './full-disks.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
@@ -106,6 +107,7 @@ export class ReplicaManager {
       random,
       timers: new TimerQueue(clock),
       table: this.#table,
+      disks: new FullDisks(brokerId, logs.room),
       config,
       logEvent,
       metrics: options.metrics ?? new BrokerMetrics().replication,

@@ -1,6 +1,5 @@
-import type { Fault } from '../faults.ts'
 import type { Scenario } from './scenario.ts'
-import { strikeLeader } from './steps.ts'
+import { anyLeader, strikeLeader } from './steps.ts'
 
 export const slowDisk: Scenario = {
   name: 'slow-disk',
@@ -9,26 +8,29 @@ export const slowDisk: Scenario = {
   round: strikeLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
 }
 
-/** A fault of its disk ends a leader's process, which then starts again with what is on the disk. */
-const stopped = (name: string, fault: Fault, words: string): Scenario => ({
-  name,
-  words,
-  needs: [fault],
+/** No node is started again here, so one that has ended fails the repair of its disk. */
+export const diskFull: Scenario = {
+  name: 'disk-full',
+  words:
+    "a leader's disk, or every disk, is full in the middle of a write: no node ends, and all go on with room",
+  needs: ['fill-disk'],
   compacts: true,
-  round: strikeLeader(fault, ({ wait }) => wait(500, 3000)),
-})
+  async round(scene) {
+    const { torture: nemesis, random, wait } = scene
+    const nodes = random.chance(1, 3) ? nemesis.nodes : [await anyLeader(scene)]
+    await Promise.all(nodes.map(node => nemesis.strike('fill-disk', node)))
+    await wait(500, 5000)
+    await Promise.all(nodes.map(node => nemesis.help('repair-disk', node)))
+  },
+}
 
-export const diskFull: Scenario = stopped(
-  'disk-full',
-  'fill-disk',
-  "a leader's disk is full in the middle of a write: it stops by itself, and starts with room",
-)
-
-export const powerLoss: Scenario = stopped(
-  'power-loss',
-  'cut-power',
-  'a leader loses power, and with it what it had not synced',
-)
+export const powerLoss: Scenario = {
+  name: 'power-loss',
+  words: 'a leader loses power, and with it what it had not synced',
+  needs: ['cut-power'],
+  compacts: true,
+  round: strikeLeader('cut-power', ({ wait }) => wait(500, 3000)),
+}
 
 /** With the default of log.flush.interval.messages this loses records for certain: no node has synced them. */
 export const blackout: Scenario = {

@@ -31,10 +31,8 @@ async function act(cluster: ComposeCluster, action: Action, node: number): Promi
       return cluster.reconnect(node)
     case 'slow-disk':
     case 'repair-disk':
-      return cluster.post(node, routes[action])
     case 'fill-disk':
-      await cluster.post(node, routes[action])
-      return cluster.waitUntilGone(node)
+      return cluster.post(node, routes[action])
     case 'cut-power':
       // The node dies before it has answered.
       await cluster.post(node, routes[action]).catch(() => {})

@@ -17,8 +17,6 @@ import type { Leaders, Target } from './target.ts'
 const goneTimeoutMs = 5000
 /** A node that loses power first cuts every file that it has not synced, which takes long on a busy disk. */
 const powerCutTimeoutMs = 60_000
-/** A node whose disk is full stops at its next write, and its checkpoints are written every few seconds. */
-const fullTimeoutMs = 20_000
 /** How long healing may make no progress: recovery and the return to the ISR take time on a busy machine. */
 const healTimeoutMs = 60_000
 /** How long healing may take in all. A replica that a power cut has damaged is fetched from its beginning. */
@@ -76,10 +74,8 @@ export class LocalTarget implements Target {
         return this.#network?.reconnect(node)
       case 'slow-disk':
       case 'repair-disk':
-        return this.#post(node, routes[action])
       case 'fill-disk':
-        await this.#post(node, routes[action])
-        return this.#mustEnd(node, action, fullTimeoutMs)
+        return this.#post(node, routes[action])
       case 'cut-power':
         // The node dies before it has answered.
         await this.#post(node, routes[action]).catch(() => {})

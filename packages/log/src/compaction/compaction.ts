@@ -41,6 +41,8 @@ export interface CompactionPass {
   step(): boolean
   /** Works like `step`, off the event loop. It resolves when the disk has also written what the step has copied. */
   stepAsync(): Promise<boolean>
+  /** Ends the pass between two steps, and removes its unfinished copy. */
+  abandon(): void
 }
 
 /** Work that yields its reads, and nothing at the end of each step. */
@@ -153,6 +155,10 @@ export class Compaction implements CompactionPass {
     return next
   }
 
+  abandon(): void {
+    guarded(this.#state, () => this.#steps.return())
+  }
+
   /** Returns the next read, or at the end of a step whether there is more to do. */
   #goOn(outcome: Outcome): DiskRead | boolean {
     const { compactionPass, log, context } = this.#state
@@ -188,8 +194,9 @@ export class Compaction implements CompactionPass {
       withData: new Set(),
     }
     const reached = { sources: sources.filter(each => each.baseOffset < noted.endOffset), ends }
+    const segmentBytes = Math.min(config.segmentBytes, state.context.room.segmentBytesMax)
     for (let done = 0; done < reached.sources.length; yield) {
-      const group = groupFrom(done, reached, config.segmentBytes)
+      const group = groupFrom(done, reached, segmentBytes)
       const first = group[0] as Segment
       // Small neighbours are not worth a copy of a larger segment, until they have grown to its size.
       const mayStay = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)

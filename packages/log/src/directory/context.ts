@@ -1,12 +1,14 @@
 import {
   type Clock,
   ClusterError,
+  type DiskRoom,
   type ServingDisk,
   type LogEvent,
   type Offset,
   type Random,
   Slots,
   type TopicId,
+  unlimitedRoom,
 } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
@@ -36,6 +38,8 @@ const compactionKeyBytesMax = 128 * 1024 * 1024
 /** Syncs of names get a quarter of a node's file system threads, because each may wait a second for the device. */
 const nameSyncsAtOnce = 4
 
+const roomCheckMs = 1000
+
 export interface LogDirectoryOptions {
   readonly disk: ServingDisk
   readonly directory: string
@@ -46,6 +50,7 @@ export interface LogDirectoryOptions {
   readonly compactionKeyBytesMax?: number
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
+  readonly room?: DiskRoom
   readonly openFileCountMax?: number
   /** Logs that may get their files in one turn of the event loop. A simulation has few logs and sets it low. */
   readonly newLogsPerTurn?: number
@@ -99,6 +104,7 @@ export class LogContext {
   readonly random: Random
   readonly compactionKeyBytesMax: number
   readonly events: DirectoryEvents
+  readonly room: DiskRoom
   /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
   readonly warmBytes: number
   readonly files: FilePool
@@ -118,6 +124,8 @@ export class LogContext {
   /** The segments of each log that has any, for its salvage. */
   readonly segmentsOf = new WeakMap<LogOwner, Segments>()
   readonly #waiting = new Set<() => void>()
+  /** Removals that wait for `file.delete.delay.ms`. */
+  readonly #removals = new Set<() => void>()
   #trashCount = 0
   #isStopped = false
   #failed: ClusterError | null = null
@@ -129,6 +137,7 @@ export class LogContext {
     this.random = options.random
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? compactionKeyBytesMax
     this.events = events
+    this.room = options.room ?? unlimitedRoom
     this.warmBytes = options.warmBytes ?? warmBytes
     this.tails = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
       this.later(delayMs, work),
@@ -182,7 +191,31 @@ export class LogContext {
 
   /** Removes renamed files off the event loop: unlinking a large file takes a tenth of a second. */
   removeLater(paths: readonly string[], delayMs: number): void {
-    if (paths.length > 0) this.later(delayMs, () => this.#remove(paths))
+    if (paths.length > 0) this.afterDeleteDelay(delayMs, () => this.#remove(paths))
+  }
+
+  /** Calls `remove` after the delay, or sooner if room is short. */
+  afterDeleteDelay(delayMs: number, remove: () => void): void {
+    this.#removals.add(remove)
+    this.later(this.room.isLow ? 0 : delayMs, () => {
+      if (this.#removals.delete(remove)) remove()
+    })
+  }
+
+  /** Removes now what would be removed later anyway. */
+  makeRoom(): void {
+    for (const remove of this.#removals) {
+      this.#removals.delete(remove)
+      remove()
+    }
+    if (this.room.state !== 'hasRoom') this.strays.expire({ isRoomShort: true })
+  }
+
+  /** Resolves when there is room for a copy of this size, or it is not wanted any more. */
+  async untilRoomFor(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
+    const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
+    if (mustWait()) this.logEvent('error', 'no room to salvage a log', { path, sizeBytes })
+    while (mustWait()) await new Promise<void>(resolve => this.later(roomCheckMs, resolve))
   }
 
   /** Calls `work` after the delay, unless `stop` is called before. */

@@ -3,6 +3,7 @@ import {
   type BrokerEpoch,
   ByPartition,
   ClusterError,
+  type DiskRoom,
   type LeaderEpoch,
   type ServingDisk,
   noEpoch,
@@ -175,6 +176,15 @@ export class LogDirectory {
     return this.#disk.volume()
   }
 
+  get room(): DiskRoom {
+    return this.#context.room
+  }
+
+  /** Removes deleted files without their delay, and on a full disk the folders `…-stray` that may go early. */
+  makeRoom(): void {
+    this.#context.makeRoom()
+  }
+
   get failed(): ClusterError | null {
     return this.#context.failed
   }
@@ -341,7 +351,9 @@ export class LogDirectory {
     if (log === undefined) return
     const retired = this.#removeLog(log, 'delete')
     if (retired === null) return
-    this.#context.later(log.config.fileDeleteDelayMs, () => this.#context.removeDirectory(retired))
+    this.#context.afterDeleteDelay(log.config.fileDeleteDelayMs, () =>
+      this.#context.removeDirectory(retired),
+    )
   }
 
   /** Renames a log aside, open or not, so that `create` can begin a fresh one to be fetched from the leader. */

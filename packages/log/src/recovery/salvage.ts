@@ -9,7 +9,7 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
 import { openCutTo } from '../segment/file-pool.ts'
-import type { Reading } from '../segment/reading.ts'
+import { fromDisk, type Reading } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { copyPiece, keepAside } from './cut-bytes.ts'
@@ -157,6 +157,10 @@ export class Salvage {
     const segments = this.#segments
     const { context, directory } = segments
     const { file } = source
+    yield* fromDisk({
+      now: () => {},
+      later: () => context.untilRoomFor(file.sizeBytes, file.path, () => !this.#isCancelled),
+    })
     const badBytes = bad.reduce((sum, { from, to }) => sum + to - from, 0)
     if (badBytes > 0) {
       const terms = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const

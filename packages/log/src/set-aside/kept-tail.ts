@@ -22,7 +22,7 @@ export interface CutTerms {
 }
 
 const chunkBytes = 1024 * 1024
-/** A copy leaves this much of the volume to the other logs, because a write that does not fit ends the node. */
+/** A copy leaves this much of the volume to the other logs, even if nothing watches its room. */
 const spareBytes = 1024 * 1024
 
 /** See PartitionLog.keepTail. */
@@ -129,12 +129,16 @@ export class KeptTail {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
-      if (this.#isWanted && usableBytes < this.#copyBytes + spareBytes) {
+      const roomBytes = Math.min(usableBytes - spareBytes, context.room.spareBytes('repair'))
+      if (this.#isWanted && roomBytes - context.strays.copyingBytes < this.#copyBytes) {
         this.#status = 'noRoom'
         return
       }
+      context.strays.copyingBytes += this.#copyBytes
       await Promise.all([
-        context.strays.copies.run(() => this.#fill()),
+        context.strays.copies
+          .run(() => this.#fill())
+          .finally(() => (context.strays.copyingBytes -= this.#copyBytes)),
         this.#isWanted && context.namesOfLogs.request(),
         this.#isWanted && renamesSegments && flusher.flush(),
       ])

@@ -45,6 +45,8 @@ const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
 /** The folders `…-stray` of one data directory. Only those that `expires` names are removed without an operator. */
 export class StrayFolders {
   readonly copies = new Slots(copiesAtOnce)
+  /** The size of the copies that have been granted room and are not done. */
+  copyingBytes = 0
   readonly #context: LogContext
   readonly #directory: string
   readonly #byPath = new Map<string, Stray>()
@@ -149,7 +151,7 @@ export class StrayFolders {
 
   async #look(): Promise<void> {
     const isSweep = ++this.#lookCount % looksPerSweep === 0
-    if (isSweep) this.#expire()
+    if (isSweep) this.expire({ isRoomShort: false })
     const all = [...this.all()]
     const lasting = all.filter(stray => !expires(stray))
     const lossesFirst = lasting.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
@@ -180,7 +182,7 @@ export class StrayFolders {
     }
   }
 
-  #expire(): void {
+  expire({ isRoomShort }: { readonly isRoomShort: boolean }): void {
     const nowMs = this.#context.clock.wallMs()
     const newestFirst = [...this.all()]
       .filter(expires)
@@ -189,7 +191,7 @@ export class StrayFolders {
     for (const [number, stray] of newestFirst.entries()) {
       sizeBytes += stray.sizeBytes ?? 0
       const ageMs = nowMs - expiringSinceMs(stray)
-      const isBeyond = sizeBytes > expiringBytesMax || number >= expiringCountMax
+      const isBeyond = isRoomShort || sizeBytes > expiringBytesMax || number >= expiringCountMax
       const mayGoEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
       if (ageMs < expiringAgeMaxMs && !(isBeyond && mayGoEarly)) continue
       this.#byPath.delete(stray.path)

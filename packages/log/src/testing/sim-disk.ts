@@ -5,6 +5,7 @@ import {
   type AsyncDisk,
   type AsyncFile,
   type Random,
+  type VolumeSize,
 } from '@trimaran/common'
 import { type CrashMode, SimDirectory, SimInode } from './sim-inode.ts'
 
@@ -56,6 +57,8 @@ export class SimDisk implements AsyncDisk {
   #nameOperations: NameOperation[] = []
   /** Bytes of all files together. A write that does not fit is cut short and fails with DISK_FULL. */
   capacityBytes: number = Infinity
+  /** What other programs have written to the volume. */
+  foreignBytes = 0
   /** Names that differ only in letter case are the same, as on the usual file systems of macOS and Windows. */
   ignoresCase = false
   /** This is asked before every operation. A code makes it fail; an exception stands for the end of the process. */
@@ -241,8 +244,9 @@ export class SimDisk implements AsyncDisk {
     return this.modifiedAtMs(path)
   }
 
-  volume(): Promise<null> {
-    return Promise.resolve(null)
+  async volume(): Promise<VolumeSize | null> {
+    const totalBytes = this.capacityBytes
+    return totalBytes === Infinity ? null : { totalBytes, usableBytes: this.#roomBytes() }
   }
 
   #begin(): void {
@@ -349,7 +353,9 @@ export class SimDisk implements AsyncDisk {
   }
 
   #roomBytes(): number {
-    return this.capacityBytes === Infinity ? Infinity : this.capacityBytes - this.#root.sizeBytes
+    return this.capacityBytes === Infinity
+      ? Infinity
+      : Math.max(0, this.capacityBytes - this.foreignBytes - this.#root.sizeBytes)
   }
 
   #settle(directory: SimDirectory, covered?: ReadonlySet<NameOperation>): void {

@@ -6,6 +6,7 @@ import { brokerConfigDef } from './config-tables.ts'
 export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
+disk.reserve.bytes | long | -1 | R | >=-1 | Producers are refused while the volume of the logs has fewer bytes free; -1 lets it follow from the volume's size.
 http.listener | string | null | R |  | The host:port of /healthz, /metrics and /status, which are not served without it.
 log.format | string | json | R |  | How the node's own log is written: json, a line per event, or text for people.
 log.level | string | info | R |  | The least severe level that is logged, or silent.

@@ -63,7 +63,7 @@ export class DiskTrouble {
 
 const stallOneIn = 100
 
-export const noRoom = (doing: string, path: string): ClusterError =>
+const noRoom = (doing: string, path: string): ClusterError =>
   diskError(doing, path, { code: 'ENOSPC', message: 'no space left on device, on command' })
 
 /** The disk of a node under test. It is slow or full on command, and knows what a power cut would take. */
@@ -223,7 +223,8 @@ export class FaultyDisk implements AsyncDisk {
   }
 
   async volume(): Promise<VolumeSize | null> {
-    return this.#disk.volume()
+    const size = await this.#disk.volume()
+    return size !== null && this.#trouble.isFull ? { ...size, usableBytes: 0 } : size
   }
 
   modifiedAtMs(path: string): number | null {

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { ClusterError, type LogEvent, type Random } from '@trimaran/common'
+import type { LogEvent, Random } from '@trimaran/common'
 import type { NodeStorage } from '../node-host.ts'
 import type { StorageOnDisk } from '../node-storage.ts'
 import { isLoopback } from '../http/profile.ts'
@@ -9,8 +9,6 @@ import { FaultyQuorumStore } from './faulty-quorum-store.ts'
 export interface FaultSwitchesOptions {
   readonly random: Random
   readonly logEvent: LogEvent
-  /** This is called when a write has failed, so that the node must stop. */
-  readonly onFailure: (error: ClusterError) => void
   /** Ends the process as `kill -9` does. */
   readonly die: () => void
 }
@@ -36,12 +34,13 @@ export class FaultSwitches {
 
   wrap(storage: StorageOnDisk): NodeStorage {
     this.#disk = new FaultyDisk(storage.disk, storage.logDirectory, this.#trouble)
-    const store = new FaultyQuorumStore(storage.store, this.#trouble, this.#options.onFailure)
+    const store = new FaultyQuorumStore(storage.store, this.#trouble)
     return {
       identity: storage.identity,
       durable: storage.durable,
       logDirectory: storage.logDirectory,
       disk: this.#disk,
+      ...(storage.ballast && { ballast: storage.ballast }),
       store,
       close: () => storage.close(),
       abandon: () => storage.abandon(),

@@ -2,10 +2,12 @@ import type { Clock, Disk, LogEvent } from '@trimaran/common'
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import { DiskWatch } from '../write-behind/disk-watch.ts'
 import { WriteBehindDisk } from '../write-behind/write-behind-disk.ts'
+import { type Ballast, DiskSpace } from './disk-space.ts'
 import { type FormerDisk, servingDiskOf } from './former-disk.ts'
 import { GuardedDisk } from './guarded-disk.ts'
+import { PatientDisk } from './patient-disk.ts'
 
-/** Returns the disk that a node's parts get, and the layer of it that queues changes, if the given disk needs one. */
+/** Returns the disk that a node's parts get, its room, and the layer that queues changes, if the given disk needs one. */
 export function stackDisk(
   given: Disk | FormerDisk,
   options: {
@@ -15,14 +17,29 @@ export function stackDisk(
     readonly clock: Clock
     readonly logEvent: LogEvent
     readonly metrics: MetricsRegistry
+    readonly nodeId: number
+    readonly reserveBytes: number
+    readonly ballast: Ballast | undefined
   },
-): { readonly guarded: GuardedDisk; readonly writeBehind: WriteBehindDisk | null } {
+): {
+  readonly guarded: GuardedDisk
+  readonly writeBehind: WriteBehindDisk | null
+  readonly space: DiskSpace
+} {
+  const space: DiskSpace = new DiskSpace({ ...options, volume: () => serving.volume() })
   const serving = servingDiskOf(
     given,
-    disk => new WriteBehindDisk({ ...options, disk, watch: new DiskWatch(options) }),
+    disk =>
+      new WriteBehindDisk({
+        ...options,
+        disk: new PatientDisk(disk, space),
+        watch: new DiskWatch(options),
+      }),
   )
-  return {
-    guarded: new GuardedDisk(serving, options.failed),
-    writeBehind: serving instanceof WriteBehindDisk ? serving : null,
+  const writeBehind = serving instanceof WriteBehindDisk ? serving : null
+  const appended = (sizeBytes: number): void => {
+    if (writeBehind === null) space.written(sizeBytes)
+    space.queued(sizeBytes)
   }
+  return { guarded: new GuardedDisk(serving, options.failed, appended), writeBehind, space }
 }

@@ -10,10 +10,16 @@ import type { ServingDisk, ServingFile, OpenOptions, VolumeSize } from '@trimara
 export class GuardedDisk implements ServingDisk {
   readonly #disk: ServingDisk
   readonly #onFailure: (error: ClusterError) => void
+  readonly #onAppend: (sizeBytes: number) => void
   readonly #open = new Set<ServingFile>()
   #halted = false
 
-  constructor(disk: ServingDisk, onFailure: (error: ClusterError) => void) {
+  constructor(
+    disk: ServingDisk,
+    onFailure: (error: ClusterError) => void,
+    onAppend: (sizeBytes: number) => void = () => {},
+  ) {
+    this.#onAppend = onAppend
     this.#disk = disk
     this.#onFailure = onFailure
   }
@@ -37,6 +43,7 @@ export class GuardedDisk implements ServingDisk {
       check: () => this.#check(),
       write: action => this.#write(action),
       failed: error => this.#failed(error),
+      appended: this.#onAppend,
       closed: () => this.#open.delete(file),
     })
   }
@@ -172,6 +179,9 @@ class GuardedFile implements ServingFile {
       this.#guards.failed(error)
       throw error
     }
+    let sizeBytes = 0
+    for (const part of parts) sizeBytes += part.length
+    this.#guards.appended(sizeBytes)
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
@@ -216,5 +226,6 @@ interface FileGuards {
   readonly check: () => void
   readonly write: (action: () => void) => void
   readonly failed: (error: unknown) => void
+  readonly appended: (sizeBytes: number) => void
   readonly closed: () => void
 }

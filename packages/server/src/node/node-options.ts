@@ -3,6 +3,7 @@ import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
+import type { Ballast } from './disk-space.ts'
 import type { FormerDisk } from './former-disk.ts'
 
 /** The identity and the addresses of a node. They are settled before the node runs, with the ports that were bound. */
@@ -33,6 +34,8 @@ export interface ClusterNodeOptions {
   readonly random: Random
   /** The disk of the partition logs, and of one small file that every node keeps beside them. */
   readonly disk: Disk | FormerDisk
+  /** Room on the volume of `disk` that the node gives up when nothing else is left. */
+  readonly ballast?: Ballast
   /** What the quorum store held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore

@@ -1,6 +1,14 @@
 import { ClusterError } from '@trimaran/common'
 
-const noRoom = new Set(['ENOSPC', 'EDQUOT', 'EFBIG'])
+const noRoomCodes = new Set(['DISK_FULL', 'ENOSPC', 'EDQUOT'])
+/** LevelDB passes on only the text of the system's error. */
+const noRoomText = /^IO error: .*(No space left on device|quota exceeded|not enough space)/i
+
+/** True if more room would have let the call succeed. */
+export function isNoRoom(error: unknown): boolean {
+  const { code = '', message = '' } = (error ?? {}) as NodeJS.ErrnoException
+  return noRoomCodes.has(code) || noRoomText.test(message)
+}
 
 /**
  * Turns an error of the file system into DISK_FULL or DISK_FAILED. After DISK_FAILED nothing on the device can be
@@ -8,6 +16,6 @@ const noRoom = new Set(['ENOSPC', 'EDQUOT', 'EFBIG'])
  */
 export function diskError(doing: string, path: string, cause: unknown): ClusterError {
   const error = cause as NodeJS.ErrnoException
-  const code = noRoom.has(error.code ?? '') ? 'DISK_FULL' : 'DISK_FAILED'
+  const code = isNoRoom(error) ? 'DISK_FULL' : 'DISK_FAILED'
   return new ClusterError(code, `${doing} ${path}: ${error.code ?? ''} ${error.message}`, { cause })
 }

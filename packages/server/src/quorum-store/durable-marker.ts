@@ -76,7 +76,8 @@ export class DurableMarker {
   }
 
   async close(): Promise<void> {
-    await this.#writing
+    // The caller of `advance` has heard of a failure.
+    await this.#writing?.catch(() => {})
     fs.closeSync(this.#fd)
   }
 

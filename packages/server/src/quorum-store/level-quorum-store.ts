@@ -1,10 +1,13 @@
 import { join } from 'node:path'
 import { mkdirSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Level } from 'level'
-import { assert, ClusterError, type Offset } from '@trimaran/common'
+import { assert, ClusterError, type LogEvent, type Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@trimaran/raft'
-import { diskError } from '../ports/disk-errors.ts'
+import type { Ballast } from '../node/disk-space.ts'
+import { diskError, isNoRoom } from '../ports/disk-errors.ts'
+import { hasSomeRoom } from '../ports/room-probe.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
   corrupt,
@@ -27,10 +30,19 @@ const snapshotChunkBytes = 1024 * 1024
 /** Values per call of the iterator; one call is one hop to the thread pool. */
 const entriesAtOnce = 1000
 
+/** How often a write that has found no room looks for some. */
+const retryEveryMs = 250
+
 export type Database = Level<string, Buffer>
 type Operation = { type: 'put'; key: string; value: Buffer } | { type: 'del'; key: string }
 
+export interface WhenFull {
+  readonly ballast: Ballast
+  readonly logEvent: LogEvent
+}
+
 export interface LevelQuorumStoreOptions {
+  readonly whenFull?: WhenFull | undefined
   readonly directory: string
   /** A write or fsync failed. The node must stop, because the content of the disk is unknown. */
   readonly onFailure: (error: ClusterError) => void
@@ -45,14 +57,17 @@ export class LevelQuorumStore implements QuorumStore {
   readonly #db: Database
   readonly #marker: DurableMarker
   readonly #onFailure: (error: ClusterError) => void
+  readonly #whenFull: WhenFull | undefined
   #state: StoredState
   /** Checksums of the entries from the log start on. Truncation needs them to continue the chain. */
   readonly #crcs: number[]
   #queue: { readonly operations: readonly Operation[]; readonly done: () => void }[] = []
   #writing: Promise<void> | null = null
   #dead = false
+  #isClosing = false
 
-  static async open({ directory, onFailure }: LevelQuorumStoreOptions): Promise<LevelQuorumStore> {
+  static async open(options: LevelQuorumStoreOptions): Promise<LevelQuorumStore> {
+    const { directory } = options
     const { Level } = await import('level')
     const markerPath = join(directory, 'last-durable')
     mkdirSync(directory, { recursive: true })
@@ -63,7 +78,7 @@ export class LevelQuorumStore implements QuorumStore {
       const loaded = await load(db)
       verifyMarker(loaded.state, marked, markerPath)
       const marker = new DurableMarker(markerPath, loaded.state.sequence)
-      return new LevelQuorumStore(db, marker, loaded, onFailure)
+      return new LevelQuorumStore(db, marker, loaded, options)
     } catch (error) {
       await db.close()
       throw error instanceof ClusterError ? error : corrupt(`reading ${directory}`, error)
@@ -74,8 +89,9 @@ export class LevelQuorumStore implements QuorumStore {
     db: Database,
     marker: DurableMarker,
     loaded: Loaded,
-    onFailure: (error: ClusterError) => void,
+    { onFailure, whenFull }: LevelQuorumStoreOptions,
   ) {
+    this.#whenFull = whenFull
     this.#db = db
     this.#marker = marker
     this.#onFailure = onFailure
@@ -97,6 +113,7 @@ export class LevelQuorumStore implements QuorumStore {
 
   /** Resolves when everything written before is durable and its callers know it. */
   async close(): Promise<void> {
+    this.#isClosing = true
     while (this.#writing !== null) await this.#writing
     this.#dead = true
     await this.#marker.close()
@@ -177,16 +194,44 @@ export class LevelQuorumStore implements QuorumStore {
         this.#queue = []
         const { sequence } = this.#state
         const operations = batch.flatMap(write => write.operations)
-        await this.#db.batch(operations, { sync: true })
+        await this.#db
+          .batch(operations, { sync: true })
+          .catch((error: unknown) => this.#repeat(operations, error))
         // A killed node must not learn of its writes, because it would answer other nodes.
         if (this.#dead) return
         for (const { done } of batch) done()
-        this.#marker.advance(sequence).catch((error: unknown) => this.#fail(error))
+        // A marker that stays behind is still true.
+        this.#marker
+          .advance(sequence)
+          .catch((error: unknown) => isNoRoom(error) || this.#fail(error))
       }
     } catch (error) {
       this.#fail(error)
     } finally {
       this.#writing = null
+    }
+  }
+
+  /**
+   * Writes a batch again once there is room. LevelDB takes no write after a failed one until it is opened anew, which
+   * drops the torn end of its log and writes the rest into a new file. A batch may be applied twice without harm.
+   */
+  async #repeat(operations: Operation[], failure: unknown): Promise<void> {
+    if (!isNoRoom(failure)) throw failure
+    this.#whenFull?.logEvent('error', 'disk is full, the quorum log waits', { err: failure })
+    for (;;) {
+      if (this.#whenFull?.ballast.release() !== true) await sleep(retryEveryMs)
+      if (this.#dead || this.#isClosing) throw failure
+      // The lock of the directory is gone while the database is closed, so that must be short.
+      if (!(await hasSomeRoom(this.#db.location))) continue
+      try {
+        await this.#db.close()
+        await openDatabase(this.#db)
+        await this.#db.batch(operations, { sync: true })
+        return this.#whenFull?.logEvent('info', 'quorum log is written again')
+      } catch (error) {
+        if (!isNoRoom(error)) throw error
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '@trimaran/broker'
+import { diskStates } from '@trimaran/common'
 import {
   bool,
   bytes,
@@ -12,6 +13,7 @@ import {
   message,
   nullable,
   text,
+  word,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
 
@@ -48,6 +50,7 @@ const request: FieldsOf<ReplicaFetchRequest> = {
   maxBytes: int(7),
   partitions: list(8, fetchPartition),
   forgotten: list(9, { topicId: text(1), partition: int(2) }),
+  diskState: word(10, diskStates),
 }
 
 const response: FieldsOf<ReplicaFetchResponse> = {

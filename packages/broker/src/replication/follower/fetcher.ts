@@ -184,7 +184,7 @@ export class ReplicaFetcher {
       return
     if (this.#inFlight > 1 || (this.#inFlight === 1 && this.#changed.size === 0)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
-    const { brokerId, brokerEpoch, config } = this.#context
+    const { brokerId, brokerEpoch, config, disks } = this.#context
     const { peers, leader } = this.#options
     const held = this.#inFlight === 1 && peers.isResponseArriving?.(leader) ? this.#unmoved() : none
     if (held.size > 0 && held.size === this.#changed.size) return
@@ -203,6 +203,7 @@ export class ReplicaFetcher {
       maxBytes: config.replicaFetchResponseMaxBytes,
       partitions,
       forgotten: [...this.#forgotten.values()],
+      diskState: disks.own.state,
     }
     this.#forgotten.clear()
     this.#inFlight++
@@ -246,7 +247,8 @@ export class ReplicaFetcher {
         ...asked,
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
-        maxBytes: this.#context.config.replicaFetchMaxBytes,
+        // A replica that would drop the records asks for few. It still has to learn where its leader's log starts.
+        maxBytes: follower.lacksRoom ? 1 : this.#context.config.replicaFetchMaxBytes,
       })
     }
     this.#changed.clear()

@@ -164,7 +164,8 @@ export class FollowerSide {
     const { log } = partition
     const { records, leaderLogStartOffset } = action
     follower.agreesWithLeader = true
-    if (records.length > 0) {
+    follower.lacksRoom = records.length > 0 && !this.#context.disks.mayCopy(partition, records)
+    if (records.length > 0 && !follower.lacksRoom) {
       // Records that begin below the log's end are in the log already: they answer a fetch from an earlier position. An
       // empty log is different, because it may start inside a batch.
       if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
@@ -172,7 +173,7 @@ export class FollowerSide {
       if (missed !== null)
         return this.#beginAnew(partition, follower, { leaderLogStartOffset, missed })
       log.appendAsFollower(records)
-    } else {
+    } else if (records.length === 0) {
       // A leader answers without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
@@ -186,6 +187,7 @@ export class FollowerSide {
       log.incrementLogStartOffset(startOffset)
       partition.checkOrder()
     }
+    if (follower.lacksRoom) return 'backOff'
     if (records.length === 0) return startMoves ? 'again' : 'idle'
     if (!partition.claimsLater) return 'again'
     this.#flusher.request(partition)

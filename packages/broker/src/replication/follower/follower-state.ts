@@ -41,6 +41,8 @@ export class FollowerState {
   agreesWithLeader: boolean | null = null
   /** This is true once the leader has said so. */
   isLeaderUnclean = false
+  /** True if the last records from the leader were dropped, because the disk is full. */
+  lacksRoom = false
   /** Why the reads before a truncation have failed. It is handled with the next answer. */
   truncationFailure: Error | null = null
 

@@ -1,10 +1,12 @@
 import { must } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
+import { internalTopics } from '../../topics.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { FetchSessions } from './fetch-sessions.ts'
+import { HandOvers } from './hand-overs.ts'
 import { IsrChanges } from './isr-changes.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
 
@@ -19,6 +21,9 @@ export class LeaderSide {
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
   readonly #leaderContext: LeaderContext
+  /** The coordinators' topics go on in the reserve of a full disk. */
+  readonly #internalContext: LeaderContext
+  readonly #handOvers: HandOvers
   readonly #consumers: FetchPurgatory
   readonly #flusher: Flusher
 
@@ -30,7 +35,13 @@ export class LeaderSide {
       me: context.brokerId,
       lagTimeMaxMs: context.config.replicaLagTimeMaxMs,
       broker: brokerId => context.table.image.brokers.get(brokerId),
+      lacksRoom: brokerId => context.disks.lacksRoom(brokerId, false),
     }
+    this.#internalContext = {
+      ...this.#leaderContext,
+      lacksRoom: brokerId => context.disks.lacksRoom(brokerId, true),
+    }
+    this.#handOvers = new HandOvers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
   }
@@ -70,7 +81,9 @@ export class LeaderSide {
     partition.image = image
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
     partition.leading = new LeaderState({
-      context: this.#leaderContext,
+      context: internalTopics.has(partition.topicName)
+        ? this.#internalContext
+        : this.#leaderContext,
       image,
       logEndOffset: log.logEndOffset,
       durableEndOffset: partition.claimableEndOffset,
@@ -128,6 +141,7 @@ export class LeaderSide {
     for (const partition of partitions) {
       partition.leading?.tick(nowMs)
       this.applyDecisions(partition)
+      this.#handOvers.consider(partition)
     }
   }
 
@@ -140,6 +154,7 @@ export class LeaderSide {
 
   stop(): void {
     this.isrChanges.stop()
+    this.#handOvers.stop()
     this.sessions.stop()
   }
 }

@@ -60,6 +60,8 @@ export interface LeaderContext {
   readonly lagTimeMaxMs: number
   /** Finds a broker in the newest metadata. */
   readonly broker: (brokerId: BrokerId) => MemberBroker | undefined
+  /** True if the broker's disk is too full for the records of this partition. */
+  readonly lacksRoom?: (brokerId: BrokerId) => boolean
 }
 
 export interface LeaderStateOptions {
@@ -146,6 +148,23 @@ export class LeaderState {
   }
   get progress(): readonly Readonly<ReplicaProgress>[] {
     return this.#others
+  }
+
+  /**
+   * True if this leader's disk is full, and enough others can go on without it. They must have its whole log, or records
+   * that were acknowledged with acks=1 would be cut.
+   */
+  get shouldHandOver(): boolean {
+    const { kind, isr } = this.#state
+    if (kind !== 'committed' || !this.#lacksRoom(this.#context.me)) return false
+    const members = this.#others.filter(({ brokerId }) => isr.has(brokerId))
+    if (members.some(({ logEndOffset }) => logEndOffset < this.#logEndOffset)) return false
+    const roomy = members.filter(({ brokerId }) => !this.#lacksRoom(brokerId))
+    return roomy.length >= this.effectiveMinIsr
+  }
+
+  #lacksRoom(brokerId: BrokerId): boolean {
+    return this.#context.lacksRoom?.(brokerId) === true
   }
 
   #progressOf(brokerId: BrokerId): ReplicaProgress | undefined {
@@ -342,8 +361,18 @@ export class LeaderState {
       const replica = this.#progressOf(brokerId)
       if (replica && !this.#isCaughtUp(replica, nowMs)) removing.add(brokerId)
     }
+    this.#addFull(removing)
     if (removing.size === 0) return
     this.#propose({ kind: 'pendingShrink', isr: this.#state.isr, removing })
+  }
+
+  /** Followers with a full disk leave only if that lets the partition take records again. */
+  #addFull(removing: Set<BrokerId>): void {
+    if (this.#lacksRoom(this.#context.me)) return
+    const staying = [...this.#state.isr].filter(brokerId => !removing.has(brokerId))
+    const full = staying.filter(brokerId => this.#lacksRoom(brokerId))
+    if (staying.length - full.length < this.effectiveMinIsr) return
+    for (const brokerId of full) removing.add(brokerId)
   }
 
   /**
@@ -391,6 +420,8 @@ export class LeaderState {
 
   /** True if the metadata has the broker in this incarnation, unfenced and not shutting down (KIP-841, KIP-903). */
   #isEligible(brokerId: BrokerId, brokerEpoch: BrokerEpoch): boolean {
+    // A replica with a full disk joins only an ISR that cannot commit without it.
+    if (this.hasEnoughReplicas && this.#lacksRoom(brokerId)) return false
     const broker = this.#context.broker(brokerId)
     return broker?.epoch === brokerEpoch && !broker.fenced && !broker.inControlledShutdown
   }

@@ -66,6 +66,8 @@ export class Produces {
     }
     if (part.refusal)
       return { ...refused(part.refusal.errorCode), errorMessage: part.refusal.errorMessage }
+    const noRoom = this.#context.disks.refusalOf(partition, part)
+    if (noRoom) return { ...refused(noRoom.errorCode), errorMessage: noRoom.errorMessage }
     if (acks === -1 && !leading.hasEnoughReplicas) return refused(errorCodes.NOT_ENOUGH_REPLICAS)
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()

@@ -39,6 +39,7 @@ export class ReplicaFetches {
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const session = this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
+    this.#context.disks.heard(request.replicaId, request.diskState)
     for (const named of request.partitions) {
       const partition = this.#context.table.get(named.topicId, named.partition)
       const position = this.#sessions.updatePosition(session, named, partition)

@@ -3,6 +3,9 @@ import type { CompactionPass } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
+/** A pass that ran out of room is tried again when there is a quarter more, or after this time. */
+const starvedPauseMs = 10 * 60_000
+
 /**
  * Compacts the logs of topics with `cleanup.policy=compact`: one log at a time, so that there is one table of keys, and
  * one step per turn of the event loop, so that requests go on in between. Every replica compacts on its own.
@@ -11,6 +14,9 @@ export class Cleaner {
   readonly #context: ReplicationContext
   #timer: Timer | null = null
   #isStopped = false
+  /** Logs whose last pass ran out of room, and how much there was when it began. */
+  readonly #starved = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
+  #spareAtStartBytes = 0
 
   constructor(context: ReplicationContext) {
     this.#context = context
@@ -47,6 +53,7 @@ export class Cleaner {
 
   /** Returns a promise if files have to be read before it is known whether a pass is worth it. */
   #begin(partition: Partition): CompactionPass | Promise<void> | null {
+    if (!this.#mayHaveRoom(partition)) return null
     const nowWallMs = this.#context.clock.wallMs()
     const reading = partition.log.prepareCompaction(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading
@@ -55,7 +62,31 @@ export class Cleaner {
     return partition.log.startCompaction(partition.highWatermark, nowWallMs, areAllInSync)
   }
 
+  /** How much room a pass needs shows only when it runs: it may keep every record, or hardly any. */
+  #mayHaveRoom(partition: Partition): boolean {
+    const { disks, clock } = this.#context
+    const spareBytes = disks.own.spareBytes('compaction')
+    this.#spareAtStartBytes = spareBytes
+    const starved = this.#starved.get(partition)
+    if (starved === undefined || spareBytes <= 0) return spareBytes > 0
+    const isDue = clock.monotonicMs() - starved.atMs > starvedPauseMs
+    return isDue || spareBytes > starved.spareBytes * 1.25
+  }
+
+  #starve(pass: CompactionPass, partition: Partition): void {
+    const { clock, logEvent } = this.#context
+    const spareBytes = this.#spareAtStartBytes
+    this.#starved.set(partition, { spareBytes, atMs: clock.monotonicMs() })
+    this.#guarded(partition, () => pass.abandon())
+    const fields = { topic: partition.topicName, partition: partition.partition }
+    logEvent('warn', 'no room to compact a log', { ...fields, spareBytes: Math.round(spareBytes) })
+  }
+
   #step(pass: CompactionPass, partition: Partition, next: () => void): void {
+    if (this.#context.disks.own.spareBytes('compaction') <= 0) {
+      this.#starve(pass, partition)
+      return this.#after(0, next)
+    }
     void this.#guardedAsync(partition, () => pass.stepAsync()).then(hasMore =>
       this.#after(0, hasMore === true ? () => this.#step(pass, partition, next) : next),
     )

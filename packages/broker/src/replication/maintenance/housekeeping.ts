@@ -17,6 +17,8 @@ interface HousekeepingOptions {
 const underReplicatedCheckMs = 1_000
 /** How often flush.ms and flush.messages are checked. In Kafka this is log.flush.scheduler.interval.ms, by default never. */
 const flushCheckMs = 1_000
+/** How long a full replica holds up its partitions, and how often retention runs on a disk that is nearly full. */
+const fullDiskCheckMs = 1_000
 /** A job visits this many logs per turn of the event loop. At some 20 µs each the loop stalls for about a millisecond. */
 const logsPerTurn = 64
 
@@ -26,6 +28,7 @@ export class Housekeeping {
   readonly #timers = new Set<Timer>()
   readonly #cleaner: Cleaner
   #isStopped = false
+  #isMakingRoom = false
 
   constructor(options: HousekeepingOptions) {
     this.#options = options
@@ -45,7 +48,24 @@ export class Housekeeping {
     this.#every(flushCheckMs, () =>
       this.#spread(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
     )
+    this.#every(fullDiskCheckMs, () => this.#checkDisks())
     this.#cleaner.start()
+  }
+
+  /** Frees at once what would go later anyway, and lets the partitions go on without the replicas that are full. */
+  #checkDisks(): void {
+    const { context, leaderSide, logs } = this.#options
+    const { disks, table } = context
+    if (disks.isAnyFull) this.#spread(table, partition => leaderSide.tick([partition]))
+    if (!disks.own.isLow) return
+    logs.makeRoom()
+    if (this.#isMakingRoom) return
+    this.#isMakingRoom = true
+    this.#spread(
+      table,
+      partition => this.#retain(partition),
+      () => (this.#isMakingRoom = false),
+    )
   }
 
   stop(): void {
@@ -91,6 +111,9 @@ export class Housekeeping {
     const { context, leaderSide } = this.#options
     const nowWallMs = context.clock.wallMs()
     partition.log.rollIfDue(nowWallMs)
+    // Only a sealed segment can be removed for its deleted records.
+    if (context.disks.own.isLow && partition.logStartOffset === partition.logEndOffset)
+      partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
     if (reading !== null) return reading
     const { lastStableOffset } = partition
@@ -106,7 +129,11 @@ export class Housekeeping {
   }
 
   /** A job that returns a promise has to read files first, and is called again afterwards. The others wait for it. */
-  #spread(among: Iterable<Partition>, job: (partition: Partition) => Promise<void> | void): void {
+  #spread(
+    among: Iterable<Partition>,
+    job: (partition: Partition) => Promise<void> | void,
+    done?: () => void,
+  ): void {
     const partitions = [...among]
     const runFrom = (from: number): void => {
       if (this.#isStopped) return
@@ -130,6 +157,7 @@ export class Housekeeping {
         }
       }
       if (next < partitions.length) this.#after(0, () => runFrom(next))
+      else done?.()
     }
     runFrom(0)
   }

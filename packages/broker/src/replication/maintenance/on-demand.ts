@@ -30,7 +30,10 @@ export async function compactNow(
     const areAllInSync = isr.length === replicas.length
     const pass = log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync, config)
     if (pass === null) return
-    while (await pass.stepAsync()) await pause(clock, 0)
+    while (await pass.stepAsync()) {
+      if (context.disks.own.spareBytes('compaction') <= 0) return pass.abandon()
+      await pause(clock, 0)
+    }
   }
 }
 

@@ -1,0 +1,81 @@
+import type { BrokerId, DiskRoom, DiskState } from '@trimaran/common'
+import { errorCodes, readBatchHeader } from '@trimaran/protocol'
+import { internalTopics } from '../topics.ts'
+import { isInIsrOrElr } from './isr.ts'
+import type { Partition } from './partition.ts'
+import type { AppendPartition } from './types.ts'
+
+interface Refusal {
+  readonly errorCode: number
+  readonly errorMessage: string
+}
+
+/**
+ * Knows which brokers have a full disk, and what replication does about it. Followers tell their state in each fetch.
+ *
+ * A leader takes no record that a member of its ISR has no room for. So what it has taken gets committed and can be
+ * read, even if all disks fill together. A full replica leaves the ISR only if enough others stay to go on without it.
+ */
+export class FullDisks {
+  readonly own: DiskRoom
+  readonly #me: BrokerId
+  readonly #followers = new Map<BrokerId, DiskState>()
+
+  constructor(me: BrokerId, own: DiskRoom) {
+    this.#me = me
+    this.own = own
+  }
+
+  get isAnyFull(): boolean {
+    return this.own.state !== 'hasRoom' || this.#followers.size > 0
+  }
+
+  heard(follower: BrokerId, state: DiskState): void {
+    if (state === 'hasRoom') this.#followers.delete(follower)
+    else this.#followers.set(follower, state)
+  }
+
+  /** `usesReserve` is true for what coordinators write. */
+  lacksRoom(brokerId: BrokerId, usesReserve: boolean): boolean {
+    const state = brokerId === this.#me ? this.own.state : this.#followers.get(brokerId)
+    return state === 'exhausted' || (state === 'full' && !usesReserve)
+  }
+
+  /** Returns null if the leader may append the batch. */
+  refusalOf(partition: Partition, { batch, header }: AppendPartition): Refusal | null {
+    const isTooLarge = batch.length > this.own.spareBytes('replication')
+    if (!isTooLarge && !this.isAnyFull) return null
+    const usesReserve = header.isControl || internalTopics.has(partition.topicName)
+    const full = [this.#me, ...partition.isr].find(
+      id => this.lacksRoom(id, usesReserve) || (id === this.#me && isTooLarge && !usesReserve),
+    )
+    if (full === undefined) return null
+    return {
+      // A coordinator takes KAFKA_STORAGE_ERROR for the end of its leadership.
+      errorCode: usesReserve ? errorCodes.NOT_ENOUGH_REPLICAS : errorCodes.KAFKA_STORAGE_ERROR,
+      errorMessage:
+        full === this.#me ? this.own.refusal : `The disk of node ${full}, a replica, is full.`,
+    }
+  }
+
+  /** True if this broker may append what its leader has sent. */
+  mayCopy(partition: Partition, records: Uint8Array): boolean {
+    const { state } = this.own
+    if (state === 'exhausted') return false
+    if (internalTopics.has(partition.topicName)) return true
+    const fits = records.length <= this.own.spareBytes('replication')
+    if (state === 'hasRoom' && fits) return true
+    const { image, effectiveMinIsr } = partition
+    const isNeeded = isInIsrOrElr(image, this.#me) || image.isr.length < effectiveMinIsr
+    return isNeeded && (fits || isMarker(records))
+  }
+}
+
+/** A marker has some 80 bytes, and a follower may get those of many transactions at once. */
+const markersBytesMax = 64 * 1024
+const batchHeaderBytes = 61
+
+const isMarker = (records: Uint8Array): boolean =>
+  records.length >= batchHeaderBytes &&
+  records.length <= markersBytesMax &&
+  readBatchHeader(records, 0).isControl

@@ -1,0 +1,242 @@
+import { diskStates, pause } from '@trimaran/common'
+import type { Clock, DiskRoom, DiskState, LogEvent, RoomUse, VolumeSize } from '@trimaran/common'
+import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
+
+const mebibyte = 1024 * 1024
+/** Other programs write to the volume too. The node's own writes are counted, and bring the next look forward. */
+const lookEveryMs = 1000
+/** How often a write that has found no room is tried again. */
+const retryEveryMs = 250
+/** A volume holds at least this many segments. */
+const segmentsPerVolume = 32
+
+/** A file that takes up room, so that there is some to give when another program has filled the volume. */
+export interface Ballast {
+  /** Frees a part of it before it returns. Returns false if nothing is left. */
+  release(): boolean
+  /** Grows it back in the background, if the volume has room to spare. */
+  restore(): void
+}
+
+export interface DiskSpaceOptions {
+  readonly volume: () => Promise<VolumeSize | null>
+  readonly clock: Clock
+  readonly metrics: MetricsRegistry
+  readonly logEvent: LogEvent
+  readonly nodeId: number
+  /** `disk.reserve.bytes`; −1 lets it follow from the size of the volume. */
+  readonly reserveBytes: number
+  readonly ballast?: Ballast | undefined
+}
+
+/**
+ * An eighth of a small volume, 128 MiB from 1 GiB on, and from 25 GiB on half a percent, up to 512 MiB. What the reserve
+ * must hold depends on the load and not on the disk, so a large disk that is 99 % full still works.
+ */
+export const defaultReserveBytes = (totalBytes: number): number =>
+  Math.max(Math.min(totalBytes / 8, 128 * mebibyte), Math.min(totalBytes / 200, 512 * mebibyte))
+
+/**
+ * Knows how much room the volume of the logs has, and decides what may use it (docs/decisions.md, 14). By free bytes:
+ *
+ *   2 reserves   retention runs all the time, and deleted files go at once
+ *   1 reserve    `full`: producers are refused; it ends an eighth higher
+ *   1/2          followers stop copying even what their leader waits for
+ *   the floor    `exhausted`: commits and markers are refused
+ */
+export class DiskSpace implements DiskRoom {
+  state: DiskState = 'hasRoom'
+  readonly #options: DiskSpaceOptions
+  #size: VolumeSize | null = null
+  #reserveBytes = 0
+  /** All bytes that the node has given to its disk, and those of them that the last look is sure to have seen. */
+  #queuedBytes = 0
+  #seenBytes = 0
+  #writtenBytes = 0
+  #nextLookAtBytes = Infinity
+  #waitingCount = 0
+  #isLooking = false
+  #hasWarned = false
+  #isStopping = false
+  readonly #stopWaiters = new Set<() => void>()
+
+  constructor(options: DiskSpaceOptions) {
+    this.#options = options
+    const gauge = (name: string, help: string, value: () => number): void =>
+      options.metrics.gauge(bean('kafka.log', 'LogManager', name, help), value)
+    const sizeOf = (key: keyof VolumeSize) => (): number => this.#size?.[key] ?? 0
+    gauge('VolumeTotalBytes', 'Size of the disk that holds the data', sizeOf('totalBytes'))
+    gauge(
+      'VolumeUsableBytes',
+      'Bytes of the data disk that this node can still use',
+      sizeOf('usableBytes'),
+    )
+    gauge(
+      'VolumeReserveBytes',
+      'Usable bytes below which producers are refused',
+      () => this.#reserveBytes,
+    )
+    gauge('VolumeFull', '1 if producers are refused, 2 if commits are too', () =>
+      diskStates.indexOf(this.state),
+    )
+  }
+
+  get isLow(): boolean {
+    return this.state !== 'hasRoom' || this.#usableBytes < 2 * this.#reserveBytes
+  }
+
+  get segmentBytesMax(): number {
+    return (this.#size?.totalBytes ?? Infinity) / segmentsPerVolume
+  }
+
+  get refusal(): string {
+    const left =
+      this.#size === null
+        ? ''
+        : ` (${inMebibytes(this.#usableBytes)} free, of which ${inMebibytes(this.#reserveBytes)} are its reserve)`
+    return `The disk of node ${this.#options.nodeId} is full${left}.`
+  }
+
+  get warnings(): string[] {
+    if (this.state === 'hasRoom') return []
+    const refused = this.state === 'full' ? 'of producers' : 'at all, not even offset commits'
+    return [`${this.refusal} It takes no records ${refused}. To make room, ${remedy}.`]
+  }
+
+  spareBytes(use: RoomUse): number {
+    if (this.state === 'exhausted') return -1
+    return this.#usableBytes - this.#keptBytes(use)
+  }
+
+  #keptBytes(use: RoomUse): number {
+    if (use !== 'compaction') return this.#reserveBytes / 2
+    // Compaction must not be what makes a disk full. Once it is full, compaction may be the only way out.
+    return this.#reserveBytes * (this.state === 'hasRoom' ? 9 / 8 : 3 / 4)
+  }
+
+  get #usableBytes(): number {
+    return (this.#size?.usableBytes ?? Infinity) - (this.#queuedBytes - this.#seenBytes)
+  }
+
+  /** Half a megabyte holds thousands of votes and checkpoints. It is less than what a release of the ballast frees. */
+  get #floorBytes(): number {
+    return Math.min(this.#reserveBytes / 32, mebibyte / 2)
+  }
+
+  start(): void {
+    const { clock } = this.#options
+    void this.look()
+    clock.wakeAt(clock.monotonicMs() + lookEveryMs, () => this.start())
+  }
+
+  /** Writes that wait for room fail from now on: a node that is to stop cannot wait. */
+  stop(): void {
+    this.#isStopping = true
+    for (const wake of this.#stopWaiters) wake()
+  }
+
+  /** The node has given these bytes to its disk. They count at once, because a producer is faster than any look. */
+  queued(sizeBytes: number): void {
+    this.#queuedBytes += sizeBytes
+    this.#judge()
+    if (this.#queuedBytes >= this.#nextLookAtBytes) void this.look()
+  }
+
+  /** The kernel has these of the queued bytes, so the next look sees them. */
+  written(sizeBytes: number): void {
+    this.#writtenBytes += sizeBytes
+  }
+
+  /** Returns true if it has made some room. */
+  releaseBallast(): boolean {
+    return this.#options.ballast?.release() ?? false
+  }
+
+  /** Repeats a write that has failed for lack of room until `attempt` returns true. Resolves to false at a stop. */
+  async untilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
+    this.#waitingCount++
+    this.#judge()
+    try {
+      // Only one of the writes that fail together gives up ballast. The others may fit into what that has freed.
+      if (this.#waitingCount === 1 && this.releaseBallast() && (await attempt())) return true
+      while (!this.#isStopping) {
+        await this.#pause()
+        if (await attempt()) return true
+      }
+      return false
+    } finally {
+      this.#waitingCount--
+    }
+  }
+
+  async #pause(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#stopWaiters.add(resolve)
+    await Promise.race([promise, pause(this.#options.clock, retryEveryMs)])
+    this.#stopWaiters.delete(resolve)
+  }
+
+  async look(): Promise<void> {
+    // Each look at a disk that hangs would block another thread of the pool.
+    if (this.#isLooking) return
+    this.#isLooking = true
+    const writtenBytes = this.#writtenBytes
+    const size = await this.#options.volume()
+    this.#isLooking = false
+    // Some network and FUSE file systems say that they have no bytes at all.
+    this.#size = size === null || size.totalBytes === 0 ? null : size
+    this.#seenBytes = writtenBytes
+    const { reserveBytes, ballast } = this.#options
+    const totalBytes = this.#size?.totalBytes ?? 0
+    this.#reserveBytes = reserveBytes >= 0 ? reserveBytes : defaultReserveBytes(totalBytes)
+    // Files take whole blocks, which the count leaves out. So the node looks more often as the reserve comes near.
+    const stepBytes = Math.max(this.#usableBytes - this.#reserveBytes, this.#reserveBytes) / 8
+    this.#nextLookAtBytes = this.#queuedBytes + stepBytes
+    const isChoked = (this.#size?.usableBytes ?? Infinity) < this.#floorBytes / 2
+    if (isChoked || this.#waitingCount > 0) this.releaseBallast()
+    else ballast?.restore()
+    this.#judge()
+    this.#warnIfLow()
+  }
+
+  #judge(): void {
+    const state = this.#stateNow()
+    if (state === this.state) return
+    this.state = state
+    const { logEvent } = this.#options
+    const fields = this.#fields()
+    if (state === 'hasRoom') logEvent('info', 'disk has room again', fields)
+    else if (state === 'full')
+      logEvent('error', 'disk is full, producers are refused', { ...fields, hint: remedy })
+    else logEvent('error', 'disk is full, its reserve is used up', { ...fields, hint: remedy })
+  }
+
+  #stateNow(): DiskState {
+    const usableBytes = this.#usableBytes
+    const floorBytes = this.#floorBytes * (this.state === 'exhausted' ? 5 / 4 : 1)
+    if (this.#waitingCount > 0 || usableBytes < floorBytes) return 'exhausted'
+    const fullBytes = this.#reserveBytes * (this.state === 'hasRoom' ? 1 : 9 / 8)
+    return usableBytes < fullBytes ? 'full' : 'hasRoom'
+  }
+
+  #warnIfLow(): void {
+    if (this.#usableBytes >= 3 * this.#reserveBytes) this.#hasWarned = false
+    if (this.#hasWarned || !this.isLow) return
+    this.#hasWarned = true
+    if (this.state === 'hasRoom') this.#options.logEvent('warn', 'disk nearly full', this.#fields())
+  }
+
+  #fields(): Record<string, number> {
+    if (this.#size === null) return {}
+    return {
+      totalBytes: this.#size.totalBytes,
+      usableBytes: Math.max(0, this.#usableBytes),
+      reserveBytes: Math.round(this.#reserveBytes),
+    }
+  }
+}
+
+const remedy = 'delete topics or records, shorten their retention, or grow the volume'
+
+const inMebibytes = (sizeBytes: number): string =>
+  `${(Math.max(0, sizeBytes) / mebibyte).toFixed(1)} MiB`

@@ -1,0 +1,218 @@
+import { ClusterError } from '@trimaran/common'
+import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
+import type { DiskSpace } from './disk-space.ts'
+
+type Space = Pick<DiskSpace, 'written' | 'releaseBallast' | 'untilWritten'>
+
+const isDiskFull = (error: unknown): boolean =>
+  error instanceof ClusterError && error.code === 'DISK_FULL'
+
+/**
+ * A disk whose changes wait for room instead of failing. To the layers above it is only slow, so nothing is claimed
+ * that is not written. A change on the event loop cannot wait; it is repeated while there is ballast to give up.
+ *
+ * A failed fsync is never repeated, because the second one may report success for pages that the first one lost.
+ */
+export class PatientDisk implements AsyncDisk {
+  readonly #disk: AsyncDisk
+  readonly #space: Space
+
+  constructor(disk: AsyncDisk, space: Space) {
+    this.#disk = disk
+    this.#space = space
+  }
+
+  open(path: string, options?: OpenOptions): AsyncFile {
+    const file = now(this.#space, () => this.#disk.open(path, options))
+    return new PatientFile(file, this.#space)
+  }
+
+  async openAsync(path: string, options?: OpenOptions): Promise<AsyncFile> {
+    const file = await later(this.#space, () => this.#disk.openAsync(path, options))
+    return new PatientFile(file, this.#space)
+  }
+
+  makeDirectory(directory: string): void {
+    now(this.#space, () => this.#disk.makeDirectory(directory))
+  }
+
+  makeDirectoryAsync(directory: string): Promise<void> {
+    return later(this.#space, () => this.#disk.makeDirectoryAsync(directory))
+  }
+
+  rename(from: string, to: string): void {
+    now(this.#space, () => this.#disk.rename(from, to))
+  }
+
+  renameAsync(from: string, to: string): Promise<void> {
+    return later(this.#space, () => this.#disk.renameAsync(from, to))
+  }
+
+  removeFile(path: string): void {
+    now(this.#space, () => this.#disk.removeFile(path))
+  }
+
+  removeFileAsync(path: string): Promise<void> {
+    return later(this.#space, () => this.#disk.removeFileAsync(path))
+  }
+
+  writeFileAtomic(path: string, content: Uint8Array): void {
+    now(this.#space, () => this.#disk.writeFileAtomic(path, content))
+  }
+
+  /** Each attempt writes and syncs the whole file anew. */
+  writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
+    return later(this.#space, () => this.#disk.writeFileAtomicAsync(path, content))
+  }
+
+  removeDirectory(directory: string): Promise<void> {
+    return this.#disk.removeDirectory(directory)
+  }
+
+  exists(path: string): boolean {
+    return this.#disk.exists(path)
+  }
+
+  list(directory: string): readonly string[] {
+    return this.#disk.list(directory)
+  }
+
+  readFile(path: string): Uint8Array {
+    return this.#disk.readFile(path)
+  }
+
+  readFileAsync(path: string): Promise<Uint8Array> {
+    return this.#disk.readFileAsync(path)
+  }
+
+  syncDirectory(directory: string): void {
+    this.#disk.syncDirectory(directory)
+  }
+
+  syncDirectoryAsync(directory: string): Promise<void> {
+    return this.#disk.syncDirectoryAsync(directory)
+  }
+
+  pageCacheId(path: string): string | null {
+    return this.#disk.pageCacheId(path)
+  }
+
+  modifiedAtMs(path: string): number | null {
+    return this.#disk.modifiedAtMs(path)
+  }
+
+  modifiedAtMsAsync(path: string): Promise<number | null> {
+    return this.#disk.modifiedAtMsAsync(path)
+  }
+
+  volume(): Promise<VolumeSize | null> {
+    return this.#disk.volume()
+  }
+}
+
+/** An append that did not fit is cut off before it is repeated. That also leaves its room to smaller writes. */
+class PatientFile implements AsyncFile {
+  readonly #file: AsyncFile
+  readonly #space: Space
+
+  constructor(file: AsyncFile, space: Space) {
+    this.#file = file
+    this.#space = space
+  }
+
+  get path(): string {
+    return this.#file.path
+  }
+
+  get sizeBytes(): number {
+    return this.#file.sizeBytes
+  }
+
+  append(parts: readonly Uint8Array[]): void {
+    const file = this.#file
+    const { sizeBytes } = file
+    now(this.#space, () => {
+      if (file.sizeBytes > sizeBytes) file.truncate(sizeBytes)
+      file.append(parts)
+    })
+    this.#space.written(file.sizeBytes - sizeBytes)
+  }
+
+  async appendAsync(parts: readonly Uint8Array[]): Promise<void> {
+    const file = this.#file
+    const { sizeBytes } = file
+    try {
+      await file.appendAsync(parts)
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      await this.truncateAsync(sizeBytes)
+      await repeat(this.#space, error, () =>
+        file.appendAsync(parts).catch(async (again: unknown) => {
+          if (isDiskFull(again)) await this.truncateAsync(sizeBytes)
+          throw again
+        }),
+      )
+    }
+    this.#space.written(file.sizeBytes - sizeBytes)
+  }
+
+  truncate(sizeBytes: number): void {
+    now(this.#space, () => this.#file.truncate(sizeBytes))
+  }
+
+  truncateAsync(sizeBytes: number): Promise<void> {
+    return later(this.#space, () => this.#file.truncateAsync(sizeBytes))
+  }
+
+  read(position: number, lengthBytes: number): Uint8Array {
+    return this.#file.read(position, lengthBytes)
+  }
+
+  readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
+    return this.#file.readAsync(position, lengthBytes)
+  }
+
+  sync(): Promise<void> {
+    return this.#file.sync()
+  }
+
+  syncNow(): void {
+    this.#file.syncNow()
+  }
+
+  close(): void {
+    this.#file.close()
+  }
+}
+
+function now<T>(space: Space, change: () => T): T {
+  for (;;) {
+    try {
+      return change()
+    } catch (error) {
+      if (!isDiskFull(error) || !space.releaseBallast()) throw error
+    }
+  }
+}
+
+function later<T>(space: Space, change: () => Promise<T>): Promise<T> {
+  return change().catch((error: unknown) => {
+    if (!isDiskFull(error)) throw error
+    return repeat(space, error, change)
+  })
+}
+
+async function repeat<T>(space: Space, failure: unknown, change: () => Promise<T>): Promise<T> {
+  let result: T | undefined
+  const isWritten = await space.untilWritten(async () => {
+    try {
+      result = await change()
+      return true
+    } catch (error) {
+      if (!isDiskFull(error)) throw error
+      return false
+    }
+  })
+  if (!isWritten) throw failure
+  return result as T
+}
