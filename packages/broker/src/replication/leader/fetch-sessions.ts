@@ -22,6 +22,8 @@ export const highWatermarkLingerMs = 50
  * at once.
  */
 export const responseBytesMax = 960 * 1024
+/** So many reads of files are kept for one follower, each of at most one answer's size, or of one batch. */
+export const readingFilesMax = 8
 /** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
 const sessionsMax = 2048
 
@@ -94,7 +96,7 @@ export class FetchSessions {
         this.#tryAnswer(session, 'deadline'),
       )
       session.parked = { request, read, answer, deadlineTimer, lingerTimer: null }
-      if (session.queue.length > 0) this.#answerAtEndOfTurn(session)
+      if (session.queue.length > 0 || mayBeginRead(session)) this.#answerAtEndOfTurn(session)
     })
   }
 
@@ -164,6 +166,7 @@ export class FetchSessions {
       queue: [],
       awaitingMetadata: new Set(),
       readingFiles: new Set(),
+      awaitingRead: new Set(),
       parked: null,
     }
     this.#sessions.set(request.replicaId, session)
@@ -211,6 +214,7 @@ export class FetchSessions {
     if (!position) return
     session.positions.delete(position)
     session.awaitingMetadata.delete(position)
+    session.awaitingRead.delete(position)
     // The position may still be queued. It is marked as answered, so that it is skipped there.
     position.isAnswered = true
     this.#detach(position)
@@ -264,7 +268,7 @@ export class FetchSessions {
     const isDeadline = occasion === 'deadline'
     if (isDeadline) for (const position of session.awaitingMetadata) this.#enqueue(position)
     const { request } = parked
-    const queue = session.queue
+    const queue = [...takeNextToRead(session), ...session.queue]
     session.queue = []
     const found: { readonly position: FollowerPosition; readonly result: ReplicaFetchResult }[] = []
     const roomBytes = Math.min(request.maxBytes, responseBytesMax)
@@ -281,6 +285,8 @@ export class FetchSessions {
       const result = parked.read(position, { maxBytes, minOneBatch: sizeBytes === 0, isDeadline })
       if (result === 'awaitsMetadata') session.awaitingMetadata.add(position)
       else session.awaitingMetadata.delete(position)
+      if (result === 'awaitsRead') session.awaitingRead.add(position)
+      else session.awaitingRead.delete(position)
       if (result === 'noRoom') this.#enqueue(position)
       if (typeof result === 'string') continue
       found.push({ position, result })
@@ -291,6 +297,7 @@ export class FetchSessions {
     if (!isUrgent && sizeBytes < Math.max(request.minBytes, 1)) {
       for (const { position } of found) this.#enqueue(position)
       if (found.length > 0) this.#linger(session)
+      if (mayBeginRead(session)) this.#answerAtEndOfTurn(session)
       return
     }
     for (const { position, result } of found) position.markSent(result)
@@ -311,4 +318,18 @@ export class FetchSessions {
     if (parked.lingerTimer) timers.cancel(parked.lingerTimer)
     parked.answer({ sessionUnknown: false, partitions })
   }
+}
+
+const mayBeginRead = ({ awaitingRead, readingFiles }: FetchSession): boolean =>
+  awaitingRead.size > 0 && readingFiles.size < readingFilesMax
+
+/** Takes as many waiting positions as may begin a read. A look at all of them for each answer would be quadratic. */
+function takeNextToRead({ awaitingRead, readingFiles }: FetchSession): FollowerPosition[] {
+  const taken: FollowerPosition[] = []
+  for (const position of awaitingRead) {
+    if (readingFiles.size + taken.length >= readingFilesMax) break
+    awaitingRead.delete(position)
+    if (!position.isQueued) taken.push(position)
+  }
+  return taken
 }

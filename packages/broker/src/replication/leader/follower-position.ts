@@ -30,6 +30,8 @@ export interface FetchSession {
   readonly awaitingMetadata: Set<FollowerPosition>
   /** The positions whose `fromFile` is set. */
   readonly readingFiles: Set<FollowerPosition>
+  /** Positions whose records are not in memory, in the order in which they get a place in `readingFiles`. */
+  readonly awaitingRead: Set<FollowerPosition>
   parked: ParkedReplicaFetch | null
 }
 
@@ -52,10 +54,15 @@ export interface Room {
 
 /**
  * The result for the follower, or the reason why there is none. With 'awaitsMetadata' the follower knows newer metadata
- * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer, or too many
- * files are being read.
+ * than this broker. With 'noRoom' there are records, but the next batch does not fit into this answer. With
+ * 'awaitsRead' too many files are being read.
  */
-export type PositionResponse = ReplicaFetchResult | 'nothingNew' | 'awaitsMetadata' | 'noRoom'
+export type PositionResponse =
+  | ReplicaFetchResult
+  | 'nothingNew'
+  | 'awaitsMetadata'
+  | 'awaitsRead'
+  | 'noRoom'
 export type ReadPosition = (position: FollowerPosition, room: Room) => PositionResponse
 
 /** One follower's position in one partition. A fetch names (lists) the partition only if the position has changed. */

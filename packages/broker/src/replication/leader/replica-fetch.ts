@@ -12,12 +12,9 @@ import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError, readErrorCode } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import { settleDeletions } from './delete-records.ts'
-import { responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
+import { readingFilesMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
 import type { FollowerPosition, PositionResponse, ReadPosition, Room } from './follower-position.ts'
 import type { LeaderSide } from './leader-side.ts'
-
-/** So many reads of files are kept for one follower, each of at most one answer's size, or of one batch. */
-const readingFilesMax = 8
 
 /**
  * Serves the fetches of followers. A fetch does two things. Its offsets acknowledge the records below them, which may
@@ -111,12 +108,15 @@ export class ReplicaFetches {
   }
 
   /** Returns the records once they are read. Until then it says why the follower gets none. */
-  #fromFile(log: PartitionLog, position: FollowerPosition): FileFetch | 'nothingNew' | 'noRoom' {
+  #fromFile(
+    log: PartitionLog,
+    position: FollowerPosition,
+  ): FileFetch | 'nothingNew' | 'awaitsRead' {
     const { fromFile: known, session } = position
     if (known !== null && !known.isLoaded) return 'nothingNew'
     if (known !== null && known.isOf(log)) return known
     position.dropFromFile()
-    if (session.readingFiles.size >= readingFilesMax) return 'noRoom'
+    if (session.readingFiles.size >= readingFilesMax) return 'awaitsRead'
     const fromFile = new FileFetch(log, position.fetchOffset, {
       maxBytes: Math.min(position.maxBytes, responseBytesMax),
       endOffset: log.logEndOffset,
