@@ -191,6 +191,7 @@ export function usage(
   --pages          rewrites the two pages from the saved samples, and measures nothing
   --samples FILE   where samples are saved after each measurement (test-cluster/bench/samples.json for the three
                    options above); a new run keeps those of the last one as FILE.old
+  --ratios         another benchmark: how time and memory grow with the job; see --ratios --help
 
 Measurements:
 ${measurements.map(({ name, title }) => `  ${name.padEnd(width)}  ${title}`).join('\n')}

@@ -6,6 +6,7 @@ import type { ClusterFacts } from './cluster.ts'
 import { readConditions } from './conditions.ts'
 import { measurements } from './measurements.ts'
 import { writePages } from './page.ts'
+import { runRatios } from './ratios/main.ts'
 import { allHold, jsonReport, textReport, type Results } from './report.ts'
 import { Run } from './run.ts'
 import { assertSameRun, readSamples, saveSamples, setAside, withAttempt } from './samples.ts'
@@ -72,6 +73,7 @@ async function measureAll(options: BenchOptions): Promise<Results> {
 }
 
 async function main(): Promise<number> {
+  if (process.argv.includes('--ratios')) return runRatios(process.argv.slice(2), root, say)
   const options = parseOptions(
     process.argv.slice(2),
     measurements.map(({ name }) => name),

@@ -38,10 +38,13 @@ export class OwnCluster extends CliCluster implements Cluster {
       env = process.env,
       settings,
       nodes = 3,
-    }: Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> = {},
+      port = nextPort,
+    }: Pick<CliClusterOptions, 'env' | 'settings' | 'nodes'> & {
+      readonly port?: number | undefined
+    } = {},
   ) {
     const parent = context.directory
-    super({ port: nextPort, nodes, parent, main, env, settings: { ...deletesSoon, ...settings } })
+    super({ port, nodes, parent, main, env, settings: { ...deletesSoon, ...settings } })
     nextPort = nextPort + portStep > portMax ? portMin : nextPort + portStep
     context.onEnd(async () => this.destroy())
   }

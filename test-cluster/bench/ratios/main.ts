@@ -1,0 +1,144 @@
+/** Runs each job at a usual size and at ten times that, and compares what they cost the nodes. */
+import { mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { UsageError } from '../arguments.ts'
+import { readConditions } from '../conditions.ts'
+import { OwnCluster } from '../own-cluster.ts'
+import { replaceBlock } from '../page.ts'
+import { conditionsText } from '../report.ts'
+import { writeWhole } from '../samples.ts'
+import { patienceMs, type Series } from './job.ts'
+import type { Cost } from './meter.ts'
+import { connections, groups, keys, producers } from './one-node.ts'
+import { partitions } from './partitions.ts'
+import { isLinear, ratioMax, ratiosMarkdown, type Row } from './table.ts'
+
+const allSeries = [partitions, keys, groups, producers, connections]
+const jobNames = allSeries.flatMap(({ jobs }) => jobs.map(([name]) => name))
+
+/** No wait adds idle time, and a node that other programs hold up is not taken for dead, which would add work. */
+const settings = {
+  'log.cleaner.backoff.ms': '200',
+  'group.initial.rebalance.delay.ms': '0',
+  'auto.leader.rebalance.enable': 'false',
+  'replica.lag.time.max.ms': String(patienceMs),
+  'broker.session.timeout.ms': '60000',
+  'controller.quorum.fetch.timeout.ms': '60000',
+}
+
+const usage = `Runs each job at a usual size and at ten times that, and compares the nodes' processor time and memory.
+
+  npm run bench -- --ratios [--only JOB,…] [--scale FACTOR] [--port PORT] [--readme]
+
+  --only JOB,…     some of ${jobNames.join(', ')}
+  --scale FACTOR   multiplies the sizes: 0.1 is a quick look
+  --port PORT      the first of ten ports for the nodes
+  --readme         rewrites the table of docs/benchmarks.md; takes all jobs at their full sizes
+
+Ends with 1 if a ratio is above ${ratioMax} or a job has failed, with 2 if it was called wrongly.
+`
+
+interface Options {
+  readonly only: readonly string[]
+  readonly scale: number
+  readonly port: number | undefined
+  readonly writesPage: boolean
+  readonly help: boolean
+}
+
+export function parseRatioOptions(args: readonly string[]): Options {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
+  const options = { ratios: flag, only: text, scale: text, port: text, readme: flag, help: flag }
+  try {
+    const { values } = parseArgs({ args: [...args], options })
+    const only = values.only?.split(',') ?? jobNames
+    const unknown = only.find(name => !jobNames.includes(name))
+    if (unknown !== undefined)
+      throw new Error(`There is no job "${unknown}"; there are ${jobNames.join(', ')}.`)
+    const scale = Number(values.scale ?? 1)
+    if (!(scale > 0 && scale < Infinity))
+      throw new Error(`--scale takes a number above 0, and "${values.scale}" is none.`)
+    const port = values.port === undefined ? undefined : Number(values.port)
+    if (port !== undefined && !Number.isInteger(port))
+      throw new Error(`--port takes a whole number, and "${values.port}" is none.`)
+    const { readme = false, help = false } = values
+    if (readme && (only !== jobNames || scale !== 1))
+      throw new Error('--readme takes a whole run, so it goes without --only and --scale.')
+    return { only, scale, port, writesPage: readme, help }
+  } catch (error) {
+    throw new UsageError((error as Error).message, { cause: error })
+  }
+}
+
+type Say = (text: string) => void
+
+/** Returns the costs of the jobs up to the last chosen one, on a new cluster. There are fewer if a job has failed. */
+async function costsOf(
+  series: Series,
+  factor: number,
+  { only, scale, port }: Options,
+  say: Say,
+): Promise<Cost[]> {
+  const count = series.jobs.findLastIndex(([name]) => only.includes(name)) + 1
+  const costs: Cost[] = []
+  if (count === 0) return costs
+  const sizeOf = (times: number): number => Math.ceil(series.usualSize * scale * times)
+  const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
+  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
+  const cluster = new OwnCluster(
+    { directory, onEnd: () => {} },
+    { nodes: series.nodeCount, settings, port },
+  )
+  process.once('exit', remove)
+  const label = (): string => `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}`
+  try {
+    await cluster.launch()
+    for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(0.3))) {
+      say(`— ${label()}: ${Math.round(cost.processorMs)} ms, ${Math.round(cost.megabytes)} MB`)
+      if (costs.push(cost) === count) break
+    }
+  } catch (error) {
+    say(`— ${label()} has failed: ${(error as Error).message}`)
+  } finally {
+    cluster.destroy()
+    remove()
+    process.off('exit', remove)
+  }
+  return costs
+}
+
+/** Returns the exit code. */
+export async function runRatios(args: readonly string[], root: string, say: Say): Promise<number> {
+  const options = parseRatioOptions(args)
+  if (options.help) {
+    process.stdout.write(usage)
+    return 0
+  }
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130))
+  // A request that waits beside a failed one may fail before it is awaited.
+  process.on('unhandledRejection', error => say(`    in the background: ${String(error)}`))
+  const conditions = readConditions(root)
+  const rows: Row[] = []
+  for (const series of allSeries) {
+    const usualCosts = await costsOf(series, 1, options, say)
+    const tenfoldCosts = await costsOf(series, 10, options, say)
+    const size = Math.ceil(series.usualSize * options.scale)
+    for (const [at, [name, title]] of series.jobs.entries()) {
+      const [usual, tenfold] = [usualCosts[at], tenfoldCosts[at]]
+      if (usual && tenfold && options.only.includes(name))
+        rows.push({ title, size, usual, tenfold })
+    }
+  }
+  const text = `${ratiosMarkdown(rows)}\n\n${conditionsText({ conditions, outcomes: [], failures: [] })}`
+  process.stdout.write(`\n${text}\n`)
+  const isWhole = rows.length === new Set(options.only).size
+  if (options.writesPage && isWhole) {
+    const page = join(root, 'docs/benchmarks.md')
+    const replaced = replaceBlock(readFileSync(page, 'utf8'), text, 'bench-ratios')
+    if (replaced === null) throw new Error(`${page} has no <!-- bench-ratios:start -->`)
+    writeWhole(page, replaced)
+  }
+  return isWhole && rows.every(isLinear) ? 0 : 1
+}

@@ -1,0 +1,75 @@
+/** Measures what a job costs the nodes of a cluster. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { peakMegabytes, processorMs, residentMegabytes, watchPeaks } from '../processes.ts'
+
+export interface Cost {
+  readonly processorMs: number
+  /** How far the nodes' peaks were above what they had while they were empty. */
+  readonly megabytes: number
+}
+
+const idleMs = 2_000
+/** Nodes have ended their work in the background when they use less than this share of a core beyond idling. */
+const quietShare = 0.05
+const quietMs = 500
+/** Nodes that are never quiet are charged with this much of their time after the job. */
+const quietWithinMs = 10_000
+
+interface Nodes {
+  readonly nodeIds: readonly number[]
+  pid(nodeId: number): number
+}
+
+interface Empty {
+  readonly idleShare: number
+  readonly megabytes: number
+}
+
+export class Meter {
+  readonly #nodes: Nodes
+  readonly #empty: Map<number, Empty>
+
+  private constructor(nodes: Nodes, empty: Map<number, Empty>) {
+    this.#nodes = nodes
+    this.#empty = empty
+  }
+
+  /** Notes what each node uses while it has nothing to do. */
+  static async of(nodes: Nodes): Promise<Meter> {
+    const halves = async (pid: number): Promise<number> => {
+      const before = processorMs(pid)
+      await sleep(idleMs / 2)
+      return (processorMs(pid) - before) / (idleMs / 2)
+    }
+    const empty = nodes.nodeIds.map(async nodeId => {
+      const pid = nodes.pid(nodeId)
+      // The lower of two readings has less of what the compiler and the collector still had to do.
+      const idleShare = Math.min(await halves(pid), await halves(pid))
+      return [nodeId, { idleShare, megabytes: residentMegabytes([pid]) }] as const
+    })
+    return new Meter(nodes, new Map(await Promise.all(empty)))
+  }
+
+  /** A node that was killed for the job counts from the start of its next process, or not at all if it stays down. */
+  async measure(job: () => Promise<void>, down: readonly number[] = []): Promise<Cost> {
+    const counted = [...this.#empty].filter(([nodeId]) => !down.includes(nodeId))
+    const pidsNow = (): number[] => counted.map(([nodeId]) => this.#nodes.pid(nodeId))
+    const before = new Map(pidsNow().map(pid => [pid, processorMs(pid)]))
+    const idleShare = counted.reduce((sum, [, empty]) => sum + empty.idleShare, 0)
+    watchPeaks(pidsNow())
+    const startMs = performance.now()
+    await job()
+    const pids = pidsNow()
+    const usedMs = (): number =>
+      pids.reduce((sum, pid) => sum + processorMs(pid) - (before.get(pid) ?? 0), 0)
+    for (let waitedMs = 0; waitedMs < quietWithinMs; waitedMs += quietMs) {
+      const soFarMs = usedMs()
+      await sleep(quietMs)
+      if (usedMs() - soFarMs <= (idleShare + quietShare) * quietMs) break
+    }
+    return {
+      processorMs: usedMs() - idleShare * (performance.now() - startMs),
+      megabytes: counted.reduce((left, [, empty]) => left - empty.megabytes, peakMegabytes(pids)),
+    }
+  }
+}

@@ -1,0 +1,168 @@
+/** The life of many partitions, on three nodes: a fail-over needs two replicas and a majority that is left. */
+import { readdir } from 'node:fs/promises'
+import { spawnNode } from '@trimaran/cluster/processes/processes'
+import { apis, errorCodes } from '@trimaran/protocol'
+import type { KafkaConnection } from 'trimaran/client'
+import { connect, prepareBatch, untilGiven, withConnection } from '../client.ts'
+import { untilHealthy } from '../cluster.ts'
+import { deleteTopics, topicsOf } from '../many-topics.ts'
+import type { OwnCluster } from '../own-cluster.ts'
+import { numbersBelow, patienceMs, pollPauseMs, requireNone, type Series } from './job.ts'
+import { Meter } from './meter.ts'
+
+/** The topics grow with the job, so that work that is quadratic within one topic shows, too. */
+const topicCount = 10
+const latest = -1
+
+export const partitions: Series = {
+  jobs: [
+    ['create', 'create partitions'],
+    ['write', 'write a record to each'],
+    ['restart', 'restart their node after kill -9'],
+    ['move', 'move them to two other nodes'],
+    ['fail-over', 'fail over from one of these'],
+    ['delete', 'delete them'],
+  ],
+  usualSize: 3_000,
+  nodeCount: 3,
+  async *run(cluster, size, warmUpSize) {
+    // The controller is never killed, so that both sizes have the same parts to play.
+    const controller = await untilHealthy(cluster.addresses)
+    const [first = 0, second = 0] = cluster.nodeIds.filter(nodeId => nodeId !== controller)
+    const restart = async (): Promise<void> => {
+      await cluster.one('kill', first)
+      // `cluster restart` would ask the nodes for all their partitions again and again.
+      spawnNode(cluster.directory, cluster.state, first)
+      const listens = () => connect(cluster.address(first)).catch(() => null)
+      const connection = await untilGiven(`node ${first} listens`, listens, pollPauseMs, patienceMs)
+      connection.close()
+    }
+    const emptyStart = await (await Meter.of(cluster)).measure(restart)
+    await untilHealthy(cluster.addresses)
+    const warm = new Topics(cluster, controller, topicsOf('warm', topicCount), warmUpSize)
+    await warm.create(first)
+    await warm.write(first)
+    await warm.move(first, [second, controller])
+    await warm.delete()
+
+    const meter = await Meter.of(cluster)
+    const topics = new Topics(cluster, controller, topicsOf('wide', topicCount), size)
+    yield await meter.measure(() => topics.create(first))
+    yield await meter.measure(() => topics.write(first))
+    const start = await meter.measure(() => restart().then(() => topics.untilServed(first, 1)))
+    yield { ...start, processorMs: start.processorMs - emptyStart.processorMs }
+    yield await meter.measure(() => topics.move(first, [second, controller]))
+    const failOver = () => cluster.kill(second).then(() => topics.untilServed(controller, 1))
+    yield await meter.measure(failOver, [second])
+    yield await meter.measure(() => topics.delete(), [second])
+  },
+}
+
+/** Each step resolves when every partition has taken it. */
+class Topics {
+  readonly #cluster: OwnCluster
+  readonly #controller: number
+  readonly #names: readonly string[]
+  readonly #indexes: readonly number[]
+  readonly #ids = new Map<string, string>()
+
+  constructor(cluster: OwnCluster, controller: number, names: readonly string[], size: number) {
+    this.#cluster = cluster
+    this.#controller = controller
+    this.#names = names
+    this.#indexes = numbersBelow(Math.ceil(size / names.length))
+  }
+
+  async create(nodeId: number): Promise<void> {
+    const assignments = this.#indexes.map(partitionIndex => ({
+      partitionIndex,
+      brokerIds: [nodeId],
+    }))
+    const configs = [{ name: 'min.insync.replicas', value: '1' }]
+    await this.#each(this.#controller, async (connection, name) => {
+      const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs }
+      const request = { topics: [topic], timeoutMs: patienceMs, validateOnly: false }
+      const [created] = (await connection.request(apis.createTopics, request, patienceMs)).topics
+      requireNone(`creating ${name}`, created?.errorCode)
+      this.#ids.set(name, created?.topicId ?? '')
+    })
+    await this.untilServed(nodeId, 0)
+  }
+
+  write(leader: number): Promise<void> {
+    const records = prepareBatch(1, 100)
+    const partitionData = this.#indexes.map(index => ({ index, records }))
+    return this.#each(leader, async (connection, name) => {
+      const topicData = [{ name, topicId: this.#ids.get(name) ?? '', partitionData }]
+      const request = { transactionalId: null, acks: -1, timeoutMs: patienceMs, topicData }
+      const { responses } = await connection.request(apis.produce, request, patienceMs)
+      for (const { errorCode } of responses.flatMap(each => each.partitionResponses))
+        requireNone(`writing to ${name}`, errorCode)
+    })
+  }
+
+  async move(from: number, replicas: readonly [number, number]): Promise<void> {
+    const moves = this.#indexes.map(partitionIndex => ({ partitionIndex, replicas: [...replicas] }))
+    await this.#each(this.#controller, async (connection, name) => {
+      const topics = [{ name, partitions: moves }]
+      const request = { timeoutMs: patienceMs, allowReplicationFactorChange: true, topics }
+      const response = await connection.request(
+        apis.alterPartitionReassignments,
+        request,
+        patienceMs,
+      )
+      for (const { errorCode } of [
+        response,
+        ...response.responses.flatMap(each => each.partitions),
+      ])
+        requireNone(`moving ${name}`, errorCode)
+    })
+    await this.untilServed(replicas[0], 1)
+    await this.#untilRemoved(from)
+  }
+
+  async delete(): Promise<void> {
+    for (const name of this.#names)
+      await deleteTopics([this.#cluster.address(this.#controller)], [name])
+    await this.#untilRemoved(this.#controller)
+  }
+
+  /** Waits until the node leads every partition, with this end. While it waits, it asks for a single one. */
+  untilServed(nodeId: number, endOffset: number): Promise<void> {
+    return this.#each(nodeId, async (connection, name) => {
+      const lacking = async (indexes: readonly number[]): Promise<number[]> => {
+        const asked = indexes.map(partitionIndex => ({ partitionIndex, timestamp: latest }))
+        const topics = [{ name, partitions: asked }]
+        const request = { replicaId: -1, isolationLevel: 0, topics, timeoutMs: patienceMs }
+        const response = await connection.request(apis.listOffsets, request, patienceMs)
+        return response.topics
+          .flatMap(topic => topic.partitions)
+          .filter(({ errorCode, offset }) => errorCode !== errorCodes.NONE || offset !== endOffset)
+          .map(({ partitionIndex }) => partitionIndex)
+      }
+      let left = this.#indexes
+      const isServed = async (): Promise<true | null> => {
+        if ((await lacking(left.slice(-1))).length === 0) left = await lacking(left)
+        return left.length === 0 ? true : null
+      }
+      await untilGiven(`node ${nodeId} serves ${name}`, isServed, pollPauseMs, patienceMs)
+    })
+  }
+
+  async #untilRemoved(nodeId: number): Promise<void> {
+    const isRemoved = async (): Promise<true | null> => {
+      const entries = await readdir(this.#cluster.dataDirectory(nodeId))
+      return entries.some(entry => this.#names.some(name => entry.startsWith(name))) ? null : true
+    }
+    await untilGiven(`node ${nodeId} has removed the logs`, isRemoved, 5 * pollPauseMs, patienceMs)
+  }
+
+  #each(
+    nodeId: number,
+    work: (connection: KafkaConnection, name: string) => Promise<void>,
+  ): Promise<void> {
+    return withConnection([this.#cluster.address(nodeId)], async connection => {
+      for (const name of this.#names) await work(connection, name)
+    })
+  }
+}

@@ -1,0 +1,48 @@
+import type { Cost } from './meter.ts'
+
+export interface Row {
+  readonly title: string
+  readonly size: number
+  readonly usual: Cost
+  readonly tenfold: Cost
+}
+
+/** Ten times the job may cost this many times as much. */
+export const ratioMax = 13
+/** The system counts processor time in steps of 10 ms, and the idle time that is taken off is an estimate. */
+const processorMsMin = 50
+/** V8 grows and shrinks its young generation by this much, whatever the job. */
+const megabytesMin = 16
+
+/** A cost that is too small to be told from noise counts as the least that can. */
+const ratiosOf = ({ usual, tenfold }: Row): readonly [time: number, memory: number] => [
+  Math.max(tenfold.processorMs, processorMsMin) / Math.max(usual.processorMs, processorMsMin),
+  Math.max(tenfold.megabytes, megabytesMin) / Math.max(usual.megabytes, megabytesMin),
+]
+
+export const isLinear = (row: Row): boolean => ratiosOf(row).every(ratio => ratio <= ratioMax)
+
+export function ratiosMarkdown(rows: readonly Row[]): string {
+  const ratioText = (ratio: number): string =>
+    `**${ratio.toFixed(1)}**${ratio > ratioMax ? ' ✗' : ''}`
+  const lines = rows.map(row => {
+    const [time, memory] = ratiosOf(row)
+    const costs = [row.usual, row.tenfold]
+    const seconds = costs.map(({ processorMs }) => (processorMs / 1000).toFixed(2)).join(' → ')
+    const megabytes = costs.map(cost => Math.round(cost.megabytes)).join(' → ')
+    const cells = [
+      row.title,
+      row.size.toLocaleString('en-US'),
+      seconds,
+      ratioText(time),
+      megabytes,
+      ratioText(memory),
+    ]
+    return `| ${cells.join(' | ')} |`
+  })
+  return [
+    '| job | usual size | processor seconds | ratio | memory growth, MB | ratio |',
+    '| --- | ---: | ---: | ---: | ---: | ---: |',
+    ...lines,
+  ].join('\n')
+}

@@ -1,0 +1,29 @@
+import { expect, test } from 'vitest'
+import { parseRatioOptions } from '../ratios/main.ts'
+import { isLinear, ratiosMarkdown } from '../ratios/table.ts'
+
+const row = (processorMs: number, megabytes: number) => ({
+  title: 'a job',
+  size: 3000,
+  usual: { processorMs: 1000, megabytes: 2 },
+  tenfold: { processorMs, megabytes },
+})
+
+test('a ratio above 13 is a defect, of time or of memory, and noise makes none', () => {
+  expect([row(13_000, 208), row(13_100, 20), row(9_000, 210)].map(isLinear)).toEqual([
+    true,
+    false,
+    false,
+  ])
+  expect(ratiosMarkdown([row(13_100, 32)])).toContain(
+    '| a job | 3,000 | 1.00 → 13.10 | **13.1** ✗ | 2 → 32 | **2.0** |',
+  )
+})
+
+test.each([
+  [['--only', 'keys,typo'], 'There is no job "typo"'],
+  [['--scale', '0'], '--scale takes a number above 0'],
+  [['--readme', '--scale', '0.1'], '--readme takes a whole run'],
+])('the ratios refuse %j', (args, message) => {
+  expect(() => parseRatioOptions(['--ratios', ...args])).toThrow(message)
+})
