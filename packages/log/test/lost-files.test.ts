@@ -2,6 +2,8 @@ import { Prng } from '@trimaran/common'
 import { settled } from '@trimaran/common/testing/sim-clock'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
+import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
+import { ProducerStates } from '../src/producers/producer-state.ts'
 import type { SimDisk } from '../src/testing/index.ts'
 import {
   brokerEpoch,
@@ -172,6 +174,21 @@ test('an emptied segment is noticed in a log that has been compacted beyond it',
   shorten(bench, 5, 200)
   bench.open()
   expect(findings(bench)).toEqual(holed('3 from 7'))
+})
+
+test('a segment whose compaction was interrupted is vouched for again, and missed when it is emptied', async () => {
+  const bench = await fourSegments()
+  const disclaimed = encodeProducerSnapshot(new ProducerStates(), {
+    summary: null,
+    epochsCrc: null,
+  })
+  bench.disk.writeFileAtomic(bench.path(10).replace('.log', '.snapshot'), disclaimed)
+  await stops['kill -9'](bench)
+  bench.open()
+  await stops['a clean stop'](bench)
+  shorten(bench, 5, 0)
+  bench.open()
+  expect(findings(bench)).toEqual(holed('5 from 5'))
 })
 
 describe('in a directory of an earlier release', () => {

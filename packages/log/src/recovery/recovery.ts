@@ -272,6 +272,11 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
       }
       break
     }
+    // A crash during a roll or a compaction leaves no summary, without which a later loss would pass for compaction.
+    const isWhole = number > from && segment.baseOffset === nextOffset
+    if (isWhole && !isVouchedFor(segments, number - 1)) {
+      segments.vouchFor(segments.at(number - 1), readNow(segments.keptAt(nextOffset, producers)))
+    }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
     scannedBytes += segment.sizeBytes
     nextOffset = scan.nextOffset

@@ -256,7 +256,7 @@ export class Segments implements SegmentOwner {
     if (!isNeeded()) return
     segment.adoptNotes(scanned)
     const indexes = this.indexesOf(segment)
-    if (kept) this.#vouchFor(segment, kept)
+    if (kept) this.vouchFor(segment, kept)
     this.context.logEvent('info', 'segment indexes rebuilt', {
       path: segment.file.path,
       offsetEntries: indexes.offsets.count,
@@ -312,7 +312,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Updates the snapshot at the end of a sealed segment, which vouches for the index files. */
-  #vouchFor(segment: Segment, kept: KeptSnapshot): void {
+  vouchFor(segment: Segment, kept: KeptSnapshot): void {
     const vouched = { summary: this.settle(segment), epochsCrc: kept.epochsCrc }
     writeSnapshot(this.context.disk, kept, kept.states, vouched)
   }
@@ -438,7 +438,7 @@ export class Segments implements SegmentOwner {
     this.#list.splice(number, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
-    this.#vouchFor(cleaned, atEnd)
+    this.vouchFor(cleaned, atEnd)
     this.context.removeLater(paths, this.log.config.fileDeleteDelayMs)
   }
 
