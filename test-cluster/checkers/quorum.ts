@@ -102,6 +102,10 @@ export class QuorumProperties {
     if (!this.#outside.has(to)) this.#checker.delivered(from, to, message, this.#nowMs())
   }
 
+  partDelivered(from: NodeId, to: NodeId): void {
+    if (!this.#outside.has(from)) this.#checker.partDelivered(from, to, this.#nowMs())
+  }
+
   /** Checks `nodeId` only, because an event changes no other node. */
   afterEvent(nodeId: NodeId, isStandingStill: (nodeId: NodeId) => boolean): void {
     this.#checker.afterEvent(this.#nowMs(), isStandingStill, nodeId)

@@ -2,7 +2,7 @@
  * A focus bends the cluster of any seed towards one kind of trouble, which the swarm alone meets only once in hundreds of
  * seeds. It changes the load, the settings and the pace of faults. The checks and the fault budget stay as they are.
  */
-import type { FaultKind, FaultSeries, Swarm } from './swarm.ts'
+import { type FaultKind, type FaultSeries, type Swarm, withNarrowLinks } from './swarm.ts'
 
 const series = (kinds: readonly FaultKind[], gapMinMs: number, gapMaxMs: number): FaultSeries => ({
   stream: 'commonFaults',
@@ -109,6 +109,9 @@ const focuses = {
     hasAdmin: swarm.hasAdmin,
     faults: [series(['kill', 'cut'], 1_500, 3_000)],
   }),
+
+  /** Batches need seconds on links with a bandwidth. The seed keeps its time-outs, clients and faults. */
+  bandwidth: withNarrowLinks,
 } as const satisfies Record<string, (swarm: Swarm) => Swarm>
 
 export type FocusName = keyof typeof focuses

@@ -161,6 +161,7 @@ export const marksWanted: readonly string[] = [
   'produce: UNKNOWN_TOPIC_ID',
   'produce: MESSAGE_TOO_LARGE',
   'produce: as large as may be',
+  'link: records took longer than a fetch waits',
   'producer: new epoch',
   'fetch: NOT_LEADER_OR_FOLLOWER',
   'fetch: FENCED_LEADER_EPOCH',

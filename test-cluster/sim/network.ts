@@ -1,7 +1,9 @@
 import { concatBytes, type NodeId, type Prng } from '@trimaran/common'
 import type { Message } from '@trimaran/raft'
 import type { PeerAddress, PeerLinks, PeerReceiver } from '@trimaran/server'
-import { decodeEnvelope } from '@trimaran/server/testing'
+import { decodeEnvelope, latestTransfer } from '@trimaran/server/testing'
+import type { Direction, Lane, Transfer } from '@trimaran/server/testing'
+import { NarrowEnd } from './network-bandwidth.ts'
 import type { Owner, World } from './world.ts'
 
 /** These times equal those of the links over gRPC (server/src/grpc-links.ts). */
@@ -23,6 +25,8 @@ export interface NetworkProfile {
   readonly lossOneIn: number
   /** One quorum message in this many arrives twice. With 0 none does. */
   readonly repeatOneIn: number
+  /** What each direction of a link carries. Without it, a frame of any size takes only the delay. */
+  readonly bytesPerMs?: number | undefined
 }
 
 /** A process with links. A `dead` process refuses dials, a `vanished` one does not even answer them. */
@@ -37,10 +41,14 @@ export interface Host {
 export interface QuorumWatch {
   sending(from: NodeId, to: NodeId, message: Message): void
   delivered(from: NodeId, to: NodeId, message: Message): void
+  partDelivered(from: NodeId, to: NodeId): void
+  /** Records have arrived that were under way for longer than a fetch waits for a lost response. */
+  slowRecordsArrived(): void
 }
 
 interface Item {
-  readonly kind: 'frame' | 'hello' | 'close'
+  /** A `message` is what a link with a bandwidth carries: a frame, a part of one, or a receipt. */
+  readonly kind: 'frame' | 'message' | 'hello' | 'close'
   readonly frame: Uint8Array
   /** The decoded message if the frame belongs to the quorum. */
   readonly message: Message | null
@@ -73,6 +81,7 @@ class End {
   peer!: End
   out!: Pipe
   heardUs = 0
+  narrow: NarrowEnd | null = null
   /** The side that has dialled calls this when the other side first answers. */
   greeted: ((end: End) => void) | null = null
 
@@ -216,6 +225,7 @@ export class SimNetwork {
   #accept(dial: Dial, target: Host): void {
     const { from } = dial
     const [mine, theirs] = connect(from, target)
+    for (const end of [mine, theirs]) end.narrow = this.#narrow(end)
     this.#ends.add(mine)
     this.#ends.add(theirs)
     theirs.heardUs = this.world.nowUs
@@ -228,6 +238,22 @@ export class SimNetwork {
     else dial.end = mine
   }
 
+  #narrow(end: End): NarrowEnd | null {
+    const { bytesPerMs } = this.profile
+    if (bytesPerMs === undefined) return null
+    const there = end.peer.host.nodeId
+    return new NarrowEnd(this.world, bytesPerMs, {
+      write: (frame, waitUs) => {
+        if (end.isOpen) this.push(end.out, { kind: 'message', frame, message: null }, waitUs)
+      },
+      quorumFrameMoved: direction => {
+        if (direction === 'outgoing') this.watch.partDelivered(end.host.nodeId, there)
+        end.host.links?.moved(there, end, direction)
+      },
+      slowRecordsArrived: () => this.watch.slowRecordsArrived(),
+    })
+  }
+
   delayUs(from: number | string, to: number | string): number {
     const { delayMinUs, delayMaxUs, lateOneIn, lateMaxUs } = this.profile
     let delayUs = this.#random.between(delayMinUs, delayMaxUs)
@@ -238,25 +264,28 @@ export class SimNetwork {
     return this.#slowUs.size === 0 ? delayUs : delayUs + (this.#slowUs.get(`${from}→${to}`) ?? 0)
   }
 
-  send(end: End, frame: Uint8Array): void {
+  send(end: End, frame: Uint8Array, lane: Lane): void {
     const { lossOneIn, repeatOneIn } = this.profile
     const from = end.host.nodeId
     const to = end.peer.host.nodeId
     this.counts.frames++
-    const envelope = isQuorumFrame(frame) ? decodeEnvelope(frame) : null
-    const message = envelope?.kind === 'quorum' ? envelope.message : null
+    const message = quorumMessageOf(frame)
     if (message !== null) this.watch.sending(from, to, message)
     if (lossOneIn > 0 && this.#random.chance(1, lossOneIn)) {
       this.counts.lost++
       return
     }
-    this.push(end.out, { kind: 'frame', frame, message })
+    const carry = (): void => {
+      if (end.narrow === null) this.push(end.out, { kind: 'frame', frame, message })
+      else end.narrow.framing.send([frame], lane)
+    }
+    carry()
     if (message === null || repeatOneIn === 0 || !this.#random.chance(1, repeatOneIn)) return
     this.counts.repeated++
-    this.push(end.out, { kind: 'frame', frame, message })
+    carry()
   }
 
-  push(pipe: Pipe, item: Item): void {
+  push(pipe: Pipe, item: Item, waitUs = 0): void {
     const { from, to } = pipe
     const there = from.host.nodeId
     const delayUs = this.delayUs(there, to.host.nodeId)
@@ -266,7 +295,7 @@ export class SimNetwork {
       if (from.isOpen) this.push(to.out, closing)
       return
     }
-    pipe.lastAtUs = Math.max(pipe.lastAtUs + 1, this.world.nowUs + delayUs)
+    pipe.lastAtUs = Math.max(pipe.lastAtUs + 1, this.world.nowUs + waitUs + delayUs)
     this.world.at(pipe.lastAtUs, to.host.owner, () => {
       const isBlocked = this.isBlocked(there, to.host.nodeId)
       if (pipe.held.length > 0 || isBlocked) {
@@ -298,8 +327,11 @@ export class SimNetwork {
       return
     }
     this.world.note(item.frame.length)
-    if (item.message !== null) this.watch.delivered(there, to.host.nodeId, item.message)
-    to.host.links?.received(there, to, item.frame)
+    const frame = to.narrow === null ? item.frame : to.narrow.receive(item.frame)
+    if (frame === null) return
+    const message = item.kind === 'frame' ? item.message : quorumMessageOf(frame)
+    if (message !== null) this.watch.delivered(there, to.host.nodeId, message)
+    to.host.links?.received(there, to, frame)
   }
 
   /** Delivers the frames that wait, one after the other. Frames that arrive meanwhile queue up behind them. */
@@ -352,7 +384,10 @@ export class SimNetwork {
 }
 
 /** A quorum message is field 2 of the envelope, length-delimited. */
-const isQuorumFrame = (frame: Uint8Array): boolean => frame[0] === 0x12
+function quorumMessageOf(frame: Uint8Array): Message | null {
+  const envelope = frame[0] === 0x12 ? decodeEnvelope(frame) : null
+  return envelope?.kind === 'quorum' ? envelope.message : null
+}
 
 interface Peer {
   readonly nodeId: NodeId
@@ -388,7 +423,7 @@ export class SimLinks implements PeerLinks {
     if (nodeId !== this.#host.nodeId) this.#peer(nodeId).isKnown = true
   }
 
-  send(to: NodeId, frame: readonly Uint8Array[]): boolean {
+  send(to: NodeId, frame: readonly Uint8Array[], lane: Lane = 'quorum'): boolean {
     const peer = this.#peer(to)
     peer.wantedUntilUs = this.#network.world.nowUs + interestUs
     const [end] = peer.ends
@@ -396,8 +431,17 @@ export class SimLinks implements PeerLinks {
       if (peer.dialing === null && peer.cancelRedial === null) this.#dial(peer)
       return false
     }
-    this.#network.send(end, concatBytes(frame))
+    this.#network.send(end, concatBytes(frame), lane)
     return true
+  }
+
+  transfer(peer: NodeId, lane: Lane, direction: Direction): Transfer | null {
+    const framings = this.#peers.get(peer)?.ends.flatMap(({ narrow }) => narrow?.framing ?? [])
+    return latestTransfer(framings ?? [], lane, direction)
+  }
+
+  moved(peer: NodeId, end: End, direction: Direction): void {
+    if (this.has(peer, end)) this.#receiver?.quorumFrameMoved?.(peer, direction)
   }
 
   received(from: NodeId, end: End, frame: Uint8Array): void {

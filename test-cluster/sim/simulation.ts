@@ -26,6 +26,7 @@ import {
   type Streams,
   streamsOf,
   type Swarm,
+  withNarrowLinks,
 } from './swarm.ts'
 import { fieldsText, Trace } from './trace.ts'
 import { trimmed, type TrimName } from './trims.ts'
@@ -138,6 +139,8 @@ export class Simulation {
           this.#oracle.quorum.sending(from, to, message)
         },
         delivered: (from, to, message) => this.#oracle.quorum.delivered(from, to, message),
+        partDelivered: (from, to) => this.#oracle.quorum.partDelivered(from, to),
+        slowRecordsArrived: () => this.#marks.hit('link: records took longer than a fetch waits'),
       },
     })
     this.#voterChanges = new VoterChanges(world, this.#nodes, this.#swarm.operators !== null)
@@ -235,7 +238,7 @@ export class Simulation {
     this.#nemesis.start()
     this.#runFor(seconds * 1000)
     this.#note(0, '== heal')
-    this.#network.profile = calmNetwork
+    this.#network.profile = { ...calmNetwork, bytesPerMs: this.#swarm.network.bytesPerMs }
     this.#nemesis.heal()
     const picture = (): string | null =>
       isSettled(this.#nodes, this.#oracle.metadata.latest, this.#workload)
@@ -520,7 +523,9 @@ function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const isDrawn = streams.operators.chance(1, 2)
   const isFocus = focus === 'operators'
   const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
-  return trimmed(hasOperators ? withOperators(swarm, streams.operators, isFocus) : swarm, trims)
+  if (hasOperators) return trimmed(withOperators(swarm, streams.operators, isFocus), trims)
+  const isNarrow = focus === undefined && streams.bandwidth.chance(1, 8)
+  return trimmed(isNarrow ? withNarrowLinks(swarm) : swarm, trims)
 }
 
 function describe(error: unknown): Failure {

@@ -33,6 +33,7 @@ export function streamsOf(seed: number) {
     operators: new Prng(seed, 400_034),
     operatorFaults: new Prng(seed, 400_035),
     disaster: new Prng(seed, 400_036),
+    bandwidth: new Prng(seed, 500_035),
   }
 }
 
@@ -169,6 +170,20 @@ export function drawSwarm(streams: Streams, nodeCount: number, transactions?: bo
     )
   }
   return swarm
+}
+
+/** Gives the links a bandwidth, for good, and the first topic batches that need more than three seconds on them. */
+export function withNarrowLinks(swarm: Swarm): Swarm {
+  const giantBytes = 400_000
+  const limit = [{ name: 'max.message.bytes', value: String(giantBytes) }]
+  return {
+    ...swarm,
+    network: { ...swarm.network, bytesPerMs: 125 },
+    topics: swarm.topics.map((topic, at) =>
+      at === 0 ? withConfigs({ ...topic, configs: limit }, topic.configs) : topic,
+    ),
+    giantBytes,
+  }
 }
 
 function drawCluster(random: Prng, nodeCount: number): Swarm {

@@ -8,7 +8,7 @@ import type { LinkStream } from './link-stream.ts'
 import { LinkTroubles } from './link-troubles.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { decodeEnvelope, encodeEnvelope, type Hello } from './rpc/envelope.ts'
-import { type Framing, LaneFraming, waitingBytesMax } from './rpc/lane-framing.ts'
+import { type Framing, LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
 import type {
   Direction,
   Lane,
@@ -195,13 +195,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   transfer(nodeId: NodeId, lane: Lane, direction: Direction): Transfer | null {
-    // The peer may write to another link than this node does.
-    let latest: Transfer | null = null
-    for (const { framing } of this.#peers.get(nodeId)?.links ?? []) {
-      const transfer = framing.transfer(lane, direction)
-      if (transfer !== null && transfer.movedMs >= (latest?.movedMs ?? -Infinity)) latest = transfer
-    }
-    return latest
+    const framings = this.#peers.get(nodeId)?.links.map(({ framing }) => framing) ?? []
+    return latestTransfer(framings, lane, direction)
   }
 
   unreachable(): readonly UnreachablePeer[] {

@@ -166,6 +166,27 @@ describe('founding', () => {
   })
 })
 
+test('a quorum keeps its leader while large messages move, and asks for none of them again', async () => {
+  await threeWithOrders()
+  const { leaderId, epoch } = nodes.status(1).quorum
+  let fetchCount = 0
+  nodes.onTheWay = (_from, _to, frame) => {
+    const { message } = decodeEnvelope(frame)
+    if (message?.kind === 'fetchRequest') fetchCount++
+    return message === undefined ? frame : null
+  }
+  for (let passedMs = 0; passedMs < 6000; passedMs += 200) {
+    for (const id of all.filter(each => each !== leaderId)) {
+      nodes.receiver(id).quorumFrameMoved(leaderId, 'incoming')
+      nodes.receiver(leaderId).quorumFrameMoved(id, 'outgoing')
+    }
+    await nodes.run(200)
+    if (passedMs === 0) fetchCount = 0
+  }
+  expect(all.map(id => nodes.status(id).quorum)).toMatchObject(all.map(() => ({ leaderId, epoch })))
+  expect([nodes.status(leaderId).quorum.role, fetchCount]).toEqual(['leader', 0])
+})
+
 describe('two histories', () => {
   test('a second quorum of one node stands aside for the first, and nothing is cut', async () => {
     await grownWithOrders()

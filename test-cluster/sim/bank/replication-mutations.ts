@@ -283,4 +283,15 @@ export const replicationMutations = {
     isBeyondSeeds: true,
     test: leaderTest('a replica that has left the ELR joins only with a later fetch'),
   },
+  transferTimedOut: {
+    row: null,
+    rule: 'a fetch is timed out while its response moves, so a batch that is large for its link is never replicated',
+    edits: [
+      at('server/src/rpc/peer-rpc.ts')(
+        'isOvertaken ? nowMs : this.transferDeadlineMs(to, call)',
+        'nowMs',
+      ),
+    ],
+    focus: 'bandwidth',
+  },
 } as const satisfies Record<string, Mutation>

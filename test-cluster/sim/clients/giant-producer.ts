@@ -30,6 +30,8 @@ export class GiantProducer {
       const address = random.pick(this.#client.topics.get(this.#topic)?.partitions ?? [null])
       if (address === null || address.leader < 0) await this.#client.refresh([this.#topic])
       else await this.#send(address)
+      // A link with a bandwidth must also have time for the records of others.
+      if (this.#maxMessageBytes > 100_000) await this.#client.sleep(this.#maxMessageBytes / 200)
     }
   }
 

@@ -49,6 +49,7 @@ class ClusterNode {
   /** Changes of the metadata that a test holds back. With null they arrive at once. */
   held: (() => void)[] | null = null
   isCutOff = false
+  isResponseArriving = false
 
   constructor(id: BrokerId, cluster: Cluster, config: ReplicaConfig) {
     this.id = id
@@ -70,7 +71,10 @@ class ClusterNode {
       random: new Prng(id),
       logs: this.logs,
       controller,
-      peers: { fetch: (leader, request) => cluster.fetch(this, leader, request) },
+      peers: {
+        fetch: (leader, request) => cluster.fetch(this, leader, request),
+        isResponseArriving: () => this.isResponseArriving,
+      },
       config,
       logEvent,
       brokerEpoch: () => this.brokerEpoch,

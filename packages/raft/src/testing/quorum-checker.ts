@@ -280,6 +280,11 @@ export class QuorumChecker {
     }
   }
 
+  /** A part of a large message of `from` has reached `to`, which a leader takes as a sign of life. */
+  partDelivered(from: number, to: number, nowMs: number): void {
+    this.#node(from).heard.set(to, nowMs)
+  }
+
   applied(nodeId: number, entries: readonly CommittedEntry[], endOffset: number): void {
     const node = this.#node(nodeId)
     this.#checkCommit(node)

@@ -9,11 +9,9 @@ import {
 } from './envelope.ts'
 import { FrameAssembler, frameBytesMax, invalid, PieceJoiner } from './frame-assembler.ts'
 import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts'
-import { SendWindow } from './send-window.ts'
+import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 import { sizeOf } from './wire.ts'
 
-/** A frame of this size does not wait for the window: votes, heartbeats and most fetches. */
-const smallBytesMax = 8 * 1024
 /**
  * A response holds one batch of any size. The size of a batch is an int32, and the settings of today say nothing about
  * the batches that a log has taken earlier, or on another node.
@@ -43,6 +41,20 @@ export interface FramingPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly write: (message: readonly Uint8Array[]) => void
   readonly quorumFrameMoved: (direction: Direction) => void
+}
+
+/** Returns the transfer that has moved last. Two nodes may have two links, and each may write to another. */
+export function latestTransfer(
+  framings: readonly Framing[],
+  lane: Lane,
+  direction: Direction,
+): Transfer | null {
+  let latest: Transfer | null = null
+  for (const framing of framings) {
+    const transfer = framing.transfer(lane, direction)
+    if (transfer !== null && transfer.movedMs >= (latest?.movedMs ?? -Infinity)) latest = transfer
+  }
+  return latest
 }
 
 /** A frame that is written part by part. */
@@ -109,15 +121,18 @@ class LaneState {
 export class LaneFraming implements Framing {
   readonly #ports: FramingPorts
   readonly #lanes = lanes.map((name, number) => new LaneState(name, number))
-  readonly #window = new SendWindow()
+  readonly #smallBytesMax: number
+  readonly #window: SendWindow
   /** For each receipt that is due, the lane whose transfer it moves; null if its part was a whole frame. */
   readonly #awaited: (LaneState | null)[] = []
   /** Lanes with frames to write. The first has the next turn. */
   readonly #turns: LaneState[] = []
   readonly #chunks = new FrameAssembler()
 
-  constructor(ports: FramingPorts) {
+  constructor(ports: FramingPorts, limits: LinkLimits = defaultLinkLimits) {
     this.#ports = ports
+    this.#smallBytesMax = limits.smallBytesMax
+    this.#window = new SendWindow(limits)
   }
 
   get queuedBytes(): number {
@@ -128,7 +143,7 @@ export class LaneFraming implements Framing {
     const lane = this.#lane(name)
     const sizeBytes = sizeOf(frame)
     const [first] = lane.queue
-    if (first === undefined && sizeBytes <= smallBytesMax) {
+    if (first === undefined && sizeBytes <= this.#smallBytesMax) {
       this.#ports.write(frame)
       return null
     }

@@ -1,11 +1,18 @@
-/** The smallest window is one part of this size: 130 ms at 1 Mbit/s. */
-const partBytesMin = 16 * 1024
-/** The window of a link that has been idle. */
-const idleBytes = 64 * 1024
-/** This is the window of HTTP/2 (grpc-transport.ts). A quarter of it is the largest part. */
-const windowBytesMax = 4 * 1024 * 1024
-/** How long bytes may wait in the buffers of kernels, proxies and routers. A fetch of the quorum has 500 ms for both ways. */
-const queueingMs = 150
+/** Bounds that a simulation lowers, so that its runs reach them. */
+export const defaultLinkLimits = {
+  /** A frame of this size does not wait for the window: votes, heartbeats and most fetches. */
+  smallBytesMax: 8 * 1024,
+  /** The smallest window is one part of this size: 130 ms at 1 Mbit/s. */
+  partBytesMin: 16 * 1024,
+  /** The window of a link that has been idle. */
+  idleBytes: 64 * 1024,
+  /** This is the window of HTTP/2 (grpc-transport.ts). A quarter of it is the largest part. */
+  windowBytesMax: 4 * 1024 * 1024,
+  /** How long bytes may wait in kernels, proxies and routers. A fetch of the quorum has 500 ms for both ways. */
+  queueingMs: 150,
+}
+
+export type LinkLimits = Readonly<typeof defaultLinkLimits>
 
 /**
  * Bounds the bytes that are under way on a link, so that whatever is written next waits about `queueingMs` at most,
@@ -16,6 +23,7 @@ const queueingMs = 150
  * between delays count.
  */
 export class SendWindow {
+  readonly #limits: LinkLimits
   /** Bytes for which a receipt is due, oldest first. `isProbe` says that nothing was under way before them. */
   readonly #awaited: { sizeBytes: number; sentMs: number; isProbe: boolean }[] = []
   #awaitedBytes = 0
@@ -24,11 +32,16 @@ export class SendWindow {
   #unaskedSinceMs = 0
   readonly #received: { sizeBytes: number; atMs: number }[] = []
   #receivedBytes = 0
-  #windowBytes = idleBytes
+  #windowBytes: number
   #roundTripMs = 0
   /** The delay without a queue. Probes renew it, since routes change and clocks drift. */
   #baseDelayMs = Infinity
   #lastProbeDelayMs = Infinity
+
+  constructor(limits: LinkLimits) {
+    this.#limits = limits
+    this.#windowBytes = limits.idleBytes
+  }
 
   /** Returns how many bytes the next message may have; 0 if it has to wait for a receipt. */
   room(nowMs: number): number {
@@ -38,7 +51,7 @@ export class SendWindow {
 
   /** Counts bytes that go without a receipt of their own. Returns false if they are too many for that. */
   sentUnasked(sizeBytes: number, nowMs: number): boolean {
-    if (nowMs - this.#unaskedSinceMs > queueingMs) {
+    if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) {
       this.#unaskedBytes = 0
       this.#unaskedSinceMs = nowMs
     }
@@ -49,7 +62,7 @@ export class SendWindow {
 
   /** Counts bytes for which the peer sends a receipt. It also covers all that was sent before them. */
   sent(sizeBytes: number, nowMs: number): void {
-    if (nowMs - this.#unaskedSinceMs > queueingMs) this.#unaskedBytes = 0
+    if (nowMs - this.#unaskedSinceMs > this.#limits.queueingMs) this.#unaskedBytes = 0
     const total = sizeBytes + this.#unaskedBytes
     this.#awaited.push({ sizeBytes: total, sentMs: nowMs, isProbe: this.#awaited.length === 0 })
     this.#awaitedBytes += total
@@ -69,20 +82,23 @@ export class SendWindow {
     this.#baseDelayMs = Math.min(isProbe ? this.#lastProbeDelayMs : this.#baseDelayMs, delayMs)
     if (isProbe) this.#lastProbeDelayMs = delayMs
     // In a round trip the window doubles without a queue, and is halved at most with a long one.
-    const gain = Math.max(1 - (delayMs - this.#baseDelayMs) / queueingMs, -0.5)
+    const gain = Math.max(1 - (delayMs - this.#baseDelayMs) / this.#limits.queueingMs, -0.5)
     const nextBytes = this.#windowBytes + Math.floor(sizeBytes * gain)
-    this.#windowBytes = Math.min(Math.max(nextBytes, partBytesMin), windowBytesMax)
+    this.#windowBytes = Math.min(
+      Math.max(nextBytes, this.#limits.partBytesMin),
+      this.#limits.windowBytesMax,
+    )
   }
 
   get #partBytes(): number {
-    return Math.max(Math.floor(this.#windowBytes / 4), partBytesMin)
+    return Math.max(Math.floor(this.#windowBytes / 4), this.#limits.partBytesMin)
   }
 
   /** A window that was not used lately says nothing about the link. */
   #forgetUnused(nowMs: number): void {
-    const fromMs = nowMs - queueingMs - 2 * this.#roundTripMs
+    const fromMs = nowMs - this.#limits.queueingMs - 2 * this.#roundTripMs
     while ((this.#received[0]?.atMs ?? Infinity) < fromMs)
       this.#receivedBytes -= this.#received.shift()?.sizeBytes ?? 0
-    this.#windowBytes = Math.min(this.#windowBytes, idleBytes + this.#receivedBytes)
+    this.#windowBytes = Math.min(this.#windowBytes, this.#limits.idleBytes + this.#receivedBytes)
   }
 }

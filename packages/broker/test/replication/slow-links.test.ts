@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest'
+import { startedCluster, topicId } from '../support/replica-cluster.ts'
+
+test('a follower that leaves the ISR while records are on their way does not ask for them again', async () => {
+  const cluster = await startedCluster()
+  const arrival = Promise.withResolvers<void>()
+  let sentCount = 0
+  cluster.tamper = async (response, to) => {
+    if (to !== 2 || response.partitions.every(({ records }) => records.length === 0))
+      return response
+    sentCount++
+    cluster.node(2).isResponseArriving = true
+    await arrival.promise
+    cluster.node(2).isResponseArriving = false
+    return response
+  }
+  await cluster.appendWithin(10, 1)
+  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 3] })
+  await cluster.clock.run(100)
+  arrival.resolve()
+  await cluster.clock.run(1_000)
+  expect([sentCount, cluster.log(2).logEndOffset]).toEqual([1, 1])
+  expect(cluster.controller.image.topicsById.get(topicId).partitions[0].isr).toContain(2)
+})

@@ -1,0 +1,27 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { serveHttp } from '../src/http/http-server.ts'
+import { unreachableLines } from '../src/warning-lines.ts'
+
+const unreachable = [{ nodeId: 3, address: 'c:9093', reason: 'connection refused', forMs: 6000 }]
+const text = 'node 3 at c:9093 is unreachable: connection refused'
+
+test('/healthz names unreachable peers, and a node that serves still answers 200 and ok', async () => {
+  const status = { leaderId: 2, role: 'follower', asideBecause: null }
+  const node = { raft: { status }, broker: null, unreachable }
+  const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node)
+  onTestFinished(() => server.close())
+  const ask = async path => {
+    const response = await fetch(`http://127.0.0.1:${server.port}${path}`)
+    return [response.status, await response.text(), response.headers.get('trimaran-unreachable')]
+  }
+  expect(await ask('/healthz')).toEqual([200, 'ok\n', text])
+  expect(await ask('/healthz?verbose')).toEqual([200, `ok\n${text}\n`, text])
+  status.leaderId = null
+  expect(await ask('/healthz')).toEqual([503, `no leader of the quorum is known\n${text}\n`, text])
+})
+
+test('nodes that miss the same peer for the same reason share a line', () => {
+  expect(unreachableLines([1, 2].map(id => ({ id, unreachable })))).toEqual([
+    'node 3 at c:9093 is unreachable from nodes 1, 2: connection refused',
+  ])
+})
