@@ -72,6 +72,16 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     expect(bench.directory.highWatermark(topicName, 0)).toBe(0)
   })
 
+  test('an emptied segment is noticed although a compaction was about to replace it', async () => {
+    const bench = await fourSegments()
+    await stop(bench)
+    const snapshot = encodeProducerSnapshot(new ProducerStates(), { summary: null, epochsCrc: 0 })
+    bench.disk.damage(bench.path(10).replace('.log', '.snapshot'), () => snapshot)
+    shorten(bench, 5, 0)
+    bench.open()
+    expect(findings(bench)).toEqual(holed('5 from 5'))
+  })
+
   test('lost checkpoints, indexes and snapshots raise no alarm', async () => {
     const bench = await fourSegments()
     await stop(bench)

@@ -97,8 +97,10 @@ export function isShortenedByCompaction(
 ): boolean {
   const segment = segments.at(number)
   const summary = summaryOf(segments, number)
-  if (summary === null || (summary !== undefined && matches(summary, segment))) return true
   const isOfEarlierRelease = segments.startMarker.offset === null
+  // A crash during compaction leaves such a snapshot behind. This release never compacts a segment to nothing.
+  if (summary === null) return isOfEarlierRelease || !segment.isEmpty
+  if (summary !== undefined && matches(summary, segment)) return true
   const mayBeOld = isOfEarlierRelease || (summary === undefined && !segment.isEmpty)
   return mayBeOld && segments.at(number + 1).baseOffset <= firstDirtyOffset
 }
