@@ -17,6 +17,9 @@ type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId || response.epoch !== q.epoch) return
+  // On a slow link each parked fetch may be repeated before its response comes. The leader is not silent then.
+  if (response.fetchId === role.fetchId - 1 && response.outcome === 'entries')
+    role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.patienceMs)
   // A late or repeated response describes the log as it was then, and could cut entries that were fetched since.
   if (response.fetchId !== role.fetchId) return
   if (response.outcome === 'notLeader') {

@@ -187,6 +187,14 @@ test('a quorum keeps its leader while large messages move, and asks for none of 
   expect([nodes.status(leaderId).quorum.role, fetchCount]).toEqual(['leader', 0])
 })
 
+test('followers keep a leader whose every response comes after they have asked again', async () => {
+  await threeWithOrders()
+  nodes.delayMs = 350
+  nodes.logged.length = 0
+  await nodes.run(8000)
+  expect(nodes.logged.filter(({ phrase }) => phrase === 'quorum role changed')).toEqual([])
+})
+
 describe('two histories', () => {
   test('a second quorum of one node stands aside for the first, and nothing is cut', async () => {
     await grownWithOrders()

@@ -9,7 +9,7 @@ export const defaultLinkLimits = {
   /** This is the window of HTTP/2 (grpc-transport.ts). A quarter of it is the largest part. */
   windowBytesMax: 4 * 1024 * 1024,
   /** How long bytes may wait in kernels, proxies and routers. A fetch of the quorum has 500 ms for both ways. */
-  queueingMs: 150,
+  queueingMs: 100,
 }
 
 export type LinkLimits = Readonly<typeof defaultLinkLimits>

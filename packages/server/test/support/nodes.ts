@@ -17,6 +17,7 @@ export class Nodes {
   readonly fatal = []
   /** May change or drop (null) a frame on its way. */
   onTheWay = (_from, _to, frame) => frame
+  delayMs = 1
   readonly #machines = new Map()
   readonly #receivers = new Map()
 
@@ -136,7 +137,7 @@ export class Nodes {
     const receiver = this.#receivers.get(to)
     const frame = this.onTheWay(from, to, sent)
     if (receiver === undefined) return false
-    if (frame !== null) this.clock.after(1, () => receiver.frame(from, frame))
+    if (frame !== null) this.clock.after(this.delayMs, () => receiver.frame(from, frame))
     return true
   }
 }
