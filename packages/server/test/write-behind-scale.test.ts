@@ -80,3 +80,36 @@ test('the time to rename and remove directories grows with their number, not wit
   const usualMs = processorMs(500)
   expect(processorMs(5000) / usualMs).toBeLessThan(30)
 })
+
+/** Two directories with a file each, on a disk that makes one change of files at a time. */
+function twoFiles(onFailure: (error: unknown) => void) {
+  const disk = new SimDisk({
+    random: new Prng(1),
+    afterSync: setImmediate,
+    afterWork: setImmediate,
+  })
+  const serving = new WriteBehindDisk({ disk, root, failed: onFailure, openFileCountMax: 8 })
+  for (const name of ['a', 'b']) serving.makeDirectory(`${root}/${name}`)
+  const files = ['a', 'b'].map(name => serving.open(`${root}/${name}/log`, { create: true }))
+  serving.startWriteBehind()
+  return { disk, serving, files }
+}
+
+test('a change that waits for its slot does not begin after a failure', async () => {
+  const failure = Promise.withResolvers()
+  const { disk, files } = twoFiles(failure.resolve)
+  disk.fault = (_, path) => (path.includes('/a/') ? 'DISK_FAILED' : null)
+  for (const file of files) file.append([Buffer.from('x')])
+  await failure.promise
+  for (let turn = 0; turn < 5; turn++) await new Promise(resolve => setImmediate(resolve))
+  expect(disk.readFile(`${root}/b/log`)).toHaveLength(0)
+})
+
+test('a directory is renamed and removed while writes that wait for room have all slots', async () => {
+  const { disk, serving } = twoFiles(failed)
+  disk.writeFileAtomicAsync = () => new Promise(() => {})
+  serving.replaceFile(`${root}/a/epochs`, Buffer.from('x'))
+  serving.rename(`${root}/b`, `${root}/b-delete`)
+  await serving.removeDirectory(`${root}/b-delete`)
+  expect(disk.list(root)).toEqual(['a'])
+})

@@ -17,6 +17,8 @@ export class Descriptors {
   readonly changes: Slots
   readonly syncs: Slots
   readonly reads: Slots
+  /** A change of a name needs no descriptor. It may make the room that the other changes wait for on a full disk. */
+  readonly names = new Slots(callsAtOnceMax)
   readonly removals = new Slots(removalsAtOnce)
   readonly #keptCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean

@@ -35,6 +35,7 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
   #isWriteBehind = false
+  #hasFailed = false
 
   /** `failed` is called with the first failure. No further change is made after it. */
   constructor(options: {
@@ -254,7 +255,12 @@ export class WriteBehindDisk implements ServingDisk {
   syncDirectoryAsync(directory: string): Promise<void> {
     // The names in the root are those of all directories, whose changes are under other keys.
     if (directory === this.#root) this.#queue.waitForAll(directory)
-    return this.#run('sync directory', [directory], () => this.#disk.syncDirectoryAsync(directory))
+    return this.#run(
+      'sync directory',
+      [directory],
+      () => this.#disk.syncDirectoryAsync(directory),
+      this.#descriptors.changes,
+    )
   }
 
   pageCacheId(path: string): string | null {
@@ -401,7 +407,7 @@ export class WriteBehindDisk implements ServingDisk {
     doing: string,
     paths: readonly string[],
     work: () => Promise<void>,
-    slots?: Slots,
+    slots: Slots = this.#descriptors.names,
   ): Promise<void> {
     const keys = new Set(paths.flatMap(path => [path, this.#keyOf(path)]))
     return this.#queue.run([...keys], () => this.#timed(doing, paths[0] ?? '', work, slots))
@@ -414,7 +420,16 @@ export class WriteBehindDisk implements ServingDisk {
     work: () => Promise<void>,
     slots = this.#descriptors.changes,
   ): Promise<void> {
-    return slots.run(() => this.#watch?.time(doing, path, work) ?? work())
+    return slots.run(async () => {
+      // As in the queue, no work begins after a failure. The queue learns of it only after the slot is given on.
+      if (this.#hasFailed) await new Promise(() => {})
+      try {
+        await (this.#watch?.time(doing, path, work) ?? work())
+      } catch (error) {
+        this.#hasFailed = true
+        throw error
+      }
+    })
   }
 
   #keyOf(path: string): string {
