@@ -152,6 +152,25 @@ test('a follower that is behind in many partitions has eight of them read at a t
     expect(cluster.replica(2, partition)?.logEndOffset).toBe(1)
 })
 
+test('a partition that waits for its turn to be read is not looked at for each answer', async () => {
+  const count = 120
+  const cluster = await startedCluster(undefined, count)
+  const ends: (() => void)[] = []
+  let lookCount = 0
+  for (let partition = 0; partition < count; partition++) {
+    moveToFile(cluster.log(1, partition), 1, ends)
+    cluster.log(1, partition).isInMemory = () => ++lookCount < 0
+    void cluster.append(1, { partition })
+  }
+  await cluster.clock.run(100)
+  await endAll(cluster, ends)
+  expect(cluster.replica(2, count - 1)?.logEndOffset).toBe(1)
+  expect(
+    lookCount / count / 2,
+    'when it is queued, when its read begins, and after it',
+  ).toBeLessThan(4)
+})
+
 test('reads for partitions that a follower follows no more make room for its others', async () => {
   const cluster = await startedCluster(undefined, 9)
   for (let partition = 0; partition < 8; partition++) {
