@@ -8,8 +8,13 @@ export interface Series {
   readonly jobs: readonly (readonly [name: string, title: string])[]
   readonly usualSize: number
   readonly nodeCount: number
-  /** Yields the cost of each job. */
-  run(cluster: OwnCluster, size: number, warmUpSize: number): AsyncGenerator<Cost>
+  /** Yields the cost of each job; null for one that is left out, because it is not chosen and no later one needs it. */
+  run(
+    cluster: OwnCluster,
+    size: number,
+    warmUpSize: number,
+    chosen: readonly string[],
+  ): AsyncGenerator<Cost | null>
 }
 
 /** A large job on a shared machine takes minutes. */

@@ -80,9 +80,9 @@ async function costsOf(
   factor: number,
   { only, scale, port }: Options,
   say: Say,
-): Promise<Cost[]> {
+): Promise<(Cost | null)[]> {
   const count = series.jobs.findLastIndex(([name]) => only.includes(name)) + 1
-  const costs: Cost[] = []
+  const costs: (Cost | null)[] = []
   if (count === 0) return costs
   const sizeOf = (times: number): number => Math.ceil(series.usualSize * scale * times)
   const directory = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
@@ -95,8 +95,9 @@ async function costsOf(
   const label = (): string => `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}`
   try {
     await cluster.launch()
-    for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(0.3))) {
-      say(`— ${label()}: ${Math.round(cost.processorMs)} ms, ${Math.round(cost.megabytes)} MB`)
+    for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(0.3), only)) {
+      if (cost !== null)
+        say(`— ${label()}: ${Math.round(cost.processorMs)} ms, ${Math.round(cost.megabytes)} MB`)
       if (costs.push(cost) === count) break
     }
   } catch (error) {

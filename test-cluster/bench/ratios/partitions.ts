@@ -25,7 +25,9 @@ export const partitions: Series = {
   ],
   usualSize: 3_000,
   nodeCount: 3,
-  async *run(cluster, size, warmUpSize) {
+  async *run(cluster, size, warmUpSize, chosen) {
+    const failsOver = chosen.includes('fail-over')
+    const moves = failsOver || chosen.includes('move')
     // The controller is never killed, so that both sizes have the same parts to play.
     const controller = await untilHealthy(cluster.addresses)
     const [first = 0, second = 0] = cluster.nodeIds.filter(nodeId => nodeId !== controller)
@@ -42,19 +44,21 @@ export const partitions: Series = {
     const warm = new Topics(cluster, controller, topicsOf('warm', topicCount), warmUpSize)
     await warm.create(first)
     await warm.write(first)
-    await warm.move(first, [second, controller])
-    await warm.delete()
+    if (moves) await warm.move(first, [second, controller])
+    const holder = moves ? controller : first
+    await warm.delete(holder)
 
     const meter = await Meter.of(cluster)
     const topics = new Topics(cluster, controller, topicsOf('wide', topicCount), size)
     yield await meter.measure(() => topics.create(first))
     yield await meter.measure(() => topics.write(first))
-    const start = await meter.measure(() => restart().then(() => topics.untilServed(first, 1)))
-    yield { ...start, processorMs: start.processorMs - emptyStart.processorMs }
-    yield await meter.measure(() => topics.move(first, [second, controller]))
+    const startAgain = () => restart().then(() => topics.untilServed(first, 1))
+    const start = chosen.includes('restart') ? await meter.measure(startAgain) : null
+    yield start && { ...start, processorMs: start.processorMs - emptyStart.processorMs }
+    yield moves ? await meter.measure(() => topics.move(first, [second, controller])) : null
     const failOver = () => cluster.kill(second).then(() => topics.untilServed(controller, 1))
-    yield await meter.measure(failOver, [second])
-    yield await meter.measure(() => topics.delete(), [second])
+    yield failsOver ? await meter.measure(failOver, [second]) : null
+    yield await meter.measure(() => topics.delete(holder), failsOver ? [second] : [])
   },
 }
 
@@ -121,10 +125,10 @@ class Topics {
     await this.#untilRemoved(from)
   }
 
-  async delete(): Promise<void> {
+  async delete(holder: number): Promise<void> {
     for (const name of this.#names)
       await deleteTopics([this.#cluster.address(this.#controller)], [name])
-    await this.#untilRemoved(this.#controller)
+    await this.#untilRemoved(holder)
   }
 
   /** Waits until the node leads every partition, with this end. While it waits, it asks for a single one. */
