@@ -230,7 +230,7 @@ export class ClusterNode {
   #haltParts(): void {
     this.raft.stop()
     this.#disk.halt()
-    this.#space.stop()
+    this.#space.halt()
     this.#channel.halt()
     this.#rpc.halt()
     this.#activation.halt()

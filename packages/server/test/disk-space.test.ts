@@ -63,6 +63,23 @@ test('bytes that wait for the disk count before any look has seen them', async (
   expect(await stateAt(100)).toBe('hasRoom')
 })
 
+test('a write that waits for room is not tried again by a node that was killed', async () => {
+  const { space } = watched(200)
+  let attemptCount = 0
+  const written = space.untilWritten(async () => ++attemptCount > 0)
+  space.halt()
+  expect([await written, attemptCount]).toEqual([false, 0])
+})
+
+test('ballast is given up to start and to vote, and not for commits', async () => {
+  let releaseCount = 0
+  const ballast = { release: () => ++releaseCount > 0, restore: () => {} }
+  const { stateAt } = watched(200, { ballast })
+  const counts = []
+  for (const free of [0.4, 0.4, 0.1]) counts.push([await stateAt(free), releaseCount][1])
+  expect(counts).toEqual([1, 1, 2])
+})
+
 test('a volume that says it has no size is not taken for full', async () => {
   expect(await watched(0).stateAt(0)).toBe('hasRoom')
 })

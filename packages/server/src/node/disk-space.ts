@@ -58,6 +58,7 @@ export class DiskSpace implements DiskRoom {
   #isLooking = false
   #hasWarned = false
   #isStopping = false
+  #isHalted = false
   readonly #stopWaiters = new Set<() => void>()
 
   constructor(options: DiskSpaceOptions) {
@@ -129,7 +130,13 @@ export class DiskSpace implements DiskRoom {
     clock.wakeAt(clock.monotonicMs() + lookEveryMs, () => this.start())
   }
 
-  /** Writes that wait for room fail from now on: a node that is to stop cannot wait. */
+  /** No write is tried again: the next process may have the directory by then. */
+  halt(): void {
+    this.#isHalted = true
+    this.stop()
+  }
+
+  /** Writes that wait for room get one more attempt, because a node that is to stop cannot wait. */
   stop(): void {
     this.#isStopping = true
     for (const wake of this.#stopWaiters) wake()
@@ -154,6 +161,7 @@ export class DiskSpace implements DiskRoom {
 
   /** Repeats a write that has failed for lack of room until `attempt` returns true. Resolves to false at a stop. */
   async untilWritten(attempt: () => Promise<boolean>): Promise<boolean> {
+    if (this.#isHalted) return false
     this.#waitingCount++
     this.#judge()
     try {
@@ -161,7 +169,7 @@ export class DiskSpace implements DiskRoom {
       if (this.#waitingCount === 1 && this.releaseBallast() && (await attempt())) return true
       while (!this.#isStopping) {
         await this.#pause()
-        if (await attempt()) return true
+        if (!this.#isHalted && (await attempt())) return true
       }
       return false
     } finally {
@@ -181,6 +189,7 @@ export class DiskSpace implements DiskRoom {
     if (this.#isLooking) return
     this.#isLooking = true
     const writtenBytes = this.#writtenBytes
+    const isFirst = this.#size === null
     const size = await this.#options.volume()
     this.#isLooking = false
     // Some network and FUSE file systems say that they have no bytes at all.
@@ -192,7 +201,9 @@ export class DiskSpace implements DiskRoom {
     // Files take whole blocks, which the count leaves out. So the node looks more often as the reserve comes near.
     const stepBytes = Math.max(this.#usableBytes - this.#reserveBytes, this.#reserveBytes) / 8
     this.#nextLookAtBytes = this.#queuedBytes + stepBytes
-    const isChoked = (this.#size?.usableBytes ?? Infinity) < this.#floorBytes / 2
+    // Commits stop at the floor, so they never use up the ballast. Only a start lifts the node over it.
+    const isChoked =
+      (this.#size?.usableBytes ?? Infinity) < this.#floorBytes * (isFirst ? 2 : 1 / 2)
     if (isChoked || this.#waitingCount > 0) this.releaseBallast()
     else ballast?.restore()
     this.#judge()
