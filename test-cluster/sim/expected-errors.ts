@@ -37,6 +37,13 @@ const ofHarm: ReadonlySet<string> = new Set([
   'partition offline',
 ])
 
+const ofSmallVolume: ReadonlySet<string> = new Set([
+  'disk is full, producers are refused',
+  'disk is full, its reserve is used up',
+  'no room to set records aside',
+  'no room to salvage a log',
+])
+
 const ofSecondQuorum: ReadonlySet<string> = new Set(['another quorum met', 'node stands aside'])
 
 /** Tells the errors that a fault explains from those that fail the seed. */
@@ -56,6 +63,7 @@ export class ExpectedErrors {
     const log = `${node.id} ${String(directory ?? `logs/${String(topic)}-${String(partition)}`)}`
     const isExpected =
       ((node.lostWrites || this.#damaged.has(log)) && afterPowerLoss.has(phrase)) ||
+      (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
       (node.hasRot && ofRot.has(phrase)) ||
       (node.wasHarmed && ofHarm.has(phrase)) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase)) ||

@@ -9,6 +9,7 @@ import { OperatorFaults } from './operators/operator-faults.ts'
 import { derivedKinds, type FileKind, Rot, type RotOptions } from './rot.ts'
 import type { Decision } from './plan.ts'
 import { drawOtherSettings, type FaultKind, faultKinds, type Swarm } from './swarm.ts'
+import { crowdVolume, growVolume, shrinkVolume } from './volumes.ts'
 import type { World } from './world.ts'
 
 export interface NemesisOptions extends RotOptions {
@@ -106,6 +107,7 @@ export class Nemesis {
     const { network, nodes } = this.#options
     network.heal()
     for (const node of nodes) {
+      growVolume(node)
       // A failed log directory works again only in a new process.
       if (node.hasFailingDisk && node.isUp) node.crash('process')
       if (!node.isUp) node.start()
@@ -146,6 +148,10 @@ export class Nemesis {
         return this.#failDisk(victim, 'DISK_FAILED', this.#random.pick(failingOperations))
       case 'fill-disk':
         return this.#failDisk(victim, 'DISK_FULL', fillingOperations)
+      case 'shrink-volume':
+        return shrinkVolume({ victim, nodes, trace, random: this.#random, after: this.#after })
+      case 'crowd-volume':
+        return crowdVolume({ victim, nodes, trace, random: this.#random, after: this.#after })
       case 'jump-clock':
         return this.#jumpClock(victim)
       case 'reconfigure':

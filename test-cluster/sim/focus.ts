@@ -101,6 +101,15 @@ const focuses = {
     ],
   }),
 
+  /** Volumes fill up, by the load and by other programs, and little else happens. */
+  volumes: swarm => ({
+    ...hurried(busy(swarm)),
+    faults: [
+      series(['shrink-volume', 'crowd-volume'], 500, 2_000),
+      series(['kill', 'stop'], 2_000, 5_000),
+    ],
+  }),
+
   /** Operators harm the disks of a small cluster, to which little else happens. */
   operators: swarm => ({
     ...hurried(busy(swarm), { 'replica.high.watermark.checkpoint.interval.ms': 300 }),

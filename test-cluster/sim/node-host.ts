@@ -9,6 +9,7 @@ import { writesOf } from '../checkers/quorum.ts'
 import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
+import { freeBallast } from './volumes.ts'
 import type { Owner, World } from './world.ts'
 
 export interface NodeSpec {
@@ -61,6 +62,8 @@ export class SimNode {
   isWiped = false
   /** True from a failure of its disk until its next start. Writes that the disk has confirmed may be lost. */
   hasFailingDisk = false
+  /** True if its volume has ever been short of room. */
+  hadSmallVolume = false
   /** True if bits of its files have ever flipped. */
   hasRot = false
   /** True if an operator has ever changed its files or its store. */
@@ -129,6 +132,7 @@ export class SimNode {
     // A disk that failed works again after a restart.
     this.hasFailingDisk = false
     this.disks.fails = noFault
+    freeBallast(this)
     const { nodeId, roles } = this.spec
     if (!roles.broker) {
       // It has no logs that the cluster could count on. A real process makes the directory for its meta.properties.
@@ -202,6 +206,7 @@ export class SimNode {
     const { node } = this
     if (node === null || this.isStopping) return
     this.isStopping = true
+    freeBallast(this)
     const { incarnation } = this.owner
     node.shutdown().then(
       () => {
@@ -363,6 +368,7 @@ export class SimNode {
     this.owner.incarnation++
     this.owner.pausedUntilUs = 0
     this.disks.crash(mode)
+    freeBallast(this)
     this.#network.died(this.host, how)
     for (const client of Array.from(this.clients)) client.serverDied(how === 'dead')
     this.clients.clear()

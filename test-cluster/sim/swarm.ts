@@ -34,6 +34,8 @@ export function streamsOf(seed: number) {
     operatorFaults: new Prng(seed, 400_035),
     disaster: new Prng(seed, 400_036),
     bandwidth: new Prng(seed, 500_035),
+    volumes: new Prng(seed, 500_014),
+    volumeFaults: new Prng(seed, 500_015),
   }
 }
 
@@ -62,6 +64,7 @@ const faultGroups = {
   storageFaults: ['reconfigure', 'wipe', 'rot', 'rot-records', 'restore'],
   compactionFaults: ['kill-compacting'],
   quorumFaults: ['lose-disk'],
+  volumeFaults: ['shrink-volume', 'crowd-volume'],
   transactionFaults: ['strike-deciding'],
   operatorFaults: ['harm-files', 'remove-quorum', 'restore-quorum', 'outage'],
 } as const
@@ -161,6 +164,7 @@ export function drawSwarm(streams: Streams, nodeCount: number, transactions?: bo
   if (streams.quorum.chance(1, 4) && !swarm.hasVoterChanges) {
     swarm = withFaults(swarm, 'quorumFaults', [500, 5_000])
   }
+  if (streams.volumes.chance(1, 4)) swarm = withFaults(swarm, 'volumeFaults', [1_000, 5_000])
   const isDrawn = streams.transactions.chance(1, 3)
   if (transactions ?? isDrawn) {
     swarm = withFaults(

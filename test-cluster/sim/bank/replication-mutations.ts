@@ -39,6 +39,21 @@ export const replicationMutations = {
       mayReadOnLoop,
     ],
   },
+  repeatsAfterTornWrite: {
+    row: null,
+    rule: 'an append that found no room is repeated behind the part of it that was written',
+    edits: [
+      at('server/src/node/patient-disk.ts')(
+        'await this.truncateAsync(sizeBytes)\n      await repeat(',
+        'await repeat(',
+      ),
+      at('server/src/node/patient-disk.ts')(
+        'if (isDiskFull(again)) await this.truncateAsync(sizeBytes)',
+        '',
+      ),
+    ],
+    focus: 'volumes',
+  },
   B04: {
     row: 'B04',
     rule: 'a replica joins the ISR below the epoch’s start (KAFKA-7128)',

@@ -244,6 +244,10 @@ export class SimDisk implements AsyncDisk {
     return this.modifiedAtMs(path)
   }
 
+  get usedBytes(): number {
+    return this.#root.sizeBytes
+  }
+
   async volume(): Promise<VolumeSize | null> {
     const totalBytes = this.capacityBytes
     return totalBytes === Infinity ? null : { totalBytes, usableBytes: this.#roomBytes() }
