@@ -273,9 +273,9 @@ function recoverTail(segments: Segments, options: OpenLogOptions): Opened {
       break
     }
     // A crash during a roll or a compaction leaves no summary, without which a later loss would pass for compaction.
-    const isWhole = number > from && segment.baseOffset === nextOffset
-    if (isWhole && !isVouchedFor(segments, number - 1)) {
-      segments.vouchFor(segments.at(number - 1), readNow(segments.keptAt(nextOffset, producers)))
+    if (number > from && !isVouchedFor(segments, number - 1)) {
+      const kept = readNow(segments.keptAt(segment.baseOffset, producers))
+      segments.vouchFor(segments.at(number - 1), kept)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
     scannedBytes += segment.sizeBytes
@@ -312,12 +312,8 @@ function orderProblem(
   }
   if (segment.baseOffset === nextOffset) return null
   if (isVouchedFor(segments, number - 1)) return null
-  if (!isShortenedByCompaction(segments, number - 1, options))
-    return `offsets missing before segment ${segment.baseOffset}`
-  // The next start would hold the summary of the segment's former size against it.
-  const kept = readNow(keptOfSnapshot(options.context.disk, options.directory, segment.baseOffset))
-  if (kept !== null) disclaimSegment(options.context.disk, kept)
-  return null
+  if (isShortenedByCompaction(segments, number - 1, options)) return null
+  return `offsets missing before segment ${segment.baseOffset}`
 }
 
 function recoverSegment(
