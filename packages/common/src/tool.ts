@@ -1,7 +1,7 @@
 /** The command line and its libraries share these names. Every command loads this module, so it imports nothing. */
 
 /** A test holds this equal to the version in the root manifest. */
-export const productVersion = '0.2.0'
+export const productVersion = '0.3.0'
 
 /** A refusal counts as a failure. Code 3 means that no cluster was reached, and 4 that only some items failed. */
 export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partly: 4 } as const
