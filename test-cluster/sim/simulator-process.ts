@@ -9,7 +9,8 @@ const hangAfterMs = 180_000
 /** Returns the arguments and the environment of a Node process that loads the product with the bug. */
 export function processOf(bug: BugName | null): { execArgv: string[]; env: NodeJS.ProcessEnv } {
   // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
-  const execArgv = ['--no-flush-bytecode', '--single-threaded-gc']
+  // Most objects of a seed die young, so a large young generation saves collections.
+  const execArgv = ['--no-flush-bytecode', '--single-threaded-gc', '--min-semi-space-size=32']
   // The cache saves the next process from stripping the types of every source and compiling it.
   const env = { NODE_COMPILE_CACHE: `${tmpdir()}/trimaran-sim`, ...process.env }
   if (bug === null) return { execArgv, env }

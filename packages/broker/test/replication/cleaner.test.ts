@@ -20,7 +20,14 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
       log: { prepareCompaction: () => null, startCompaction: () => pass },
     },
   ]
-  const context = { clock, timers: new TimerQueue(clock), table, config: { cleanerBackoffMs: 10 } }
+  const disks = { own: { spareBytes: () => Infinity } }
+  const context = {
+    clock,
+    disks,
+    timers: new TimerQueue(clock),
+    table,
+    config: { cleanerBackoffMs: 10 },
+  }
   new Cleaner(context as unknown as ReplicationContext).start()
   for (const expected of [1, 2, 3]) {
     await clock.run(100)
