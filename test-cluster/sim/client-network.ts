@@ -1,4 +1,6 @@
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
+import { apis } from '@trimaran/protocol'
+import type { Reservation } from '@trimaran/server/listener/response-budget'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import type { World } from './world.ts'
@@ -6,6 +8,7 @@ import type { World } from './world.ts'
 interface Slot {
   answer: readonly Uint8Array[] | null | undefined
   closes: boolean
+  readonly isFetch: boolean
 }
 
 /** The server's side of a client's connection, as handlers see it. */
@@ -14,6 +17,7 @@ class ServerContext implements ConnectionContext {
   readonly listenerName = 'PLAINTEXT'
   readonly remoteAddress: string
   closed = false
+  recordRoom: Reservation | undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(id: number, remoteAddress: string) {
@@ -100,7 +104,9 @@ export class ClientPort {
     const { node } = this.#server
     if (node === null || this.#context.closed) return
     if (this.#server.isForeign) return this.#refuse()
-    const slot: Slot = { answer: undefined, closes: false }
+    const isFetch = frame[0] === 0 && frame[1] === apis.fetch.key
+    if (isFetch) this.#context.recordRoom ??= this.#server.newRecordRoom()
+    const slot: Slot = { answer: undefined, closes: false, isFetch }
     this.#slots.push(slot)
     node.handle(this.#context, frame).then(
       response => {
@@ -124,10 +130,19 @@ export class ClientPort {
   #flush(): void {
     if (this.#server.isForeign && !this.#context.closed) this.#refuse()
     while (this.#slots[0]?.answer !== undefined && !this.#context.closed) {
-      const { answer, closes } = this.#slots.shift() as Slot
+      const { answer, closes, isFetch } = this.#slots.shift() as Slot
       if (answer) this.#answer(answer)
+      if (isFetch) this.#releaseWhenRead()
       if (closes) this.#refuse()
     }
+  }
+
+  /** The records of a response take their room until the client has them. */
+  #releaseWhenRead(): void {
+    const { recordRoom } = this.#context
+    if (recordRoom === undefined) return
+    const readUs = Math.max(this.#toClientUs, this.#world.nowUs)
+    this.#world.at(readUs, this.#server.owner, () => recordRoom.keep(0))
   }
 
   #answer(parts: readonly Uint8Array[]): void {
@@ -142,6 +157,7 @@ export class ClientPort {
   }
 
   #leave(): void {
+    this.#context.recordRoom?.close()
     this.#context.close()
     this.#server.clients.delete(this)
   }

@@ -2,6 +2,7 @@ import type { Message } from '@trimaran/raft'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { harmKinds } from './operators/harm.ts'
 import { disasterKinds } from './operators/profile.ts'
+import { waitedForRoom } from './small-budgets.ts'
 import { faultKinds } from './swarm.ts'
 
 /**
@@ -106,6 +107,7 @@ const ofRoles = (kind: string): string[] =>
 /** Every campaign of some hundred seeds must hit these marks. */
 export const marksWanted: readonly string[] = [
   ...faultKinds.filter(kind => kind !== 'blackout').flatMap(ofRoles),
+  waitedForRoom,
   'controller active',
   'controller resigned',
   'broker fenced: peerGone',

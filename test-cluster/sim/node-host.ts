@@ -2,6 +2,7 @@ import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { DurableState } from '@trimaran/raft'
+import { type Reservation, ResponseBudget } from '@trimaran/server/listener/response-budget'
 import { ClusterNode } from '@trimaran/server/node'
 import { newHistoryName } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, survivorOf } from '@trimaran/server/recover-quorum'
@@ -9,6 +10,7 @@ import { writesOf } from '../checkers/quorum.ts'
 import { type NodeDisks, noFault } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
+import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
 import { freeBallast } from './volumes.ts'
 import type { Owner, World } from './world.ts'
 
@@ -17,6 +19,7 @@ export interface NodeSpec {
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
+  readonly budgets?: SmallBudgets | undefined
   /** A sole voter with an empty store listens this long for a quorum, before it founds one. */
   readonly foundingDelayMs: number
   readonly wallSkewMs: number
@@ -36,6 +39,8 @@ export interface NodeWatch {
     phrase: string,
     fields: Readonly<Record<string, unknown>>,
   ): void
+  /** A consumer's fetch has found no memory for its records. */
+  waitedForRoom(): void
   failed(error: unknown): void
   /** The node stopped itself; its process ends. */
   halted(node: SimNode, error: unknown): void
@@ -86,6 +91,7 @@ export class SimNode {
   #lastVoterId: string | null = null
   #whenDown: ((isClean: boolean) => void)[] = []
   #wallPeakMs = 0
+  #responses: ResponseBudget | null = null
 
   constructor(options: {
     readonly spec: NodeSpec
@@ -141,6 +147,8 @@ export class SimNode {
       this.disks.logs.writeBack()
     }
     const properties = this.#properties
+    const { budgets } = this.spec
+    this.#responses = budgets === undefined ? null : new ResponseBudget(budgets.responseBytes)
     try {
       this.node = new ClusterNode({
         config: {
@@ -170,6 +178,7 @@ export class SimNode {
         birthsPerTurn: 1,
         warmLogBytes: 2048,
         indexBytesMax: 1024,
+        budgets,
         durable: this.disks.quorum.durable.load(),
         store: this.disks.store(this.#world, this.owner),
         links: new SimLinks(this.#network, this.host),
@@ -218,6 +227,12 @@ export class SimNode {
         if (!(error instanceof ClusterError)) this.#watch.failed(error)
       },
     )
+  }
+
+  /** Returns the room of a new connection, in a seed with small budgets. */
+  newRecordRoom(): Reservation | undefined {
+    if (this.#responses === null) return undefined
+    return new WatchedReservation(this.#responses, () => this.#watch.waitedForRoom())
   }
 
   /** Calls `down` once, when the process has ended in whatever way. */

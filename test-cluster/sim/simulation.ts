@@ -10,6 +10,7 @@ import { Nemesis } from './faults.ts'
 import { focused, type FocusName } from './focus.ts'
 import { isSettled, watchReaders } from './liveness.ts'
 import { Marks } from './marks.ts'
+import { waitedForRoom, withSmallBudgets } from './small-budgets.ts'
 import { SimNetwork } from './network.ts'
 import { SimNode } from './node-host.ts'
 import { Disaster } from './operators/disasters.ts'
@@ -319,6 +320,7 @@ export class Simulation {
         nodeId: id,
         ...settingsOf(this.#swarm, id),
         properties,
+        budgets: this.#swarm.budgets,
         wallSkewMs: random.between(0, wallSkewMaxMs),
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
       },
@@ -342,6 +344,7 @@ export class Simulation {
         stopped: stopped => this.#oracle.stopped(stopped),
         storeReplaced: replaced => this.#oracle.storeReplaced(replaced),
         log: (from, level, phrase, fields) => this.#log(from, level, phrase, fields),
+        waitedForRoom: () => this.#marks.hit(waitedForRoom),
         failed: error => this.#fail(error),
         halted: (from, error) => {
           const isExpected = error instanceof ClusterError && diskFailures.has(error.code)
@@ -519,7 +522,9 @@ export class Simulation {
 /** Half of the seeds have operators, unless the options or a focus decide it. */
 function swarmOf(streams: Streams, options: SimulationOptions): Swarm {
   const { nodes, transactions, operators, focus, trims = [] } = options
-  const swarm = focused(drawSwarm(streams, nodes, transactions), focus)
+  const drawn = focused(drawSwarm(streams, nodes, transactions), focus)
+  const isSmall = focus === undefined && streams.budgets.chance(1, 5)
+  const swarm = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
   const isDrawn = streams.operators.chance(1, 2)
   const isFocus = focus === 'operators'
   const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)

@@ -7,6 +7,7 @@ import type { KeyProfile } from './clients/values.ts'
 import type { DiskProfile } from './disk.ts'
 import type { NetworkProfile } from './network.ts'
 import type { OperatorProfile } from './operators/profile.ts'
+import type { SmallBudgets } from './small-budgets.ts'
 
 /**
  * Each concern has a random stream of its own, so that one more draw in it leaves the others as they are. The scenarios
@@ -23,6 +24,7 @@ export function streamsOf(seed: number) {
     clients: root.fork(6),
     storage: new Prng(seed, 7),
     storageFaults: new Prng(seed, 8),
+    budgets: new Prng(seed, 500_135),
     compaction: new Prng(seed, 119_018),
     compactionFaults: new Prng(seed, 119_019),
     quorum: new Prng(seed, 200_349),
@@ -91,6 +93,7 @@ export interface Swarm {
   readonly downMaxMs: number
   readonly network: NetworkProfile
   readonly disk: DiskProfile
+  readonly budgets?: SmallBudgets | undefined
   readonly properties: ReadonlyMap<string, string>
   /** True if nodes fsync before they acknowledge (log.flush.interval.messages=1), so a blackout loses nothing. */
   readonly fsyncs: boolean

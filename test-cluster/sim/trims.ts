@@ -1,4 +1,5 @@
 import type { OperatorProfile } from './operators/profile.ts'
+import { withUsualBudgets } from './small-budgets.ts'
 import { calmNetwork, type Swarm, type TransactionProfile } from './swarm.ts'
 
 const ofTransactions =
@@ -22,6 +23,7 @@ const trims = {
     ...swarm,
     disk: { ...disk, syncMaxUs: Math.min(disk.syncMaxUs, 300), stallOneIn: 0 },
   }),
+  smallBudgets: withUsualBudgets,
   wrongClocks: swarm => ({ ...swarm, wallSkewMaxMs: 0 }),
   reassignments: swarm => ({ ...swarm, hasReassignments: false }),
   deletions: swarm => ({ ...swarm, deletesRecords: false }),

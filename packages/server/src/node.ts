@@ -112,7 +112,7 @@ export class ClusterNode {
         ? { request: (kind, request) => this.#serve(config.nodeId, kind, request) }
         : null,
     })
-    const memory = memoryBudgets(settings)
+    const memory = { ...memoryBudgets(settings), ...options.budgets }
     const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
     const own = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()

@@ -2,6 +2,7 @@ import type { Clock, Disk, HostPort, LogEvent, NodeId, Random, Uuid } from '@tri
 import type { MetricsRegistry } from '@trimaran/common/metrics'
 import type { Endpoint } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
+import type { MemoryBudgets } from '../config/memory-budgets.ts'
 import type { PeerAddress, PeerLinks } from '../rpc/peer-links.ts'
 import type { Ballast } from './disk-space.ts'
 import type { FormerDisk } from './former-disk.ts'
@@ -51,6 +52,8 @@ export interface ClusterNodeOptions {
   readonly warmLogBytes?: number
   /** This is passed to the log directory too. */
   readonly indexBytesMax?: number
+  /** These replace the budgets that follow from the properties. Simulations set them low. */
+  readonly budgets?: Partial<MemoryBudgets> | undefined
   readonly birthsPerTurn?: number
   /** Segment files that may be open at a time. */
   readonly openFileCountMax?: number
