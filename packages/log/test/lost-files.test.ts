@@ -168,6 +168,48 @@ test('a first record that a kill has kept from being written is not taken for da
   expect([...bench.directory.losses()]).toMatchObject([{ isOfUnsyncedTail: true }])
 })
 
+describe('a loss that no leader has settled', () => {
+  const verdicts = ({ directory }: Bench) => Array.from(directory.losses(), l => l.isOfUnsyncedTail)
+
+  /** The inventory has reached the disk, and the last two batches have not. */
+  async function afterLossOfPower(): Promise<Bench> {
+    const bench = await fourSegments()
+    bench.disk.writeBack()
+    bench.disk.crash('lose-all')
+    shorten(bench, 15, 300)
+    bench.open()
+    bench.directory.beginLife(brokerEpoch)
+    expect(verdicts(bench)).toEqual([true])
+    return bench
+  }
+
+  test.each(Object.entries(stops))('stays one of power after %s', async (_, stop) => {
+    const bench = await afterLossOfPower()
+    await stop(bench)
+    bench.open()
+    expect(verdicts(bench)).toEqual([true])
+  })
+
+  test('does not excuse records that are removed later', async () => {
+    const bench = await afterLossOfPower()
+    await stops['kill -9'](bench)
+    shorten(bench, 15, 100)
+    bench.open()
+    expect(verdicts(bench)).toEqual([false])
+  })
+
+  test('is not excused by a later loss of power', async () => {
+    const bench = await fourSegments()
+    await stops['a clean stop'](bench)
+    shorten(bench, 15, 300)
+    bench.open()
+    bench.disk.writeBack()
+    bench.disk.crash('lose-all')
+    bench.open()
+    expect(verdicts(bench)).toEqual([false])
+  })
+})
+
 test('a first segment that is removed after a loss of power is noticed', async () => {
   const bench = await fourSegments()
   await bench.log.flush()

@@ -10,7 +10,13 @@ import { type Farewell, parseCleanShutdown } from './checkpoints.ts'
 import type { LogIdentity } from './context.ts'
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
-import { keyOf, type ListedLog, type ListedName, parseInventory } from './inventory-file.ts'
+import {
+  keyOf,
+  type KnownLoss,
+  type ListedLog,
+  type ListedName,
+  parseInventory,
+} from './inventory-file.ts'
 import { readLife } from './life-marker.ts'
 
 const nameOf = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
@@ -31,6 +37,7 @@ export class FormerLife {
   readonly #checkpoints: DirectoryCheckpoints
   readonly #listed: Map<string, ListedLog>
   readonly #idsByName = new Map<string, TopicId | null>()
+  readonly #losses = new Map<string, KnownLoss>()
   readonly #takenNames = new Set<string>()
 
   /** Removes the marker of a clean stop durably, so that a crash from here on counts as an unclean stop. */
@@ -52,7 +59,15 @@ export class FormerLife {
     this.brokerEpoch = isTrusted ? farewell.brokerEpoch : noEpoch
     this.#checkpoints = checkpoints
     this.#listed = logs
-    for (const log of logs.values()) this.#idsByName.set(nameOf(log), log.topicId)
+    for (const [key, log] of logs) {
+      this.#idsByName.set(nameOf(log), log.topicId)
+      if (log.loss !== undefined) this.#losses.set(key, log.loss)
+    }
+  }
+
+  /** Returns the loss that the log had already when the last process started, unless that has accepted it. */
+  lossOf(log: ListedName): KnownLoss | undefined {
+    return this.#losses.get(keyOf(log))
   }
 
   /** Returns the topic id that the directory of this name had; null if that is not known. */

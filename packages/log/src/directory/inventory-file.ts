@@ -6,7 +6,7 @@ import { bytesOf, textOf } from './checkpoints.ts'
  * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an earlier one.
  *
  *     open BROKER_EPOCH | closed BROKER_EPOCH
- *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET
+ *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]
  *     gone TOPIC_ID PARTITION TOPIC
  */
 
@@ -17,9 +17,16 @@ export interface ListedName {
   readonly partition: number
 }
 
+/** What a start has found of a log that ends too early. Only that start knows how the process before it ended. */
+export interface KnownLoss {
+  readonly fromOffset: Offset
+  readonly isOfUnsyncedTail: boolean
+}
+
 export interface ListedLog extends ListedName {
   readonly startOffset: Offset
   readonly endOffset: Offset
+  readonly loss?: KnownLoss | undefined
 }
 
 /** Says which incarnation of the broker has written the inventory, and whether it has stopped cleanly. */
@@ -39,8 +46,10 @@ export const keyOf = ({ topicId, topicName, partition }: ListedName): string =>
 
 export const stampLine = ({ brokerEpoch, isClosed }: Stamp): string =>
   `${isClosed ? 'closed' : 'open'} ${brokerEpoch}`
+const lossText = (loss: KnownLoss | undefined): string =>
+  loss === undefined ? '' : ` ${loss.isOfUnsyncedTail ? 'unsynced' : 'lost'} ${loss.fromOffset}`
 export const logLine = (log: ListedLog): string =>
-  `log ${keyOf(log)} ${log.startOffset} ${log.endOffset}`
+  `log ${keyOf(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
 export const goneLine = (log: ListedName): string => `gone ${keyOf(log)}`
 
 const lastLineOf = (body: string): string => `= ${crc32c(bytesOf(body))}`
@@ -69,12 +78,14 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
 
 /** Returns the stamp if the line is one. A line of an unknown kind is skipped. */
 function applyLine(line: string, logs: Map<string, ListedLog>): Stamp | null {
-  const [kind, first = '', partition, topicName = '', start, end] = line.split(' ')
+  const [kind, first = '', partition, topicName = '', start, end, verdict, from] = line.split(' ')
   if (kind === 'open' || kind === 'closed')
     return { brokerEpoch: Number(first), isClosed: kind === 'closed' }
   const name = { topicId: first === '?' ? null : first, topicName, partition: Number(partition) }
   if (kind === 'gone') logs.delete(keyOf(name))
-  if (kind === 'log')
-    logs.set(keyOf(name), { ...name, startOffset: Number(start), endOffset: Number(end) })
+  if (kind !== 'log') return null
+  const log = { ...name, startOffset: Number(start), endOffset: Number(end) }
+  const loss = { fromOffset: Number(from), isOfUnsyncedTail: verdict === 'unsynced' }
+  logs.set(keyOf(name), verdict === undefined ? log : { ...log, loss })
   return null
 }

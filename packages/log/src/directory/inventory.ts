@@ -72,8 +72,8 @@ export class Inventory {
   /** Notes that the log ends at `endOffset` on purpose. */
   lower(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
     const listed = this.#logs.get(keyOf(log))
-    if (listed === undefined || listed.endOffset <= endOffset) return
-    const lowered = { ...listed, endOffset }
+    if (listed === undefined || (listed.endOffset <= endOffset && listed.loss === undefined)) return
+    const lowered = { ...listed, endOffset: Math.min(endOffset, listed.endOffset), loss: undefined }
     this.#logs.set(keyOf(log), lowered)
     this.#append([logLine(lowered)], { isSynced })
   }

@@ -40,6 +40,7 @@ import {
   firstRecordEndOffset,
   type Loss,
   type NamedLosses,
+  knownLoss,
   nameLosses,
   type Resumption,
   skipLostOffsets,
@@ -148,8 +149,10 @@ export class LogDirectory {
   *#listed(): Generator<ListedLog> {
     for (const log of this.#logs.values()) {
       const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
-      const endOffset = Math.max(logEndOffset, this.lossOf(log)?.formerEndOffset ?? 0)
-      if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset }
+      const lost = this.lossOf(log)
+      const endOffset = Math.max(logEndOffset, lost?.formerEndOffset ?? 0)
+      const loss = lost && knownLoss(lost)
+      if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
     }
     for (const {
       topicId,
@@ -165,9 +168,10 @@ export class LogDirectory {
         startOffset: remains.logStartOffset,
         endOffset: formerEndOffset,
       }
-    for (const { topicId, topicName, partition, formerEndOffset } of this.#losses.values()) {
+    for (const lost of this.#losses.values()) {
+      const { topicId, topicName, partition, formerEndOffset: endOffset } = lost
       if (topicId === null || this.log(topicId, partition)?.isOnDisk !== true)
-        yield { topicId, topicName, partition, startOffset: 0, endOffset: formerEndOffset }
+        yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: knownLoss(lost) }
     }
   }
 
@@ -474,8 +478,12 @@ export class LogDirectory {
     const endOffset = log?.logEndOffset ?? 0
     if (endOffset >= formerEndOffset) return
     const { recoveryPoint } = this.#checkpoints.offsetsOf(listed)
+    const known = former?.lossOf(listed)
     const mayBeUnwritten =
-      former?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
+      known === undefined
+        ? former?.brokerEpoch === noEpoch || formerEndOffset === firstRecordEndOffset
+        : known.isOfUnsyncedTail &&
+          (endOffset >= known.fromOffset || former?.brokerEpoch === noEpoch)
     const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
     const logEndOffset = log === null ? null : endOffset
     const loss = { topicId, topicName, partition, formerEndOffset, logEndOffset, isOfUnsyncedTail }

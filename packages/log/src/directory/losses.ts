@@ -3,7 +3,7 @@ import { closingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Remains } from '../recovery/survey.ts'
 import type { LogIdentity, NewLog } from './context.ts'
-import type { ListedName } from './inventory-file.ts'
+import type { KnownLoss, ListedName } from './inventory-file.ts'
 
 /** A log that ends before an offset that it had reached. What is left of it is whole. */
 export interface Loss extends ListedName {
@@ -13,6 +13,11 @@ export interface Loss extends ListedName {
   /** The machine has stopped or the log's first record was on its way, and no synced record is known to be missing. */
   readonly isOfUnsyncedTail: boolean
 }
+
+export const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
+  fromOffset: logEndOffset ?? 0,
+  isOfUnsyncedTail,
+})
 
 /** A log with damage before its end. It is not open: `setAside` makes room for a new copy, and `salvage` mends it. */
 export interface DamagedLog extends NewLog {
