@@ -84,13 +84,14 @@ export class FaultBudget {
 
   /** True if another replica has every committed record of the partition, and stays when the victim drops out. */
   isHeldBesides(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
-    const { partition, replicas, addingReplicas, isr, elr = [] } = image
+    const { partition, replicas, addingReplicas, isr, elr = [], lastKnownElr = [] } = image
     // If the reassignment is cancelled, the victim is the only replica again.
     if (replicas.every(id => id === victim.id || addingReplicas.includes(id))) return false
     const isGood = (id: NodeId): boolean => this.#rot.isGood(topicId, partition, id)
     // A change under way may add the victim to the ISR, which empties the ELR. A damaged copy would then be the last.
     const holders = isr.every(isGood) ? [...isr, ...elr] : isr
-    return holders.some(id => id !== victim.id && isGood(id))
+    // The last member stays in the ISR also when it is in doubt, and may have lost everything.
+    return holders.some(id => id !== victim.id && isGood(id) && !lastKnownElr.includes(id))
   }
 
   /** True if the victim may lose its store of the quorum. The quorum must have made up for the last such loss. */
