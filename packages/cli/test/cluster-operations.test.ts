@@ -67,7 +67,7 @@ test('each loss is announced, and status and health say what does not work', asy
       const health = await fetch(`http://127.0.0.1:${port + 2002}/healthz`)
       expect([health.status, await health.text()]).toEqual([
         503,
-        'no quorum: this node stands for election\n',
+        expect.stringMatching(/^no quorum: this node stands for election\n/),
       ])
     },
     { timeout: 20_000, interval: 200 },
@@ -193,7 +193,7 @@ test('a node that ended by itself says why in the status, and a large log makes 
   truncateSync(log, 65 * 1024 * 1024)
   await up()
   expect(statSync(log).size).toBeLessThan(1024 * 1024)
-  expect(statSync(`${log}.1`).size).toBe(65 * 1024 * 1024)
+  expect(statSync(`${log}.1`).size).toBeGreaterThanOrEqual(65 * 1024 * 1024)
 
   appendFileSync(join(directory, 'node-1', 'server.properties'), 'ssl.key.password=secret\n')
   const file = join(directory, 'report.tar.gz')

@@ -11,7 +11,7 @@ import {
   type Struct,
 } from '@trimaran/protocol'
 import { CliError, exitCodes, type ExitCode } from '@trimaran/common/tool'
-import { ConnectionError, KafkaConnection } from './connection.ts'
+import { ConnectionError, KafkaConnection, NotServingError } from './connection.ts'
 
 /** What a broker knows of the cluster: its brokers, topics, partitions and leaders. */
 export type Metadata = IncomingResponseOf<typeof apis.metadata>
@@ -127,7 +127,7 @@ export class ClusterClient {
   /** Connects to any broker that answers. It tries the known ones first, then the bootstrap list. */
   async anyBroker(): Promise<KafkaConnection> {
     const bootstrap = parseBootstrap(this.#options.bootstrapServers)
-    const failures: string[] = []
+    const failures: ConnectionError[] = []
     const candidates = [...this.#addresses.values(), ...bootstrap]
     const suspects = [...this.#suspects]
     const rank = ({ host, port }: HostPort): number => suspects.indexOf(`${host}:${port}`)
@@ -137,10 +137,13 @@ export class ClusterClient {
       } catch (error) {
         if (!(error instanceof ConnectionError)) throw error
         this.#suspect(`${host}:${port}`)
-        failures.push(error.message)
+        failures.push(error)
       }
     }
-    throw new ClientError(`No broker can be reached (${[...new Set(failures)].join('; ')}).`, {
+    if (failures.some(error => error instanceof NotServingError))
+      throw new RetriableError(noBrokerServes, true)
+    const reasons = new Set(failures.map(error => error.message))
+    throw new ClientError(`No broker can be reached (${[...reasons].join('; ')}).`, {
       kind: 'unreachable',
     })
   }

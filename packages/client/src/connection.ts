@@ -20,6 +20,12 @@ export class ConnectionError extends Error {
   override readonly name = 'ConnectionError'
 }
 
+/** A broker that waits for its quorum holds the first request for a while, and then closes the connection. */
+export class NotServingError extends ConnectionError {}
+
+/** A proxy that has nothing behind it closes sooner than this. */
+const heldMinMs = 1000
+
 /** Says which broker a connection leads to, and how long it waits. */
 export interface ConnectOptions {
   readonly host: string
@@ -94,12 +100,14 @@ export class KafkaConnection {
       })
     })
     const connection = new KafkaConnection(socket, options)
+    const acceptedMs = performance.now()
     try {
       await connection.#negotiate(timeoutMs)
       return connection
     } catch (error) {
+      const wasHeld = error === connection.#closed && performance.now() - acceptedMs >= heldMinMs
       connection.close()
-      throw error
+      throw wasHeld ? new NotServingError((error as Error).message) : error
     }
   }
 

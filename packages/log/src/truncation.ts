@@ -94,7 +94,7 @@ export function startOver(state: LogState, offset: Offset, aside?: SegmentsAside
     cutCaches(state, offset)
   })
   state.flusher.beganAt(offset)
-  state.written.beganAt(offset)
+  state.written.beganAt(offset, context.disk.settled(segments.directory))
   context.logEvent('info', 'log emptied', { directory: segments.directory, startOffset: offset })
 }
 

@@ -55,8 +55,9 @@ export class WrittenEnd {
     for (const group of this.#underWay) group.end = Math.min(group.end, end)
   }
 
-  beganAt(offset: Offset): void {
-    this.cutTo(-1)
-    this.#end = offset
+  /** Until `written` resolves, a killed process may find any part of the old log, or nothing. */
+  beganAt(offset: Offset, written: Promise<void>): void {
+    this.cutTo(0)
+    this.grewTo(offset, written)
   }
 }

@@ -34,13 +34,15 @@ export function onVoteRequest(q: Quorum, from: NodeId, request: VoteRequest): vo
     becomeUnattached(q)
   } else if (granted) deferOwnRound(q)
   else if (!upToDate) standSoon(q)
+  // A candidate that is told of a leader follows it, so a leader that this node does not hear is not named.
+  const leaderId = granted || (request.preVote && !hearsLeader(q, from)) ? null : q.vouchedLeaderId
   const response: MessageBody = {
     kind: 'voteResponse',
     epoch: q.epoch,
     preVote: request.preVote,
     granted,
-    // A candidate that is told of a leader follows it, so a leader that this node does not hear is not named.
-    leaderId: granted || (request.preVote && !hearsLeader(q, from)) ? null : q.vouchedLeaderId,
+    leaderId,
+    leaderAddress: q.addressOf(leaderId),
     voterDirectoryId: q.directoryId,
   }
   if (!granted || request.preVote) q.send(from, response)

@@ -54,6 +54,8 @@ export type MessageBody =
       readonly preVote: boolean
       readonly granted: boolean
       readonly leaderId: NodeId | null
+      /** The candidate's log may be from before that leader became a voter. */
+      readonly leaderAddress: HostPort | null
       /** The voter's disk. The vote does not count if the log names another disk for this voter. */
       readonly voterDirectoryId: Uuid | null
     }

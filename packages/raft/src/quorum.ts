@@ -279,7 +279,7 @@ export class Quorum {
       fetchId,
       epoch: this.epoch,
       leaderId: this.vouchedLeaderId,
-      leaderAddress: this.#addressOf(this.vouchedLeaderId),
+      leaderAddress: this.addressOf(this.vouchedLeaderId),
       outcome: 'notLeader',
       highWatermark: this.highWatermark,
       logStartOffset: this.log.startOffset,
@@ -395,7 +395,7 @@ export class Quorum {
     return effects
   }
 
-  #addressOf(nodeId: NodeId | null): HostPort | null {
+  addressOf(nodeId: NodeId | null): HostPort | null {
     const voter = this.voters.current.find(each => each.nodeId === nodeId)
     return voter === undefined ? null : { host: voter.host, port: voter.port }
   }

@@ -239,6 +239,22 @@ test('logs that diverge over several epochs become the leader’s', () => {
   expect(lab.state(2).highWatermark).toBe(lab.state(1).highWatermark)
 })
 
+test('a refused vote says where the leader is, which a former voter may never have heard of', () => {
+  const lab = quietCluster()
+  const request = {
+    epoch: 1,
+    preVote: true,
+    candidateDirectoryId: null,
+    lastEpoch: 0,
+    endOffset: 1,
+  }
+  const history = lab.state(2).history
+  lab.deliver({ from: 3, to: 2, message: { kind: 'voteRequest', history, ...request } })
+  const { host, port } = lab.state(1).voters.current[0]
+  const refusal = { kind: 'voteResponse', leaderId: 1, leaderAddress: { host, port } }
+  expect(lab.mail).toMatchObject([{ to: 3, message: refusal }])
+})
+
 /** Node 2 has committed entries a and b, and then gets a response that tells it to cut them. */
 function deliverDivergence(
   responses: 'an old fetch' | 'the awaited fetch',

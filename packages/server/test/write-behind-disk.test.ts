@@ -253,6 +253,19 @@ describe('checkpoints on a late disk', () => {
     }
   })
 
+  test('a log that begins anew claims its new start only when a killed process would find it', async () => {
+    for (let seed = 0; seed < 10; seed++) {
+      const { disk, late, answerOne } = slowDisk(seed)
+      const log = open(late).create({ ...identity, config })
+      log.appendAsLeader(encodeBatch({ records }), 0)
+      late.startWriteBehind()
+      log.truncateFullyAndStartAt(42)
+      while (log.writtenEndOffset < 42) await answerOne()
+      disk.crash('process')
+      expect(open(writeThrough(disk)).log(identity.topicId, 0).logEndOffset).toBe(42)
+    }
+  })
+
   test('none reaches the disk before the compaction that it vouches for', async () => {
     for (let seed = 0; seed < 10; seed++) {
       const { disk, late, answerOne } = slowDisk(seed)

@@ -24,7 +24,8 @@ export class Flusher {
     const { unwritten } = log
     partition.isFlushing = true
     const isWriteEnough = unwritten !== null && !partition.fsyncsBeforeAck
-    void (isWriteEnough ? unwritten : log.flush()).then(
+    // A flush does not wait for the first file of a log that has begun anew.
+    void (isWriteEnough ? unwritten : Promise.all([unwritten, log.flush()])).then(
       () => {
         partition.isFlushing = false
         // The log was deleted meanwhile, so its recovery point will never reach its end.

@@ -126,7 +126,8 @@ export class Partition implements HostedPartition {
    * past it. A replica may claim only the records below this offset, which its disk has.
    */
   get claimableEndOffset(): Offset {
-    return this.fsyncsBeforeAck ? this.log.recoveryPoint : this.log.writtenEndOffset
+    const { recoveryPoint, writtenEndOffset } = this.log
+    return this.fsyncsBeforeAck ? Math.min(recoveryPoint, writtenEndOffset) : writtenEndOffset
   }
   get mayClaimAll(): boolean {
     return this.claimableEndOffset >= this.log.logEndOffset

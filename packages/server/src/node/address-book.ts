@@ -43,9 +43,9 @@ export class AddressBook {
     this.#voters = voters
   }
 
-  /** A node that knows only its bootstrap servers learns from a fetch response where the leader is. */
+  /** A node that knows only its bootstrap servers, or only former voters, learns from a refusal where the leader is. */
   learnLeader(message: Message): void {
-    if (message.kind !== 'fetchResponse') return
+    if (message.kind !== 'fetchResponse' && message.kind !== 'voteResponse') return
     const { leaderId: nodeId, leaderAddress: address } = message
     if (nodeId !== null && address !== null) this.#learnFromQuorum({ nodeId, ...address })
   }

@@ -26,6 +26,8 @@ const entry: FieldsOf<Entry> = {
   payload: bytes(3),
 }
 
+const address = { host: text(1), port: int(2) }
+
 const bodies: {
   readonly [K in Kind]: { number: number; fields: FieldsOf<Omit<MemberOf<K>, 'kind'>> }
 } = {
@@ -47,6 +49,7 @@ const bodies: {
       granted: bool(3),
       leaderId: nullable(int(4)),
       voterDirectoryId: nullable(text(5)),
+      leaderAddress: nullable(message(6, address)),
     },
   },
   beginQuorumEpoch: { number: 3, fields: { epoch: int(1) } },
@@ -76,7 +79,7 @@ const bodies: {
       baseOffset: int(7),
       entries: list(8, entry),
       hint: nullable(message(9, snapshotId)),
-      leaderAddress: nullable(message(10, { host: text(1), port: int(2) })),
+      leaderAddress: nullable(message(10, address)),
     },
   },
   fetchSnapshotRequest: {
