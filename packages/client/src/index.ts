@@ -1,6 +1,6 @@
 export type { Delay, DeliveryOptions, OutgoingRecord } from './batch-sender.ts'
 export * from './cluster-client.ts'
-export * from './connection.ts'
+export { ConnectionError, type ConnectOptions, KafkaConnection, softwareOf } from './connection.ts'
 export * from './group-member.ts'
 export * from './partitioner.ts'
 export * from './producer.ts'
