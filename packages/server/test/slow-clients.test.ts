@@ -47,6 +47,25 @@ async function served(limits) {
   return { ...ports, clock, state, client: new KafkaClient(ports.port) }
 }
 
+test('a client that connects behind a crowd of consumers does not wait for all their fetches', async () => {
+  const handled = []
+  const { dial } = await listening((from, frame) => {
+    handled.push(frame[1])
+    return echo(from, frame)
+  })
+  const fetch = frameOf(apis.fetch, 4, fetchOf('busy', 0))
+  const crowd = Array.from({ length: 100 }, dial)
+  for (const consumer of crowd) consumer.send(fetch)
+  const leaving = dial()
+  leaving.socket.end(fetch)
+  dial().send(frameOf(apis.apiVersions, 0, {}))
+  await Promise.all([...crowd, leaving].map(consumer => consumer.receive(fetch.length)))
+  await expect.poll(() => handled.length).toBe(102)
+  // The fetches do not starve either.
+  expect(handled.indexOf(apis.apiVersions.key)).toBeGreaterThan(2)
+  expect(handled.indexOf(apis.apiVersions.key)).toBeLessThan(20)
+})
+
 test('consumers that do not read hold no more than the limit, hold up no other request, and are closed (bound: unread responses)', async () => {
   const { dial, listener, client, clock, state, log } = await served({ unreadMaxBytes: 8 * MiB })
   for (let at = 0; at < 6; at++)

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net'
 import { apis } from '@trimaran/protocol'
 import type { BacklogPace } from './backlog-pace.ts'
 import type { ByteBudget } from './byte-budget.ts'
+import type { FirstFetches } from './first-fetches.ts'
 import { Reservation, type ResponseBudget } from './response-budget.ts'
 
 /** Requests that one connection may have in flight. */
@@ -53,6 +54,7 @@ export interface SharedLimits {
   readonly requests: ByteBudget
   readonly responses: ResponseBudget
   readonly pace: BacklogPace
+  readonly firstFetches: FirstFetches
   /** Requests in flight beyond those that each connection may always have. */
   pipelinedCount: number
 }
@@ -97,6 +99,7 @@ export class Admission {
   #sentBytes = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #hasLeft = false
+  #mayFetch = false
   /** Since when the client has always had more requests than it may have in flight; null if it has not. */
   #backlogSinceMs: number | null = null
   /** This timer runs while the client has to pause. */
@@ -212,11 +215,23 @@ export class Admission {
     }
     if (apiKey === produceKey) return true
     if (inFlight.some(request => request.apiKey === apiKey)) return false
+    if (apiKey === fetchKey && !this.#mayFetch && this.#waitsForAccepts()) return false
     // While room is short, a client gets no further response before it has read those that it has.
     if (!responses.hasRoomForRecords && this.#socket.writableNeedDrain) return false
     if (responses.hasRoom || neverWaitingKeys.has(apiKey)) return true
     responses.wait(this, this.#askAgain)
     return false
+  }
+
+  #waitsForAccepts(): boolean {
+    const { firstFetches } = this.#shared
+    this.#mayFetch = !firstFetches.mustWait
+    if (this.#mayFetch) return false
+    firstFetches.wait(this, () => {
+      this.#mayFetch = true
+      this.#askAgain()
+    })
+    return true
   }
 
   /**
@@ -266,7 +281,8 @@ export class Admission {
   leave(): void {
     this.#hasLeft = true
     if (this.#pause !== null) clearTimeout(this.#pause)
-    const { requests, responses } = this.#shared
+    const { requests, responses, firstFetches } = this.#shared
+    firstFetches.leave(this)
     requests.leave(this)
     requests.release(this.#heldBytes, this.#wholeBytes)
     responses.leave(this)

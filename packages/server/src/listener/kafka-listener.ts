@@ -4,6 +4,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 import type { NamedAddress } from '../config/listeners.ts'
 import { BacklogPace } from './backlog-pace.ts'
 import { ByteBudget } from './byte-budget.ts'
+import { FirstFetches } from './first-fetches.ts'
 import { ResponseBudget } from './response-budget.ts'
 import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
 import type { ConnectionHost, ConnectionLimits } from './kafka-connection.ts'
@@ -64,6 +65,7 @@ export class KafkaListener {
         requests: new ByteBudget(limits.queuedMaxBytes),
         responses: new ResponseBudget(limits.unreadMaxBytes),
         pace: new BacklogPace(nowMs, busyShare),
+        firstFetches: new FirstFetches(),
         pipelinedCount: 0,
       },
       nowMs,
@@ -144,6 +146,7 @@ export class KafkaListener {
 
   /** Takes a connection to one of the ports, or to the port that is shared with gRPC. */
   accept(socket: Socket, listenerName: string): void {
+    this.#host.shared.firstFetches.accepted()
     const ip = socket.remoteAddress ?? ''
     const fromIp = this.#countByIp.get(ip) ?? 0
     const { maxConnections, maxConnectionsPerIp } = this.#options.limits
