@@ -112,7 +112,7 @@ export class Bench {
       configFor: () => this.config,
       ...(this.warmBytes !== undefined && { warmBytes: this.warmBytes }),
       ...(this.indexBytesMax !== undefined && { indexBytesMax: this.indexBytesMax }),
-      compactionKeyBytesMax: this.compactionKeyBytesMax,
+      compactionKeyBytesMax: () => this.compactionKeyBytesMax ?? 128 * 1024 * 1024,
       flushed: elapsedMs => this.flushesMs.push(elapsedMs),
       logEvent: (level, phrase, fields) => this.events.push({ level, phrase, fields }),
     })

@@ -14,6 +14,7 @@ import { Controller } from '@trimaran/controller'
 import { LogDirectory } from '@trimaran/log'
 import { type Delta, emptyImage, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
+import { compactionKeyBytes } from './config/compaction-keys.ts'
 import { type MemoryBudgets, memoryBudgets } from './config/memory-budgets.ts'
 import type { DiskSpace } from './node/disk-space.ts'
 import { stackDisk } from './node/disk-stack.ts'
@@ -374,9 +375,12 @@ export class ClusterNode {
       random: this.#ports.random,
       logEvent: this.#ports.logEvent,
       configFor: () => log,
-      compactionKeyBytesMax: new Settings(config.properties).number(
-        'log.cleaner.dedupe.buffer.size',
-      ),
+      compactionKeyBytesMax: compactionKeyBytes({
+        nodeId: config.nodeId,
+        properties: config.properties,
+        image: () => this.image,
+        logEvent: this.#ports.logEvent,
+      }),
       room: this.#space,
       flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
       ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),

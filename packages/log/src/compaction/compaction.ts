@@ -247,7 +247,7 @@ export class Compaction implements CompactionPass {
     aborted: AbortedData,
   ): Steps<NotedKeys> {
     const { compactionKeyBytesMax, random } = this.#state.context
-    const newest = new NewestByKey(compactionKeyBytesMax, random.bytes(16))
+    const newest = new NewestByKey(compactionKeyBytesMax(), random.bytes(16))
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
     const note = (

@@ -46,8 +46,8 @@ export interface LogDirectoryOptions {
   readonly clock: Clock
   /** Each pass of compaction draws the secret of its hash from it. */
   readonly random: Random
-  /** The bound of the table in which a pass of compaction notes keys. */
-  readonly compactionKeyBytesMax?: number
+  /** Returns the bound of the table in which a pass of compaction notes keys. Each pass asks anew. */
+  readonly compactionKeyBytesMax?: () => number
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   readonly room?: DiskRoom
@@ -102,7 +102,7 @@ export class LogContext {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly random: Random
-  readonly compactionKeyBytesMax: number
+  readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
   readonly room: DiskRoom
   /** This many last bytes of a log are taken to be in the page cache. Older ones may be on the device only. */
@@ -135,7 +135,7 @@ export class LogContext {
     this.clock = options.clock
     this.logEvent = options.logEvent
     this.random = options.random
-    this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? compactionKeyBytesMax
+    this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? (() => compactionKeyBytesMax)
     this.events = events
     this.room = options.room ?? unlimitedRoom
     this.warmBytes = options.warmBytes ?? warmBytes
