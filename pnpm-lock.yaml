@@ -124,6 +124,18 @@ importers:
         specifier: 'catalog:'
         version: 5.1.1(@types/node@24.10.1)(vite@8.3.8(@types/node@24.10.1)(yaml@2.9.1))
 
+  packages/admin:
+    dependencies:
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+
   packages/broker:
     dependencies:
       '@trimaran/common':
@@ -166,6 +178,9 @@ importers:
 
   packages/cli:
     dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
       '@trimaran/chaos':
         specifier: workspace:*
         version: link:../chaos
@@ -178,6 +193,9 @@ importers:
       '@trimaran/common':
         specifier: workspace:*
         version: link:../common
+      '@trimaran/dump':
+        specifier: workspace:*
+        version: link:../dump
       '@trimaran/log':
         specifier: workspace:*
         version: link:../log
@@ -190,9 +208,15 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/scripts':
+        specifier: workspace:*
+        version: link:../../scripts
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
+      '@trimaran/terminal':
+        specifier: workspace:*
+        version: link:../terminal
       commander:
         specifier: 'catalog:'
         version: 15.1.0
@@ -273,6 +297,27 @@ importers:
         specifier: workspace:*
         version: link:../protocol
 
+  packages/dump:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
+      '@trimaran/terminal':
+        specifier: workspace:*
+        version: link:../terminal
+
   packages/log:
     dependencies:
       '@trimaran/common':
@@ -331,6 +376,36 @@ importers:
         specifier: workspace:*
         version: link:../common
 
+  packages/scripts:
+    dependencies:
+      '@trimaran/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/dump':
+        specifier: workspace:*
+        version: link:../dump
+      '@trimaran/perf':
+        specifier: workspace:*
+        version: link:../perf
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
+      '@trimaran/terminal':
+        specifier: workspace:*
+        version: link:../terminal
+
   packages/server:
     dependencies:
       '@grpc/grpc-js':
@@ -369,6 +444,18 @@ importers:
       protobufjs:
         specifier: 'catalog:'
         version: 8.8.1
+
+  packages/terminal:
+    dependencies:
+      '@trimaran/client':
+        specifier: workspace:*
+        version: link:../client
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/server':
+        specifier: workspace:*
+        version: link:../server
 
   scripts:
     dependencies:

@@ -44,7 +44,7 @@ test.each([
   ['packages/cli/testdata/helper', '\x7fELF\0', 1],
   ['scripts/grpc.js', 'var a\n//# sourceMappingURL=grpc.js.map', 1],
   ['scripts/grpc.cjs', 'var a=1;'.repeat(200), 1],
-  ['packages/cli/testdata/dump/orders-0/00000000000000000000.log', '\0', 0],
+  ['packages/dump/testdata/dump/orders-0/00000000000000000000.log', '\0', 0],
   ['scripts/bootstrap.mjs', 'export {}', 0],
 ])('%s is judged as a source', (path, text, problems) => {
   expect(checkIsSource({ path, text })).toHaveLength(problems)

@@ -50,7 +50,7 @@ const compat = (names: string): string => `test-cluster/compat/${names}`
 
 const purePackages =
   'packages/{common,protocol,raft,log,metadata,controller,coordinator,broker}/test/**/*'
-const cli = 'packages/cli/test/**/*'
+const cli = 'packages/{cli,dump,scripts}/test/**/*'
 const measuring = 'packages/{cluster,server}/test/{leaks,idle-replicas,heap-memory,slow-disk}'
 const leaderKill = 'test-cluster/chaos/leader-kill'
 const everyFault = 'test-cluster/chaos/{faults,verb,operator}'

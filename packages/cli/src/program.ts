@@ -51,7 +51,7 @@ export function buildProgram(): Command {
 export async function run(argv: readonly string[]): Promise<number> {
   // The options after `script` are Kafka's; commander would read them as its own.
   if (argv[2] === 'script') {
-    const { runScript } = await import('./scripts/run.ts')
+    const { runScript } = await import('@trimaran/scripts/run')
     return runScript(argv[3] ?? '', argv.slice(4))
   }
   try {
@@ -64,7 +64,7 @@ export async function run(argv: readonly string[]): Promise<number> {
   } catch (error) {
     if (error instanceof CommanderError)
       return error.exitCode === 0 ? exitCodes.done : exitCodes.usage
-    const { messageOf, printStack, red } = await import('./output.ts')
+    const { messageOf, printStack, red } = await import('@trimaran/terminal/output')
     process.stderr.write(`${red('error:')} ${messageOf(error)}\n`)
     printStack(error)
     return error instanceof CliError ? error.exitCode : exitCodes.failed

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { ChaosScreen, type Output } from '../src/commands/chaos-screen.ts'
-import { wrap } from '../src/output.ts'
+import { wrap } from '@trimaran/terminal/output'
 
 afterEach(() => void vi.unstubAllEnvs())
 

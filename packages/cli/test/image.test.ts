@@ -16,7 +16,7 @@ import { findProgram } from '../src/image/other-program.ts'
 import { runCustomScript, runFirstScripts } from '../src/image/init-scripts.ts'
 import { imageOwner, requireRights, takeOver } from '../src/image/owner.ts'
 import { dataDirectory, mountedSettings, readMountPoints } from '../src/image/places.ts'
-import { sampleFiles } from '../src/scripts/samples.ts'
+import { sampleFiles } from '@trimaran/scripts/samples'
 
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))

@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
-import { producerProperties } from '../src/commands/perf-properties.ts'
+import { producerProperties } from '@trimaran/perf/producer-properties'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 
 const scratch = scratchDirectory()

@@ -8,9 +8,12 @@ import {
   parseBrokers,
   planJson,
   propose,
-  readPlan,
-} from '../src/admin/reassign-plan.ts'
+  parsePlan,
+} from '@trimaran/admin/reassign-plan'
+import { readText } from '@trimaran/terminal/read-text'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
+
+const readPlan = file => parsePlan(readText(file), file)
 
 const directory = scratchDirectory()
 const { cluster } = await sharedCluster(4)

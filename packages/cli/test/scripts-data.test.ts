@@ -11,8 +11,8 @@ import {
 import { startCluster } from '@trimaran/cluster'
 import { describe, expect, test } from 'vitest'
 import type { ConsumedRecord } from '@trimaran/client'
-import { dateText } from '../src/scripts/data/consumer-perf-test.ts'
-import { formatterFor } from '../src/scripts/data/formatters.ts'
+import { dateText } from '@trimaran/scripts/data/consumer-perf-test'
+import { formatterFor } from '@trimaran/scripts/data/formatters'
 import { startTrimaran, type Outcome, type Running } from './support/local-cli.ts'
 import { sharedCluster } from './support/fixtures.ts'
 

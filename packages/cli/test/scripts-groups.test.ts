@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, beforeEach, expect, test } from 'vitest'
 import { commitOffsets, fetchCommitted, GroupMember } from '@trimaran/client'
-import { durationMs, momentMs } from '../src/scripts/admin/moments.ts'
+import { durationMs, momentMs } from '@trimaran/scripts/admin/moments'
 import { fill, kafkaScript } from './support/kafka-script.ts'
 import { sharedCluster, scratchDirectory } from './support/fixtures.ts'
 

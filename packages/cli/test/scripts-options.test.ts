@@ -8,7 +8,7 @@ import {
   optional,
   parseOptions,
   type ScriptOptions,
-} from '../src/scripts/options.ts'
+} from '@trimaran/scripts/options'
 
 const table = {
   list: flag('List.'),

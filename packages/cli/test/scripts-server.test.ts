@@ -10,7 +10,7 @@ import {
   growQuorum,
   nodePortOf,
   noticeOfOtherMachines,
-} from '../src/scripts/server/zookeeper-era.ts'
+} from '@trimaran/scripts/server/zookeeper-era'
 import { trimaran, type Outcome } from './support/local-cli.ts'
 
 /** Kafka's own folder, as a tutorial finds it after unpacking: bin and config. */

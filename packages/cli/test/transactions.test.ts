@@ -7,7 +7,7 @@ import {
   hang,
   hangingProducerId,
 } from '../../cluster/test/support/transactions.ts'
-import { openTransactions } from '../src/admin/partition-producers.ts'
+import { openTransactions } from '@trimaran/admin/partition-producers'
 import { sharedCluster } from './support/fixtures.ts'
 import { startTrimaran, trimaran } from './support/local-cli.ts'
 

@@ -3,7 +3,7 @@ import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
 import { serverProperties } from '@trimaran/cluster/processes/node-config'
 import { count } from '@trimaran/common/tool'
 import { formatter } from '../src/commands/consume.ts'
-import { table } from '../src/output.ts'
+import { table } from '@trimaran/terminal/output'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 

@@ -2,7 +2,7 @@ import { readHistory } from '@trimaran/chaos/history-file'
 import { judge } from '@trimaran/chaos/history'
 import { exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-report.ts'
-import { printJson, printLine } from '../output.ts'
+import { printJson, printLine } from '@trimaran/terminal/output'
 
 /** Judges a history of `chaos run`, or of any other client. */
 export async function check(

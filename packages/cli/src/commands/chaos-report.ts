@@ -10,7 +10,7 @@ import {
 } from '@trimaran/chaos/history'
 import { clock } from '@trimaran/chaos/history-file'
 import { columnsMax } from '@trimaran/chaos/progress'
-import { bold, dim, green, red, wrap, yellow } from '../output.ts'
+import { bold, dim, green, red, wrap, yellow } from '@trimaran/terminal/output'
 
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const bad = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))

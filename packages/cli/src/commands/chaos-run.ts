@@ -16,9 +16,9 @@ import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
-import { bold, dim, printJson, printLine } from '../output.ts'
-import { withClient } from '../admin/client.ts'
-import { createTopics } from '../admin/topics.ts'
+import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/admin/client'
+import { createTopics } from '@trimaran/admin/topics'
 
 export interface ChaosRunOptions extends StageOptions {
   readonly duration?: number

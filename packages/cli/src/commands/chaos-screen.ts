@@ -1,5 +1,5 @@
 import { columnsMax, type Screen } from '@trimaran/chaos/progress'
-import { dim, wrap } from '../output.ts'
+import { dim, wrap } from '@trimaran/terminal/output'
 
 export interface Output {
   readonly isTTY?: boolean

@@ -31,7 +31,7 @@ import {
   searchCluster,
   type FoundCluster,
 } from '../find-cluster.ts'
-import { bold, dim } from '../output.ts'
+import { bold, dim } from '@trimaran/terminal/output'
 import { clusterVariable } from '../program/options.ts'
 
 export interface StageOptions {

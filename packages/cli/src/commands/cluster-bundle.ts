@@ -9,7 +9,7 @@ import { shownSettings } from '@trimaran/cluster/processes/settings'
 import type { LocalNode } from '@trimaran/cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import { requireLocalNodes } from '../find-cluster.ts'
-import { printJson, printLine } from '../output.ts'
+import { printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 const responseTimeoutMs = 3_000

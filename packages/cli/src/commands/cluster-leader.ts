@@ -9,7 +9,7 @@ import {
 import type { ManagedCluster } from '@trimaran/cluster/processes/managed-cluster'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import { dirOption, requireCluster } from '../find-cluster.ts'
-import { dim, printJson, printLine } from '../output.ts'
+import { dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 interface Wanted {

@@ -4,7 +4,7 @@ import { isLed, look, type ClusterView } from '@trimaran/cluster/processes/clust
 import type { ManagedCluster, NodeAction } from '@trimaran/cluster/processes/managed-cluster'
 import { requireNode } from '@trimaran/cluster/processes/state'
 import { requireCluster } from '../find-cluster.ts'
-import { printJson, printLine } from '../output.ts'
+import { printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 import { killLeader } from './cluster-leader.ts'
 

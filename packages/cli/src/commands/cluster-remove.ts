@@ -11,12 +11,12 @@ import {
 } from '@trimaran/cluster/processes/state'
 import { count, CliError } from '@trimaran/common/tool'
 import { requireLocalNodes } from '../find-cluster.ts'
-import { bold, printJson, printLine } from '../output.ts'
-import { currentMoves, evacuate } from '../admin/reassign-plan.ts'
+import { bold, printJson, printLine } from '@trimaran/terminal/output'
+import { currentMoves, evacuate } from '@trimaran/admin/reassign-plan'
 import { moveAll } from './reassign.ts'
-import { withClient } from '../admin/client.ts'
+import { withClient } from '@trimaran/admin/client'
 import type { ClusterVerbOptions } from '../program/options.ts'
-import { describedQuorum, removeVoter } from '../admin/quorum.ts'
+import { describedQuorum, removeVoter } from '@trimaran/admin/quorum'
 
 interface RemoveOptions extends ClusterVerbOptions {
   readonly fewerCopies?: boolean

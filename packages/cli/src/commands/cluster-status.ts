@@ -14,7 +14,7 @@ import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { count, exitCodes } from '@trimaran/common/tool'
 import { dirOption, requireCluster, type FoundCluster } from '../find-cluster.ts'
-import { bold, dim, green, printJson, red, table, yellow } from '../output.ts'
+import { bold, dim, green, printJson, red, table, yellow } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 interface StatusOptions extends ClusterVerbOptions {

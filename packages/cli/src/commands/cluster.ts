@@ -25,7 +25,7 @@ import {
 } from '@trimaran/cluster/processes/state'
 import { isInCharge, leaveAlone, takeOver } from '@trimaran/cluster/processes/terminal'
 import { composeCommand, isRunning, requireLocalNodes, searchContainers } from '../find-cluster.ts'
-import { bold, dim, printJson, printLine } from '../output.ts'
+import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions, LocalVerbOptions } from '../program/options.ts'
 
 interface UpOptions extends LocalVerbOptions {

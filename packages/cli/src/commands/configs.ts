@@ -2,8 +2,8 @@ import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { shellWord } from '@trimaran/common'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
-import { printJson, printLine, table } from '../output.ts'
-import { withClient, requireSuccess } from '../admin/client.ts'
+import { printJson, printLine, table } from '@trimaran/terminal/output'
+import { withClient, requireSuccess } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   resourceTypes,
@@ -14,7 +14,7 @@ import {
   alterConfigs,
   toDefault,
   type Resource,
-} from '../admin/configs.ts'
+} from '@trimaran/admin/configs'
 import { reportOutcomes } from './outcomes.ts'
 
 const sources: Readonly<Record<number, string>> = {

@@ -9,9 +9,9 @@ import {
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { writeOut } from '../output.ts'
-import { stopSignal } from '../stop-signal.ts'
-import { withClient } from '../admin/client.ts'
+import { writeOut } from '@trimaran/terminal/output'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { withClient } from '@trimaran/admin/client'
 
 interface ConsumeOptions {
   readonly bootstrapServer: string

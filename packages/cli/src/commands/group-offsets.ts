@@ -6,7 +6,7 @@ import {
   listOffsets,
   type ClusterClient,
 } from '@trimaran/client'
-import { byPartition, partitionOf } from '../admin/partitions.ts'
+import { byPartition, partitionOf } from '@trimaran/admin/partitions'
 
 export interface Lag {
   /** The lag is null if the group has committed no offset. */

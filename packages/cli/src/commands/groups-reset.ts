@@ -9,10 +9,10 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
-import { printJson, printLine, table } from '../output.ts'
-import { withClient } from '../admin/client.ts'
+import { printJson, printLine, table } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
-import { partitionOf } from '../admin/partitions.ts'
+import { partitionOf } from '@trimaran/admin/partitions'
 
 export interface ResetOptions extends ClientVerbOptions {
   readonly topic?: string

@@ -13,7 +13,7 @@ import {
   type KafkaConnection,
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import { describePartitions } from '../admin/partitions.ts'
+import { describePartitions } from '@trimaran/admin/partitions'
 
 /** The explanation is an extra: it must not hold up the table for long. */
 const timeoutMs = 3000

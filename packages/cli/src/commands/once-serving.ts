@@ -6,7 +6,7 @@ import {
   type TopicMetadata,
 } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { byTopic, type PartitionOutcome } from '../admin/partitions.ts'
+import { byTopic, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { damagedLeadersOf } from './leaderless.ts'
 
 /** A leader with a damaged log first reads all of it, at some hundred megabytes a second. */

@@ -1,8 +1,8 @@
 import { exitCodes } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { outcomeText } from '@trimaran/client'
-import { printJson, printLine, red } from '../output.ts'
-import type { ResponseStatus } from '../admin/client.ts'
+import { printJson, printLine, red } from '@trimaran/terminal/output'
+import type { ResponseStatus } from '@trimaran/admin/client'
 
 /**
  * Reports the outcome of each item; the error `tolerated` counts as success. The exit code tells whether some or all

@@ -7,8 +7,8 @@ import {
   type Progress,
 } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
-import { printJson, printLine } from '../output.ts'
-import { producerProperties } from './perf-properties.ts'
+import { printJson, printLine } from '@trimaran/terminal/output'
+import { producerProperties } from '@trimaran/perf/producer-properties'
 import { withProfiles, type ProfileOptions } from './perf-profile.ts'
 
 interface CommonOptions extends ProfileOptions {

@@ -1,9 +1,9 @@
 import type { Compression } from '@trimaran/protocol'
 import { Producer, type Delay, type Delivery } from '@trimaran/client'
 import { count, CliError, exitCodes } from '@trimaran/common/tool'
-import { linesOf } from '../lines.ts'
-import { dim, printJson } from '../output.ts'
-import { withClient } from '../admin/client.ts'
+import { linesOf } from '@trimaran/terminal/lines'
+import { dim, printJson } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
 
 interface ProduceOptions extends ClientVerbOptions {

@@ -14,9 +14,9 @@ import {
   type RecoveryPlan,
 } from '@trimaran/server/recovery-plan'
 import { readConfigFile } from '@trimaran/server/run-node'
-import { confirmed } from '../confirm.ts'
+import { confirmed } from '@trimaran/terminal/confirm'
 import { requireLocalNodes } from '../find-cluster.ts'
-import { bold, printJson, printLine } from '../output.ts'
+import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 interface RecoverOptions extends ClusterVerbOptions {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseBootstrap, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
-import { bold, dim, printJson, printLine } from '../output.ts'
-import { withClient } from '../admin/client.ts'
+import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   describedQuorum,
@@ -10,7 +10,7 @@ import {
   removeVoter,
   type Quorum,
   type QuorumMember,
-} from '../admin/quorum.ts'
+} from '@trimaran/admin/quorum'
 
 /** These commands add and remove voters of the metadata quorum, one at a time (KIP-853). */
 

@@ -1,7 +1,7 @@
-import { ago, bold, dim, printJson, printLine, table } from '../output.ts'
-import { withClient } from '../admin/client.ts'
+import { ago, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
+import { withClient } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
-import { describedQuorum } from '../admin/quorum.ts'
+import { describedQuorum } from '@trimaran/admin/quorum'
 
 export async function status(options: ClientVerbOptions): Promise<void> {
   await withClient(options, async client => {

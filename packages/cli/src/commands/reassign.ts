@@ -3,18 +3,19 @@ import { errorCodes } from '@trimaran/protocol'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { printJson, printLine, red, table } from '../output.ts'
+import { printJson, printLine, red, table } from '@trimaran/terminal/output'
 import {
   currentMoves,
   parseBrokers,
   planJson,
   propose,
-  readPlan,
+  parsePlan,
   type Move,
-} from '../admin/reassign-plan.ts'
-import { withClient } from '../admin/client.ts'
+} from '@trimaran/admin/reassign-plan'
+import { readText } from '@trimaran/terminal/read-text'
+import { withClient } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
-import { listReassignments, alterReassignments, type Moving } from '../admin/reassignments.ts'
+import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
 import { reportOutcomes } from './outcomes.ts'
 
 interface ReassignOptions extends ClientVerbOptions {
@@ -68,7 +69,7 @@ function moveFrom(topics: readonly string[], options: ReassignOptions): readonly
         '--file says which partitions go where; leave the topic, --partition and --replicas out.',
       )
     }
-    return readPlan(file)
+    return parsePlan(readText(file), file)
   }
   if (
     topic === undefined ||
@@ -336,7 +337,7 @@ async function cancel(
   const { file, partition } = options
   if (partition !== undefined && topics.length !== 1)
     throw new UsageError('--partition needs one topic.')
-  const named = file === undefined ? null : new Set(readPlan(file).map(nameOf))
+  const named = file === undefined ? null : new Set(parsePlan(readText(file), file).map(nameOf))
   const moving = [...(await listReassignments(client, null)).values()].filter(
     each =>
       (named?.has(nameOf(each)) ?? true) &&

@@ -1,6 +1,6 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import { outcomeText, type ClusterClient, type Metadata } from '@trimaran/client'
-import { dim, printJson, printLine, table } from '../output.ts'
+import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 
 interface SizeOptions {
   readonly json?: boolean

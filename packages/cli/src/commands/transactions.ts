@@ -1,15 +1,15 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
-import { withClient } from '../admin/client.ts'
-import { hangs, openTransactions, writeAbortMarker } from '../admin/partition-producers.ts'
+import { withClient } from '@trimaran/admin/client'
+import { hangs, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import {
   describeTransaction,
   fenceProducer,
   listTransactions,
   openStates,
-} from '../admin/transactions.ts'
-import { ago, dim, printJson, printLine, red, table } from '../output.ts'
+} from '@trimaran/admin/transactions'
+import { ago, dim, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { ClientVerbOptions } from '../program/options.ts'
 
 interface ListOptions extends ClientVerbOptions {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
-import { sampleFiles } from '../scripts/samples.ts'
+import { sampleFiles } from '@trimaran/scripts/samples'
 
 export interface SettingsPlace {
   readonly file: string

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { ServerConfig } from '@trimaran/server/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
-import { announce } from '../scripts/server/start.ts'
+import { announce } from '@trimaran/scripts/server/start'
 import { fillIn, type Variables } from './environment.ts'
 import { writeHealthAddress, announceServing } from './health.ts'
 import { runCustomScript, runFirstScripts } from './init-scripts.ts'
@@ -29,7 +29,7 @@ export async function startContainer(args: readonly string[], given: Variables):
   requireRights(directories)
   runFirstScripts(environment, config.dataDirectory)
   if (args.some(arg => daemon.test(arg))) {
-    const { runScript } = await import('../scripts/run.ts')
+    const { runScript } = await import('@trimaran/scripts/run')
     process.env['LOG_DIR'] ??= join(tmpdir(), 'logs')
     return runScript('kafka-server-start.sh', args)
   }

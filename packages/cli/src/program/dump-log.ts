@@ -1,5 +1,5 @@
 import { verb, wholeNumber } from './verb.ts'
-import type { DumpLogOptions } from '../dump/dump-run.ts'
+import type { DumpLogOptions } from '@trimaran/dump/dump-run'
 
 export const dumpLog = verb('dump-log', {
   description: "print a node's files, and report damage in them; the node may be running",
@@ -22,7 +22,7 @@ export const dumpLog = verb('dump-log', {
     'trimaran dump-log data --metadata --json',
   ],
   load: async () => {
-    const dump = await import('../dump/dump-log.ts')
+    const dump = await import('@trimaran/dump/dump-log')
     return (paths: string[], options: DumpLogOptions) => dump.dumpLog(paths, options)
   },
 })

@@ -1,29 +1,9 @@
 import { composeDirectory } from '@trimaran/cluster/containers/compose-file'
-import {
-  bootstrapServersOf,
-  defaultDirectory,
-  readPid,
-  readState,
-} from '@trimaran/cluster/processes/state'
+import { bootstrapOf, kafkaDefault } from '@trimaran/cluster/processes/local-bootstrap'
+import { defaultDirectory } from '@trimaran/cluster/processes/state'
 import { orVariable, withVariable } from './verb.ts'
 
-const kafkaDefault = 'localhost:9092'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
-
-/**
- * Returns the addresses of all nodes of the local cluster, so that it does not matter which of them is down. If none
- * runs, Kafka's default address.
- */
-export function bootstrapOf(directory = defaultDirectory): string {
-  try {
-    const nodes = readState(directory)?.nodes ?? []
-    const isUp = nodes.some(({ id }) => readPid(directory, id) !== null)
-    return isUp ? bootstrapServersOf(nodes) : kafkaDefault
-  } catch {
-    // The `cluster` commands say what is wrong with the state file; the others do without it.
-    return kafkaDefault
-  }
-}
 
 /** A client can do without Docker's answer, so it does not wait long for it. */
 const dockerTimeoutMs = 3000

@@ -4,7 +4,7 @@ export const scripts = verb('scripts', {
   description: "write Kafka's scripts (kafka-topics.sh and the others) into a directory",
   arguments: ['<directory>'],
   examples: ['trimaran scripts kafka/bin', 'PATH=$PATH:$PWD/kafka/bin'],
-  load: async () => (await import('../scripts/write.ts')).writeScripts,
+  load: async () => (await import('@trimaran/scripts/write')).writeScripts,
 })
 
 /** This verb is declared for the help: `run` in program.ts carries it out before commander sees Kafka's options. */
@@ -12,5 +12,5 @@ export const script = verb('script', {
   description: "run one of Kafka's scripts with Kafka's options",
   arguments: ['<name>', '[arguments...]'],
   examples: ['trimaran script kafka-topics.sh --list'],
-  load: async () => (await import('../scripts/run.ts')).runScript,
+  load: async () => (await import('@trimaran/scripts/run')).runScript,
 })

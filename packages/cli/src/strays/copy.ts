@@ -7,9 +7,9 @@ import {
   type DecodedRecord,
   decodeMarkerBatch,
 } from '@trimaran/protocol'
-import { walkBatches, type WalkStep } from '../dump/batch-walk.ts'
-import { ReadOnlyFile } from '../dump/read-only-file.ts'
-import { baseOffsetOf } from '../dump/script-log.ts'
+import { walkBatches, type WalkStep } from '@trimaran/dump/batch-walk'
+import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
+import { baseOffsetOf } from '@trimaran/dump/script-log'
 import type { Folder } from './folders.ts'
 
 /** What became of a record's transaction. One without a transaction counts as committed. */

@@ -14,7 +14,7 @@ import {
   type StrayNote,
   strayNoteFileName,
 } from '@trimaran/log/formats'
-import { attempt } from '../dump/read-only-file.ts'
+import { attempt } from '@trimaran/dump/read-only-file'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterVerbOptions } from '../program/options.ts'
 

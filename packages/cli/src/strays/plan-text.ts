@@ -1,6 +1,6 @@
 /** Says what a restore keeps and loses. */
 import { count } from '@trimaran/common/tool'
-import { table } from '../output.ts'
+import { table } from '@trimaran/terminal/output'
 import { type Plan, tallyOf } from './plan.ts'
 
 const foldersOf = ({ verdicts }: Plan): string[] =>

@@ -8,9 +8,9 @@ import {
 } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import { type DecodedRecord, errorCodes } from '@trimaran/protocol'
-import { requireSuccess } from '../admin/client.ts'
-import { describeConfigs, topicResource } from '../admin/configs.ts'
-import { createPartitions, createTopics } from '../admin/topics.ts'
+import { requireSuccess } from '@trimaran/admin/client'
+import { describeConfigs, topicResource } from '@trimaran/admin/configs'
+import { createPartitions, createTopics } from '@trimaran/admin/topics'
 
 export interface Target {
   readonly name: string

@@ -1,6 +1,6 @@
 import { vi } from 'vitest'
 import { Producer, type ClusterClient } from '@trimaran/client'
-import { runScript } from '../../src/scripts/run.ts'
+import { runScript } from '@trimaran/scripts/run'
 import type { Outcome } from './local-cli.ts'
 
 /** Runs one of Kafka's scripts within this process, which is quicker than a new one. Only one may run at a time. */

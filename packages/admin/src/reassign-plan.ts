@@ -1,0 +1,157 @@
+import type { Metadata, TopicMetadata } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError, UsageError } from '@trimaran/common/tool'
+
+/** The target of one partition: brokers in the order of preference. The first one is to lead. */
+export interface Move {
+  readonly topic: string
+  readonly partition: number
+  readonly replicas: readonly number[]
+}
+
+/** The file format of kafka-reassign-partitions. */
+export const planJson = (moves: readonly Move[]): string =>
+  JSON.stringify({
+    version: 1,
+    partitions: moves.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
+  })
+
+/** Parses a list of broker ids such as `1,2,3`. */
+export function parseBrokers(option: string, text: string): readonly number[] {
+  const brokers = text.split(',').map(part => (part.trim() === '' ? Number.NaN : Number(part)))
+  if (brokers.some(id => !Number.isInteger(id) || id < 0)) {
+    throw new UsageError(`${option} is written 1,2,3 (broker ids); "${text}" is not.`)
+  }
+  const twice = brokers.find((id, at) => brokers.indexOf(id) !== at)
+  if (twice !== undefined) throw new UsageError(`${option} names broker ${twice} twice.`)
+  return brokers
+}
+
+/** `file` is named in the errors. */
+export function parsePlan(text: string, file: string): readonly Move[] {
+  const bad = (why: string): CliError =>
+    new UsageError(
+      `${file} is not a reassignment file: ${why}. It is written ` +
+        '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
+    )
+  let document: unknown
+  try {
+    document = JSON.parse(text)
+  } catch (error) {
+    throw bad((error as Error).message)
+  }
+  const partitions = (document as { partitions?: unknown } | null)?.partitions
+  if (!Array.isArray(partitions)) throw bad('it has no list "partitions"')
+  const moves = partitions.map((item: unknown, at) => {
+    const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof Move, unknown>>
+    const where = `partitions[${at}]`
+    if (typeof topic !== 'string' || topic === '') throw bad(`${where} has no topic`)
+    if (!isId(partition)) throw bad(`${where} has no partition number`)
+    if (!Array.isArray(replicas) || !replicas.every(isId)) {
+      throw bad(`the replicas of ${where} are not a list of broker ids`)
+    }
+    return { topic, partition, replicas: replicas as number[] }
+  })
+  const names = moves.map(nameOf)
+  const twice = names.find((name, at) => names.indexOf(name) !== at)
+  if (twice !== undefined) throw bad(`${twice} is there twice`)
+  return moves
+}
+
+const isId = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
+
+export const currentMoves = (topics: readonly TopicMetadata[]): Move[] =>
+  topics.flatMap(({ name, partitions }) =>
+    partitions
+      .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+      .map(({ partitionIndex, replicaNodes }) => ({
+        topic: name ?? '',
+        partition: partitionIndex,
+        replicas: replicaNodes,
+      })),
+  )
+
+/** Takes a broker of each rack in turn, so that neighbours in the list are in different racks as far as possible. */
+function alternatingRacks(
+  ids: readonly number[],
+  racks: ReadonlyMap<number, string | null>,
+): number[] {
+  const byRack = new Map<string, number[]>()
+  for (const id of ids.toSorted((a, b) => a - b)) {
+    const rack = racks.get(id) ?? ''
+    byRack.set(rack, [...(byRack.get(rack) ?? []), id])
+  }
+  const lists = [...byRack.values()]
+  const longest = Math.max(...lists.map(list => list.length))
+  return Array.from({ length: longest }, (_, at) => lists.flatMap(list => list[at] ?? [])).flat()
+}
+
+/**
+ * Spreads partitions in stripes over the brokers, so that first replicas, and with them leaders, are spread evenly. In
+ * each round over the brokers the other replicas are shifted by one more, so that no single broker takes over all
+ * partitions of a failed one.
+ */
+export function propose(
+  current: readonly Move[],
+  brokers: readonly number[],
+  metadata: Pick<Metadata, 'brokers'>,
+  replicationFactor?: number,
+): Move[] {
+  const racks = new Map(metadata.brokers.map(broker => [broker.nodeId, broker.rack ?? null]))
+  const unknown = brokers.find(id => !racks.has(id))
+  if (unknown !== undefined) {
+    const alive = [...racks.keys()].toSorted((a, b) => a - b).join(',')
+    throw new UsageError(`There is no live broker ${unknown}. Alive: ${alive}.`)
+  }
+  const list = alternatingRacks(brokers, racks)
+  return current.map((move, at) => {
+    const factor = replicationFactor ?? move.replicas.length
+    if (factor > list.length) {
+      throw new UsageError(
+        `${nameOf(move)} is to have ${factor} replicas, and --brokers names ${list.length}.`,
+      )
+    }
+    const others = list.length - 1
+    const shift = others === 0 ? 0 : Math.floor(at / list.length) % others
+    const replicas = Array.from({ length: factor }, (_, nth) => {
+      const step = nth === 0 ? 0 : 1 + ((shift + nth - 1) % others)
+      return list[(at + step) % list.length] as number
+    })
+    return { ...move, replicas }
+  })
+}
+
+/**
+ * Plans how all partitions leave a broker, each to the broker that has the fewest by then. A partition that all others
+ * have already loses a replica if `mayShrink` is true; otherwise it is an error.
+ */
+export function evacuate(
+  current: readonly Move[],
+  leaving: number,
+  others: readonly number[],
+  mayShrink: boolean,
+): Move[] {
+  const loads = new Map(others.map(id => [id, 0]))
+  const count = (id: number): number => loads.get(id) ?? 0
+  for (const id of current.flatMap(({ replicas }) => replicas)) {
+    if (loads.has(id)) loads.set(id, count(id) + 1)
+  }
+  const moves: Move[] = []
+  for (const move of current) {
+    if (!move.replicas.includes(leaving)) continue
+    const [next] = others
+      .filter(id => !move.replicas.includes(id))
+      .toSorted((a, b) => count(a) - count(b) || a - b)
+    if (next === undefined && (!mayShrink || move.replicas.length === 1)) {
+      throw new CliError(
+        move.replicas.length === 1
+          ? `No other node runs that could take ${nameOf(move)}.`
+          : `Every other node that runs has a copy of ${nameOf(move)}. With --fewer-copies it keeps those.`,
+      )
+    }
+    if (next !== undefined) loads.set(next, count(next) + 1)
+    const replicas = move.replicas.flatMap(id => (id === leaving ? (next ?? []) : id))
+    moves.push({ ...move, replicas })
+  }
+  return moves
+}

@@ -1,0 +1,95 @@
+import { apis } from '@trimaran/protocol'
+import { parseBootstrap, KafkaConnection, softwareOf, type Metadata } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { bootstrapServersFor, clusterOptions, withCluster } from '../cluster.ts'
+import type { Script } from '../script.ts'
+import { kafkaApis } from './kafka-apis.ts'
+
+/**
+ * kafka-broker-api-versions.sh shows which requests every broker serves, in which versions. Many scripts call it to
+ * learn whether a broker is up, so it does not wait for one.
+ */
+export const brokerApiVersions: Script = {
+  purpose: 'Shows which requests the brokers serve, in which versions.',
+  options: clusterOptions,
+  run: async (options, context) => {
+    try {
+      await withCluster(
+        options,
+        context,
+        async client => {
+          const { brokers } = await client.metadata([])
+          const blocks = await Promise.all(
+            brokers.toSorted((a, b) => a.nodeId - b.nodeId).map(blockOf),
+          )
+          printLine(blocks.join('\n'))
+        },
+        { waitMs: 0 },
+      )
+      return 0
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error
+      const asked = parseBootstrap(bootstrapServersFor(options, context)).map(
+        ({ host, port }, at) => `${host}:${port} (id: ${-1 - at} rack: null isFenced: false)`,
+      )
+      process.stderr.write(`Request METADATA failed on brokers [${asked.join(', ')}]\n`)
+      throw error
+    }
+  },
+}
+
+type Broker = Metadata['brokers'][number]
+
+const timeoutMs = 5000
+
+async function blockOf({ host, port, nodeId, rack }: Broker): Promise<string> {
+  const title = `${host}:${port} (id: ${nodeId} rack: ${rack ?? 'null'} isFenced: false) -> `
+  try {
+    const clientId = 'kafka-broker-api-versions'
+    const connection = await KafkaConnection.connect({
+      host,
+      port,
+      clientId,
+      connectTimeoutMs: timeoutMs,
+    })
+    try {
+      const { apiKeys } = await connection.request(
+        apis.apiVersions,
+        softwareOf(clientId),
+        timeoutMs,
+      )
+      return `${title}(\n${linesOf(apiKeys).join(',\n')}\n)`
+    } finally {
+      connection.close()
+    }
+  } catch (error) {
+    return `${title}ERROR: ${(error as Error).message}`
+  }
+}
+
+interface Served {
+  readonly apiKey: number
+  readonly minVersion: number
+  readonly maxVersion: number
+}
+
+/** Returns a line for each request that Kafka's clients or the broker know, in the order of the keys. */
+function linesOf(served: readonly Served[]): string[] {
+  const byKey = new Map(served.map(each => [each.apiKey, each]))
+  const keys = new Set([...kafkaApis.keys(), ...byKey.keys()])
+  return [...keys].toSorted((a, b) => a - b).map(key => `\t${lineOf(key, byKey.get(key))}`)
+}
+
+function lineOf(key: number, served: Served | undefined): string {
+  const known = kafkaApis.get(key)
+  const name = `${known?.name ?? 'UNKNOWN'}(${key}): `
+  if (served === undefined) return `${name}UNSUPPORTED`
+  const { minVersion, maxVersion } = served
+  const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion} to ${maxVersion}`
+  if (known === undefined) return `${name}${range}`
+  const usable = Math.min(maxVersion, known.maxVersion)
+  if (usable < known.minVersion) return `${name}${range} [unusable: node too old]`
+  if (usable < minVersion) return `${name}${range} [unusable: node too new]`
+  return `${name}${range} [usable: ${usable}]`
+}

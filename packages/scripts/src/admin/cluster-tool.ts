@@ -1,0 +1,63 @@
+import { apis } from '@trimaran/protocol'
+import type { ClusterClient } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
+import { flag, hosts, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { columns, widthsFor } from './columns.ts'
+import { subcommandOf } from './subcommand.ts'
+import { throwIfRefused } from '../errors.ts'
+
+/** kafka-cluster.sh shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
+export const clusterTool: Script = {
+  purpose: 'cluster-id · list-endpoints · unregister --id 3',
+  options: {
+    ...clusterOptions,
+    ...controllerOption,
+    'bootstrap-server': { ...hosts('The brokers to connect to.'), letter: 'b' },
+    'command-config': { ...one('A properties file for the client.'), alias: 'config', letter: 'c' },
+    id: { ...one('The broker that unregister forgets.'), letter: 'i' },
+    'include-fenced-brokers': flag('With list-endpoints: those that are down, too.'),
+  },
+  run: async (options, context) => {
+    const command = subcommandOf(options, ['cluster-id', 'unregister', 'list-endpoints'])
+    if (command === 'unregister') options.need('id')
+    await withCluster(options, context, async client => {
+      if (command === 'cluster-id')
+        return printLine(`Cluster ID: ${(await client.metadata([])).clusterId}`)
+      return command === 'unregister' ? unregister(client, options) : list(client, options)
+    })
+  },
+}
+
+async function unregister(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const brokerId = options.wholeNumber('id') ?? -1
+  if (brokerId < 0) throw new UsageError('--id is the id of a broker.')
+  const outcome = await client.request(apis.unregisterBroker, { brokerId })
+  throwIfRefused(outcome)
+  printLine(`Broker ${brokerId} is no longer registered.`)
+}
+
+/** Only brokers have a STATE: controllers cannot be fenced. */
+async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const isOfControllers = (await client.anyBroker()).versionOf(apis.metadata) === null
+  const { brokers } = await client.request(apis.describeCluster, {
+    includeClusterAuthorizedOperations: false,
+    endpointType: isOfControllers ? 2 : 1,
+    includeFencedBrokers: options.has('include-fenced-brokers'),
+  })
+  const rows = brokers
+    .toSorted((a, b) => a.brokerId - b.brokerId)
+    .map(({ brokerId, host, port, rack, isFenced }) => [
+      brokerId,
+      host,
+      port,
+      rack ?? 'null',
+      ...(isOfControllers ? ['controller'] : [isFenced ? 'fenced' : 'unfenced', 'broker']),
+    ])
+  const state = isOfControllers ? [] : ['STATE']
+  const all = [['ID', 'HOST', 'PORT', 'RACK', ...state, 'ENDPOINT_TYPE'], ...rows]
+  const widths = widthsFor([10, 4, 10, 10, ...state.map(() => 10), 15], all)
+  for (const row of all) printLine(columns(widths, row))
+}

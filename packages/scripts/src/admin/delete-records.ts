@@ -1,0 +1,88 @@
+import { apis, errorCodes } from '@trimaran/protocol'
+import {
+  partitionName,
+  byLeader,
+  type ClusterClient,
+  type AssignedPartition,
+} from '@trimaran/client'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { exceptionText, Refusal } from '../errors.ts'
+import { one } from '../options.ts'
+import type { Script } from '../script.ts'
+import { knownTopic } from './groups.ts'
+import { partitionsIn } from './partition-file.ts'
+import { adminTimeoutMs } from '@trimaran/admin/client'
+import { byTopic } from '@trimaran/admin/partitions'
+
+/** kafka-delete-records.sh deletes the records before an offset. */
+export const deleteRecords: Script = {
+  purpose: 'Deletes the records of partitions that are older than an offset.',
+  options: {
+    ...clusterOptions,
+    'offset-json-file': one(
+      '{"partitions":[{"topic":"a","partition":0,"offset":5}],"version":1}; −1 is the end.',
+    ),
+  },
+  run: async (options, context) => {
+    const asked = partitionsIn(options.need('offset-json-file'), ['offset'])
+    await withCluster(options, context, async client => {
+      printLine('Executing records delete operation')
+      const outcomes = await Promise.all(
+        byTopic(asked, each => each).map(({ name, partitions }) =>
+          removeFrom(client, name, partitions),
+        ),
+      )
+      printLine('Records delete operation completed:')
+      for (const line of outcomes.flat()) printLine(line)
+    })
+  },
+}
+
+type Place = AssignedPartition & { readonly offset: number }
+
+/** Returns a line for each partition. */
+async function removeFrom(
+  client: ClusterClient,
+  name: string,
+  places: readonly Place[],
+): Promise<string[]> {
+  const lineOf = (partition: number, outcome: string): string =>
+    `partition: ${partitionName(name, partition)}\t${outcome}`
+  try {
+    const topic = await knownTopic(client, name)
+    const partitions = places.map(({ partition }) => partition)
+    const groups = [...byLeader(topic, partitions)]
+    const responses = await Promise.all(
+      groups.map(async ([leaderId, group]) => {
+        const leader = await client.broker(leaderId)
+        const wanted = places.filter(({ partition }) => group.includes(partition))
+        return leader.request(apis.deleteRecords, {
+          topics: byTopic(wanted, ({ partition, offset }) => ({
+            partitionIndex: partition,
+            offset,
+          })),
+          timeoutMs: adminTimeoutMs,
+        })
+      }),
+    )
+    const told = new Map(
+      responses
+        .flatMap(({ topics }) => topics.flatMap(each => each.partitions))
+        .map(each => [each.partitionIndex, each]),
+    )
+    return partitions.map(partition => {
+      const { errorCode = errorCodes.UNKNOWN_TOPIC_OR_PARTITION, lowWatermark = -1 } =
+        told.get(partition) ?? {}
+      return lineOf(
+        partition,
+        errorCode === errorCodes.NONE
+          ? `low_watermark: ${lowWatermark}`
+          : `error: ${new Refusal(errorCode).asException}`,
+      )
+    })
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error
+    return places.map(({ partition }) => lineOf(partition, `error: ${exceptionText(error)}`))
+  }
+}

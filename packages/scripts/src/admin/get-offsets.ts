@@ -1,0 +1,118 @@
+import {
+  partitionName,
+  type ClusterClient,
+  type TopicMetadata,
+  type AssignedPartition,
+} from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { logOffsets } from './log-offsets.ts'
+import { topicPattern } from './topic-pattern.ts'
+import { partitionsOfTopics } from '@trimaran/admin/partitions'
+
+/** kafka-get-offsets.sh (kafka.tools.GetOffsetShell before 3.x) prints lines of `topic:partition:offset`. */
+export const getOffsets: Script = {
+  purpose: 'Shows where partitions end, begin, or were at some time.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topics, as a regular expression; all of them without it.'),
+    partitions: one('Only these partitions: 0,1.'),
+    'topic-partitions': one('Topics with their partitions: orders:0,payments:2-5,.*:1-'),
+    time: one('latest (-1), earliest (-2), max-timestamp (-3), or milliseconds since 1970.'),
+    'exclude-internal-topics': flag('Without topics such as __consumer_offsets.'),
+    offsets: one('Accepted for the tools of 1.x and 2.x.'),
+    'max-wait-ms': one('Accepted for the tools of 1.x and 2.x.'),
+  },
+  run: async (options, context) => {
+    if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
+      throw occurred('--topic-partitions cannot be used with --topic or --partitions')
+    const timestamp = timestampOf(options.one('time') ?? 'latest')
+    const isWanted = filterOf(options)
+    await withCluster(options, context, async client => {
+      const found = await partitionsOf(client, options, isWanted)
+      if (found.length === 0)
+        throw occurred('Could not match any topic-partitions with the specified filters')
+      const offsets = await logOffsets(client, found, timestamp)
+      for (const { topic, partition } of found) {
+        const name = partitionName(topic, partition)
+        if (!offsets.has(name))
+          process.stderr.write(
+            `Skip getting offsets for topic-partition ${name} due to error: it has no leader\n`,
+          )
+      }
+      const lines = found
+        .map(({ topic, partition }) => ({
+          name: partitionName(topic, partition),
+          start: `${topic}:${partition}`,
+        }))
+        .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+        // Leave out partitions that have no leader, or no record that is young enough.
+        .filter(({ name }) => (offsets.get(name) ?? -1) >= 0)
+      for (const { name, start } of lines) printLine(`${start}:${offsets.get(name)}`)
+    })
+  },
+}
+
+const occurred = (message: string): CliError => new CliError(`Error occurred: ${message}`)
+
+const times: Readonly<Record<string, number>> = {
+  latest: -1,
+  earliest: -2,
+  'max-timestamp': -3,
+  'earliest-local': -4,
+  'latest-tiered': -5,
+  'earliest-pending-upload': -6,
+}
+
+function timestampOf(text: string): number {
+  const timestamp = Object.hasOwn(times, text) ? times[text] : Number(text.trim() || Number.NaN)
+  if (timestamp !== undefined && Number.isSafeInteger(timestamp)) return timestamp
+  throw occurred(
+    `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp`,
+  )
+}
+
+type Filter = (partition: AssignedPartition) => boolean
+
+function filterOf(options: ScriptOptions): Filter {
+  const rules = options.one('topic-partitions')
+  if (rules !== undefined) {
+    const filters = rules.split(',').map(ruleOf)
+    return partition => filters.some(filter => filter(partition))
+  }
+  const pattern = topicPattern(options.one('topic') ?? '.*')
+  const text = options.one('partitions') ?? ''
+  const partitions = text === '' ? null : text.split(',').map(Number)
+  if (partitions?.some(partition => !Number.isInteger(partition)) === true)
+    throw occurred(
+      `--partitions expects a comma separated list of numeric partition ids, but received: ${text}`,
+    )
+  return ({ topic, partition }) =>
+    pattern.test(topic) && (partitions === null || partitions.includes(partition))
+}
+
+/** Parses `topic`, `topic:3`, `topic:3-`, `topic:-3` or `topic:0-3`. The end of a range is excluded. */
+function ruleOf(text: string): Filter {
+  const match = /^([^:]*)(?::(\d*)(-?)(\d*))?$/.exec(text.trim())
+  if (match === null) throw occurred(`Invalid rule specification: ${text}`)
+  const [, topics = '', from = '', dash = '', to = ''] = match
+  const pattern = topicPattern(topics || '.*')
+  const first = from === '' ? 0 : Number(from)
+  const isOne = dash === '' && from !== ''
+  const end = isOne ? first + 1 : to === '' ? Infinity : Number(to)
+  return ({ topic, partition }) => pattern.test(topic) && partition >= first && partition < end
+}
+
+async function partitionsOf(
+  client: ClusterClient,
+  options: ScriptOptions,
+  isWanted: Filter,
+): Promise<AssignedPartition[]> {
+  const { topics } = await client.metadata(null)
+  const isShown = ({ isInternal }: TopicMetadata): boolean =>
+    !(isInternal && options.has('exclude-internal-topics'))
+  return partitionsOfTopics(topics.filter(isShown)).filter(isWanted)
+}

@@ -1,0 +1,45 @@
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { columns } from './columns.ts'
+import { listedGroups, type ListedGroup } from './groups.ts'
+
+/** kafka-groups.sh lists the groups of every kind. */
+export const groupsTool: Script = {
+  purpose: 'Lists the groups of every kind.',
+  options: {
+    ...clusterOptions,
+    list: flag('List the groups.'),
+    'group-type': one('Only those of this type: classic, consumer, share or streams.'),
+    protocol: one('Only those of this protocol.'),
+    consumer: flag('Only those of consumers.'),
+    share: flag('Only share groups.'),
+    streams: flag('Only groups of Kafka Streams.'),
+  },
+  run: async (options, context) => {
+    if (!options.has('list'))
+      throw new UsageError('Command must include exactly one action: --list')
+    await withCluster(options, context, async client => {
+      const groups = (await listedGroups(client)).filter(group => isWanted(group, options))
+      // Kafka's tool makes every column as wide as the longest name, and its rows one longer than the head.
+      const width = Math.max(20, ...groups.map(({ groupId }) => groupId.length))
+      const widths = [width, width, width]
+      printLine(columns(widths, ['GROUP', 'TYPE', 'PROTOCOL']))
+      for (const { groupId, type, protocolType } of groups)
+        printLine(`${columns(widths, [groupId, type, protocolType])} `)
+    })
+  },
+}
+
+function isWanted({ type, protocolType }: ListedGroup, options: ScriptOptions): boolean {
+  const wanted = options.one('group-type')?.toLowerCase()
+  return (
+    (wanted === undefined || type.toLowerCase() === wanted) &&
+    (options.one('protocol') ?? protocolType) === protocolType &&
+    (!options.has('consumer') || protocolType === 'consumer' || protocolType === '') &&
+    (!options.has('share') || type === 'Share') &&
+    (!options.has('streams') || type === 'Streams')
+  )
+}

@@ -1,0 +1,113 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { ClusterClient, AssignedPartition } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { Refusal, throwIfRefused } from '../errors.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { atMostOneOf } from './exclusive.ts'
+import { partitionsIn } from './partition-file.ts'
+import { electLeaders, type PartitionOutcome } from '@trimaran/admin/partitions'
+
+const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
+const fileOption = one('A file with the partitions: {"partitions":[{"topic":"a","partition":0}]}')
+
+/** kafka-leader-election.sh makes the preferred replica lead again, or any live one at the cost of records. */
+export const leaderElection: Script = {
+  purpose: 'Has the preferred replicas lead again, or any that live, at the cost of records.',
+  options: {
+    ...clusterOptions,
+    'command-config': { ...one('A properties file for the client.'), alias: 'admin.config' },
+    'election-type': one('preferred, or unclean where no replica in sync is left.'),
+    'path-to-json-file': fileOption,
+    topic: one('One topic, with --partition.'),
+    partition: one('One partition, with --topic.'),
+    'all-topic-partitions': flag('Every partition that needs it.'),
+  },
+  run: async (options, context) => {
+    const text = options.need('election-type')
+    const type = electionTypes.find(each => each === text.toUpperCase())
+    if (type === undefined)
+      throw new UsageError(
+        `Cannot parse argument '${text}' of option election-type: it is preferred or unclean`,
+      )
+    const partitions = wantedPartitions(options)
+    await withCluster(options, context, async client => {
+      const outcomes = await elect(client, type, partitions)
+      printResult(type, outcomes)
+      const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode)).length
+      if (failed > 0) throw new CliError(`${failed} replica(s) could not be elected`)
+    })
+  },
+}
+
+/** kafka-preferred-replica-election.sh elected preferred replicas until Kafka 2.x. */
+export const preferredReplicaElection: Script = {
+  purpose: 'Has the preferred replicas lead again; kafka-leader-election.sh since 2.4.',
+  options: {
+    ...clusterOptions,
+    'admin.config': one('A properties file.'),
+    'path-to-json-file': fileOption,
+  },
+  run: async (options, context) => {
+    const file = options.one('path-to-json-file')
+    const partitions = file === undefined ? null : partitionsIn(file)
+    await withCluster(options, context, async client => {
+      const outcomes = await elect(client, 'PREFERRED', partitions)
+      const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode))
+      const names = (list: readonly PartitionOutcome[]): string => list.map(nameOf).join(', ')
+      const elected = outcomes.filter(({ errorCode }) => !isFailure(errorCode))
+      printLine(`Successfully started preferred replica election for partitions ${names(elected)}`)
+      if (failed.length > 0)
+        throw new CliError(`Preferred replica leader election failed for: ${names(failed)}`)
+    })
+  },
+}
+
+/** Returns null to ask for every partition that needs an election. */
+function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
+  const scope = atMostOneOf(options, ['topic', 'all-topic-partitions', 'path-to-json-file'])
+  if (scope === undefined)
+    throw new UsageError(
+      'One and only one of the following options is required: topic, all-topic-partitions, path-to-json-file',
+    )
+  if ((scope === 'topic') !== options.has('partition'))
+    throw new UsageError('Missing required option(s): topic and partition go together')
+  if (scope === 'all-topic-partitions') return null
+  if (scope === 'path-to-json-file') return partitionsIn(options.need(scope))
+  return [{ topic: options.need('topic'), partition: options.wholeNumber('partition') ?? 0 }]
+}
+
+const isFailure = (errorCode: number): boolean =>
+  errorCode !== errorCodes.NONE && errorCode !== errorCodes.ELECTION_NOT_NEEDED
+
+async function elect(
+  client: ClusterClient,
+  type: (typeof electionTypes)[number],
+  partitions: readonly AssignedPartition[] | null,
+): Promise<PartitionOutcome[]> {
+  const response = await electLeaders(client, type === 'UNCLEAN', partitions)
+  throwIfRefused(response)
+  return response.outcomes
+}
+
+function printResult(type: string, outcomes: readonly PartitionOutcome[]): void {
+  const namesWith = (code: number): string =>
+    outcomes
+      .filter(({ errorCode }) => errorCode === code)
+      .map(nameOf)
+      .join(', ')
+  const elected = namesWith(errorCodes.NONE)
+  if (elected !== '')
+    printLine(`Successfully completed leader election (${type}) for partitions ${elected}`)
+  const unneeded = namesWith(errorCodes.ELECTION_NOT_NEEDED)
+  if (unneeded !== '') printLine(`Valid replica already elected for partitions ${unneeded}`)
+  for (const outcome of outcomes.filter(({ errorCode }) => isFailure(errorCode))) {
+    const why = new Refusal(outcome.errorCode, outcome.errorMessage).asException
+    printLine(
+      `Error completing leader election (${type}) for partition: ${nameOf(outcome)}: ${why}`,
+    )
+  }
+}

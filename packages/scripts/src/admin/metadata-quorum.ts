@@ -1,0 +1,110 @@
+import { zeroUuid } from '@trimaran/common'
+import type { ClusterClient } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { tabbedTable } from './columns.ts'
+import { subcommandOf } from './subcommand.ts'
+import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin/quorum'
+
+/** kafka-metadata-quorum.sh shows the leader, voters and observers of the metadata quorum, and changes its voters. */
+export const metadataQuorum: Script = {
+  purpose:
+    'describe --status · describe --replication · add-controller · remove-controller --controller-id 3',
+  options: {
+    ...clusterOptions,
+    ...controllerOption,
+    status: flag('With describe: a summary.'),
+    replication: flag('With describe: how far every node is.'),
+    'human-readable': flag('With --replication: times as “12 ms ago”.'),
+    'controller-id': { ...one('The controller that comes or goes.'), letter: 'i' },
+    'controller-directory-id': { ...one('The id of its directory.'), letter: 'd' },
+    'dry-run': flag('Only say what would be done.'),
+  },
+  run: async (options, context) => {
+    const command = subcommandOf(options, ['describe', 'add-controller', 'remove-controller'])
+    if (command === 'describe') checkDescribe(options)
+    await withCluster(options, context, async client => {
+      if (command !== 'describe') {
+        const { changeVoters } = await import('./quorum-changes.ts')
+        return changeVoters(client, command, options)
+      }
+      const quorum = await describedQuorum(client)
+      return options.has('status')
+        ? printStatus(client, quorum)
+        : printReplication(quorum, options.has('human-readable'))
+    })
+  },
+}
+
+function checkDescribe(options: ScriptOptions): void {
+  const [status, replication] = [options.has('status'), options.has('replication')]
+  if (status === replication)
+    throw new UsageError(
+      status
+        ? 'Only one of --status or --replication should be specified with describe sub-command'
+        : 'One of --status or --replication must be specified with describe sub-command',
+    )
+  if (status && options.has('human-readable'))
+    throw new UsageError('The option --human-readable is only supported along with --replication')
+}
+
+async function printStatus(client: ClusterClient, quorum: Quorum): Promise<void> {
+  const { clusterId } = await client.metadata([])
+  const { leaderId, leaderEpoch, highWatermark, observers } = quorum
+  const voters = leaderFirst(quorum)
+  // The leader comes first here, so if no voter is behind, it is compared with itself and the lag in time is 0.
+  const [last] = voters.toSorted((a, b) => a.logEndOffset - b.logEndOffset)
+  const [leader] = voters
+  const lag = (leader?.logEndOffset ?? 0) - (last?.logEndOffset ?? 0)
+  const lagMs = (leader?.lastCaughtUpTimestampMs ?? 0) - (last?.lastCaughtUpTimestampMs ?? 0)
+  const rows = {
+    ClusterId: clusterId,
+    LeaderId: leaderId,
+    LeaderEpoch: leaderEpoch,
+    HighWatermark: highWatermark,
+    MaxFollowerLag: lag,
+    MaxFollowerLagTimeMs: lagMs,
+    CurrentVoters: `[${voters.map(memberText).join(', ')}]`,
+    CurrentObservers: `[${observers.map(memberText).join(', ')}]`,
+  }
+  for (const [name, value] of Object.entries(rows)) printLine(`${`${name}:`.padEnd(23)} ${value}`)
+}
+
+const leaderFirst = ({ leaderId, voters }: Quorum): QuorumMember[] =>
+  voters.toSorted((a, b) => Number(b.id === leaderId) - Number(a.id === leaderId))
+
+function memberText({ id, directoryId, address }: QuorumMember): string {
+  // In a cluster of Kafka, voters from a configuration file have no directory id.
+  const directory = directoryId === zeroUuid ? '' : `, "directoryId": "${directoryId}"`
+  const endpoints =
+    address === null ? '' : `, "endpoints": ["CONTROLLER://${address.host}:${address.port}"]`
+  return `{"id": ${id}${directory}${endpoints}}`
+}
+
+function printReplication(quorum: Quorum, isHuman: boolean): void {
+  const nowMs = Date.now()
+  const timeText = (timestampMs: number): string =>
+    isHuman && timestampMs >= 0 ? `${Math.max(0, nowMs - timestampMs)} ms ago` : `${timestampMs}`
+  const voters = leaderFirst(quorum)
+  const end = voters[0]?.logEndOffset ?? 0
+  const rowOf = (member: QuorumMember, status: string): string[] => [
+    String(member.id),
+    member.directoryId,
+    String(member.logEndOffset),
+    String(end - member.logEndOffset),
+    timeText(member.lastFetchTimestampMs),
+    timeText(member.lastCaughtUpTimestampMs),
+    status,
+  ]
+  const head =
+    'NodeId DirectoryId LogEndOffset Lag LastFetchTimestamp LastCaughtUpTimestamp Status'.split(' ')
+  const rows = [
+    head,
+    ...voters.map(each => rowOf(each, each.id === quorum.leaderId ? 'Leader' : 'Follower')),
+    ...quorum.observers.map(each => rowOf(each, 'Observer')),
+  ]
+  printLine(tabbedTable(rows))
+}

@@ -1,0 +1,51 @@
+import type { ClusterClient } from '@trimaran/client'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import { printLine } from '@trimaran/terminal/output'
+import { clientSettings } from '../cluster.ts'
+import type { ScriptOptions } from '../options.ts'
+import { adminTimeoutMs } from '@trimaran/admin/client'
+import { describedQuorum, addVoter, removeVoter } from '@trimaran/admin/quorum'
+
+export async function changeVoters(
+  client: ClusterClient,
+  command: 'add-controller' | 'remove-controller',
+  options: ScriptOptions,
+): Promise<void> {
+  const isDryRun = options.has('dry-run')
+  if (command === 'add-controller') return add(client, newVoterId(options), isDryRun)
+  const id = options.wholeNumber('controller-id')
+  if (id === undefined) throw new UsageError('argument --controller-id/-i is required')
+  const { voters } = await describedQuorum(client)
+  const directoryId =
+    options.one('controller-directory-id') ?? voters.find(each => each.id === id)?.directoryId
+  if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
+  if (!isDryRun) await removeVoter(client, id, directoryId)
+  const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'
+  // Kafka's tool prints two blanks here, too.
+  printLine(`${verb}  KRaft controller ${id} with directory id ${directoryId}`)
+}
+
+/** Kafka's tool takes the id from the configuration file of the new controller. */
+function newVoterId(options: ScriptOptions): number {
+  const file = options.one('command-config')
+  const text = options.one('controller-id') ?? clientSettings(file).get('node.id')
+  const id = text === undefined ? Number.NaN : Number(text)
+  if (Number.isInteger(id)) return id
+  throw new UsageError(
+    'You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.',
+  )
+}
+
+async function add(client: ClusterClient, id: number, isDryRun: boolean): Promise<void> {
+  const { observers } = await describedQuorum(client)
+  const observer = observers.find(each => each.id === id)
+  if (observer?.address === undefined || observer.address === null)
+    throw new CliError(
+      `Node ${id} does not fetch the metadata log. Start it first; it is added when it has caught up.`,
+    )
+  if (!isDryRun) await addVoter(client, { ...observer, address: observer.address }, adminTimeoutMs)
+  const { host, port } = observer.address
+  printLine(
+    `${isDryRun ? 'DRY RUN of adding' : 'Added'} controller ${id} with directory id ${observer.directoryId} and endpoints: CONTROLLER://${host}:${port}`,
+  )
+}

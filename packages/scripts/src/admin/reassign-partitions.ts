@@ -1,0 +1,244 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError } from '@trimaran/common/tool'
+import {
+  currentMoves,
+  parseBrokers,
+  propose,
+  parsePlan,
+  type Move,
+} from '@trimaran/admin/reassign-plan'
+import { printLine, messageOf } from '@trimaran/terminal/output'
+import { clusterOptions, controllerOption, readText, withCluster } from '../cluster.ts'
+import { Refusal } from '../errors.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { oneActionOf } from './exclusive.ts'
+import { knownTopic } from './groups.ts'
+import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
+import { topicResource, brokerResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
+import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
+
+const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
+type Action = (typeof actions)[number]
+
+const planOption = 'reassignment-json-file'
+const needed: Readonly<Record<Action, readonly string[]>> = {
+  generate: ['topics-to-move-json-file', 'broker-list'],
+  execute: [planOption],
+  verify: [planOption],
+  cancel: [planOption],
+  list: [],
+}
+
+/** kafka-reassign-partitions.sh moves replicas from broker to broker. */
+export const reassignPartitions: Script = {
+  purpose: 'Moves the replicas of partitions to other brokers.',
+  options: {
+    ...clusterOptions,
+    ...controllerOption,
+    generate: flag('Propose where the partitions of topics could go.'),
+    execute: flag('Begin to move them.'),
+    verify: flag('Say how far it is.'),
+    cancel: flag('Call it off.'),
+    list: flag('Show what is being moved.'),
+    [planOption]: one('The plan, as --generate prints it.'),
+    'topics-to-move-json-file': one('{"topics":[{"topic":"a"}],"version":1}'),
+    'broker-list': one('With --generate: the brokers that may have them: 1,2,3.'),
+    'disable-rack-aware': flag('Accepted.'),
+    'disallow-replication-factor-change': flag(
+      'Refuse a plan that changes how many copies there are.',
+    ),
+    additional: flag('Although something else is being moved.'),
+    throttle: one('Accepted; moves are not slowed down.'),
+    'replica-alter-log-dirs-throttle': one('Accepted.'),
+    'preserve-throttles': flag('Leave the settings of throttles as they are.'),
+    timeout: one('Accepted.'),
+  },
+  run: async (options, context) => {
+    const action = oneActionOf(options, actions)
+    for (const name of needed[action]) options.need(name)
+    try {
+      await withCluster(options, context, client => executeAction(action, client, options))
+      return 0
+    } catch (error) {
+      // Kafka's tool prints errors to stdout, where scripts look for them.
+      printLine(`Error: ${messageOf(error)}`)
+      return 1
+    }
+  },
+}
+
+function executeAction(
+  action: Action,
+  client: ClusterClient,
+  options: ScriptOptions,
+): Promise<void> {
+  if (action === 'list') return list(client)
+  if (action === 'generate') return generate(client, options)
+  const file = options.need(planOption)
+  const plan = parsePlan(readText(file), file).toSorted(byPartition)
+  return { execute, verify, cancel }[action](client, plan, options)
+}
+
+const names = (moves: readonly Move[]): string => moves.map(nameOf).join(',')
+const plural = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
+
+/** Kafka's plans also name directories; `any` leaves the choice to the broker. */
+const planText = (moves: readonly Move[]): string =>
+  JSON.stringify({
+    version: 1,
+    partitions: moves.toSorted(byPartition).map(({ topic, partition, replicas }) => ({
+      topic,
+      partition,
+      replicas,
+      log_dirs: replicas.map(() => 'any'),
+    })),
+  })
+
+async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const file = options.need('topics-to-move-json-file')
+  const document = JSON.parse(readText(file)) as { topics?: readonly { topic?: unknown }[] } | null
+  const wanted = (document?.topics ?? []).map(({ topic }) => String(topic))
+  const topics = await Promise.all(wanted.map(name => topicOf(client, name)))
+  const current = currentMoves(topics)
+  const brokers = parseBrokers('--broker-list', options.need('broker-list'))
+  const proposed = propose(current, brokers, await client.metadata([]))
+  printLine(`Current partition replica assignment\n${planText(current)}\n`)
+  printLine(`Proposed partition reassignment configuration\n${planText(proposed)}`)
+}
+
+async function topicOf(client: ClusterClient, name: string): ReturnType<typeof knownTopic> {
+  try {
+    return await knownTopic(client, name)
+  } catch (error) {
+    if (error instanceof Refusal && error.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+      throw new CliError(`Topic ${name} not found.`)
+    throw error
+  }
+}
+
+/** Returns the current replicas of the partitions in a plan. Partitions that do not exist are missing. */
+async function replicasNow(
+  client: ClusterClient,
+  plan: readonly Move[],
+): Promise<ReadonlyMap<string, Move>> {
+  const { topics } = await client.metadata([...new Set(plan.map(({ topic }) => topic))])
+  return new Map(currentMoves(topics).map(move => [nameOf(move), move]))
+}
+
+async function execute(
+  client: ClusterClient,
+  plan: readonly Move[],
+  options: ScriptOptions,
+): Promise<void> {
+  const moving = await listReassignments(client, null)
+  if (moving.size > 0 && !options.has('additional'))
+    throw new CliError(
+      'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one.',
+    )
+  const live = (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
+  const unknown = plan.flatMap(({ replicas }) => replicas).find(id => !live.includes(id))
+  if (unknown !== undefined) throw new CliError(`Unknown broker id ${unknown}`)
+  const now = await replicasNow(client, plan)
+  const absent = plan.filter(move => !now.has(nameOf(move)))
+  if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
+  const before = plan.flatMap(move => now.get(nameOf(move)) ?? [])
+  printLine(
+    `Current partition replica assignment\n\n${planText(before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
+  )
+  if (options.has('throttle'))
+    process.stderr.write('notice: moves are not slowed down; --throttle has no effect.\n')
+  const outcomes = await alterReassignments(client, plan, {
+    disallowReplicationFactorChange: options.has('disallow-replication-factor-change'),
+  })
+  checkOutcomes(outcomes, 'Error reassigning partition(s):')
+  printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
+}
+
+function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): void {
+  const failed = outcomes
+    .filter(({ errorCode }) => errorCode !== errorCodes.NONE)
+    .map(each => `${nameOf(each)}: ${new Refusal(each.errorCode, each.errorMessage).message}`)
+  if (failed.length > 0) throw new CliError(`${title}\n${failed.join('\n')}`)
+}
+
+async function verify(
+  client: ClusterClient,
+  plan: readonly Move[],
+  options: ScriptOptions,
+): Promise<void> {
+  const moving = await listReassignments(client, null)
+  const now = await replicasNow(client, plan)
+  printLine('Status of partition reassignment:')
+  for (const move of plan) {
+    const name = nameOf(move)
+    const replicas = now.get(name)?.replicas.join(',') ?? ''
+    const target = move.replicas.join(',')
+    if (moving.has(name)) printLine(`Reassignment of partition ${name} is still in progress.`)
+    else if (replicas === target) printLine(`Reassignment of partition ${name} is completed.`)
+    else
+      printLine(
+        `There is no active reassignment of partition ${name}, but replica set is ${replicas} rather than ${target}.`,
+      )
+  }
+  printLine('')
+  if (moving.size === 0 && !options.has('preserve-throttles')) await clearThrottles(client, plan)
+}
+
+async function cancel(
+  client: ClusterClient,
+  plan: readonly Move[],
+  options: ScriptOptions,
+): Promise<void> {
+  const moving = await listReassignments(client, plan)
+  const active = plan.filter(move => moving.has(nameOf(move)))
+  if (active.length === 0) printLine('None of the specified partition reassignments are active.')
+  else {
+    const outcomes = await alterReassignments(
+      client,
+      active.map(move => ({ ...move, replicas: null })),
+    )
+    checkOutcomes(outcomes, `Error cancelling partition reassignment${plural(active)} for:`)
+    printLine(
+      `Successfully cancelled partition reassignment${plural(active)} for: ${names(active)}`,
+    )
+  }
+  printLine('None of the specified partition moves are active.')
+  if (!options.has('preserve-throttles')) await clearThrottles(client, plan)
+}
+
+async function list(client: ClusterClient): Promise<void> {
+  const moving = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  if (moving.length === 0) return printLine('No partition reassignments found.')
+  printLine('Current partition reassignments:')
+  for (const { adding, removing, replicas, ...place } of moving) {
+    const part = (what: string, ids: readonly number[]): string =>
+      ids.length === 0 ? '' : ` ${what}: ${ids.join(',')}.`
+    printLine(
+      `${nameOf(place)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}`,
+    )
+  }
+}
+
+const brokerThrottles = [
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+]
+const topicThrottles = [
+  'leader.replication.throttled.replicas',
+  'follower.replication.throttled.replicas',
+]
+
+/** Throttles have no effect in Trimaran, but Kafka's own tool may have set them, and they would be in the way later. */
+async function clearThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
+  const { brokers } = await client.metadata([])
+  const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
+  const topics = [...new Set(plan.map(({ topic }) => topic))]
+  printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)
+  printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)
+  await alterConfigs(client, ids.map(String).map(brokerResource), brokerThrottles.map(toDefault))
+  await alterConfigs(client, topics.map(topicResource), topicThrottles.map(toDefault))
+}

@@ -1,0 +1,165 @@
+import { zeroUuid } from '@trimaran/common'
+import { apis } from '@trimaran/protocol'
+import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import type { ScriptOptions } from '../options.ts'
+import { inJavaOrder } from './java-order.ts'
+import { describePartitions } from '@trimaran/admin/partitions'
+import { configSources, topicResource, describeConfigs } from '@trimaran/admin/configs'
+import { listReassignments, type Moving } from '@trimaran/admin/reassignments'
+import { throwIfRefused } from '../errors.ts'
+
+const filters = [
+  'under-replicated-partitions',
+  'unavailable-partitions',
+  'under-min-isr-partitions',
+  'at-min-isr-partitions',
+] as const
+
+/** Returns true if only partitions in some state are wanted. It is then no error if the topic does not exist. */
+export const hasFilter = (options: ScriptOptions): boolean =>
+  filters.some(name => options.has(name))
+
+type Partition = TopicMetadata['partitions'][number]
+
+interface Config {
+  readonly name: string
+  readonly value: string | null
+  readonly isDefault: boolean
+}
+
+async function configsOf(
+  client: ClusterClient,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, readonly Config[]>> {
+  if (names.length === 0) return new Map()
+  const results = await describeConfigs(client, names.map(topicResource))
+  return new Map(
+    results.map(({ resourceName, configs, ...outcome }) => {
+      throwIfRefused(outcome)
+      const known = configs.map(({ name, value, configSource }) => ({
+        name,
+        value,
+        isDefault: configSource === configSources.default,
+      }))
+      return [resourceName, inJavaOrder(known)]
+    }),
+  )
+}
+
+/** Prints a line for each topic and for each of its partitions, in the form that scripts read with grep and awk. */
+export async function describeTopics(
+  client: ClusterClient,
+  found: readonly TopicMetadata[],
+  options: ScriptOptions,
+): Promise<void> {
+  const names = found.map(({ name }) => name ?? '')
+  const [configs, details, { brokers }] = await Promise.all([
+    configsOf(client, names),
+    partitionDetails(client, names),
+    client.metadata([]),
+  ])
+  const live = new Set(brokers.map(({ nodeId }) => nodeId))
+  const lines: string[] = []
+  for (const topic of found) {
+    const settings = configs.get(topic.name ?? '') ?? []
+    const own = settings.filter(({ isDefault }) => !isDefault)
+    const minInSync = Number(
+      settings.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1,
+    )
+    const partitions = topic.partitions
+      .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
+      .map(partition => rowOf(topic, partition, details))
+    const isListed = !options.has('topics-with-overrides') || own.length > 0
+    if (!hasFilter(options) && isListed) lines.push(topicLine(topic, partitions, own))
+    if (options.has('topics-with-overrides')) continue
+    const about = { options, live, minInSync }
+    lines.push(...partitions.filter(row => isWanted(row, about)).map(partitionLine))
+  }
+  if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
+}
+
+/** Looks up what a Metadata response does not tell, as far as the brokers serve the requests. */
+async function partitionDetails(client: ClusterClient, names: readonly string[]) {
+  const broker = await client.anyBroker()
+  const canDescribe = names.length > 0 && broker.versionOf(apis.describeTopicPartitions) !== null
+  const canList = broker.versionOf(apis.listPartitionReassignments) !== null
+  const [described, moves] = await Promise.all([
+    canDescribe ? describePartitions(client, names) : null,
+    canList ? listReassignments(client, null, throwIfRefused) : null,
+  ])
+  return { described, moves }
+}
+
+interface Row {
+  /** These two are null if the brokers are too old to know them. */
+  readonly eligible: readonly number[] | null
+  readonly lastEligible: readonly number[] | null
+  readonly move: Moving | null
+  readonly topic: string
+  readonly partition: Partition
+  /** The factor does not count replicas that a reassignment adds. */
+  readonly replicationFactor: number
+}
+
+function rowOf(
+  { name }: TopicMetadata,
+  partition: Partition,
+  { described, moves }: Awaited<ReturnType<typeof partitionDetails>>,
+): Row {
+  const topic = name ?? ''
+  const key = partitionName(topic, partition.partitionIndex)
+  const eligible = described?.get(key)?.eligibleLeaderReplicas ?? null
+  const lastEligible = described?.get(key)?.lastKnownElr ?? null
+  const move = moves?.get(key) ?? null
+  const replicationFactor = partition.replicaNodes.length - (move?.adding.length ?? 0)
+  return { topic, partition, replicationFactor, eligible, lastEligible, move }
+}
+
+function topicLine(topic: TopicMetadata, [first]: readonly Row[], own: readonly Config[]): string {
+  const fields = [
+    `Topic: ${topic.name}`,
+    ...(topic.topicId === zeroUuid ? [] : [`TopicId: ${topic.topicId}`]),
+    `PartitionCount: ${topic.partitions.length}`,
+    `ReplicationFactor: ${first?.replicationFactor ?? 0}`,
+    `Configs: ${own.map(({ name, value }) => `${name}=${value}`).join(',')}`,
+  ]
+  return fields.join('\t')
+}
+
+function partitionLine({ topic, partition, eligible, lastEligible, move }: Row): string {
+  const { partitionIndex, leaderId, replicaNodes, isrNodes } = partition
+  const fields = [
+    `Topic: ${topic}`,
+    `Partition: ${partitionIndex}`,
+    `Leader: ${leaderId < 0 ? 'none' : leaderId}`,
+    `Replicas: ${replicaNodes.join(',')}`,
+    `Isr: ${isrNodes.join(',')}`,
+    ...(move === null
+      ? []
+      : [
+          `Adding Replicas: ${move.adding.join(',')}`,
+          `Removing Replicas: ${move.removing.join(',')}`,
+        ]),
+    `Elr: ${eligible?.join(',') ?? 'N/A'}`,
+    `LastKnownElr: ${lastEligible?.join(',') ?? 'N/A'}`,
+  ]
+  return fields.map(field => `\t${field}`).join('')
+}
+
+function isWanted(
+  { partition: { leaderId, isrNodes }, replicationFactor }: Row,
+  about: {
+    readonly options: ScriptOptions
+    readonly live: ReadonlySet<number>
+    readonly minInSync: number
+  },
+): boolean {
+  const { options, live, minInSync } = about
+  if (!hasFilter(options)) return true
+  return (
+    (options.has('under-replicated-partitions') && isrNodes.length < replicationFactor) ||
+    (options.has('unavailable-partitions') && !live.has(leaderId)) ||
+    (options.has('under-min-isr-partitions') && (leaderId < 0 || isrNodes.length < minInSync)) ||
+    (options.has('at-min-isr-partitions') && isrNodes.length === minInSync)
+  )
+}

@@ -1,0 +1,178 @@
+import { errorCodes } from '@trimaran/protocol'
+import type { ClusterClient, TopicMetadata } from '@trimaran/client'
+import { deleteTopics } from '@trimaran/client/delete-topics'
+import { UsageError } from '@trimaran/common/tool'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { exceptionText, throwIfRefused } from '../errors.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { atMostOneOf, oneActionOf } from './exclusive.ts'
+import { topicPattern } from './topic-pattern.ts'
+import { describeTopics, hasFilter } from './topics-describe.ts'
+import { messageOf } from '@trimaran/terminal/output'
+import { topicResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
+import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
+
+const actions = ['list', 'describe', 'create', 'alter', 'delete'] as const
+
+/** kafka-topics.sh shows and manages the topics of a cluster, in the words of Kafka's own tool. */
+export const topics: Script = {
+  purpose: 'Creates, deletes, describes and changes topics.',
+  options: {
+    ...clusterOptions,
+    list: flag('List the topics.'),
+    describe: flag('Show partitions, leaders, replicas and settings.'),
+    create: flag('Create a topic.'),
+    alter: flag('Change the number of partitions.'),
+    delete: flag('Delete a topic.'),
+    topic: one('The topic; a regular expression unless it is created.'),
+    'topic-id': one('The topic to describe, by its id.'),
+    partitions: one('How many partitions; the default of the cluster without it.'),
+    'replication-factor': one('Copies of each partition; the default of the cluster without it.'),
+    'replica-assignment': one('The brokers of each partition: 1:2,2:3.'),
+    config: many('A setting of the new topic: name=value.'),
+    'delete-config': many('A setting that goes back to its default (Kafka 1.x and 2.x).'),
+    'if-exists': flag('No error if the topic is not there.'),
+    'if-not-exists': flag('No error if the topic is there.'),
+    'exclude-internal': flag('Without topics such as __consumer_offsets.'),
+    'under-replicated-partitions': flag('Only partitions with a replica out of the ISR.'),
+    'unavailable-partitions': flag('Only partitions without a live leader.'),
+    'under-min-isr-partitions': flag('Only partitions that refuse records with acks=all.'),
+    'at-min-isr-partitions': flag('Only partitions that would after one more failure.'),
+    'topics-with-overrides': flag('Only topics with settings of their own.'),
+    'partition-size-limit-per-response': one('Accepted for the tools of 3.8 and later.'),
+    force: flag('Accepted for the tools of 1.x and 2.x.'),
+    'disable-rack-aware': flag('Accepted for the tools of 1.x and 2.x.'),
+  },
+  run: async (options, context) => {
+    const action = oneActionOf(options, actions)
+    if (action !== 'list' && action !== 'describe') options.need('topic')
+    try {
+      await withCluster(options, context, client => execute(action, client, options))
+      return 0
+    } catch (error) {
+      if (error instanceof UsageError) throw error
+      const message = messageOf(error)
+      process.stdout.write(`Error while executing topic command : ${message}\n`)
+      process.stderr.write(`ERROR ${exceptionText(error)}\n`)
+      return 1
+    }
+  },
+}
+
+async function execute(
+  action: (typeof actions)[number],
+  client: ClusterClient,
+  options: ScriptOptions,
+): Promise<void> {
+  if (action === 'create') return create(client, options)
+  const found = await matchingTopics(client, options)
+  if (action === 'list') {
+    process.stdout.write(`${found.map(({ name }) => name).join('\n')}\n`)
+    return undefined
+  }
+  const wanted = options.one('topic-id') ?? options.one('topic')
+  if (
+    wanted !== undefined &&
+    found.length === 0 &&
+    !options.has('if-exists') &&
+    !hasFilter(options)
+  )
+    throw new Error(`Topic '${wanted}' does not exist as expected`)
+  if (action === 'describe') return describeTopics(client, found, options)
+  if (found.length === 0) return undefined
+  return action === 'alter' ? alter(client, found, options) : remove(client, found)
+}
+
+/** Returns the topics of --topic or --topic-id, sorted. --topic lists names, or expressions that match whole names. */
+async function matchingTopics(
+  client: ClusterClient,
+  options: ScriptOptions,
+): Promise<readonly TopicMetadata[]> {
+  const { topics: all } = await client.metadata(null)
+  const id = options.one('topic-id')
+  const text = options.one('topic')
+  const pattern = text === undefined || id !== undefined ? null : topicPattern(text)
+  return all
+    .filter(
+      topic =>
+        (id === undefined || topic.topicId === id) &&
+        (pattern === null || pattern.test(topic.name ?? '')) &&
+        !(topic.isInternal && options.has('exclude-internal')),
+    )
+    .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
+}
+
+async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const name = options.need('topic')
+  const assignments = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const partitions = countOf(options, 'partitions')
+  const replicationFactor = countOf(options, 'replication-factor')
+  atMostOneOf(options, ['replica-assignment', 'partitions'])
+  atMostOneOf(options, ['replica-assignment', 'replication-factor'])
+  if (/[._]/.test(name)) {
+    process.stdout.write(
+      "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.\n",
+    )
+  }
+  // Wait until a broker can take replicas. A new one answers a moment earlier, and start scripts create topics at once.
+  await client.metadata([])
+  const configs = options.all('config').map(settingOf)
+  const wanted = { name, partitions, replicationFactor, assignments, configs }
+  for (const topic of await createTopics(client, [wanted])) {
+    const isThere = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
+    if (isThere && options.has('if-not-exists')) continue
+    throwIfRefused(topic)
+    process.stdout.write(`Created topic ${name}.\n`)
+  }
+}
+
+function countOf(options: ScriptOptions, name: string): number | undefined {
+  const count = options.wholeNumber(name)
+  if (count !== undefined && count < 1)
+    throw new UsageError(`--${name} must be greater than 0, and ${count} is not.`)
+  return count
+}
+
+function settingOf(text: string): [key: string, value: string] {
+  const at = text.indexOf('=')
+  if (at <= 0)
+    throw new Error(
+      'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
+    )
+  return [text.slice(0, at).trim(), text.slice(at + 1).trim()]
+}
+
+/** Until Kafka 2.x this action also changed the settings of a topic, as kafka-configs does. Both ways work here. */
+async function alter(
+  client: ClusterClient,
+  found: readonly TopicMetadata[],
+  options: ScriptOptions,
+): Promise<void> {
+  const changes = [
+    ...options.all('config').map(settingOf),
+    ...options.all('delete-config').map(toDefault),
+  ]
+  const count = countOf(options, 'partitions')
+  if (count === undefined && changes.length === 0)
+    throw new UsageError('Missing required argument "[partitions]"')
+  if (changes.length > 0) {
+    const resources = found.map(({ name }) => topicResource(name ?? ''))
+    const responses = await alterConfigs(client, resources, changes)
+    for (const each of responses) throwIfRefused(each)
+    for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`)
+  }
+  if (count === undefined) return
+  const added = parseAssignment(options.one('replica-assignment')?.trim() || undefined)
+  const wanted = found.map(({ name, partitions }) => ({
+    name: name ?? '',
+    count,
+    assignments: added.length === 0 ? null : added.slice(partitions.length),
+  }))
+  for (const each of await createPartitions(client, wanted)) throwIfRefused(each)
+}
+
+async function remove(client: ClusterClient, found: readonly TopicMetadata[]): Promise<void> {
+  const names = found.map(({ name }) => name ?? '')
+  for (const each of await deleteTopics(client, names)) throwIfRefused(each)
+}

@@ -1,0 +1,173 @@
+import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { nameOf } from '@trimaran/client/partition-name'
+import { CliError, UsageError } from '@trimaran/common/tool'
+import {
+  describeProducers,
+  hangs,
+  openTransactions,
+  writeAbortMarker,
+} from '@trimaran/admin/partition-producers'
+import { describeTransaction, fenceProducer, listTransactions } from '@trimaran/admin/transactions'
+import { printLine } from '@trimaran/terminal/output'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { tabbedTable } from './columns.ts'
+import { subcommandOf } from './subcommand.ts'
+
+const minuteMs = 60_000
+/** This is the default of transaction.max.timeout.ms. */
+const timeoutMinutesMax = 15
+/** InitProducerId needs a timeout, although no transaction follows it. Kafka's tool gives that of its request. */
+const fenceTimeoutMs = 30_000
+
+const commands = {
+  list,
+  describe,
+  'describe-producers': producers,
+  abort,
+  'find-hanging': findHanging,
+  forceTerminateTransaction: terminate,
+}
+const names = Object.keys(commands) as (keyof typeof commands)[]
+
+/** kafka-transactions.sh shows transactions and producers, and finds and aborts hanging transactions. */
+export const transactions: Script = {
+  purpose: names.join(' | '),
+  options: {
+    ...clusterOptions,
+    'transactional-id': { ...one('The id to describe or to fence.'), alias: 'transactionalId' },
+    'duration-filter': one('List only transactions that have run for more milliseconds.'),
+    'transactional-id-pattern': one('List only ids that match this regular expression.'),
+    topic: one('The topic to look at.'),
+    partition: one('Its partition.'),
+    'broker-id': one('Ask the replicas on this broker, not the leaders.'),
+    'max-transaction-timeout': one(
+      'Find only transactions without a write for so many minutes; 15 by default.',
+    ),
+    'start-offset': one('Abort the transaction that begins there.'),
+    'producer-id': one('Instead of --start-offset: abort the transaction of this producer.'),
+    'producer-epoch': one('The epoch of that producer.'),
+    'coordinator-epoch': one('The epoch in its last marker.'),
+  },
+  run: (options, context) => {
+    const command = commands[subcommandOf(options, names)]
+    return withCluster(options, context, client => command(client, options))
+  },
+}
+
+const printTable = (head: string, rows: readonly (readonly (string | number)[])[]): void =>
+  printLine(tabbedTable([head.split(' '), ...rows]))
+
+function needNumber(options: ScriptOptions, name: string): number {
+  const value = options.wholeNumber(name)
+  if (value === undefined) throw new UsageError(`Missing required argument --${name}`)
+  return value
+}
+
+const partitionIn = (options: ScriptOptions): AssignedPartition => ({
+  topic: options.need('topic'),
+  partition: needNumber(options, 'partition'),
+})
+
+async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const listing = await listTransactions(client, {
+    durationFilter: options.wholeNumber('duration-filter') ?? -1,
+    transactionalIdPattern: options.one('transactional-id-pattern') ?? null,
+  })
+  printTable(
+    'TransactionalId Coordinator ProducerId TransactionState',
+    listing.transactions.map(each => [
+      each.transactionalId,
+      each.coordinator,
+      each.producerId,
+      each.state,
+    ]),
+  )
+}
+
+async function describe(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const id = options.need('transactional-id')
+  const { coordinator, producerId, producerEpoch, state, timeoutMs, startedMs, partitions } =
+    await describeTransaction(client, id)
+  const times = startedMs === null ? ['None', 'None'] : [startedMs, Date.now() - startedMs]
+  const due = partitions.map(nameOf).join()
+  printTable(
+    'CoordinatorId TransactionalId ProducerId ProducerEpoch TransactionState TransactionTimeoutMs ' +
+      'CurrentTransactionStartTimeMs TransactionDurationMs TopicPartitions',
+    [[coordinator, id, producerId, producerEpoch, state, timeoutMs, ...times, due]],
+  )
+}
+
+async function producers(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const scope = { ...partitionIn(options), brokerId: options.wholeNumber('broker-id') }
+  printTable(
+    'ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset',
+    (await describeProducers(client, scope)).map(each => [
+      each.producerId,
+      each.producerEpoch,
+      each.coordinatorEpoch,
+      each.lastSequence,
+      each.lastTimestampMs,
+      each.startOffset ?? 'None',
+    ]),
+  )
+}
+
+async function findHanging(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const topic = options.one('topic')
+  const partition = options.wholeNumber('partition')
+  const brokerId = options.wholeNumber('broker-id')
+  if (topic === undefined && brokerId === undefined)
+    throw new UsageError('find-hanging needs --topic or --broker-id.')
+  if (topic === undefined && partition !== undefined)
+    throw new UsageError('--partition needs --topic.')
+  const quietMs = (options.wholeNumber('max-transaction-timeout') ?? timeoutMinutesMax) * minuteMs
+  const open = await openTransactions(client, { topic, partition, brokerId })
+  const nowMs = Date.now()
+  printTable(
+    'Topic Partition ProducerId ProducerEpoch CoordinatorEpoch StartOffset LastTimestamp Duration(min)',
+    open
+      .filter(each => hangs(each) && nowMs - each.lastTimestampMs > quietMs)
+      .map(each => [
+        each.topic,
+        each.partition,
+        each.producerId,
+        each.producerEpoch,
+        each.coordinatorEpoch,
+        each.startOffset ?? -1,
+        each.lastTimestampMs,
+        Math.floor((nowMs - each.lastTimestampMs) / minuteMs),
+      ]),
+  )
+}
+
+/** Like Kafka's tool, this does not ask whether the transaction hangs. `trimaran transactions abort` does. */
+async function abort(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const place = partitionIn(options)
+  const startOffset = options.wholeNumber('start-offset')
+  if (startOffset !== undefined) {
+    const found = (await describeProducers(client, place)).find(
+      each => each.startOffset === startOffset,
+    )
+    if (found !== undefined) return writeAbortMarker(client, found)
+    throw new CliError(
+      `Could not find any open transactions starting at offset ${startOffset} on partition ${nameOf(place)}`,
+    )
+  }
+  if (!options.has('producer-id'))
+    throw new UsageError(
+      'abort needs --start-offset, or --producer-id, --producer-epoch and --coordinator-epoch.',
+    )
+  return writeAbortMarker(client, {
+    ...place,
+    producerId: needNumber(options, 'producer-id'),
+    producerEpoch: needNumber(options, 'producer-epoch'),
+    coordinatorEpoch: needNumber(options, 'coordinator-epoch'),
+  })
+}
+
+function terminate(client: ClusterClient, options: ScriptOptions): Promise<void> {
+  const transactionalId = options.need('transactional-id')
+  return fenceProducer(client, { transactionalId, timeoutMs: fenceTimeoutMs })
+}

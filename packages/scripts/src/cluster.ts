@@ -1,0 +1,140 @@
+import { readFileSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseProperties } from '@trimaran/server/config/properties-file'
+import { textOfFile } from '@trimaran/server/text-file'
+import type { ClusterClient } from '@trimaran/client'
+import { CliError } from '@trimaran/common/tool'
+import { messageOf } from '@trimaran/terminal/output'
+import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
+import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
+import { runningNodes } from './running-nodes.ts'
+import type { ScriptContext } from './script.ts'
+import { withClient } from '@trimaran/admin/client'
+
+/** The options by which the tools of all releases name the cluster. Scripts spread this into their own table. */
+export const clusterOptions: OptionTable = {
+  'bootstrap-server': hosts('The brokers to connect to, as host:port,host:port.'),
+  'broker-list': hosts('What --bootstrap-server was called until 3.x.'),
+  zookeeper: hosts('Where Kafka 1.x and 2.x looked; the cluster on this machine is asked instead.'),
+  'command-config': one('A properties file for the client.'),
+}
+
+/** An option of tools that can ask controllers instead of brokers. */
+export const controllerOption: OptionTable = {
+  'bootstrap-controller': {
+    ...hosts('The controllers to connect to, in place of brokers.'),
+    letter: 'C',
+  },
+}
+
+/** Returns `host:port,…` without the blanks that people type after the commas. */
+export const tidyHosts = (text: string): string =>
+  text
+    .split(',')
+    .map(each => each.trim())
+    .filter(each => each !== '')
+    .join(',')
+
+/**
+ * Returns the brokers that a script asks. With --zookeeper these are the nodes that run on this machine, since there is
+ * no ZooKeeper that knows others.
+ */
+export function bootstrapServersFor(options: ScriptOptions, context: ScriptContext): string {
+  const old = options.one('broker-list')
+  // For some scripts, --broker-list is a list of broker ids.
+  const named =
+    options.one('bootstrap-server') ??
+    (old?.includes(':') === true ? old : undefined) ??
+    (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
+  if (named !== undefined) return tidyHosts(named)
+  const settings = clientSettings(options.one('command-config'))
+  const fromFile = settings.get('bootstrap.servers')
+  if (fromFile !== undefined) return tidyHosts(fromFile)
+  const found =
+    context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
+    runningNodes()
+      .map(({ bootstrapServer }) => bootstrapServer)
+      .join(',')
+  const bootstrapServers =
+    found === '' ? bootstrapOf(context.environment['TRIMARAN_CLUSTER_DIR']) : found
+  if (options.has('zookeeper')) {
+    process.stderr.write(
+      `notice: there is no ZooKeeper; asking ${bootstrapServers}. --bootstrap-server names other brokers.\n`,
+    )
+  }
+  return bootstrapServers
+}
+
+/** Client settings with the only value that the tools support. Any other would change what a tool may see. */
+const plain: Readonly<Record<string, string>> = { 'security.protocol': 'PLAINTEXT' }
+
+/** Reads a properties file, as given to --command-config and its older names. */
+export function clientSettings(path: string | undefined): ReadonlyMap<string, string> {
+  if (path === undefined) return new Map()
+  const settings = parseProperties(readText(path))
+  for (const [key, value] of Object.entries(plain)) {
+    const wanted = settings.get(key)
+    if (wanted !== undefined && wanted !== value)
+      throw new CliError(`${path}: ${key}=${wanted} is not supported; this tool speaks ${value}.`)
+  }
+  return settings
+}
+
+export function readText(path: string): string {
+  try {
+    return textOfFile(readFileSync(path))
+  } catch (error) {
+    throw new CliError(`${path} cannot be read: ${(error as Error).message}`)
+  }
+}
+
+/** Kafka's clients try to reach a broker for a minute. Scripts count on it: they start a broker and go on at once. */
+const patienceMs = 60_000
+const pauseMs = 100
+/** Errors of a host on which the broker does not listen yet. An unknown host is not waited for. */
+const notYet = /refused|answer|closed|reset/
+
+/**
+ * Runs `work` with a client of the cluster that the options name, as soon as one of its brokers answers. `waitMs` is
+ * how long that may take; a health check has 0.
+ */
+export const withCluster = <T>(
+  options: ScriptOptions,
+  context: ScriptContext,
+  work: (client: ClusterClient) => Promise<T>,
+  { waitMs }: { readonly waitMs?: number } = {},
+): Promise<T> =>
+  withClient(
+    {
+      bootstrapServer: bootstrapServersFor(options, context),
+      ...(waitMs === undefined ? {} : { retryTimeoutMs: waitMs }),
+    },
+    async client => {
+      await untilReached(client, waitMs ?? patienceMs)
+      return work(client)
+    },
+  )
+
+/**
+ * Resolves when a broker takes connections. Fails after `waitMs`, and at once for an unknown host or a closed client.
+ */
+export async function untilReached(
+  client: ClusterClient,
+  waitMs: number = patienceMs,
+): Promise<void> {
+  const deadlineMs = performance.now() + waitMs
+  let isTold = false
+  for (;;) {
+    try {
+      await client.anyBroker()
+      return
+    } catch (error) {
+      const message = messageOf(error)
+      const mayCome = notYet.test(message) && !client.isClosed
+      if (!mayCome || performance.now() >= deadlineMs) throw error
+      if (!isTold) process.stderr.write(`WARN ${message} Waiting for it.\n`)
+      isTold = true
+      await sleep(pauseMs)
+    }
+  }
+}

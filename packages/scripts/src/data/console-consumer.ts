@@ -1,0 +1,131 @@
+import { ClusterClient } from '@trimaran/client'
+import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
+import type { Script, ScriptContext } from '../script.ts'
+import { recordSource, type RecordSource } from './consumer-source.ts'
+import { formatterFor } from './formatters.ts'
+import { logLine } from './log.ts'
+import { pollPatiently } from './patience.ts'
+import { RecordPrinter } from './record-printer.ts'
+import { settingsOf } from './settings.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+import { messageOf } from '@trimaran/terminal/output'
+
+const files = ['consumer.config', 'command-config'] as const
+const lines = ['consumer-property', 'command-property'] as const
+/** Brokers hold a fetch back for this long while there are no new records. */
+const fetchWaitMs = 500
+
+/** kafka-console-consumer.sh prints the records of topics. */
+export const consoleConsumer: Script = {
+  purpose: 'Reads topics and prints their records.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to read.'),
+    include: one('A regular expression: all topics that it matches.'),
+    whitelist: one('What --include was called until 3.x.'),
+    blacklist: one('A regular expression: all topics but those (Kafka 1.x).'),
+    partition: one('One partition alone.'),
+    offset: one('Where to begin in it: earliest, latest or a number.'),
+    'from-beginning': flag('Begin with the oldest record, unless the group has been there.'),
+    group: one('The consumer group; its offsets are committed.'),
+    'max-messages': one('End after so many records.'),
+    'timeout-ms': one('End when nothing has come for so long.'),
+    'isolation-level': one('read_committed leaves out what transactions have not committed.'),
+    'skip-message-on-error': flag('Go on after a record that cannot be printed.'),
+    formatter: one('What prints the records: the name of one of the classes of Kafka.'),
+    'formatter-property': many('A setting of the formatter: print.key=true, key.separator=: …'),
+    property: many('What --formatter-property was called until 4.x.'),
+    'formatter-config': one('A properties file for the formatter.'),
+    'key-deserializer': one('How keys are read: the name of one of the classes of Kafka.'),
+    'value-deserializer': one('How values are read.'),
+    'consumer-property': many('A setting of the consumer: auto.offset.reset=earliest …'),
+    'command-property': many('The same.'),
+    'consumer.config': one('A properties file for the consumer.'),
+    'enable-systest-events': flag('Also print when the consumer has ended.'),
+    'new-consumer': flag('Accepted for the tools of 1.x and earlier.'),
+    'delete-consumer-offsets': flag('Accepted for the tools of 1.x and earlier.'),
+    'csv-reporter-enabled': flag('Accepted for the tools of 1.x and earlier.'),
+    'metrics-dir': one('Accepted for the tools of 1.x and earlier.'),
+  },
+  run: async (options, context) => {
+    const settings = settingsOf(options, { files, lines })
+    const format = await formatterFor(
+      options.one('formatter') ?? 'DefaultMessageFormatter',
+      formatterSettings(options),
+    )
+    const printer = new RecordPrinter(format, options.has('skip-message-on-error'))
+    const stop = stopSignal()
+    await consume({ options, context, settings, printer, stop })
+    return stop.exitCode
+  },
+}
+
+function formatterSettings(options: ScriptOptions): ReadonlyMap<string, string> {
+  const typed = settingsOf(options, {
+    files: ['formatter-config'],
+    lines: ['property', 'formatter-property'],
+  })
+  for (const name of ['key', 'value']) {
+    const className = options.one(`${name}-deserializer`)
+    if (className !== undefined && !typed.has(`${name}.deserializer`))
+      typed.set(`${name}.deserializer`, className)
+  }
+  return typed
+}
+
+interface Work {
+  readonly options: ScriptOptions
+  readonly context: ScriptContext
+  readonly settings: ReadonlyMap<string, string>
+  readonly printer: RecordPrinter
+  readonly stop: StopSignal
+}
+
+async function consume({ options, context, settings, printer, stop }: Work): Promise<void> {
+  const timeoutMs = options.limit('timeout-ms')
+  const clientOptions = {
+    bootstrapServers: bootstrapServersFor(options, context),
+    clientId: settings.get('client.id') ?? 'console-consumer',
+  }
+  const client = new ClusterClient(clientOptions)
+  const source = recordSource(client, clientOptions, options, settings)
+  try {
+    if ((await stop.orDone(untilReached(client, timeoutMs))) === 'stopped') return
+    const limits = { messages: options.limit('max-messages'), timeoutMs }
+    await printAll(source, printer, stop, limits)
+  } finally {
+    await source.close().catch(error => logLine('ERROR', messageOf(error)))
+    await client.close()
+    process.stderr.write(`Processed a total of ${printer.count} messages\n`)
+    if (options.has('enable-systest-events')) process.stdout.write('shutdown_complete\n')
+  }
+}
+
+async function printAll(
+  source: RecordSource,
+  printer: RecordPrinter,
+  stop: StopSignal,
+  limits: { readonly messages: number; readonly timeoutMs: number },
+): Promise<void> {
+  // --timeout-ms counts from the end of the first poll, since joining a group may take longer than that.
+  let lastMs: number | null = null
+  // With 0, records that are there come at once, also while other partitions have none.
+  let waitMs = 0
+  while (printer.count < limits.messages) {
+    const polled = await pollPatiently(() => source.poll(waitMs), stop)
+    if (polled === 'stopped') return
+    lastMs ??= performance.now()
+    if (polled.length > 0) {
+      const wanted = polled.slice(0, limits.messages - printer.count)
+      await printer.print(wanted, record => source.done(record))
+      lastMs = performance.now()
+    } else if (performance.now() - lastMs >= limits.timeoutMs) {
+      logLine('ERROR', 'Error processing message, terminating consumer process: ')
+      process.stderr.write('org.apache.kafka.common.errors.TimeoutException\n')
+      return
+    }
+    const leftMs = limits.timeoutMs - (performance.now() - lastMs)
+    waitMs = polled.length > 0 ? 0 : Math.max(0, Math.min(fetchWaitMs, Math.ceil(leftMs)))
+  }
+}

@@ -1,0 +1,139 @@
+import { ClusterClient, type Delivery } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { linesOf } from '@trimaran/terminal/lines'
+import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
+import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { lineReader } from './line-reader.ts'
+import { logLine } from './log.ts'
+import { maxBlockMsOf, RecordSink } from './record-sink.ts'
+import { settingsOf } from './settings.ts'
+import { stopSignal, untilStopped, type StopSignal } from '@trimaran/terminal/stop-signal'
+
+/** Options that are another name for a setting of the producer. */
+const settingOptions: Readonly<Record<string, string>> = {
+  'request-required-acks': 'acks',
+  'batch-size': 'batch.size',
+  'max-partition-memory-bytes': 'batch.size',
+  'max-block-ms': 'max.block.ms',
+}
+
+/** kafka-console-producer.sh each line of standard input becomes a record. */
+export const consoleProducer: Script = {
+  purpose: 'Reads lines from standard input and writes each to a topic.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to write to. It is created if the brokers may do that.'),
+    'reader-property': many('How lines are read: parse.key=true, key.separator=: …'),
+    property: many('What --reader-property was called until 4.x.'),
+    'reader-config': one('A properties file with the same.'),
+    'line-reader': one('Only the LineMessageReader of Kafka.'),
+    'producer-property': many('A setting of the producer: acks=all, compression.type=gzip …'),
+    'command-property': many('The same.'),
+    'producer.config': one('A properties file for the producer.'),
+    'request-required-acks': one('Who must have a record: all (-1), 1 or 0.'),
+    'compression-codec': optional('none, gzip (also without a value), snappy, lz4 or zstd.'),
+    sync: flag('One record at a time.'),
+    'batch-size': one('Bytes of a batch.'),
+    'max-partition-memory-bytes': one('The same.'),
+    'max-block-ms': one('How long the topic is waited for.'),
+    timeout: one('Accepted; records are sent as soon as the input pauses.'),
+    'message-send-max-retries': one('Accepted; a record is tried until it is stored or too late.'),
+    'retry-backoff-ms': one('Accepted.'),
+    'request-timeout-ms': one('Accepted.'),
+    'metadata-expiry-ms': one('Accepted.'),
+    'max-memory-bytes': one('Accepted.'),
+    'socket-buffer-size': one('Accepted.'),
+    'queue-size': one('Accepted for the tools of 1.x and earlier.'),
+    'queue-enqueuetimeout-ms': one('Accepted for the tools of 1.x and earlier.'),
+    'key-serializer': one('Accepted for the tools of 1.x and earlier.'),
+    'value-serializer': one('Accepted for the tools of 1.x and earlier.'),
+    'old-producer': flag('Accepted for the tools of 1.x and earlier.'),
+  },
+  run: async (options, context) => {
+    const topic = options.need('topic')
+    const settings = producerSettings(options)
+    const read = lineReader(readerSettings(options))
+    const client = new ClusterClient({
+      bootstrapServers: bootstrapServersFor(options, context),
+      clientId: settings.get('client.id') ?? 'console-producer',
+      retryTimeoutMs: maxBlockMsOf(settings),
+    })
+    let hasFailed = false
+    const sink = new RecordSink(client, topic, settings, delivery => {
+      if (delivery.error !== null) hasFailed = true
+      printFailed(topic, delivery)
+    })
+    const stop = stopSignal()
+    const afterEach = async (): Promise<void> => {
+      if (options.has('sync')) await sink.flush()
+      if (options.has('sync') && hasFailed) throw new Error(`${topic} did not take the record.`)
+    }
+    try {
+      await sendLines(async (line, number) => sink.send(read(line, number)).then(afterEach), stop)
+    } finally {
+      // If a line cannot be read, the lines before it are still sent.
+      await sink.flush()
+      await client.close()
+    }
+    return stop.exitCode === 0 && hasFailed ? 1 : stop.exitCode
+  },
+}
+
+function printFailed(topic: string, { records, error }: Delivery): void {
+  if (error === null) return
+  const sizeOf = (bytes: Uint8Array | null): string =>
+    bytes === null ? 'null' : `${bytes.length} bytes`
+  for (const { key, value } of records) {
+    logLine(
+      'ERROR',
+      `Error when sending message to topic ${topic} with key: ${sizeOf(key)}, value: ${sizeOf(value)} with error: ${error}`,
+    )
+  }
+}
+
+function producerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
+  const settings = settingsOf(options, {
+    files: ['producer.config', 'command-config'],
+    lines: ['producer-property', 'command-property'],
+  })
+  for (const [option, name] of Object.entries(settingOptions)) {
+    const value = options.one(option)
+    if (value !== undefined) settings.set(name, value)
+  }
+  if (options.has('compression-codec'))
+    settings.set('compression.type', options.one('compression-codec') || 'gzip')
+  return settings
+}
+
+function readerSettings(options: ScriptOptions): ReadonlyMap<string, string> {
+  const className = options.one('line-reader')
+  if (className !== undefined && !/(^|[.$])LineMessageReader$/.test(className)) {
+    throw new UsageError(
+      `The line reader ${className} is a class of Java, which cannot be loaded here; there is only LineMessageReader.`,
+    )
+  }
+  return settingsOf(options, {
+    files: ['reader-config'],
+    lines: ['property', 'reader-property'],
+  })
+}
+
+async function sendLines(
+  send: (line: Buffer, lineNumber: number) => Promise<void>,
+  stop: StopSignal,
+): Promise<void> {
+  const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true
+  const lines = linesOf(untilStopped(process.stdin, stop))
+  try {
+    for (let lineNumber = 1; ; lineNumber++) {
+      if (isTerminal) process.stdout.write('>')
+      const next = await lines.next()
+      if (next.done === true) return
+      if ((await stop.orDone(send(next.value, lineNumber))) === 'stopped') return
+    }
+  } finally {
+    // An open pipe would keep the process alive.
+    process.stdin.destroy()
+  }
+}

@@ -1,0 +1,175 @@
+import { ClusterClient } from '@trimaran/client'
+import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
+import { UsageError } from '@trimaran/common/tool'
+import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { everyInterval, printMetrics, untilSignal } from './load.ts'
+import { settingsOf, wholeSetting } from './settings.ts'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+import { matchingTopics, namedTopics } from './topic-search.ts'
+
+const timeoutMs = 10_000
+
+/** kafka-consumer-perf-test.sh measures how fast topics are read. */
+export const consumerPerfTest: Script = {
+  purpose: 'Reads many records and says how long they took.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to read.'),
+    include: one('A regular expression: all topics that it matches.'),
+    'num-records': one('How many records.'),
+    messages: one('What --num-records was called until 4.x.'),
+    group: one('The consumer group; without it, one consumer reads everything by itself.'),
+    'from-latest': flag('Begin at the end, unless the group has been there.'),
+    timeout: optional('End when nothing has come for so many milliseconds (10000).'),
+    'fetch-size': one('Bytes of one partition in one fetch.'),
+    'show-detailed-stats': flag('Print a line for every interval instead of one at the end.'),
+    'reporting-interval': one('Milliseconds between two of these lines.'),
+    'hide-header': flag('Without the names of the columns.'),
+    'date-format': one('How times are written (yyyy-MM-dd HH:mm:ss:SSS).'),
+    'print-metrics': flag('Print the counters of the client at the end.'),
+    'consumer.config': one('A properties file for the consumer.'),
+    'command-property': many('A setting of the consumer.'),
+    'socket-buffer-size': one('Accepted.'),
+    threads: one('Accepted for the tools of 2.x and earlier.'),
+    'num-fetch-threads': one('Accepted for the tools of 2.x and earlier.'),
+    'new-consumer': flag('Accepted for the tools of 1.x and earlier.'),
+  },
+  run: async (options, context) => {
+    const bootstrapServers = bootstrapServersFor(options, context)
+    const numRecords = options.wholeNumber('num-records') ?? options.wholeNumber('messages')
+    if (numRecords === undefined) throw new UsageError('Missing required argument "[num-records]"')
+    const topics = await topicsOf(bootstrapServers, options)
+    if (!options.has('hide-header')) printHeader(options)
+    const stop = stopSignal()
+    const limitMs = options.wholeNumber('timeout') ?? timeoutMs
+    let isLate = false
+    const report = await untilSignal(stop, controller => {
+      const printDetails = detailsPrinter(options)
+      let lastMs = 0
+      return runConsume({
+        bootstrapServers,
+        topics,
+        numRecords,
+        signal: controller.signal,
+        ...consumerSettings(options),
+        fromBeginning: !options.has('from-latest'),
+        onProgress: progress => {
+          if (progress.records > 0) lastMs = progress.elapsedMs
+          isLate = progress.elapsedMs - lastMs > limitMs
+          if (isLate) controller.abort()
+          printDetails(progress)
+        },
+      })
+    })
+    if (isLate) {
+      process.stdout.write(
+        `WARNING: Exiting before consuming the expected number of records: timeout (${limitMs} ms) exceeded. You can use the --timeout option to increase the timeout.\n`,
+      )
+    }
+    if (!options.has('show-detailed-stats')) printReport(options, report)
+    if (options.has('print-metrics')) {
+      printMetrics('perf-consumer-client', {
+        'consumer-fetch-manager-metrics:bytes-consumed-total': report.totalBytes,
+        'consumer-fetch-manager-metrics:fetch-total': report.requests,
+        'consumer-fetch-manager-metrics:records-consumed-total': report.totalRecords,
+      })
+    }
+    return stop.exitCode
+  },
+}
+
+async function topicsOf(
+  bootstrapServers: string,
+  options: ScriptOptions,
+): Promise<readonly string[]> {
+  const expression = options.one('include')
+  const client = new ClusterClient({ bootstrapServers })
+  try {
+    await untilReached(client)
+    const find =
+      expression === undefined
+        ? namedTopics(client, [options.need('topic')])
+        : matchingTopics(client, expression, false)
+    const found = (await find()).map(({ name }) => name ?? '')
+    return found.length > 0 ? found : [(await client.topic(options.need('topic'), true)).name ?? '']
+  } finally {
+    await client.close()
+  }
+}
+
+function consumerSettings(options: ScriptOptions): {
+  readonly group?: string
+  readonly partitionMaxBytes?: number
+} {
+  const settings = settingsOf(options, {
+    files: ['consumer.config', 'command-config'],
+    lines: ['command-property'],
+  })
+  const group = options.one('group') ?? settings.get('group.id')
+  const partitionMaxBytes =
+    options.wholeNumber('fetch-size') ?? wholeSetting(settings, 'max.partition.fetch.bytes')
+  return {
+    ...(group === undefined ? {} : { group }),
+    ...(partitionMaxBytes === undefined ? {} : { partitionMaxBytes }),
+  }
+}
+
+function printHeader(options: ScriptOptions): void {
+  const first = options.has('show-detailed-stats') ? 'time, threadId' : 'start.time, end.time'
+  process.stdout.write(
+    `${first}, data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec\n`,
+  )
+}
+
+/** Writes a time in a date pattern of Java, with the letters that tools use. */
+export function dateText(atMs: number, format = 'yyyy-MM-dd HH:mm:ss:SSS'): string {
+  const date = new Date(atMs)
+  const parts: Readonly<Record<string, number>> = {
+    y: date.getFullYear(),
+    M: date.getMonth() + 1,
+    d: date.getDate(),
+    H: date.getHours(),
+    m: date.getMinutes(),
+    s: date.getSeconds(),
+    S: date.getMilliseconds(),
+  }
+  return format.replaceAll(/([yMdHmsS])\1*/g, (run, letter: string) =>
+    String(parts[letter])
+      .padStart(run.length, '0')
+      .slice(letter === 'y' ? -run.length : 0),
+  )
+}
+
+function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
+  if (!options.has('show-detailed-stats')) return () => {}
+  const totals = { records: 0, megabytes: 0, elapsedMs: 0 }
+  return everyInterval(options, progress => {
+    const windowMs = Math.round(progress.elapsedMs - totals.elapsedMs)
+    totals.records += progress.records
+    totals.megabytes += progress.bytes / 1024 / 1024
+    totals.elapsedMs = progress.elapsedMs
+    const rates = [progress.megabytesPerSecond, progress.recordsPerSecond].map(fixed)
+    const time = dateText(Date.now(), options.one('date-format'))
+    process.stdout.write(
+      `${time}, 0, ${fixed(totals.megabytes)}, ${rates[0]}, ${totals.records}, ${rates[1]}, 0, ${windowMs}, ${rates.join(', ')}\n`,
+    )
+  })
+}
+
+const fixed = (value: number): string => value.toFixed(4)
+
+/** `elapsedMs` runs from the first fetch. Kafka's tool also counts the time for joining the group, so it is added. */
+function printReport(options: ScriptOptions, report: ConsumeReport): void {
+  const joinMs = Math.round(report.groupFormedMs ?? 0)
+  const fetchMs = Math.round(report.elapsedMs)
+  const seconds = (joinMs + fetchMs) / 1000
+  const megabytes = report.bytes / 1024 / 1024
+  const perSecond = (amount: number): string => fixed(seconds === 0 ? 0 : amount / seconds)
+  const now = Date.now()
+  const times = [now - joinMs - fetchMs, now].map(at => dateText(at, options.one('date-format')))
+  process.stdout.write(
+    `${times.join(', ')}, ${fixed(megabytes)}, ${perSecond(megabytes)}, ${report.records}, ${perSecond(report.records)}, ${joinMs}, ${fetchMs}, ${fixed(report.megabytesPerSecond)}, ${fixed(report.recordsPerSecond)}\n`,
+  )
+}

@@ -1,0 +1,58 @@
+import { javaDecimal } from '@trimaran/dump/java-decimal'
+
+/** Turns the bytes of a key, a value or a header into what is printed. */
+export type Deserializer = (bytes: Uint8Array) => Uint8Array
+
+const viewOf = (bytes: Uint8Array): DataView =>
+  new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+
+const number =
+  (name: string, size: number, read: (view: DataView) => string): Deserializer =>
+  bytes => {
+    if (bytes.length !== size)
+      throw new Error(`Size of data received by ${name}Deserializer is not ${size}`)
+    return Buffer.from(read(viewOf(bytes)))
+  }
+
+/** Writes a float with the fewest digits that tell it from any other float. */
+function floatText(value: number): string {
+  for (let digits = 1; digits < 9; digits++) {
+    const text = value.toPrecision(digits)
+    if (Math.fround(Number(text)) === value) return javaDecimal(value, String(Number(text)))
+  }
+  return javaDecimal(value, String(Number(value.toPrecision(9))))
+}
+
+const asTheyAre: Deserializer = bytes => bytes
+
+/** Keeps printable characters as they are, and writes the others as `\x0A`. */
+const escaped: Deserializer = bytes =>
+  Buffer.from(
+    Array.from(bytes, byte =>
+      byte >= 0x20 && byte <= 0x7e && byte !== 0x5c
+        ? String.fromCharCode(byte)
+        : `\\x${byte.toString(16).toUpperCase().padStart(2, '0')}`,
+    ).join(''),
+  )
+
+/** Kafka's deserializers, by the name of their class without its package. */
+const deserializers: Readonly<Record<string, Deserializer>> = {
+  StringDeserializer: asTheyAre,
+  UUIDDeserializer: asTheyAre,
+  // Java would print the addresses of these objects, which are of no use to anybody.
+  ByteArrayDeserializer: asTheyAre,
+  ByteBufferDeserializer: asTheyAre,
+  BytesDeserializer: escaped,
+  ShortDeserializer: number('Short', 2, view => String(view.getInt16(0))),
+  IntegerDeserializer: number('Integer', 4, view => String(view.getInt32(0))),
+  LongDeserializer: number('Long', 8, view => String(view.getBigInt64(0))),
+  FloatDeserializer: number('Float', 4, view => floatText(view.getFloat32(0))),
+  DoubleDeserializer: number('Double', 8, view => javaDecimal(view.getFloat64(0))),
+  BooleanDeserializer: number('Boolean', 1, view => String(view.getInt8(0) !== 0)),
+}
+
+/** Returns undefined for classes that are not Kafka's. */
+export function deserializerOf(className: string): Deserializer | undefined {
+  const name = className.trim().replace(/^org\.apache\.kafka\.common\.serialization\./, '')
+  return Object.hasOwn(deserializers, name) ? deserializers[name] : undefined
+}

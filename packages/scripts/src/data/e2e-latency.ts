@@ -1,0 +1,142 @@
+import { errorCodes } from '@trimaran/protocol'
+import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { clientSettings, clusterOptions, tidyHosts, untilReached } from '../cluster.ts'
+import { one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { producerOptionsOf } from './producer-settings.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+import { createTopics } from '@trimaran/admin/topics'
+import { throwIfRefused } from '../errors.ts'
+
+const reportEvery = 1000
+const waitMs = 60_000
+const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size'] as const
+
+/** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
+export const e2eLatency: Script = {
+  purpose: 'Measures the time from sending a record to reading it, one after the other.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic; its first partition is used.'),
+    'num-records': one('How many records.'),
+    'producer-acks': one('1 or all.'),
+    'record-size': one('Bytes of each record.'),
+    'record-key-size': one('Accepted.'),
+    'num-headers': one('Accepted.'),
+    'record-header-key-size': one('Accepted.'),
+    'record-header-size': one('Accepted.'),
+  },
+  run: async options => {
+    const wanted = argumentsOf(options)
+    const client = new ClusterClient({ bootstrapServers: tidyHosts(wanted['bootstrap-server']) })
+    try {
+      await untilReached(client)
+      const { topic } = wanted
+      await ensureTopic(client, topic)
+      const settings = new Map([...wanted.settings, ['acks', wanted['producer-acks']]])
+      const producer = new Producer(client, { topic, ...producerOptionsOf(settings) })
+      await producer.open()
+      const counts = [wanted['num-records'], wanted['record-size']].map(Number)
+      const stop = stopSignal()
+      const latencies = await measure(
+        { client, producer, topic, stop },
+        counts[0] ?? 0,
+        counts[1] ?? 0,
+      )
+      if (latencies.length > 0) printSummary(latencies)
+      return stop.exitCode
+    } finally {
+      await client.close()
+    }
+  },
+}
+
+/** Kafka's tool creates the topic itself, also if the brokers do not create topics. */
+async function ensureTopic(client: ClusterClient, name: string): Promise<void> {
+  const { topics } = await client.metadata([name])
+  if (topics[0]?.errorCode === errorCodes.NONE) return
+  process.stdout.write(
+    `Topic "${name}" does not exist. Will create topic with 1 partition(s) and replication factor = 1\n`,
+  )
+  for (const topic of await createTopics(client, [{ name, partitions: 1, replicationFactor: 1 }]))
+    if (topic.errorCode !== errorCodes.TOPIC_ALREADY_EXISTS) throwIfRefused(topic)
+  await client.topic(name, true)
+}
+
+type Arguments = Readonly<Record<(typeof names)[number], string>> & {
+  readonly settings: ReadonlyMap<string, string>
+}
+
+/** Reads the arguments by position, as until Kafka 4.1, or by name, as since then. */
+function argumentsOf(options: ScriptOptions): Arguments {
+  const { rest } = options
+  const values = names.map((name, at) => options.one(name) ?? rest[at])
+  const missing = names.filter((_, at) => values[at] === undefined)
+  if (missing.length > 0 || rest.length > names.length + 1) {
+    throw new UsageError(
+      'USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file',
+    )
+  }
+  const found = Object.fromEntries(names.map((name, at) => [name, values[at] ?? '']))
+  if (!['1', 'all'].includes(found['producer-acks'] ?? '')) {
+    throw new UsageError(
+      'Latency testing requires synchronous acknowledgement. Please use 1 or all',
+    )
+  }
+  const file = options.one('command-config') ?? rest[names.length]
+  return { ...(found as Omit<Arguments, 'settings'>), settings: clientSettings(file) }
+}
+
+/** Returns the latency of each record in milliseconds, in the order of the records. */
+async function measure(
+  about: {
+    readonly client: ClusterClient
+    readonly producer: Producer
+    readonly topic: string
+    readonly stop: StopSignal
+  },
+  count: number,
+  size: number,
+): Promise<number[]> {
+  const { client, producer, topic, stop } = about
+  const nextOffset = (await listOffsets(client, topic, [0], latest)).get(0) ?? 0
+  const reader = new PartitionReader(client, { readCommitted: false })
+  reader.assign([{ topic, partition: 0, nextOffset, highWatermark: -1 }])
+  const latencies: number[] = []
+  while (latencies.length < count) {
+    const latencyMs = await stop.orDone(latencyOf(producer, reader, size))
+    if (latencyMs === 'stopped') break
+    if (latencies.length % reportEvery === 0)
+      process.stdout.write(`${latencies.length}\t${latencyMs}\n`)
+    latencies.push(latencyMs)
+  }
+  return latencies
+}
+
+/** Returns the time from sending a record until it has been read. */
+async function latencyOf(
+  producer: Producer,
+  reader: PartitionReader,
+  size: number,
+): Promise<number> {
+  const value = Buffer.alloc(size, 65 + Math.floor(Math.random() * 26))
+  const startMs = performance.now()
+  await producer.send({ key: null, value }, 0)
+  await producer.flush()
+  while ((await reader.poll()).length === 0) {
+    if (performance.now() - startMs > waitMs)
+      throw new Error(`poll() timed out before finding a result (timeout:[${waitMs}])`)
+  }
+  return performance.now() - startMs
+}
+
+function printSummary(latencies: readonly number[]): void {
+  const average = latencies.reduce((sum, each) => sum + each, 0) / latencies.length
+  const sorted = latencies.toSorted((a, b) => a - b)
+  const at = (share: number): number => Math.floor(sorted[Math.floor(sorted.length * share)] ?? 0)
+  process.stdout.write(`Avg latency: ${average.toFixed(4)} ms\n`)
+  process.stdout.write(
+    `Percentiles: 50th = ${at(0.5)}, 99th = ${at(0.99)}, 99.9th = ${at(0.999)}\n`,
+  )
+}

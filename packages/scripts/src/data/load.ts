@@ -1,0 +1,57 @@
+import type { Progress } from '@trimaran/perf'
+import type { ScriptOptions } from '../options.ts'
+import type { StopSignal } from '@trimaran/terminal/stop-signal'
+
+const reportingIntervalMs = 5000
+/** A load reports its progress once a second. After a late report the next interval is a little shorter. */
+const slackMs = 100
+
+/** Adds up the progress of a load, and passes the sum on at the interval of --reporting-interval. */
+export function everyInterval(
+  options: ScriptOptions,
+  report: (window: Progress) => void,
+): (progress: Progress) => void {
+  const intervalMs = options.wholeNumber('reporting-interval') ?? reportingIntervalMs
+  let waiting: Progress[] = []
+  let lastMs = 0
+  return progress => {
+    waiting.push(progress)
+    const windowMs = progress.elapsedMs - lastMs
+    if (windowMs < intervalMs - slackMs) return
+    const sum = (pick: (each: Progress) => number): number =>
+      waiting.reduce((total, each) => total + pick(each), 0)
+    const records = sum(each => each.records)
+    report({
+      elapsedMs: progress.elapsedMs,
+      records,
+      bytes: sum(each => each.bytes),
+      recordsPerSecond: (records * 1000) / windowMs,
+      megabytesPerSecond: sum(each => each.bytes) / 1024 / 1024 / (windowMs / 1000),
+      averageMs: records === 0 ? 0 : sum(each => each.averageMs * each.records) / records,
+      maxMs: Math.max(...waiting.map(each => each.maxMs)),
+    })
+    waiting = []
+    lastMs = progress.elapsedMs
+  }
+}
+
+/** Runs a load, and ends it early when the signal comes. */
+export async function untilSignal<T>(
+  stop: StopSignal,
+  run: (controller: AbortController) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController()
+  const running = run(controller)
+  if ((await stop.orDone(running)) === 'stopped') controller.abort()
+  return running
+}
+
+/** Kafka's tools print all counters of their client. These are the ones that this client has, too. */
+export function printMetrics(clientId: string, metrics: Readonly<Record<string, number>>): void {
+  const rows = Object.entries(metrics).map(
+    ([name, value]) => [`${name}:{client-id=${clientId}}`, value.toFixed(3)] as const,
+  )
+  const width = Math.max(...rows.map(([name]) => name.length))
+  const lines = rows.map(([name, value]) => `${name.padEnd(width)} : ${value}`)
+  process.stdout.write(`\n${'Metric Name'.padEnd(width)}   Value\n${lines.join('\n')}\n`)
+}

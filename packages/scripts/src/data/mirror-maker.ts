@@ -1,0 +1,143 @@
+import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/client'
+import { Subscription } from '@trimaran/client/subscription'
+import { UsageError } from '@trimaran/common/tool'
+import { tidyHosts, untilReached } from '../cluster.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { printGone } from './consumer-source.ts'
+import { logLine } from './log.ts'
+import { pollPatiently } from './patience.ts'
+import { maxBlockMsOf, RecordSink } from './record-sink.ts'
+import { isReadCommitted, settingsOf } from './settings.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+import { matchingTopics } from './topic-search.ts'
+
+const commitIntervalMs = 60_000
+
+/** kafka-mirror-maker.sh copies topics from one cluster to another. Kafka had it until 3.x. */
+export const mirrorMaker: Script = {
+  purpose: 'Copies topics from one cluster to another, each record at least once.',
+  options: {
+    'consumer.config': one('A properties file: bootstrap.servers of the source, and group.id.'),
+    'producer.config': one('A properties file: bootstrap.servers of the target.'),
+    include: one('A regular expression: the topics to copy.'),
+    whitelist: one('What --include was called until 2.x.'),
+    'abort.on.send.failure': one('false goes on after records that the target refuses.'),
+    'offset.commit.interval.ms': one('How often the position is committed (60000).'),
+    'num.streams': one('Accepted; one stream copies everything.'),
+    'new.consumer': flag('Accepted.'),
+    'message.handler': one('Not supported.'),
+    'message.handler.args': one('Not supported.'),
+    'consumer.rebalance.listener': one('Not supported.'),
+    'rebalance.listener.args': one('Not supported.'),
+  },
+  run: async options => {
+    for (const name of ['message.handler', 'consumer.rebalance.listener']) {
+      if (options.has(name))
+        throw new UsageError(`--${name} names a class of Java, which cannot be loaded here.`)
+    }
+    const from = settingsOf(options, { files: ['consumer.config'], lines: [] })
+    const to = settingsOf(options, { files: ['producer.config'], lines: [] })
+    const source = clientOf(from, 'consumer.config')
+    const target = clientOf(to, 'producer.config')
+    const stop = stopSignal()
+    const subscription = new Subscription(source, {
+      findTopics: matchingTopics(source, includedBy(options), false),
+      groupId: from.get('group.id') ?? 'mirror-maker',
+      readCommitted: isReadCommitted(from.get('isolation.level')),
+      startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
+      autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
+      onGone: printGone,
+    })
+    try {
+      const reached = Promise.all([untilReached(source), untilReached(target)])
+      if ((await stop.orDone(reached)) !== 'stopped') {
+        await refuseItself(source, target)
+        await copyAll(subscription, new Target(target, to, options), stop)
+      }
+    } finally {
+      await subscription.close()
+      await Promise.all([source.close(), target.close()])
+    }
+    return stop.exitCode
+  },
+}
+
+function includedBy(options: ScriptOptions): string {
+  const expression = options.one('include') ?? options.one('whitelist')
+  if (expression === undefined)
+    throw new UsageError('--include names the topics to copy; .* is all of them.')
+  return expression
+}
+
+function clientOf(settings: ReadonlyMap<string, string>, option: string): ClusterClient {
+  const servers = settings.get('bootstrap.servers')
+  if (servers === undefined)
+    throw new UsageError(`--${option} is a file that has to say bootstrap.servers.`)
+  return new ClusterClient({
+    bootstrapServers: tidyHosts(servers),
+    clientId: settings.get('client.id') ?? 'mirror-maker',
+    retryTimeoutMs: maxBlockMsOf(settings),
+  })
+}
+
+/** Refuses to copy a cluster to itself: its topics would grow for ever. */
+async function refuseItself(source: ClusterClient, target: ClusterClient): Promise<void> {
+  const [from, to] = await Promise.all([source.metadata([]), target.metadata([])])
+  if (from.clusterId !== null && from.clusterId === to.clusterId)
+    throw new UsageError(`Source and target are the same cluster, ${from.clusterId}.`)
+}
+
+async function copyAll(
+  subscription: Subscription,
+  target: Target,
+  stop: StopSignal,
+): Promise<void> {
+  while (!stop.isStopped) {
+    const records = await pollPatiently(() => subscription.poll(), stop)
+    if (records === 'stopped') return
+    if (records.length === 0) continue
+    await target.write(records)
+    // Mark the records as read only once the target has them, or a commit could lose them.
+    for (const record of records) subscription.done(record)
+  }
+}
+
+class Target {
+  readonly #client: ClusterClient
+  readonly #settings: ReadonlyMap<string, string>
+  readonly #aborts: boolean
+  readonly #sinks = new Map<string, RecordSink>()
+  #failure: string | null = null
+
+  constructor(
+    client: ClusterClient,
+    settings: ReadonlyMap<string, string>,
+    options: ScriptOptions,
+  ) {
+    this.#client = client
+    this.#settings = settings
+    this.#aborts = options.one('abort.on.send.failure')?.trim() !== 'false'
+  }
+
+  /** Resolves when all records are stored. */
+  async write(records: readonly ConsumedRecord[]): Promise<void> {
+    for (const { topic, key, value, headers, timestampMs } of records)
+      await this.#sink(topic).send({ key, value, headers, timestampMs })
+    await Promise.all([...this.#sinks.values()].map(sink => sink.flush()))
+    if (this.#failure !== null && this.#aborts) throw new Error(this.#failure)
+    this.#failure = null
+  }
+
+  #sink(topic: string): RecordSink {
+    let sink = this.#sinks.get(topic)
+    if (sink !== undefined) return sink
+    sink = new RecordSink(this.#client, topic, this.#settings, ({ error, records }) => {
+      if (error === null) return
+      this.#failure = `${records.length} records of ${topic} were not copied: ${error}`
+      logLine('ERROR', this.#failure)
+    })
+    this.#sinks.set(topic, sink)
+    return sink
+  }
+}

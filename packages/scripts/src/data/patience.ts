@@ -1,0 +1,25 @@
+import { RetriableError, ConnectionError } from '@trimaran/client'
+import { CliError, exitCodes } from '@trimaran/common/tool'
+import { messageOf } from '@trimaran/terminal/output'
+import { logLine } from './log.ts'
+import type { StopSignal } from '@trimaran/terminal/stop-signal'
+
+/** Returns true if the cluster may be there again in a moment. */
+const isOutage = (error: unknown): boolean =>
+  error instanceof ConnectionError ||
+  (error instanceof RetriableError && error.retriable) ||
+  (error instanceof CliError && error.exitCode === exitCodes.unreachable)
+
+/** Polls once, and returns nothing during an outage: a consumer waits for its cluster, however long that takes. */
+export async function pollPatiently<T>(
+  poll: () => Promise<readonly T[]>,
+  stop: StopSignal,
+): Promise<readonly T[] | 'stopped'> {
+  try {
+    return await stop.orDone(poll())
+  } catch (error) {
+    if (!isOutage(error)) throw error
+    logLine('WARN', `${messageOf(error)} Retrying.`)
+    return []
+  }
+}

@@ -1,0 +1,193 @@
+import { randomUUID } from 'node:crypto'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { ClusterClient } from '@trimaran/client'
+import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
+import { UsageError } from '@trimaran/common/tool'
+import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
+import {
+  bootstrapServersFor,
+  clusterOptions,
+  readText,
+  tidyHosts,
+  untilReached,
+} from '../cluster.ts'
+import { flag, many, one, type ScriptOptions } from '../options.ts'
+import type { Script, ScriptContext } from '../script.ts'
+import { everyInterval, printMetrics, untilSignal } from './load.ts'
+import { logLine } from './log.ts'
+import { settingsOf, wholeSetting } from './settings.ts'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+
+/** --payload-monotonic starts again after so many numbers. They fit into what the load generator keeps of a file. */
+const monotonicMax = 1_000_000
+const transactionDurationMs = 3000
+
+/** kafka-producer-perf-test.sh measures how fast a topic takes records. */
+export const producerPerfTest: Script = {
+  purpose: 'Writes many records to a topic and says how long they took.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to write to.'),
+    'num-records': one('How many records.'),
+    throughput: one('Records per second at most; -1 as fast as possible.'),
+    'record-size': one('Bytes of each record.'),
+    'payload-file': one('A file with a value on each line, instead of --record-size.'),
+    'payload-delimiter': one('What stands between its values, if not the end of a line.'),
+    'payload-monotonic': flag('The values are the numbers from 0 on.'),
+    'producer-props': many('Settings of the producer: acks=1 batch.size=32768 …'),
+    'command-property': many('The same.'),
+    'producer.config': one('A properties file with the same.'),
+    'warmup-records': one('So many are written first and not measured.'),
+    'reporting-interval': one('Milliseconds between two lines of progress.'),
+    'print-metrics': flag('Print the counters of the client at the end.'),
+    'transactional-id': one('Write in transactions, under this id.'),
+    'transaction-duration-ms': one(
+      'Commit a transaction after so many milliseconds; 3000 by default.',
+    ),
+  },
+  run: async (options, context) => {
+    const load = loadOf(options, context)
+    await ensureTopic(load.bootstrapServers, load.topic)
+    const stop = stopSignal()
+    const payload = payloadOf(options)
+    const warmUp = options.wholeNumber('warmup-records') ?? 0
+    const numRecords = (load.numRecords ?? 0) - warmUp
+    if (numRecords <= 0)
+      throw new UsageError('--num-records must be greater than 0 and than --warmup-records.')
+    try {
+      if (warmUp > 0) {
+        process.stdout.write(`Warmup first ${warmUp} records.\n`)
+        await untilSignal(stop, ({ signal }) =>
+          runProduce({ ...load, ...payload.options, numRecords: warmUp, signal }),
+        )
+      }
+      const onProgress = everyInterval(options, ({ records, averageMs, maxMs, ...rates }) =>
+        process.stdout.write(
+          `${records} records sent, ${rates.recordsPerSecond.toFixed(1)} records/sec (${rates.megabytesPerSecond.toFixed(2)} MB/sec), ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.\n`,
+        ),
+      )
+      const report = await untilSignal(stop, ({ signal }) =>
+        runProduce({ ...load, ...payload.options, numRecords, signal, onProgress }),
+      )
+      printReport(report, warmUp > 0)
+      if (options.has('print-metrics')) printMetrics('perf-producer-client', metricsOf(report))
+    } finally {
+      payload.remove()
+    }
+    return stop.exitCode
+  },
+}
+
+function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions {
+  const settings = settingsOf(options, {
+    files: ['producer.config', 'command-config'],
+    lines: ['producer-props', 'command-property'],
+  })
+  // `--producer-props acks=1 linger.ms=5` has several values, and the parser takes only the first one for the option.
+  for (const text of options.rest) {
+    const at = text.indexOf('=')
+    if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
+    settings.set(text.slice(0, at), text.slice(at + 1))
+  }
+  const transactions = takeTransactions(options, settings)
+  const bootstrap = settings.get('bootstrap.servers')
+  const isNamed = options.has('bootstrap-server') || options.has('broker-list')
+  const ignored = [...settings.keys()].filter(key => !isProducerProperty(key))
+  if (ignored.length > 0) logLine('WARN', `Without effect here: ${ignored.join(', ')}.`)
+  const known = [...settings].filter(([key]) => isProducerProperty(key))
+  const throughput = Number(options.one('throughput') ?? -1)
+  return {
+    ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
+    ...transactions,
+    bootstrapServers:
+      !isNamed && bootstrap !== undefined
+        ? tidyHosts(bootstrap)
+        : bootstrapServersFor(options, context),
+    topic: options.need('topic'),
+    numRecords: Number(options.need('num-records')),
+    throughput: throughput <= 0 ? -1 : throughput,
+  }
+}
+
+/** Takes the settings of transactions out of `settings`. As with Kafka, an id or a duration turns transactions on. */
+function takeTransactions(
+  options: ScriptOptions,
+  settings: Map<string, string>,
+): Pick<ProduceOptions, 'transactions'> {
+  const id = options.one('transactional-id') ?? settings.get('transactional.id')
+  const durationMs = options.wholeNumber('transaction-duration-ms')
+  if (id === undefined && durationMs === undefined) return {}
+  if (durationMs !== undefined && durationMs <= 0)
+    throw new UsageError('--transaction-duration-ms should be greater than zero.')
+  const timeoutMs = wholeSetting(settings, 'transaction.timeout.ms')
+  settings.delete('transactional.id')
+  settings.delete('transaction.timeout.ms')
+  return {
+    transactions: {
+      id: id ?? `performance-producer-${randomUUID()}`,
+      durationMs: durationMs ?? transactionDurationMs,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    },
+  }
+}
+
+/** Waits for the topic. Brokers create it if they may, as for every producer of Kafka's. */
+async function ensureTopic(bootstrapServers: string, topic: string): Promise<void> {
+  const client = new ClusterClient({ bootstrapServers })
+  try {
+    await untilReached(client)
+    await client.topic(topic, true)
+  } finally {
+    await client.close()
+  }
+}
+
+interface Payload {
+  readonly options: Pick<ProduceOptions, 'recordSizeBytes' | 'payloadFile' | 'payloadDelimiter'>
+  readonly remove: () => void
+}
+
+function payloadOf(options: ScriptOptions): Payload {
+  const recordSizeBytes = options.wholeNumber('record-size')
+  const file = options.one('payload-file')
+  const ways = [recordSizeBytes, file, options.has('payload-monotonic') || undefined]
+  if (ways.filter(way => way !== undefined).length !== 1) {
+    throw new UsageError(
+      'Exactly one of --record-size, --payload-file and --payload-monotonic is needed.',
+    )
+  }
+  if (recordSizeBytes !== undefined) return { options: { recordSizeBytes }, remove: () => {} }
+  if (file !== undefined) {
+    const typed = options.one('payload-delimiter') ?? '\n'
+    const payloadDelimiter = typed.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
+    process.stdout.write(`Reading payloads from: ${resolve(file)}\n`)
+    // The load generator leaves out empty values.
+    const count = readText(file).split(payloadDelimiter).filter(Boolean).length
+    process.stdout.write(`Number of records read: ${count}\n`)
+    return { options: { payloadFile: file, payloadDelimiter }, remove: () => {} }
+  }
+  const directory = mkdtempSync(join(tmpdir(), 'trimaran-payload-'))
+  const payloadFile = join(directory, 'numbers')
+  const count = Math.min(Number(options.need('num-records')), monotonicMax)
+  writeFileSync(payloadFile, Array.from({ length: count }, (_, at) => at).join('\n'))
+  return { options: { payloadFile }, remove: () => rmSync(directory, { recursive: true }) }
+}
+
+function printReport(report: ProduceReport, isSteady: boolean): void {
+  const { averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = report.latency
+  const [p50, p95, p99, p999] = [p50Ms, p95Ms, p99Ms, p999Ms].map(Math.round)
+  process.stdout.write(
+    `${report.records}${isSteady ? ' steady state' : ''} records sent, ${report.recordsPerSecond.toFixed(6)} records/sec (${report.megabytesPerSecond.toFixed(2)} MB/sec), ${averageMs.toFixed(2)} ms avg latency, ${maxMs.toFixed(2)} ms max latency, ${p50} ms 50th, ${p95} ms 95th, ${p99} ms 99th, ${p999} ms 99.9th.\n`,
+  )
+}
+
+const metricsOf = (report: ProduceReport): Record<string, number> => ({
+  'producer-metrics:record-retry-total': report.retries,
+  'producer-metrics:record-send-rate': report.recordsPerSecond,
+  'producer-metrics:record-send-total': report.totalRecords,
+  'producer-metrics:request-latency-avg': report.latency.averageMs,
+  'producer-metrics:request-latency-max': report.latency.maxMs,
+  'producer-metrics:request-total': report.requests,
+})

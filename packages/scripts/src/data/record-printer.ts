@@ -1,0 +1,64 @@
+import { fstatSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ConsumedRecord } from '@trimaran/client'
+import { writeOut, messageOf } from '@trimaran/terminal/output'
+import { logLine } from './log.ts'
+import type { Formatter } from './message-formatter.ts'
+
+/** A pipe holds this many unread bytes. */
+const pipeBytes = 64 * 1024
+/** `head` needs this long to end. */
+const headMs = 20
+
+/** Prints records, and counts them whether or not that succeeds. */
+export class RecordPrinter {
+  readonly #format: Formatter
+  readonly #skipsErrors: boolean
+  count = 0
+
+  constructor(format: Formatter, skipsErrors: boolean) {
+    this.#format = format
+    this.#skipsErrors = skipsErrors
+  }
+
+  /** Calls `done` for each record, also for one that cannot be printed: the group would never get past it. */
+  async print(
+    records: readonly ConsumedRecord[],
+    done: (record: ConsumedRecord) => void,
+  ): Promise<void> {
+    const texts: Uint8Array[] = []
+    try {
+      for (const record of records) {
+        this.count++
+        done(record)
+        try {
+          texts.push(this.#format(record))
+        } catch (error) {
+          if (!this.#skipsErrors) throw error
+          logLine('ERROR', `Error processing message, skipping this message: ${messageOf(error)}`)
+        }
+      }
+    } finally {
+      // If a record cannot be printed, those before it still are.
+      await writeAll(texts)
+    }
+  }
+}
+
+/**
+ * Only a write shows that a pipe has lost its reader, and the next record may be long in coming. So the last record is
+ * written a moment after the others, and `| head -1` ends the consumer.
+ */
+async function writeAll(texts: readonly Uint8Array[]): Promise<void> {
+  const last = texts.at(-1)
+  if (last === undefined) return
+  const others = Buffer.concat(texts.slice(0, -1))
+  const mayEndHere = others.length > 0 && others.length < pipeBytes && fstatSync(1).isFIFO()
+  if (!mayEndHere) {
+    await writeOut(Buffer.concat([others, last]))
+    return
+  }
+  await writeOut(others)
+  await sleep(headMs)
+  await writeOut(last)
+}

@@ -1,0 +1,71 @@
+import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
+import { untilReached } from '../cluster.ts'
+import { producerOptionsOf } from './producer-settings.ts'
+import { wholeSetting } from './settings.ts'
+import { messageOf } from '@trimaran/terminal/output'
+
+/** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
+export const maxBlockMsOf = (settings: ReadonlyMap<string, string>): number =>
+  wholeSetting(settings, 'max.block.ms') ?? 60_000
+
+/** A record waits at most this long for others in its batch. */
+const lingerMs = 5
+
+/** Writes records to a topic, which is looked up, or created, for the first record. */
+export class RecordSink {
+  readonly #client: ClusterClient
+  readonly #topic: string
+  readonly #settings: ReadonlyMap<string, string>
+  readonly #onDelivery: (delivery: Delivery) => void
+  #producer: Producer | null = null
+  #linger: NodeJS.Timeout | null = null
+  /** The number of partitions if they get records in turn; otherwise null. */
+  #partitions: number | null = null
+  #sent = 0
+
+  constructor(
+    client: ClusterClient,
+    topic: string,
+    settings: ReadonlyMap<string, string>,
+    onDelivery: (delivery: Delivery) => void,
+  ) {
+    this.#client = client
+    this.#topic = topic
+    this.#settings = settings
+    this.#onDelivery = onDelivery
+  }
+
+  async send(record: OutgoingRecord): Promise<void> {
+    this.#producer ??= await this.#open()
+    const turn = this.#partitions === null ? undefined : this.#sent++ % this.#partitions
+    await this.#producer.send(record, turn)
+    this.#linger ??= setTimeout(() => {
+      this.#linger = null
+      void this.#producer?.flush()
+    }, lingerMs)
+  }
+
+  /** Resolves when every record so far is stored or has failed. */
+  async flush(): Promise<void> {
+    if (this.#linger !== null) clearTimeout(this.#linger)
+    this.#linger = null
+    await this.#producer?.flush()
+  }
+
+  async #open(): Promise<Producer> {
+    await untilReached(this.#client, maxBlockMsOf(this.#settings))
+    const producer = new Producer(this.#client, {
+      topic: this.#topic,
+      ...producerOptionsOf(this.#settings),
+      onDelivery: this.#onDelivery,
+    })
+    try {
+      await producer.open()
+    } catch (error) {
+      throw new Error(`Topic ${this.#topic} cannot be written to: ${messageOf(error)}`)
+    }
+    if (this.#settings.get('partitioner.class')?.endsWith('RoundRobinPartitioner') === true)
+      this.#partitions = (await this.#client.topic(this.#topic)).partitions.length
+    return producer
+  }
+}

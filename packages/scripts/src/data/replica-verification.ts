@@ -1,0 +1,201 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { apis, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
+import {
+  partitionName,
+  latest,
+  listOffsets,
+  type ClusterClient,
+  type TopicMetadata,
+} from '@trimaran/client'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { logLine, timeText } from './log.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+import { matchingTopics } from './topic-search.ts'
+import { messageOf } from '@trimaran/terminal/output'
+
+/** With this replica id, a broker answers whether or not it leads. */
+const debuggingReplicaId = -2
+const reportIntervalMs = 30_000
+const fetchBytes = 1024 * 1024
+const fetchBytesMax = 50 * 1024 * 1024
+const pauseMs = 1000
+
+/** kafka-replica-verification.sh checks whether all replicas of the partitions are the same. */
+export const replicaVerification: Script = {
+  purpose: 'Compares the replicas of topics, batch by batch, and says how far they lag.',
+  options: {
+    ...clusterOptions,
+    'topics-include': one('A regular expression: the topics to compare (.*).'),
+    'topic-white-list': one('What --topics-include was called until 2.x.'),
+    time: one('Where to begin: a timestamp, -1 at the end (the default), -2 at the beginning.'),
+    'report-interval-ms': one('Milliseconds between two reports (30000).'),
+    'fetch-size': one('Bytes of a partition in one fetch.'),
+    'max-wait-ms': one('Accepted.'),
+  },
+  run: (options, context) =>
+    withCluster(options, context, async client => {
+      const expression = options.one('topics-include') ?? options.one('topic-white-list') ?? '.*'
+      const topics = await matchingTopics(client, expression, true)()
+      if (topics.length === 0) throw new Error(`No topics found that match ${expression}.`)
+      const partitions = await partitionsOf(client, topics, options.wholeNumber('time') ?? latest)
+      process.stdout.write(`${timeText()}: verification process is started\n`)
+      const stop = stopSignal()
+      await verify(client, partitions, options, stop)
+      return stop.exitCode
+    }),
+}
+
+interface Partition {
+  readonly topic: TopicMetadata
+  readonly partition: number
+  readonly name: string
+  readonly replicas: readonly number[]
+  /** All replicas are the same below this offset. */
+  verifiedOffset: number
+}
+
+/** The batches of one replica from the verified offset on. */
+interface Copy {
+  readonly replica: number
+  readonly highWatermark: number
+  readonly batches: readonly BatchHeader[]
+}
+
+async function partitionsOf(
+  client: ClusterClient,
+  topics: readonly TopicMetadata[],
+  time: number,
+): Promise<Partition[]> {
+  const found: Partition[] = []
+  for (const topic of topics) {
+    const name = topic.name ?? ''
+    const indexes = topic.partitions.map(({ partitionIndex }) => partitionIndex)
+    const starts = await listOffsets(client, name, indexes, time)
+    for (const { partitionIndex: partition, replicaNodes } of topic.partitions) {
+      const verifiedOffset = Math.max(0, starts.get(partition) ?? 0)
+      const about = { topic, partition, name: partitionName(name, partition) }
+      found.push({ ...about, replicas: replicaNodes, verifiedOffset })
+    }
+  }
+  return found
+}
+
+async function verify(
+  client: ClusterClient,
+  partitions: readonly Partition[],
+  options: ScriptOptions,
+  stop: StopSignal,
+): Promise<void> {
+  const intervalMs = options.wholeNumber('report-interval-ms') ?? reportIntervalMs
+  const maxBytes = options.wholeNumber('fetch-size') ?? fetchBytes
+  const brokers = [...new Set(partitions.flatMap(({ replicas }) => replicas))]
+  let reportMs = performance.now() + intervalMs
+  while (!stop.isStopped) {
+    const copies = await stop.orDone(
+      Promise.all(brokers.map(broker => copiesOf(client, broker, partitions, maxBytes))),
+    )
+    if (copies === 'stopped') return
+    let worst = { lag: -1, name: '', offset: -1 }
+    let hasMoved = false
+    for (const partition of partitions) {
+      const before = partition.verifiedOffset
+      const all = copies.flatMap(each => each.get(partition.name) ?? [])
+      compare(partition, all)
+      hasMoved ||= partition.verifiedOffset > before
+      const end = Math.max(-1, ...all.map(({ highWatermark }) => highWatermark))
+      const lag = end - partition.verifiedOffset
+      if (lag > worst.lag) worst = { lag, name: partition.name, offset: partition.verifiedOffset }
+    }
+    if (performance.now() >= reportMs) {
+      reportMs = performance.now() + intervalMs
+      process.stdout.write(
+        `${timeText()}: max lag is ${worst.lag} for partition ${worst.name} at offset ${worst.offset} among ${partitions.length} partitions\n`,
+      )
+    }
+    if (!hasMoved) await stop.orDone(sleep(Math.min(pauseMs, intervalMs)))
+  }
+}
+
+/** Moves the verified offset past the batches that every replica has, and reports differences. */
+function compare(partition: Partition, copies: readonly Copy[]): void {
+  const [first, ...others] = copies
+  if (first === undefined || copies.length < partition.replicas.length) return
+  for (const [at, batch] of first.batches.entries()) {
+    for (const copy of copies) {
+      const there = copy.batches[at]
+      if (there === undefined || there.lastOffset >= copy.highWatermark) return
+    }
+    for (const other of others) printDifference(partition, { first, batch }, other, at)
+    partition.verifiedOffset = batch.lastOffset + 1
+  }
+}
+
+function printDifference(
+  { name }: Partition,
+  { first, batch }: { readonly first: Copy; readonly batch: BatchHeader },
+  other: Copy,
+  at: number,
+): void {
+  const there = other.batches[at] as BatchHeader
+  if (there.lastOffset !== batch.lastOffset) {
+    throw new Error(
+      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${there.lastOffset}`,
+    )
+  }
+  if (there.crc === batch.crc) return
+  process.stdout.write(
+    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${there.crc}\n`,
+  )
+}
+
+/**
+ * Returns the replicas on one broker, or none if it does not answer. Their partitions are then not verified further.
+ */
+async function copiesOf(
+  client: ClusterClient,
+  replica: number,
+  partitions: readonly Partition[],
+  partitionMaxBytes: number,
+): Promise<ReadonlyMap<string, Copy>> {
+  const held = partitions.filter(({ replicas }) => replicas.includes(replica))
+  const found = new Map<string, Copy>()
+  try {
+    const connection = await client.broker(replica)
+    const response = await connection.request(apis.fetch, {
+      replicaId: debuggingReplicaId,
+      replicaState: { replicaId: debuggingReplicaId, replicaEpoch: -1 },
+      maxWaitMs: 0,
+      minBytes: 0,
+      maxBytes: fetchBytesMax,
+      isolationLevel: 0,
+      rackId: '',
+      topics: [...Map.groupBy(held, ({ topic }) => topic)].map(([topic, group]) => ({
+        topic: topic.name ?? '',
+        topicId: topic.topicId,
+        partitions: group.map(({ partition, verifiedOffset }) => ({
+          partition,
+          fetchOffset: verifiedOffset,
+          partitionMaxBytes,
+        })),
+      })),
+    })
+    for (const { topic, topicId, partitions: answered } of response.responses) {
+      for (const { partitionIndex, errorCode, highWatermark, records } of answered) {
+        const asked = held.find(
+          each =>
+            each.partition === partitionIndex &&
+            (each.topic.name === topic || each.topic.topicId === topicId),
+        )
+        if (asked === undefined || errorCode !== errorCodes.NONE) continue
+        const batches: BatchHeader[] = []
+        if (records !== null) forEachBatch(records, header => batches.push(header))
+        found.set(asked.name, { replica, highWatermark, batches })
+      }
+    }
+  } catch (error) {
+    logLine('WARN', `Broker ${replica} cannot be read: ${messageOf(error)}`)
+  }
+  return found
+}

@@ -1,0 +1,67 @@
+import { earliest, latest, listOffsets, PartitionReader } from '@trimaran/client'
+import { UsageError } from '@trimaran/common/tool'
+import { clusterOptions, withCluster } from '../cluster.ts'
+import { flag, many, one } from '../options.ts'
+import type { Script } from '../script.ts'
+import { printGone } from './consumer-source.ts'
+import { formatterFor } from './formatters.ts'
+import { settingsOf } from './settings.ts'
+import { stopSignal } from '@trimaran/terminal/stop-signal'
+
+/** kafka-simple-consumer-shell.sh reads one partition from any offset. Kafka had it until 1.x. */
+export const simpleConsumerShell: Script = {
+  purpose: 'Reads one partition of a topic and prints its records.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to read.'),
+    partition: one('The partition (0).'),
+    offset: one('Where to begin: a number, -2 at the beginning (the default), -1 at the end.'),
+    'max-messages': one('End after so many records.'),
+    'no-wait-at-logend': flag('End where the log ends.'),
+    'print-offsets': flag('Print the next offset before each record.'),
+    formatter: one('What prints the records: the name of one of the classes of Kafka.'),
+    property: many('A setting of the formatter.'),
+    'skip-message-on-error': flag('Accepted.'),
+    replica: one('Accepted; the leader is asked.'),
+    clientId: one('Accepted.'),
+    fetchsize: one('Accepted.'),
+    'max-wait-ms': one('Accepted.'),
+  },
+  run: async (options, context) => {
+    const topic = options.need('topic')
+    const partition = options.wholeNumber('partition') ?? 0
+    const format = await formatterFor(
+      options.one('formatter') ?? 'DefaultMessageFormatter',
+      settingsOf(options, { files: [], lines: ['property'] }),
+    )
+    let left = options.limit('max-messages')
+    return withCluster(options, context, async client => {
+      const start = options.wholeNumber('offset') ?? earliest
+      if (start < earliest) throw new UsageError(`${start} is not an offset.`)
+      const nextOffset =
+        start >= 0
+          ? start
+          : ((await listOffsets(client, topic, [partition], start)).get(partition) ?? 0)
+      const to = start === latest ? latest : earliest
+      const reader = new PartitionReader(client, {
+        readCommitted: false,
+        whenGone: { to, tell: printGone },
+      })
+      reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
+      const stop = stopSignal()
+      while (left > 0) {
+        const polled = await stop.orDone(reader.poll())
+        if (polled === 'stopped') break
+        const records = polled.slice(0, left)
+        left -= records.length
+        for (const record of records) {
+          if (options.has('print-offsets'))
+            process.stdout.write(`next offset = ${record.offset + 1}\n`)
+          process.stdout.write(format(record))
+        }
+        if (options.has('no-wait-at-logend') && reader.isAtEnd) break
+      }
+      return stop.exitCode
+    })
+  },
+}

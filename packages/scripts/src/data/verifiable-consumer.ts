@@ -1,0 +1,117 @@
+import {
+  ClusterClient,
+  partitionName,
+  earliest,
+  latest,
+  type AssignedPartition,
+  type ConsumedRecord,
+} from '@trimaran/client'
+import { Subscription } from '@trimaran/client/subscription'
+import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
+import { flag, one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { printGone } from './consumer-source.ts'
+import { printEvent } from './events.ts'
+import { pollPatiently } from './patience.ts'
+import { isReadCommitted, settingsOf } from './settings.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+import { namedTopics } from './topic-search.ts'
+
+const autoCommitMs = 5000
+
+/** kafka-verifiable-consumer.sh reads as a member of a group, and reports everything that happens to it. */
+export const verifiableConsumer: Script = {
+  purpose: 'Reads a topic as a member of a group and prints a line of JSON for whatever happens.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to read.'),
+    'group-id': one('The consumer group.'),
+    'max-messages': one('End after so many; without it, on Ctrl-C.'),
+    verbose: flag('Print every record.'),
+    'enable-autocommit': flag('Commit every five seconds, and not after each fetch.'),
+    'reset-policy': one('Where a group begins that is new: earliest (the default) or latest.'),
+    'consumer.config': one('A properties file for the consumer.'),
+    'group-instance-id': one('Accepted.'),
+    'group-protocol': one('Accepted; the member is a classic one.'),
+    'group-remote-assignor': one('Accepted.'),
+    'session-timeout': one('Accepted.'),
+    'assignment-strategy': one('Accepted; partitions are assigned in ranges.'),
+  },
+  run: async (options, context) => {
+    const topic = options.need('topic')
+    const groupId = options.need('group-id')
+    const settings = settingsOf(options, {
+      files: ['consumer.config', 'command-config'],
+      lines: [],
+    })
+    const client = new ClusterClient({ bootstrapServers: bootstrapServersFor(options, context) })
+    const stop = stopSignal()
+    const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
+      printEvent(name, {
+        partitions: partitions.map(each => ({ topic: each.topic, partition: each.partition })),
+      })
+    const subscription = new Subscription(client, {
+      findTopics: namedTopics(client, [topic]),
+      groupId,
+      readCommitted: isReadCommitted(settings.get('isolation.level')),
+      startAt: options.one('reset-policy') === 'latest' ? latest : earliest,
+      autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
+      onGone: printGone,
+      onAssigned: printPartitions('partitions_assigned'),
+      onRevoked: printPartitions('partitions_revoked'),
+    })
+    try {
+      printEvent('startup_complete')
+      await stop.orDone(untilReached(client, Infinity))
+      await consume(subscription, options, stop)
+    } finally {
+      await subscription.close()
+      await client.close()
+    }
+    printEvent('shutdown_complete')
+    return stop.exitCode
+  },
+}
+
+async function consume(
+  subscription: Subscription,
+  options: ScriptOptions,
+  stop: StopSignal,
+): Promise<void> {
+  const limit = options.limit('max-messages')
+  for (let consumed = 0; consumed < limit && !stop.isStopped;) {
+    const polled = await pollPatiently(() => subscription.poll(), stop)
+    if (polled === 'stopped') return
+    if (polled.length === 0) continue
+    const records = polled.slice(0, limit - consumed)
+    consumed += records.length
+    if (options.has('verbose')) records.forEach(printRecord)
+    printEvent('records_consumed', { count: records.length, partitions: summaryOf(records) })
+    for (const record of records) subscription.done(record)
+    if (options.has('enable-autocommit')) continue
+    const offsets = await subscription.commit()
+    printEvent('offsets_committed', { offsets, success: true })
+  }
+}
+
+const textOf = (bytes: Uint8Array | null): string | null =>
+  bytes === null ? null : Buffer.from(bytes).toString()
+
+function printRecord({ key, value, topic, partition, offset }: ConsumedRecord): void {
+  const texts = { key: textOf(key), value: textOf(value) }
+  printEvent('record_data', { ...texts, topic, partition, offset })
+}
+
+const summaryOf = (records: readonly ConsumedRecord[]): object[] =>
+  [...Map.groupBy(records, ({ topic, partition }) => partitionName(topic, partition)).values()].map(
+    group => {
+      const [first, last] = [group[0] as ConsumedRecord, group.at(-1) as ConsumedRecord]
+      return {
+        topic: first.topic,
+        partition: first.partition,
+        count: group.length,
+        minOffset: first.offset,
+        maxOffset: last.offset,
+      }
+    },
+  )

@@ -1,0 +1,102 @@
+import { setImmediate as yieldToOthers, setTimeout as sleep } from 'node:timers/promises'
+import { ClusterClient, type Delivery } from '@trimaran/client'
+import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
+import { one, type ScriptOptions } from '../options.ts'
+import type { Script } from '../script.ts'
+import { printEvent } from './events.ts'
+import { maxBlockMsOf, RecordSink } from './record-sink.ts'
+import { settingsOf } from './settings.ts'
+import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
+
+/** The event loop gets a turn after so many records, or the answers of the brokers would never be read. */
+const recordsPerTurn = 500
+
+/** kafka-verifiable-producer.sh writes the numbers from 0 on, and reports for each whether it is stored. */
+export const verifiableProducer: Script = {
+  purpose: 'Writes increasing numbers to a topic and prints a line of JSON for each.',
+  options: {
+    ...clusterOptions,
+    topic: one('The topic to write to.'),
+    'max-messages': one('End after so many; without it, on Ctrl-C.'),
+    throughput: one('Records per second; without it, as fast as possible.'),
+    acks: one('Who must have a record: -1, 1 or 0.'),
+    'producer.config': one('A properties file for the producer.'),
+    'message-create-time': one('The timestamp of the first record, in milliseconds.'),
+    'value-prefix': one('A number before every value, with a dot after it.'),
+    'repeating-keys': one('Keys from 0 up to this number, over and over.'),
+  },
+  run: async (options, context) => {
+    const topic = options.need('topic')
+    const settings = settingsOf(options, {
+      files: ['producer.config', 'command-config'],
+      lines: [],
+    })
+    const acks = options.one('acks')
+    if (acks !== undefined) settings.set('acks', acks)
+    const client = new ClusterClient({
+      bootstrapServers: bootstrapServersFor(options, context),
+      retryTimeoutMs: maxBlockMsOf(settings),
+    })
+    const counts = { sent: 0, acked: 0 }
+    const sink = new RecordSink(client, topic, settings, delivery => {
+      if (delivery.error === null) counts.acked += delivery.records.length
+      printDelivery(topic, delivery)
+    })
+    const stop = stopSignal()
+    const startMs = performance.now()
+    const throughput = options.wholeNumber('throughput') ?? -1
+    try {
+      printEvent('startup_complete')
+      await sendNumbers(options, { throughput, stop }, async record => {
+        counts.sent++
+        await stop.orDone(sink.send(record))
+      })
+    } finally {
+      await sink.flush()
+      await client.close()
+    }
+    printEvent('shutdown_complete')
+    const seconds = (performance.now() - startMs) / 1000
+    printEvent('tool_data', {
+      ...counts,
+      target_throughput: throughput,
+      avg_throughput: counts.acked / seconds,
+    })
+    return stop.exitCode
+  },
+}
+
+async function sendNumbers(
+  options: ScriptOptions,
+  { throughput, stop }: { readonly throughput: number; readonly stop: StopSignal },
+  send: (record: Parameters<RecordSink['send']>[0]) => Promise<void>,
+): Promise<void> {
+  const limit = options.limit('max-messages')
+  const prefix = options.wholeNumber('value-prefix')
+  const keyCount = options.wholeNumber('repeating-keys')
+  const createMs = options.wholeNumber('message-create-time') ?? -1
+  const startMs = performance.now()
+  for (let number = 0; number < limit && !stop.isStopped; number++) {
+    const aheadMs = throughput <= 0 ? 0 : (number * 1000) / throughput - performance.now() + startMs
+    if (aheadMs > 1) await stop.orDone(sleep(aheadMs))
+    else if (number % recordsPerTurn === 0) await yieldToOthers()
+    await send({
+      key: keyCount === undefined ? null : Buffer.from(String(number % keyCount)),
+      value: Buffer.from(prefix === undefined ? `${number}` : `${prefix}.${number}`),
+      ...(createMs < 0 ? {} : { timestampMs: Math.round(createMs + performance.now() - startMs) }),
+    })
+  }
+}
+
+function printDelivery(topic: string, { partition, records, baseOffset, error }: Delivery): void {
+  for (const [at, { key, value }] of records.entries()) {
+    const texts = {
+      key: key === null ? null : Buffer.from(key).toString(),
+      value: value === null ? null : Buffer.from(value).toString(),
+    }
+    if (error === null) {
+      const offset = baseOffset < 0 ? -1 : baseOffset + at
+      printEvent('producer_send_success', { ...texts, offset, topic, partition })
+    } else printEvent('producer_send_error', { ...texts, topic, message: error })
+  }
+}

@@ -1,0 +1,52 @@
+import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { messageOf } from '@trimaran/terminal/output'
+import type { ResponseStatus } from '@trimaran/admin/client'
+
+/** Exceptions of Kafka's clients whose names do not follow from those of the error codes. */
+const exceptions: Readonly<Record<number, string>> = {
+  [errorCodes.UNKNOWN_SERVER_ERROR]: 'UnknownServerException',
+  [errorCodes.REQUEST_TIMED_OUT]: 'TimeoutException',
+  [errorCodes.TOPIC_ALREADY_EXISTS]: 'TopicExistsException',
+  [errorCodes.INVALID_CONFIG]: 'InvalidConfigurationException',
+  [errorCodes.NON_EMPTY_GROUP]: 'GroupNotEmptyException',
+}
+
+/** The messages of Kafka's clients for error codes that come without one, as far as scripts look for them. */
+const messages: Readonly<Record<number, string>> = {
+  [errorCodes.UNKNOWN_TOPIC_OR_PARTITION]: 'This server does not host this topic-partition.',
+  [errorCodes.GROUP_ID_NOT_FOUND]: 'The group id does not exist.',
+  [errorCodes.NON_EMPTY_GROUP]: 'The group is not empty.',
+  [errorCodes.GROUP_SUBSCRIBED_TO_TOPIC]:
+    'Deleting offsets of a topic is forbidden while the consumer group is actively subscribed to it.',
+}
+
+/** An error that a broker answered, with the text that scripts look for in the output. */
+export class Refusal extends Error {
+  override readonly name = 'Refusal'
+  readonly errorCode: number
+
+  constructor(errorCode: number, message?: string | null) {
+    super(message || messages[errorCode] || errorInfo(errorCode).text)
+    this.errorCode = errorCode
+  }
+
+  /** The message after the exception of Kafka's clients: `org.apache.kafka.common.errors.…Exception: …`. */
+  get asException(): string {
+    const words = errorInfo(this.errorCode)
+      .name.toLowerCase()
+      .replace(/_exception$/, '')
+    const name = words.replaceAll(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase())
+    return `org.apache.kafka.common.errors.${exceptions[this.errorCode] ?? `${name}Exception`}: ${this.message}`
+  }
+}
+
+export const refusalOf = ({ errorCode, errorMessage }: ResponseStatus): Refusal =>
+  new Refusal(errorCode, errorMessage)
+
+export function throwIfRefused(outcome: ResponseStatus): void {
+  if (outcome.errorCode !== errorCodes.NONE) throw refusalOf(outcome)
+}
+
+/** Returns an error as Kafka's tools print it. */
+export const exceptionText = (error: unknown): string =>
+  error instanceof Refusal ? error.asException : messageOf(error)

@@ -1,0 +1,43 @@
+import { UsageError } from '@trimaran/common/tool'
+import { flag, optionsHelp, parseOptions } from './options.ts'
+import { scripts } from './table.ts'
+import { messageOf, printStack } from '@trimaran/terminal/output'
+
+/** Kafka's tools end with 1 whatever went wrong. */
+const failed = 1
+/** The release whose options and output the scripts follow. */
+const kafkaRelease = '4.3.1'
+
+/** Carries out one of Kafka's scripts; the result is the exit code. */
+export async function runScript(called: string, args: readonly string[]): Promise<number> {
+  const name = called.replace(/\.sh$/, '')
+  const load = Object.hasOwn(scripts, name) ? scripts[name] : undefined
+  if (load === undefined) {
+    process.stderr.write(`${called} is not one of Kafka's scripts. There are:\n`)
+    process.stderr.write(`${Object.keys(scripts).toSorted().join('\n')}\n`)
+    return failed
+  }
+  const script = await load()
+  const table = {
+    ...script.options,
+    help: flag('Print this.'),
+    version: flag('Print the version.'),
+  }
+  try {
+    const options = parseOptions(table, script.takesAnything === true ? [] : args)
+    if (options.has('help')) {
+      process.stdout.write(`${script.purpose}\n\n${optionsHelp(table)}\n`)
+      return 0
+    }
+    if (options.has('version')) {
+      process.stdout.write(`${kafkaRelease} (Trimaran)\n`)
+      return 0
+    }
+    return (await script.run(options, { name, environment: process.env, args })) ?? 0
+  } catch (error) {
+    process.stderr.write(`${messageOf(error)}\n`)
+    if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)
+    printStack(error)
+    return failed
+  }
+}

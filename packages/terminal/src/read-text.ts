@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs'
+import { UsageError } from '@trimaran/common/tool'
+import { textOfFile } from '@trimaran/server/text-file'
+
+/** Reads a file that the user has named, however it was saved. */
+export function readText(file: string): string {
+  try {
+    return textOfFile(readFileSync(file))
+  } catch (error) {
+    throw new UsageError(`${file} cannot be read: ${(error as Error).message}`)
+  }
+}
