@@ -141,6 +141,39 @@ test('a full table ends a pass inside a batch, and the next one goes on there, a
   expect(compact(bench)).toBe(false)
 })
 
+test('a load of more keys than the table has slots for takes one pass, which also supersedes what was compacted before', () => {
+  const roomy = { ...config, segmentBytes: 100_000 }
+  const bench = new Bench({ config: roomy, compactionKeyBytesMax: 2_500 })
+  appendAndRoll(bench, [put('deleted', '1'), put('updated', '1'), put('kept', '1')])
+  compact(bench)
+  const load = Array.from({ length: 400 }, (_, number) => put(`k${number}`, '1'))
+  append(bench, load.slice(0, 200))
+  append(bench, load.slice(200))
+  appendAndRoll(bench, [put('deleted', null), put('updated', '2'), put('k300', '2')])
+  compact(bench)
+  expect(bench.log.firstDirtyOffset).toBe(406)
+  const loaded = load.map(({ key }, at) => `${3 + at}:${key}=1`).toSpliced(300, 1)
+  expect(brief(bench)).toBe(
+    `2:kept=1 ${loaded.join(' ')} 403:deleted=null 404:updated=2 405:k300=2`,
+  )
+})
+
+test('keys that all repeat take several passes, and only the newest of each stays', () => {
+  const roomy = { ...config, segmentBytes: 100_000 }
+  const bench = new Bench({ config: roomy, compactionKeyBytesMax: 2_500 })
+  const keys = Array.from({ length: 400 }, (_, number) => `k${number}`)
+  for (const value of ['1', '2'])
+    append(
+      bench,
+      keys.map(key => put(key, value)),
+    )
+  bench.log.roll()
+  let passCount = 0
+  while (compact(bench)) passCount++
+  expect(passCount).toBe(5)
+  expect(brief(bench)).toBe(keys.map((key, at) => `${400 + at}:${key}=2`).join(' '))
+})
+
 test('the time of a tombstone begins with the pass that has noted it, not with one that ends before it', () => {
   const bench = new Bench({ config, compactionKeyBytesMax: 40 })
   append(bench, [put('a', '1')])

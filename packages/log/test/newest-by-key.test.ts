@@ -38,6 +38,29 @@ test('the table grows with its keys up to its bound, at 25 bytes a key, and forg
   expect(table.firstSuperseded).toBe(base + 5)
 })
 
+test('a table of repeated keys takes ten times the keys in the same memory, and misses no repeat', () => {
+  const bytesMax = 512 * 1024
+  const table = new NewestByKey(bytesMax, secret)
+  const key = Buffer.alloc(4)
+  const keyOf = (number: number) => (key.writeInt32LE(number), [key, 0, 4] as const)
+  table.keepOnlyRepeated()
+  const count = (10 * bytesMax) / 25
+  let offset = 0
+  let refused = 0
+  for (let number = 0; number < count; number++) {
+    if (!table.set(...keyOf(number), offset++)) refused++
+  }
+  for (let number = 0; number < count; number += 100) {
+    if (!table.set(...keyOf(number), offset++)) refused++
+  }
+  let wrong = 0
+  for (let number = 0; number < count; number++) {
+    if (table.isSuperseded(...keyOf(number), number) !== (number % 100 === 0)) wrong++
+  }
+  expect({ refused, wrong }).toEqual({ refused: 0, wrong: 0 })
+  expect(table.sizeBytes).toBeLessThanOrEqual(bytesMax)
+})
+
 test('an offset that is too far from the first one for a slot finds no room', () => {
   const table = new NewestByKey(1000, secret)
   const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(secret, 0, 1, offset))

@@ -241,20 +241,33 @@ export class Compaction implements CompactionPass {
   }
 
   /** Notes the keys from `fromOffset` on, until the sources end or the table is full. */
-  *#noteKeys(
-    { sources, ends }: Sources,
-    fromOffset: Offset,
-    aborted: AbortedData,
-  ): Steps<NotedKeys> {
+  *#noteKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<NotedKeys> {
     const { compactionKeyBytesMax, random } = this.#state.context
     const newest = new NewestByKey(compactionKeyBytesMax(), random.bytes(16))
+    const noted = yield* this.#fill(newest, all, { readFrom: fromOffset, fromOffset }, aborted)
+    if (noted.endOffset === all.ends.at(-1)) return noted
+    // Every further pass would copy the log again. A log that has grown this much has mostly new keys, which need no slot.
+    if (!isMostlyDirty(all.sources, fromOffset) || !newest.keepOnlyRepeated()) return noted
+    return yield* this.#fill(newest, all, { readFrom: 0, fromOffset }, aborted)
+  }
+
+  /** The table only meets the keys from `readFrom` up to `fromOffset`, and notes those after them. */
+  *#fill(
+    newest: NewestByKey,
+    { sources, ends }: Sources,
+    { readFrom, fromOffset }: { readonly readFrom: Offset; readonly fromOffset: Offset },
+    aborted: AbortedData,
+  ): Steps<NotedKeys> {
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
     const note = (
       { bytes, keyAt, keyLength, valueLength }: RecordCursor,
       offset: Offset,
     ): boolean => {
-      if (offset < fromOffset) return true
+      if (offset < fromOffset) {
+        if (keyLength >= 0) newest.meet(bytes, keyAt, keyLength)
+        return true
+      }
       if (keyLength < 0 || valueLength < 0) firstDeletion = Math.min(firstDeletion, offset)
       if (keyLength < 0 || newest.set(bytes, keyAt, keyLength, offset)) return true
       // Each pass gets further, even in a batch that gives all its records one offset.
@@ -262,13 +275,13 @@ export class Compaction implements CompactionPass {
       return false
     }
     const fits = ({ bytes, header }: WholeBatch): boolean =>
-      header.lastOffset < fromOffset ||
+      header.lastOffset < readFrom ||
       header.isControl ||
       aborted.has(header) ||
       everyStoredRecord(bytes, unpackedBytesMax, note)
     let hasRoom = true
     for (const [number, segment] of sources.entries()) {
-      if ((ends[number] as Offset) <= fromOffset) continue
+      if ((ends[number] as Offset) <= readFrom) continue
       for (let position = 0; hasRoom && position < segment.sizeBytes; yield) {
         const step = yield* readStep(segment, position)
         hasRoom = step.batches.every(fits)
@@ -383,6 +396,17 @@ export class Compaction implements CompactionPass {
     }
     return parts
   }
+}
+
+/** Returns true if at least two thirds of the bytes are in segments that begin at `dirtyFrom` or later. */
+function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean {
+  let cleanBytes = 0
+  let dirtyBytes = 0
+  for (const { baseOffset, sizeBytes } of sources) {
+    if (baseOffset < dirtyFrom) cleanBytes += sizeBytes
+    else dirtyBytes += sizeBytes
+  }
+  return dirtyBytes >= 2 * cleanBytes
 }
 
 function sizeOf(parts: readonly Uint8Array[]): number {

@@ -12,10 +12,14 @@ const shardBytesMax = 512 * 1024
 /** What a shard has outgrown waits for the garbage collector: a third of its size at most. */
 const growthFactor = 4
 const firstSlotCountMin = 16
+/** With this share of a table for its filter, the keys of a load take 2.5 B each, the false matches included. */
+const filterShare = 1 / 4
 
 interface Shard {
   slots: Int32Array
   keyCount: number
+  /** A Bloom filter of the keys that were met, if the table holds only those that were met again. */
+  filter: Int32Array | null
 }
 
 /**
@@ -25,11 +29,11 @@ interface Shard {
  * By chance, one of 10^9 records meets one of 10^7 other keys in fewer than one of 10^22 passes.
  */
 export class NewestByKey {
-  /** The lowest offset that was noted and then superseded. */
+  /** No record that `set` has got is superseded below this offset. */
   firstSuperseded: Offset = Infinity
   readonly #hash: SipHash
   readonly #shards: readonly Shard[]
-  readonly #slotCountMax: number
+  #slotCountMax: number
   #baseOffset: Offset | null = null
 
   /** `secret` has 16 random bytes. The table takes one key, however low `bytesMax` is. */
@@ -38,11 +42,41 @@ export class NewestByKey {
     const shardCount = Math.max(1, Math.ceil(bytesMax / shardBytesMax))
     this.#slotCountMax = Math.max(2, Math.floor(bytesMax / shardCount / slotBytes))
     const none = new Int32Array(0)
-    this.#shards = Array.from({ length: shardCount }, () => ({ slots: none, keyCount: 0 }))
+    this.#shards = Array.from({ length: shardCount }, () => ({
+      slots: none,
+      keyCount: 0,
+      filter: null,
+    }))
   }
 
   get sizeBytes(): number {
-    return this.#shards.reduce((sum, { slots }) => sum + slots.byteLength, 0)
+    return this.#shards.reduce((sum, { slots }) => sum + slots.buffer.byteLength, 0)
+  }
+
+  /**
+   * Empties the table and gives a part of its memory to a filter. From then on a key takes a slot only if it was met
+   * before, since otherwise it supersedes nothing. So `meet` must get every record below those that `set` gets.
+   * Returns false, and changes nothing, if the table is too small for that.
+   */
+  keepOnlyRepeated(): boolean {
+    const wordCount = this.#slotCountMax * slotWords
+    const filterSlotCount = Math.floor(this.#slotCountMax * filterShare)
+    if (filterSlotCount === 0) return false
+    this.#slotCountMax -= filterSlotCount
+    for (const shard of this.#shards) {
+      const words =
+        shard.slots.length === wordCount ? shard.slots.fill(0) : new Int32Array(wordCount)
+      shard.filter = words.subarray(0, filterSlotCount * slotWords)
+      shard.slots = words.subarray(shard.filter.length)
+      shard.keyCount = 0
+    }
+    return true
+  }
+
+  /** Enters the key of a record that is not noted, but that a noted one may supersede. */
+  meet(bytes: Uint8Array, from: number, length: number): void {
+    const { filter } = this.#shardOf(bytes, from, length)
+    if (filter !== null) enter(filter, this.#hash.digest)
   }
 
   /** Notes the key of `length` bytes at `from`. Returns false if the table has no room for it. */
@@ -52,8 +86,13 @@ export class NewestByKey {
     // Only a compressed batch that nobody has checked can have its offsets out of order.
     if (offset < baseOffset) return true
     const shard = this.#shardOf(bytes, from, length)
-    const hasRoom = hasRoomIn(shard) || this.#grow(shard)
     const { digest } = this.#hash
+    if (shard.filter !== null) {
+      if (enter(shard.filter, digest)) return true
+      // The filter does not know where the key was met.
+      this.firstSuperseded = baseOffset
+    }
+    const hasRoom = hasRoomIn(shard) || this.#grow(shard)
     const { slots } = shard
     const at = find(slots, digest, 0)
     const former = slots[at + 4] as number
@@ -103,6 +142,16 @@ export class NewestByKey {
 
 const hasRoomIn = ({ slots, keyCount }: Shard): boolean =>
   (keyCount + 1) * slotWords <= slots.length * loadMax
+
+/** Returns true if the key was surely not in the filter. Its four bits are in one word, which costs one cache miss. */
+function enter(filter: Int32Array, digest: Int32Array): boolean {
+  const at = ((digest[2] as number) >>> 1) % filter.length
+  const pick = digest[3] as number
+  const bits = (1 << pick) | (1 << (pick >>> 5)) | (1 << (pick >>> 10)) | (1 << (pick >>> 15))
+  const former = filter[at] as number
+  filter[at] = former | bits
+  return (former & bits) !== bits
+}
 
 /** Returns the slot that has the digest at `from` in `words`, or else the free one where it belongs. */
 function find(slots: Int32Array, words: Int32Array, from: number): number {
