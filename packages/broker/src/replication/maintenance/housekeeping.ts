@@ -84,11 +84,17 @@ export class Housekeeping {
     const { logs, context } = this.#options
     const entries: CheckpointEntry[] = []
     const { checkpointDue } = context.table
-    for (const { topicName, partition, highWatermark } of checkpointDue) {
-      entries.push({ topicName, partition, offset: highWatermark })
+    for (const due of checkpointDue) {
+      // The making of a log's directory clears its name from the checkpoints, and would write the whole file for that.
+      if (!due.log.isOnDisk) continue
+      entries.push({
+        topicName: due.topicName,
+        partition: due.partition,
+        offset: due.highWatermark,
+      })
+      checkpointDue.delete(due)
     }
     this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries))
-    checkpointDue.clear()
   }
 
   #checkpointRecoveryPoints(): void {
