@@ -8,6 +8,8 @@ export interface Series {
   readonly jobs: readonly (readonly [name: string, title: string])[]
   readonly usualSize: number
   readonly nodeCount: number
+  /** Properties of the nodes that only these jobs need. */
+  readonly settings?: Readonly<Record<string, string>>
   /** Yields the cost of each job; null for one that is left out, because it is not chosen and no later one needs it. */
   run(
     cluster: OwnCluster,

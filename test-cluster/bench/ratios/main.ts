@@ -20,7 +20,6 @@ const jobNames = allSeries.flatMap(({ jobs }) => jobs.map(([name]) => name))
 
 /** No wait adds idle time, and a node that other programs hold up is not taken for dead, which would add work. */
 const settings = {
-  'log.cleaner.backoff.ms': '200',
   'group.initial.rebalance.delay.ms': '0',
   'auto.leader.rebalance.enable': 'false',
   'replica.lag.time.max.ms': String(patienceMs),
@@ -89,7 +88,7 @@ async function costsOf(
   const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 })
   const cluster = new OwnCluster(
     { directory, onEnd: () => {} },
-    { nodes: series.nodeCount, settings, port },
+    { nodes: series.nodeCount, settings: { ...settings, ...series.settings }, port },
   )
   process.once('exit', remove)
   const label = (): string => `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}`

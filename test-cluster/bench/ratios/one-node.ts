@@ -72,7 +72,7 @@ const updateOneIn = 11
 const setOnTopic = { resourceType: 2, configOperation: 0 }
 
 /** One record in eleven repeats an earlier key. The last one repeats the first, whose removal thus ends the job. */
-export const keys = series(
+const compaction = series(
   ['keys', 'compact keys in one segment'],
   1_000_000,
   async ({ admin, topic, size }) => {
@@ -114,6 +114,9 @@ export const keys = series(
     }
   },
 )
+
+/** The cleaner begins at once. Beside many partitions, so many rounds over all logs would be a job of their own. */
+export const keys: Series = { ...compaction, settings: { 'log.cleaner.backoff.ms': '200' } }
 
 /** Each group gets a member that stays, and commits an offset. */
 export const groups = series(['groups', 'groups join and commit'], 1_000, async task => {
