@@ -10,7 +10,10 @@ export interface Series {
   readonly nodeCount: number
   /** Properties of the nodes that only these jobs need. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Yields the cost of each job; null for one that is left out, because it is not chosen and no later one needs it. */
+  /**
+   * Yields the cost of each job; null for one that is left out, because it is not chosen and no later one needs it.
+   * With a `warmUpSize` of 0 there is no warm-up.
+   */
   run(
     cluster: OwnCluster,
     size: number,

@@ -71,12 +71,28 @@ export function parseRatioOptions(args: readonly string[]): Options {
   }
 }
 
+/** The sizes of a job and of its warm-up, as multiples of the usual one. */
+interface Run {
+  readonly factor: number
+  readonly warmUpFactor: number
+}
+
+/**
+ * The usual size runs twice. Without a warm-up the compiler's time would flatter the ratio of time. After one, a job
+ * fits into the memory that the warm-up has freed, and a linear one would have a ratio of 9.7 / 0.7 or more.
+ */
+const runs = {
+  usualTime: { factor: 1, warmUpFactor: 0.3 },
+  usualMemory: { factor: 1, warmUpFactor: 0 },
+  tenfold: { factor: 10, warmUpFactor: 0 },
+} satisfies Record<string, Run>
+
 type Say = (text: string) => void
 
 /** Returns the costs of the jobs up to the last chosen one, on a new cluster. There are fewer if a job has failed. */
 async function costsOf(
   series: Series,
-  factor: number,
+  { factor, warmUpFactor }: Run,
   { only, scale, port }: Options,
   say: Say,
 ): Promise<(Cost | null)[]> {
@@ -91,10 +107,11 @@ async function costsOf(
     { nodes: series.nodeCount, settings: { ...settings, ...series.settings }, port },
   )
   process.once('exit', remove)
-  const label = (): string => `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}`
+  const label = (): string =>
+    `${series.jobs[costs.length]?.[0]} of ${sizeOf(factor)}${warmUpFactor > 0 ? ', warm' : ''}`
   try {
     await cluster.launch()
-    for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(0.3), only)) {
+    for await (const cost of series.run(cluster, sizeOf(factor), sizeOf(warmUpFactor), only)) {
       if (cost !== null)
         say(`— ${label()}: ${Math.round(cost.processorMs)} ms, ${Math.round(cost.megabytes)} MB`)
       if (costs.push(cost) === count) break
@@ -122,13 +139,15 @@ export async function runRatios(args: readonly string[], root: string, say: Say)
   const conditions = readConditions(root)
   const rows: Row[] = []
   for (const series of allSeries) {
-    const usualCosts = await costsOf(series, 1, options, say)
-    const tenfoldCosts = await costsOf(series, 10, options, say)
+    const warmCosts = await costsOf(series, runs.usualTime, options, say)
+    const coldCosts = await costsOf(series, runs.usualMemory, options, say)
+    const tenfoldCosts = await costsOf(series, runs.tenfold, options, say)
     const size = Math.ceil(series.usualSize * options.scale)
     for (const [at, [name, title]] of series.jobs.entries()) {
-      const [usual, tenfold] = [usualCosts[at], tenfoldCosts[at]]
-      if (usual && tenfold && options.only.includes(name))
-        rows.push({ title, size, usual, tenfold })
+      const [warm, cold, tenfold] = [warmCosts[at], coldCosts[at], tenfoldCosts[at]]
+      if (!warm || !cold || !tenfold || !options.only.includes(name)) continue
+      const usual = { processorMs: warm.processorMs, megabytes: cold.megabytes }
+      rows.push({ title, size, usual, tenfold })
     }
   }
   const text = `${ratiosMarkdown(rows)}\n\n${conditionsText({ conditions, outcomes: [], failures: [] })}`

@@ -47,7 +47,7 @@ const series = (job: Series['jobs'][number], usualSize: number, prepare: Prepare
         const topic = await untilGiven(`${name} has a leader`, () => layoutOf(admin, name))
         return prepare({ cluster, admin, topic, size: count })
       }
-      await prepared('warm', warmUpSize).then(warmUp => warmUp())
+      if (warmUpSize > 0) await prepared('warm', warmUpSize).then(warmUp => warmUp())
       const measured = await prepared('measured', size)
       return (await Meter.of(cluster)).measure(measured)
     })

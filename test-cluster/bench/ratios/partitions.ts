@@ -41,12 +41,14 @@ export const partitions: Series = {
     }
     const emptyStart = await (await Meter.of(cluster)).measure(restart)
     await untilHealthy(cluster.addresses)
-    const warm = new Topics(cluster, controller, topicsOf('warm', topicCount), warmUpSize)
-    await warm.create(first)
-    await warm.write(first)
-    if (moves) await warm.move(first, [second, controller])
     const holder = moves ? controller : first
-    await warm.delete(holder)
+    if (warmUpSize > 0) {
+      const warm = new Topics(cluster, controller, topicsOf('warm', topicCount), warmUpSize)
+      await warm.create(first)
+      await warm.write(first)
+      if (moves) await warm.move(first, [second, controller])
+      await warm.delete(holder)
+    }
 
     const meter = await Meter.of(cluster)
     const topics = new Topics(cluster, controller, topicsOf('wide', topicCount), size)
