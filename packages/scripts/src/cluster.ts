@@ -9,7 +9,7 @@ import { bootstrapOf } from '@trimaran/cluster/processes/local-bootstrap'
 import { hosts, one, type OptionTable, type ScriptOptions } from './options.ts'
 import { runningNodes } from './running-nodes.ts'
 import type { ScriptContext } from './script.ts'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 
 /** The options by which the tools of all releases name the cluster. Scripts spread this into their own table. */
 export const clusterOptions: OptionTable = {

@@ -17,7 +17,7 @@ import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import { stageOf, type Outcome, type Stage, type StageOptions } from './chaos-stage.ts'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import { createTopics } from '@trimaran/admin/topics'
 
 export interface ChaosRunOptions extends StageOptions {

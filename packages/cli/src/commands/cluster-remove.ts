@@ -14,7 +14,7 @@ import { requireLocalNodes } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import { currentMoves, evacuate } from '@trimaran/admin/reassign-plan'
 import { moveAll } from './reassign.ts'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClusterVerbOptions } from '../program/options.ts'
 import { describedQuorum, removeVoter } from '@trimaran/admin/quorum'
 

@@ -3,7 +3,8 @@ import { shellWord } from '@trimaran/common'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
-import { withClient, requireSuccess } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
+import { requireSuccess } from '@trimaran/admin/client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   resourceTypes,

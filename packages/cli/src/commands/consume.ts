@@ -11,7 +11,7 @@ import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { writeOut } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 
 interface ConsumeOptions {
   readonly bootstrapServer: string

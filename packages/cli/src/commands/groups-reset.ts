@@ -10,7 +10,7 @@ import {
 } from '@trimaran/client'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { partitionOf } from '@trimaran/admin/partitions'
 

@@ -3,7 +3,7 @@ import { Producer, type Delay, type Delivery } from '@trimaran/client'
 import { count, CliError, exitCodes } from '@trimaran/common/tool'
 import { linesOf } from '@trimaran/terminal/lines'
 import { dim, printJson } from '@trimaran/terminal/output'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 
 interface ProduceOptions extends ClientVerbOptions {

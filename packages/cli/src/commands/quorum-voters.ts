@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseBootstrap, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   describedQuorum,

@@ -1,5 +1,5 @@
 import { ago, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { describedQuorum } from '@trimaran/admin/quorum'
 

@@ -13,7 +13,7 @@ import {
   type Move,
 } from '@trimaran/admin/reassign-plan'
 import { readText } from '@trimaran/terminal/read-text'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { listReassignments, alterReassignments, type Moving } from '@trimaran/admin/reassignments'
 import { reportOutcomes } from './outcomes.ts'

@@ -6,7 +6,7 @@ import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool
 import type { Command } from 'commander'
 import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
 import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'

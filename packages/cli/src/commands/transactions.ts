@@ -1,7 +1,7 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import { hangs, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import {
   describeTransaction,

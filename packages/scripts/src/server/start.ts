@@ -15,7 +15,7 @@ import { announceNode, runningNodes, type RunningNode } from '../running-nodes.t
 import type { Script, ScriptContext } from '../script.ts'
 import { formatArgumentsOf } from './format-arguments.ts'
 import { growQuorum, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 
 /** How long the command waits for a daemon. A node with a large log needs longer, and goes on starting without it. */
 const startedWithinMs = 10_000

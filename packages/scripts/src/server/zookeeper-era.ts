@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { CliError } from '@trimaran/common/tool'
 import { isFirst, runningNodes, type RunningNode } from '../running-nodes.ts'
-import { withClient } from '@trimaran/admin/client'
+import { withClient } from '@trimaran/terminal/with-client'
 import { describedQuorum, addVoter } from '@trimaran/admin/quorum'
 
 /**
