@@ -28,7 +28,7 @@ describe('options of scripts', () => {
     '--topic orders --list',
     '-topic orders -list',
     '--topic=orders --li',
-    '--list --topic other --topic orders',
+    '--list=true --topic orders --list',
   ])('are read in every spelling: %s', line => {
     const options = parse(line)
     expect(options.one('topic')).toBe('orders')

@@ -40,6 +40,8 @@ export const tidyHosts = (text: string): string =>
  * no ZooKeeper that knows others.
  */
 export function bootstrapServersFor(options: ScriptOptions, context: ScriptContext): string {
+  // The file is read even if it is not needed for the address: it may be missing, or ask for TLS.
+  const settings = clientSettings(options.one('command-config'))
   const old = options.one('broker-list')
   // For some scripts, --broker-list is a list of broker ids.
   const named =
@@ -47,7 +49,6 @@ export function bootstrapServersFor(options: ScriptOptions, context: ScriptConte
     (old?.includes(':') === true ? old : undefined) ??
     (options.knows('bootstrap-controller') ? options.one('bootstrap-controller') : undefined)
   if (named !== undefined) return tidyHosts(named)
-  const settings = clientSettings(options.one('command-config'))
   const fromFile = settings.get('bootstrap.servers')
   if (fromFile !== undefined) return tidyHosts(fromFile)
   const found =
@@ -65,18 +66,20 @@ export function bootstrapServersFor(options: ScriptOptions, context: ScriptConte
   return bootstrapServers
 }
 
-/** Client settings with the only value that the tools support. Any other would change what a tool may see. */
-const plain: Readonly<Record<string, string>> = { 'security.protocol': 'PLAINTEXT' }
+/** Refuses a request for TLS or a login: the tools would connect in plain text all the same. */
+export function checkSecurityProtocol(settings: ReadonlyMap<string, string>, source: string): void {
+  const wanted = settings.get('security.protocol')
+  if (wanted !== undefined && wanted.trim().toUpperCase() !== 'PLAINTEXT')
+    throw new CliError(
+      `${source}: security.protocol=${wanted} is not supported; this tool speaks PLAINTEXT.`,
+    )
+}
 
 /** Reads a properties file, as given to --command-config and its older names. */
 export function clientSettings(path: string | undefined): ReadonlyMap<string, string> {
   if (path === undefined) return new Map()
   const settings = parseProperties(readText(path))
-  for (const [key, value] of Object.entries(plain)) {
-    const wanted = settings.get(key)
-    if (wanted !== undefined && wanted !== value)
-      throw new CliError(`${path}: ${key}=${wanted} is not supported; this tool speaks ${value}.`)
-  }
+  checkSecurityProtocol(settings, path)
   return settings
 }
 

@@ -13,17 +13,26 @@ export interface ScriptOption {
   readonly letter?: string
   /** The name in other releases, as `--admin.config` for `--command-config`. */
   readonly alias?: string
+  /** The option is taken and changes nothing. Its help says why, and so does a notice when it is given. */
+  readonly hasNoEffect?: boolean
 }
 
 export type OptionTable = Readonly<Record<string, ScriptOption>>
 
 export const flag = (help: string): ScriptOption => ({ arity: 'flag', help })
-/** The last value counts if it is given more than once. */
+/** A second value is refused, unless the script says `lastValueWins`. */
 export const one = (help: string): ScriptOption => ({ arity: 'one', help })
 export const many = (help: string): ScriptOption => ({ arity: 'many', help })
 /** A value may follow the option. */
 export const optional = (help: string): ScriptOption => ({ arity: 'optional', help })
 export const hosts = (help: string): ScriptOption => ({ arity: 'one', help, isHosts: true })
+/** Marks an option that is taken for the sake of existing command lines: `noEffect(one('There is one thread.'))`. */
+export const noEffect = (option: ScriptOption): ScriptOption => ({ ...option, hasNoEffect: true })
+
+/** Tells the user of something that is not as the command line says, and that is no reason to stop. */
+export function printNotice(text: string): void {
+  process.stderr.write(`notice: ${text}\n`)
+}
 
 /** The options as typed, by the names of the table. It is a bug to ask for a name that the table does not have. */
 export class ScriptOptions {
@@ -40,6 +49,16 @@ export class ScriptOptions {
     this.#table = table
     this.#values = values
     this.rest = rest
+  }
+
+  /** The names of the options that are given, in the order of the command line. */
+  get names(): string[] {
+    return [...this.#values.keys()]
+  }
+
+  without(names: readonly string[]): ScriptOptions {
+    const kept = [...this.#values].filter(([name]) => !names.includes(name))
+    return new ScriptOptions(this.#table, new Map(kept), this.rest)
   }
 
   knows(name: string): boolean {
@@ -69,7 +88,7 @@ export class ScriptOptions {
     const text = this.one(name)
     if (text === undefined) return undefined
     const value = Number(text)
-    if (text.trim() !== '' && Number.isSafeInteger(value)) return value
+    if (/^\s*[-+]?\d+\s*$/.test(text) && Number.isSafeInteger(value)) return value
     throw new UsageError(`--${name} must be a whole number, not "${text}".`)
   }
 
@@ -79,10 +98,19 @@ export class ScriptOptions {
     return limit < 0 ? Infinity : limit
   }
 
-  /** Returns the items of a list such as `a, b`. */
+  /** Reads one of `choices`, in any letter case. Any other value is refused, the empty one too. */
+  choice<const T extends string>(name: string, choices: readonly T[]): T | undefined {
+    const text = this.one(name)
+    if (text === undefined) return undefined
+    const found = choices.find(each => each.toLowerCase() === text.toLowerCase())
+    if (found !== undefined) return found
+    throw new UsageError(`--${name} is one of ${choices.join(', ')}, not "${text}".`)
+  }
+
+  /** Returns the items of a list such as `a, b`; those of all lists if the option is repeated. */
   list(name: string): string[] {
-    return (this.one(name) ?? '')
-      .split(',')
+    return this.all(name)
+      .flatMap(text => text.split(','))
       .map(each => each.trim())
       .filter(each => each !== '')
   }
@@ -110,10 +138,13 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
     }
     const [, word = '', attached] = match
     const name = nameOf(table, word)
+    const { arity, isHosts } = table[name] ?? flag('')
+    if (arity === 'flag') {
+      if (isSwitchedOn(name, attached)) values.set(name, [])
+      continue
+    }
     const known = values.get(name) ?? []
     values.set(name, known)
-    const { arity, isHosts } = table[name] ?? flag('')
-    if (arity === 'flag') continue
     if (attached !== undefined) {
       known.push(attached)
       continue
@@ -130,6 +161,14 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
     known.push(value)
   }
   return new ScriptOptions(table, values, rest)
+}
+
+/** Kafka's tools drop the value of a flag, and so execute after `--execute=false`. Here that means what it says. */
+function isSwitchedOn(name: string, value = 'true'): boolean {
+  const word = value.toLowerCase()
+  if (word === 'false') printNotice(`--${name}=${value} counts as if --${name} were not given.`)
+  else if (word !== 'true') printNotice(`--${name} takes no value; "${value}" has no effect.`)
+  return word !== 'false'
 }
 
 /** A value may begin with a dash, as −1 does, unless it is the name of an option. */
@@ -154,9 +193,9 @@ function nameOf(table: OptionTable, word: string): string {
 }
 
 export function optionsHelp(table: OptionTable): string {
-  const rows = Object.entries(table).map(([name, { arity, help }]) => {
+  const rows = Object.entries(table).map(([name, { arity, help, hasNoEffect }]) => {
     const value = { flag: '', one: ' <value>', many: ' <value>', optional: ' [value]' }[arity]
-    return [`--${name}${value}`, help] as const
+    return [`--${name}${value}`, hasNoEffect === true ? `No effect. ${help}` : help] as const
   })
   const width = Math.max(...rows.map(([left]) => left.length))
   return rows.map(([left, help]) => `  ${left.padEnd(width)}  ${help}`.trimEnd()).join('\n')

@@ -1,4 +1,5 @@
 import { UsageError } from '@trimaran/common/tool'
+import { actionsHelp, checkedOptions } from './actions.ts'
 import { flag, optionsHelp, parseOptions } from './options.ts'
 import { scripts } from './table.ts'
 import { messageOf, printStack } from '@trimaran/terminal/output'
@@ -26,14 +27,16 @@ export async function runScript(called: string, args: readonly string[]): Promis
   try {
     const options = parseOptions(table, script.takesAnything === true ? [] : args)
     if (options.has('help')) {
-      process.stdout.write(`${script.purpose}\n\n${optionsHelp(table)}\n`)
+      const parts = [script.purpose, actionsHelp(script).join('\n'), optionsHelp(table)]
+      process.stdout.write(`${parts.filter(part => part !== '').join('\n\n')}\n`)
       return 0
     }
     if (options.has('version')) {
       process.stdout.write(`${kafkaRelease} (Trimaran)\n`)
       return 0
     }
-    return (await script.run(options, { name, environment: process.env, args })) ?? 0
+    const context = { name, environment: process.env, args }
+    return (await script.run(checkedOptions(script, options), context)) ?? 0
   } catch (error) {
     process.stderr.write(`${messageOf(error)}\n`)
     if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)

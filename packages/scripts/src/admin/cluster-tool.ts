@@ -12,6 +12,8 @@ import { throwIfRefused } from '../errors.ts'
 /** kafka-cluster.sh shows the cluster's id and its brokers, and unregisters brokers that are gone for good. */
 export const clusterTool: Script = {
   purpose: 'cluster-id · list-endpoints · unregister --id 3',
+  lastValueWins: true,
+  takesWords: true,
   options: {
     ...clusterOptions,
     ...controllerOption,

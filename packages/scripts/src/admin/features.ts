@@ -28,6 +28,8 @@ const levelWidth = 17
 /** kafka-features.sh shows which features the cluster has, and at which level. */
 export const features: Script = {
   purpose: 'describe',
+  lastValueWins: true,
+  takesWords: true,
   options: {
     ...clusterOptions,
     ...controllerOption,

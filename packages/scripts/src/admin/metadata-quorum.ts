@@ -13,6 +13,8 @@ import { describedQuorum, type Quorum, type QuorumMember } from '@trimaran/admin
 export const metadataQuorum: Script = {
   purpose:
     'describe --status · describe --replication · add-controller · remove-controller --controller-id 3',
+  lastValueWins: true,
+  takesWords: true,
   options: {
     ...clusterOptions,
     ...controllerOption,

@@ -5,7 +5,7 @@ import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { Refusal, throwIfRefused } from '../errors.ts'
-import { flag, hosts, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, hosts, many, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { atMostOneOf } from './exclusive.ts'
 import { describedGroup, partitionsNamed } from './groups.ts'
@@ -21,9 +21,9 @@ export const streamsReset: Script = {
     'command-config': { ...one('A properties file for the client.'), alias: 'config-file' },
     zookeeper: optional('Accepted for the tools of 0.x and later, with a value or without one.'),
     'application-id': one('The application.id.'),
-    'input-topics': one('What it reads: a,b.'),
-    'intermediate-topics': one('What it writes and reads; it goes on at their ends.'),
-    'internal-topics': one('Delete only these of its own topics.'),
+    'input-topics': many('What it reads: a,b.'),
+    'intermediate-topics': many('What it writes and reads; it goes on at their ends.'),
+    'internal-topics': many('Delete only these of its own topics.'),
     'to-earliest': flag('To the first record, which is the default.'),
     'to-latest': flag('Behind the last record.'),
     'to-current': flag('Where it is.'),

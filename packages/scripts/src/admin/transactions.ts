@@ -34,6 +34,8 @@ const names = Object.keys(commands) as (keyof typeof commands)[]
 /** kafka-transactions.sh shows transactions and producers, and finds and aborts hanging transactions. */
 export const transactions: Script = {
   purpose: names.join(' | '),
+  lastValueWins: true,
+  takesWords: true,
   options: {
     ...clusterOptions,
     'transactional-id': { ...one('The id to describe or to fence.'), alias: 'transactionalId' },

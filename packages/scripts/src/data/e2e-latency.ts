@@ -16,6 +16,7 @@ const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'rec
 /** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
 export const e2eLatency: Script = {
   purpose: 'Measures the time from sending a record to reading it, one after the other.',
+  takesWords: true,
   options: {
     ...clusterOptions,
     topic: one('The topic; its first partition is used.'),

@@ -7,6 +7,7 @@ import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/p
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
 import {
+  checkSecurityProtocol,
   bootstrapServersFor,
   clusterOptions,
   readText,
@@ -27,6 +28,8 @@ const transactionDurationMs = 3000
 /** kafka-producer-perf-test.sh measures how fast a topic takes records. */
 export const producerPerfTest: Script = {
   purpose: 'Writes many records to a topic and says how long they took.',
+  lastValueWins: true,
+  takesWords: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to write to.'),
@@ -91,6 +94,7 @@ function loadOf(options: ScriptOptions, context: ScriptContext): ProduceOptions 
     if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, at), text.slice(at + 1))
   }
+  checkSecurityProtocol(settings, 'The command line')
   const transactions = takeTransactions(options, settings)
   const bootstrap = settings.get('bootstrap.servers')
   const isNamed = options.has('bootstrap-server') || options.has('broker-list')

@@ -1,5 +1,5 @@
 import { UsageError } from '@trimaran/common/tool'
-import { clientSettings } from '../cluster.ts'
+import { checkSecurityProtocol, clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 
 /** Parses `name=value` as it was typed: blanks and further equals signs belong to the value. */
@@ -16,6 +16,7 @@ export function settingsOf(
 ): Map<string, string> {
   const fromFiles = names.files.flatMap(name => [...clientSettings(options.one(name))])
   const typed = names.lines.flatMap(name => options.all(name).map(settingOf))
+  checkSecurityProtocol(new Map(typed), 'The command line')
   return new Map([...fromFiles, ...typed])
 }
 

@@ -22,6 +22,7 @@ const autoCommitMs = 5000
 /** kafka-verifiable-consumer.sh reads as a member of a group, and reports everything that happens to it. */
 export const verifiableConsumer: Script = {
   purpose: 'Reads a topic as a member of a group and prints a line of JSON for whatever happens.',
+  lastValueWins: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to read.'),

@@ -14,6 +14,7 @@ const recordsPerTurn = 500
 /** kafka-verifiable-producer.sh writes the numbers from 0 on, and reports for each whether it is stored. */
 export const verifiableProducer: Script = {
   purpose: 'Writes increasing numbers to a topic and prints a line of JSON for each.',
+  lastValueWins: true,
   options: {
     ...clusterOptions,
     topic: one('The topic to write to.'),

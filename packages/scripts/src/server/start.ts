@@ -27,6 +27,7 @@ const servesWithinMs = 5_000
 export const serverStart: Script = {
   purpose:
     'Starts a node: kafka-server-start.sh [-daemon] server.properties [--override key=value]*',
+  takesWords: true,
   options: {
     daemon: flag('Return when the node serves, and leave it running.'),
     override: many('A setting that wins over the file: key=value.'),

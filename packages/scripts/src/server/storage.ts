@@ -15,6 +15,8 @@ const release = '4.3-IV0'
 /** kafka-storage.sh makes ids for new clusters, and data directories that belong to one. */
 export const storage: Script = {
   purpose: 'Makes cluster ids and formats data directories: random-uuid, format, info.',
+  lastValueWins: true,
+  takesWords: true,
   options: {
     config: { ...one('The server.properties of the node.'), letter: 'c' },
     'cluster-id': { ...one('The id of the cluster, for format.'), letter: 't' },

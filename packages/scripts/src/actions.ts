@@ -1,0 +1,113 @@
+/** Checks a command line against what its script declares, before the script does anything. */
+import { UsageError } from '@trimaran/common/tool'
+import { printNotice, type ScriptOptions } from './options.ts'
+import type { Script } from './script.ts'
+
+/** One thing that a script can do. It refuses the options that only other actions name; the rest are common to all. */
+export interface Action {
+  readonly needs?: readonly string[]
+  readonly takes?: readonly string[]
+  /** Kafka's tool takes these beside the action and drops them. The script never sees them, and the user is told. */
+  readonly ignores?: readonly string[]
+}
+
+export type ActionTable = Readonly<Record<string, Action>>
+
+/** Returns the one action of the table whose option is given. */
+export function actionOf<T extends ActionTable>(
+  options: ScriptOptions,
+  actions: T,
+): keyof T & string {
+  const names = Object.keys(actions)
+  const [action, other] = names.filter(name => options.has(name))
+  if (action !== undefined && other === undefined) return action
+  throw new UsageError(`Command must include exactly one action: ${dashed(names)}`)
+}
+
+/** Returns the command of the table that the one word of the command line names. */
+export function commandOf<T extends ActionTable>(
+  options: ScriptOptions,
+  commands: T,
+): keyof T & string {
+  const names = Object.keys(commands)
+  const [word, ...others] = options.rest
+  const choice = `choose from ${names.map(each => `'${each}'`).join(', ')}`
+  if (word === undefined) throw new UsageError(`too few arguments: ${choice}`)
+  if (!names.includes(word)) throw new UsageError(`invalid choice: '${word}' (${choice})`)
+  if (others.length > 0) throw new UsageError(`unrecognized arguments: '${others.join(' ')}'`)
+  return word
+}
+
+/** Returns the one option of `names` that is given, if any. They exclude each other. */
+export function atMostOneOf<const T extends string>(
+  options: ScriptOptions,
+  names: readonly T[],
+): T | undefined {
+  const [first, second] = names.filter(name => options.has(name))
+  if (second !== undefined)
+    throw new UsageError(`Option "[${first}]" can't be used with option "[${second}]"`)
+  return first
+}
+
+/** Refuses what the script does not take, and says what has no effect. Returns the options that the script may see. */
+export function checkedOptions(script: Script, typed: ScriptOptions): ScriptOptions {
+  const { actions, commands } = script
+  let options = typed
+  if (actions !== undefined) {
+    const name = actionOf(typed, actions)
+    options = optionsOfAction(typed, actions, name, `--${name}`)
+  } else if (commands !== undefined) {
+    const name = commandOf(typed, commands)
+    options = optionsOfAction(typed, commands, name, name)
+  }
+  for (const name of options.names) {
+    const { arity, help, hasNoEffect } = script.options[name] ?? {}
+    if (arity !== 'many' && script.lastValueWins !== true && options.all(name).length > 1)
+      throw new UsageError(
+        `Found multiple arguments for option ${name}, but you asked for only one`,
+      )
+    if (hasNoEffect === true) printNotice(`--${name} has no effect. ${help}`)
+  }
+  if (options.rest.length > 0 && commands === undefined && script.takesWords !== true) {
+    const words = options.rest.join(' ')
+    if (script.lastValueWins === true) throw new UsageError(`unrecognized arguments: '${words}'`)
+    printNotice(`"${words}" belongs to no option, and has no effect.`)
+  }
+  return options
+}
+
+const usedBy = ({ needs = [], takes = [] }: Action): string[] => [...needs, ...takes]
+const namedBy = (action: Action): string[] => [...usedBy(action), ...(action.ignores ?? [])]
+const dashed = (names: readonly string[]): string => names.map(name => `--${name}`).join(', ')
+
+function optionsOfAction(
+  options: ScriptOptions,
+  table: ActionTable,
+  name: string,
+  title: string,
+): ScriptOptions {
+  const action = table[name] ?? {}
+  const named = Object.values(table).flatMap(namedBy)
+  const refused = options.names.find(
+    each => named.includes(each) && !namedBy(action).includes(each),
+  )
+  if (refused !== undefined) {
+    const taken = dashed(usedBy(action)) || 'no options of its own'
+    throw new UsageError(
+      `Option "[${refused}]" can't be used with option "[${name}]". ${title} takes ${taken}.`,
+    )
+  }
+  for (const each of action.needs ?? []) options.need(each)
+  const ignored = options.names.filter(each => action.ignores?.includes(each))
+  for (const each of ignored) printNotice(`--${each} has no effect with ${title}.`)
+  return options.without(ignored)
+}
+
+/** Lists the options of each action, for --help. */
+export function actionsHelp({ actions, commands }: Script): string[] {
+  const prefix = actions === undefined ? '' : '--'
+  return Object.entries(actions ?? commands ?? {}).map(([name, { needs = [], takes = [] }]) => {
+    const words = [...needs.map(each => `--${each}`), ...takes.map(each => `[--${each}]`)]
+    return [`  ${prefix}${name}`, ...words].join(' ')
+  })
+}
