@@ -210,7 +210,7 @@ importers:
         version: link:../protocol
       '@trimaran/scripts':
         specifier: workspace:*
-        version: link:../../scripts
+        version: link:../scripts
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
