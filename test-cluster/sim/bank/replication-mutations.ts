@@ -100,8 +100,8 @@ export const replicationMutations = {
     rule: 'a leader acknowledges, and counts for itself, what its disk does not have yet',
     edits: [
       partition(
-        'this.log.recoveryPoint : this.log.writtenEndOffset',
-        'this.log.recoveryPoint : this.leading ? this.log.logEndOffset : this.log.writtenEndOffset',
+        'writtenEndOffset) : writtenEndOffset',
+        'writtenEndOffset) : this.leading ? this.log.logEndOffset : writtenEndOffset',
       ),
     ],
   },
