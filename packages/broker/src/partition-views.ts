@@ -2,7 +2,7 @@ import type { BrokerId, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { notAsked } from './authorized-operations.ts'
-import { endpointOf, internalTopics, isAlive } from './topics.ts'
+import { internalTopics, isAlive, nodeOf } from './topics.ts'
 
 /** Metadata and DescribeTopicPartitions both report these fields of a partition. */
 export interface PartitionView {
@@ -47,7 +47,7 @@ export class PartitionViews {
   #stateOf(id: BrokerId): 'reachable' | 'elsewhere' | 'down' {
     let state = this.#states.get(id)
     if (state === undefined) {
-      const endpoint = endpointOf(this.#image.brokers.get(id), this.#listenerName)
+      const endpoint = nodeOf(this.#image, id, this.#listenerName)
       if (!isAlive(this.#image, id)) state = 'down'
       else state = endpoint === undefined ? 'elsewhere' : 'reachable'
       this.#states.set(id, state)

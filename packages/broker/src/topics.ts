@@ -1,5 +1,10 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import type { BrokerImage, Endpoint, Image, PartitionImage, TopicImage } from '@trimaran/metadata'
+import {
+  advertisedAddress,
+  type Image,
+  type PartitionImage,
+  type TopicImage,
+} from '@trimaran/metadata'
 
 export const consumerOffsetsTopic = '__consumer_offsets'
 export const transactionStateTopic = '__transaction_state'
@@ -30,14 +35,6 @@ export function topicNameProblem(name: string): string | null {
 export const isAlive = (image: Image, id: BrokerId): boolean =>
   image.brokers.get(id)?.fenced === false
 
-/** Returns the broker's endpoint on the client's own listener, which is the one that the client can reach. */
-export function endpointOf(
-  broker: BrokerImage | undefined,
-  listenerName: string,
-): Endpoint | undefined {
-  return broker?.endpoints.find(endpoint => endpoint.listener === listenerName)
-}
-
 export interface BrokerNode {
   readonly nodeId: BrokerId
   readonly host: string
@@ -47,12 +44,13 @@ export interface BrokerNode {
 
 /** Tells how a client that came in on that listener reaches a broker. */
 export function nodeOf(
-  broker: BrokerImage | undefined,
+  image: Image,
+  nodeId: BrokerId,
   listenerName: string,
 ): BrokerNode | undefined {
-  const endpoint = endpointOf(broker, listenerName)
-  if (broker === undefined || endpoint === undefined) return undefined
-  return { nodeId: broker.id, host: endpoint.host, port: endpoint.port, rack: broker.rack }
+  const broker = image.brokers.get(nodeId)
+  const address = broker && advertisedAddress(image, broker, listenerName)
+  return address && { nodeId, host: address.host, port: address.port, rack: broker?.rack ?? null }
 }
 
 /** Live brokers that have the client's listener, and the one that takes admin requests: this one, if it is live. */
@@ -63,7 +61,9 @@ export function clusterView(context: {
 }): { readonly brokers: BrokerNode[]; readonly controllerId: BrokerId } {
   const brokers: BrokerNode[] = []
   for (const broker of context.image().brokers.values()) {
-    const node = broker.fenced ? undefined : nodeOf(broker, context.connection.listenerName)
+    const node = broker.fenced
+      ? undefined
+      : nodeOf(context.image(), broker.id, context.connection.listenerName)
     if (node !== undefined) brokers.push(node)
   }
   brokers.sort((a, b) => a.nodeId - b.nodeId)
@@ -85,7 +85,7 @@ export class LeaderHints {
   /** Keeps the leader's endpoint for `nodes`. */
   add(leader: { readonly leaderId: BrokerId; readonly leaderEpoch: number }): void {
     if (this.#nodes.has(leader.leaderId)) return
-    const node = nodeOf(this.#image.brokers.get(leader.leaderId), this.#listenerName)
+    const node = nodeOf(this.#image, leader.leaderId, this.#listenerName)
     if (node !== undefined) this.#nodes.set(leader.leaderId, node)
   }
 

@@ -1,5 +1,7 @@
 import {
+  advertisedListenersKey,
   brokerConfigDef,
+  checkAdvertised,
   type ConfigDef,
   configKey,
   type ControllerRequests,
@@ -132,7 +134,12 @@ function changedValue(
 }
 
 /** Unknown keys are accepted, since they may be those of plugins. A key that only a restart can change is refused. */
-function checkBrokerKey(resource: Resource, name: string, value: string | null): Outcome {
+function checkBrokerKey(
+  { image }: Cluster,
+  resource: Resource,
+  name: string,
+  value: string | null,
+): Outcome {
   const def = brokerConfigDef(name)
   const isDefault = resource.resourceName === ''
   if (name === minInsync) {
@@ -158,6 +165,10 @@ function checkBrokerKey(resource: Resource, name: string, value: string | null):
     return refuse(`Cannot update these per-broker configs at default level: Set(${name})`)
   }
   if (value === null) return success
+  if (name === advertisedListenersKey) {
+    const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
+    return problem === null ? success : refuse(`${name}: ${problem}`)
+  }
   const parsed = parseConfigValue(def, value)
   return parsed.ok ? success : refuse(parsed.error)
 }
@@ -185,7 +196,7 @@ function alterResource(cluster: Cluster, resource: Resource): ResourceDecision {
     const changed = changedValue(def, change, before.get(name))
     if (!changed.ok) return refused(changed.outcome)
     const { value } = changed
-    const allowed = isTopic ? success : checkBrokerKey(resource, name, value)
+    const allowed = isTopic ? success : checkBrokerKey(cluster, resource, name, value)
     if (isFailure(allowed)) return refused(allowed)
     if (value === null) after.delete(name)
     else after.set(name, value)

@@ -23,6 +23,18 @@ describe('listeners', () => {
     ])
   })
 
+  test.each(['_{HOSTNAME_COMMAND}', '$HOST_IP', '${IP:-x}', '<your ip>', 'your.host.name'])(
+    'never advertise the placeholder %s',
+    placeholder => {
+      const list = `A://${placeholder}:9092,B://[::1]:9094`
+      const listed = started({ KAFKA_ADVERTISED_LISTENERS: list })
+      expect(listed.advertised.map(({ host }) => host)).toEqual([own, '::1'])
+      expect(listed.notices).toMatchObject([{ level: 'warn', fields: { placeholder } }])
+      const named = started({ KAFKA_ADVERTISED_HOST_NAME: placeholder })
+      expect(named.advertised).toMatchObject([{ host: 'localhost' }])
+    },
+  )
+
   test('are served on 9092 as well, which 0.1.0 listened on, if that port is free', () => {
     const { listeners } = started({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })
     expect(listeners).toEqual([
@@ -216,4 +228,15 @@ describe('files for ZooKeeper', () => {
     expect(config.voters).toHaveLength(3)
     expect(config.nodeListener.port).toBe(9193)
   })
+})
+
+test("Bitnami's KAFKA_INITIAL_CONTROLLERS names the first voters", () => {
+  const directory = 'A'.repeat(22)
+  const { voters, notices } = started({
+    KAFKA_CFG_NODE_ID: '0',
+    KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'a:9093,b:9093',
+    KAFKA_INITIAL_CONTROLLERS: `0@a:9093:${directory}, 1@b:9093:${directory}`,
+  })
+  expect(voters.map(({ nodeId, host }) => `${nodeId}@${host}`)).toEqual(['0@a', '1@b'])
+  expect(notices).toEqual([])
 })

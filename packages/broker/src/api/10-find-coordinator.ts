@@ -13,7 +13,7 @@
  */
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { TopicToCreate } from '../config.ts'
-import { endpointOf, isAlive } from '../topics.ts'
+import { isAlive, nodeOf } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
@@ -86,7 +86,7 @@ function find(key: string, keyType: number, context: HandlerContext): Coordinato
   const image = context.image()
   const partitions = image.topicsByName.get(placement.topic.name)?.partitions
   const leader = partitions?.[placement.keys.partitionFor(key)]?.leader ?? -1
-  const endpoint = endpointOf(image.brokers.get(leader), context.connection.listenerName)
+  const endpoint = nodeOf(image, leader, context.connection.listenerName)
   if (endpoint === undefined || !isAlive(image, leader)) {
     return none(errorCodes.COORDINATOR_NOT_AVAILABLE, null)
   }

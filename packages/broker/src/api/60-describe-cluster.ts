@@ -118,7 +118,7 @@ function fencedBrokers(
     .filter((broker: BrokerImage) => broker.fenced)
     .sort((a, b) => a.id - b.id)
     .flatMap(broker => {
-      const node = nodeOf(broker, listenerName)
+      const node = nodeOf(context.image(), broker.id, listenerName)
       if (node === undefined) return []
       const { host, port, rack } = node
       return [{ brokerId: broker.id, host, port, rack, isFenced: true }]

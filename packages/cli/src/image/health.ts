@@ -18,7 +18,7 @@ export function writeHealthAddress(address: HostPort): void {
 
 /**
  * Testcontainers and scripts wait for words that Kafka logs once it serves. These are the words of a broker with
- * ZooKeeper, of a broker without it, and of the process.
+ * ZooKeeper, of a broker without it, and of the process. Testcontainers for Rust waits for two lines more.
  */
 export async function announceServing({
   config,
@@ -28,4 +28,7 @@ export async function announceServing({
   await whenServing()
   const first = `[KafkaServer id=${config.nodeId}] started`
   logEvent('info', `${first}; Transitioning from RECOVERY to RUNNING; Kafka Server started`)
+  logEvent('info', 'ready for programs that wait for lines of Kafka', {
+    lines: ['Creating new log file', 'Checking need to trigger auto leader balancing'],
+  })
 }

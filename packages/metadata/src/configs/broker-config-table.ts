@@ -9,7 +9,7 @@ export const coreConfigs = parseTable(
   `
 add.partitions.to.txn.retry.backoff.max.ms | int | 100 | R | >=0 | Longest wait before a partition is verified again for a transaction.
 add.partitions.to.txn.retry.backoff.ms | int | 20 | R | >=1 | First wait before a partition is verified again for a transaction.
-advertised.listeners | list | null | R |  | Addresses that clients are told; by default those of listeners.
+advertised.listeners | list | null | B |  | Addresses that clients are told; by default those of listeners.
 alter.config.policy.class.name | class | null | R |  | Java class that judges config changes; not supported.
 alter.log.dirs.replication.quota.window.num | int | 11 | R | >=1 | Samples kept for the quota of moves between log directories.
 alter.log.dirs.replication.quota.window.size.seconds | int | 1 | R | >=1 | Length of one such sample.

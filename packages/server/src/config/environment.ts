@@ -3,7 +3,7 @@ import type { ConfigNotice } from './notices.ts'
 /** These KAFKA_ variables are for the JVM, the image's scripts or the orchestrator, not for the broker. */
 const notSettings = new Set(
   `BASE_DIR CERTIFICATE_PASSWORD CLIENT_PASSWORDS CLIENT_USERS CONF_DIR CONF_FILE CREATE_TOPICS
-   CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
+   CREATE_TOPICS_SEPARATOR DATA_DIR DEBUG ENABLE_KRAFT EXTRA_FLAGS GC_LOG_OPTS HEAP_OPTS HOME INITIAL_CONTROLLERS INITSCRIPTS_DIR INTER_BROKER_PASSWORD INTER_BROKER_USER JMX_HOSTNAME JMX_OPTS
    JMX_PORT JVM_PERFORMANCE_OPTS KRAFT_CLUSTER_ID LOG MOUNTED_CONF_DIR OPTS SCRAM_IMAGE SKIP_KRAFT_STORAGE_INIT
    VERSION VOLUME_DIR`.split(/\s+/),
 )
@@ -22,7 +22,7 @@ export interface FromEnvironment {
   /** The listeners that follow from the advertised ones if none are given; null for the broker's own default. */
   readonly listeners: string | null
   readonly notices: readonly ConfigNotice[]
-  /** The apache/kafka image's STORAGE_FORMAT_ARGS, which are further arguments of `kafka-storage format`. */
+  /** Further arguments of `kafka-storage format`: the apache/kafka image's STORAGE_FORMAT_ARGS, or Bitnami's first voters. */
   readonly formatArguments: string
 }
 
@@ -51,10 +51,17 @@ export function readEnvironment(given: Environment): FromEnvironment {
     createTopics: environment['KAFKA_CREATE_TOPICS']?.trim() ?? '',
     listeners: asAdvertised(plain),
     createTopicsSeparator: environment['KAFKA_CREATE_TOPICS_SEPARATOR'] ?? '',
-    formatArguments: environment['STORAGE_FORMAT_ARGS']?.trim() ?? '',
+    formatArguments: formatArgumentsOf(environment),
     clusterId: clusterId === undefined || clusterId.trim() === '' ? null : clusterId.trim(),
     notices: unquoted.length === 0 ? [] : [unquotedNotice(unquoted)],
   }
+}
+
+/** Bitnami's image hands KAFKA_INITIAL_CONTROLLERS to `kafka-storage format`. */
+function formatArgumentsOf(environment: Environment): string {
+  const initial = environment['KAFKA_INITIAL_CONTROLLERS']?.replaceAll(/\s/g, '') ?? ''
+  const given = environment['STORAGE_FORMAT_ARGS'] ?? ''
+  return initial === '' ? given : `${given} --initial-controllers ${initial}`.trim()
 }
 
 /**
@@ -91,7 +98,7 @@ const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
 function asAdvertised(plain: ReadonlyMap<string, string>): string | null {
   const advertised = plain.get('advertised.listeners') ?? ''
   if (advertised === '' || (plain.get('listeners') ?? '') !== '') return null
-  return advertised.replaceAll(/:\/\/(?:\[[^\]]*\]|[^:,]*):/g, '://:')
+  return advertised.replaceAll(/:\/\/[^,]*:/g, '://:')
 }
 
 function isSetting(rest: string, value: string): boolean {

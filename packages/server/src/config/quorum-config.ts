@@ -55,7 +55,7 @@ function initialControllers(formatArguments: string): readonly VoterAddress[] | 
     .split(',')
     .map(item => item.replace(/:[A-Za-z0-9_-]{22}$/, ''))
     .join(',')
-  return parseVoters(withoutDirectories, 'STORAGE_FORMAT_ARGS --initial-controllers')
+  return parseVoters(withoutDirectories, 'KAFKA_INITIAL_CONTROLLERS or STORAGE_FORMAT_ARGS')
 }
 
 /** A server with this node's own port is this node, unless the configuration gives this node another host name. */

@@ -11,6 +11,7 @@ import { itemsOf, nodeIdMax, optionalAddress, parseVoters, type VoterAddress } f
 import { fitToMemory, type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { addressesOf, type NodeAddresses, withReleasedPort } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
+import { dropPlaceholders } from './placeholders.ts'
 import { parseProperties } from './properties-file.ts'
 import { zookeeperNotices } from './zookeeper.ts'
 import { type QuorumConfig, quorumOf } from './quorum-config.ts'
@@ -80,11 +81,12 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     ...fromEnvironment.properties,
     ...Object.entries(overrides ?? {}),
   ])
+  const placeholders = dropPlaceholders(given)
   if (given.get('listeners') === '') given.delete('listeners')
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   setDefaults(given, defaults)
-  const notices = [...fromEnvironment.notices, ...checkKeys(given)]
+  const notices = [...fromEnvironment.notices, ...placeholders, ...checkKeys(given)]
   const nodeId = nodeIdOf(given)
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins })
