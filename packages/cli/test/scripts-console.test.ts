@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, test, vi } from 'vitest'
+import { GroupMember, Producer, withClient } from '@trimaran/client'
 import { javaDecimal } from '@trimaran/dump/java-decimal'
 import { deserializerOf } from '@trimaran/scripts/data/deserializers'
 import { lineReader } from '@trimaran/scripts/data/line-reader'
@@ -63,6 +64,54 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
     expect(read).toMatchObject({ code: 0, stdout: 'b\n' })
     expect(read.stderr).toContain('TimeoutException')
     expect(read.stderr).toMatch(/Processed a total of 1 messages\n$/)
+  })
+
+  test('auto.offset.reset goes back by a duration, and nothing unknown means latest', async () => {
+    await cluster.createTopic({ name: 'aged', partitions: 1 })
+    const timestampMs = Date.now() - 7_200_000
+    await withClient({ bootstrapServer: cluster.bootstrapServers }, async client => {
+      const producer = new Producer(client, { topic: 'aged', acks: -1 })
+      await producer.open()
+      await producer.send({ key: null, value: Buffer.from('old'), timestampMs })
+      await producer.send({ key: null, value: Buffer.from('new') })
+      await producer.flush()
+    })
+    const reset = (policy, ...more) =>
+      consume(
+        '--topic',
+        'aged',
+        '--max-messages',
+        '1',
+        ...more,
+        '--command-property',
+        `auto.offset.reset=${policy}`,
+      )
+    const [lastHour, mistyped, none] = await Promise.all([
+      reset('by_duration:PT1H', '--property', 'print.epoch=true', '--property', 'print.keys=true'),
+      reset('EARLIEST'),
+      reset('none', '--group', 'strict'),
+    ])
+    expect(lastHour.stdout).toBe('Epoch:0\tnew\n')
+    expect(lastHour.stderr).toContain('Without effect here: print.keys.')
+    expect(mistyped).toMatchObject({ code: 1, stderr: expect.stringContaining('not "EARLIEST"') })
+    expect(none).toMatchObject({ code: 1, stderr: expect.stringContaining('no reset policy') })
+  })
+
+  test('a consumer offers the assignor that its settings name', async () => {
+    await produce(['--topic', 'shared'], 'a\n')
+    await withClient({ bootstrapServer: cluster.bootstrapServers }, async client => {
+      const member = new GroupMember(client, 'turns', ['other'], { assignors: ['roundrobin'] })
+      await cluster.createTopic({ name: 'other' })
+      await member.join()
+      const strategy =
+        'partition.assignment.strategy=org.apache.kafka.clients.consumer.RoundRobinAssignor'
+      const how = ['--group', 'turns', '--from-beginning', '--command-property', strategy]
+      const reading = consume('--topic', 'shared', '--max-messages', '1', ...how)
+      await vi.waitUntil(() => member.needsRejoin, 20_000)
+      await member.join()
+      expect((await reading).stdout).toBe('a\n')
+      await member.leave()
+    })
   })
 
   test('a group goes on where it ended, and one partition is read from any offset', async () => {

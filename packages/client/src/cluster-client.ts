@@ -40,10 +40,12 @@ const silenceMs = 3000
 const noBrokerServes =
   'No broker serves clients yet: more than half of the controllers must run. If the cluster has other nodes, start them as well.'
 
-/** Parses `host:port,host:port`. There is no default port. */
+/** Parses `host:port,host:port`. There is no default port. As in Kafka, a listener's name before `://` means nothing. */
 export function parseBootstrap(text: string): HostPort[] {
-  return text.split(',').map(part => {
-    const match = /^\s*(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part)
+  // Kafka passes over empty items, as after a last comma.
+  const parts = text.split(',').filter(part => part.trim() !== '')
+  return (parts.length === 0 ? [text] : parts).map(part => {
+    const match = /^\s*(?:[\w.%-]*:\/\/)?(?:\[([^\]]+)\]|([^:\s]+)):(\d+)\s*$/.exec(part)
     if (match === null) {
       throw new ClientError(
         `"${part}" is not a broker address; it is written host:port, as in localhost:9092.`,

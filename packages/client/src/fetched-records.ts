@@ -9,6 +9,8 @@ import {
 /** A record, with the type of its timestamp. */
 export interface FetchedRecord extends DecodedRecord {
   readonly timestampType: TimestampType
+  /** The epoch of the leader that took the record; −1 if its batch names none. */
+  readonly leaderEpoch: number
 }
 
 /** A producer's transaction that was rolled back, and where its records begin. */
@@ -36,9 +38,9 @@ export function fetchedRecords(
   const aborted = new AbortedProducers(abortedTransactions ?? [])
   forEachBatch(records, (header, at) => {
     if (!aborted.wrote(header, records, at) && !header.isControl) {
-      const { timestampType } = header
+      const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
       for (const record of decodeBatch(records, at).records) {
-        if (record.offset >= nextOffset) taken.push({ ...record, timestampType })
+        if (record.offset >= nextOffset) taken.push({ ...record, timestampType, leaderEpoch })
       }
     }
     next = Math.max(next, header.lastOffset + 1)

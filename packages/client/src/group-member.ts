@@ -2,36 +2,67 @@ import {
   apis,
   consumerProtocolAssignment,
   consumerProtocolSubscription,
+  decodeConsumerAssignment,
   decodeConsumerSubscription,
-  decodeVersioned,
   encodeVersioned,
   errorCodes,
   errorInfo,
 } from '@trimaran/protocol'
+import { assign, type AssignorName, isAssignor } from './assignors.ts'
 import { ConnectionError, type KafkaConnection } from './connection.ts'
 import { RetriableError, outcomeText, ClientError, type ClusterClient } from './cluster-client.ts'
+import { type AssignedPartition, partitionName } from './partition-name.ts'
 
-/** A partition that a member of a group has, or may have. */
-export interface AssignedPartition {
-  readonly topic: string
-  readonly partition: number
+export { type AssignedPartition, partitionName }
+
+/** Says how a member takes part in its group. */
+export interface MemberTerms {
+  /** The assignors that it offers, the preferred one first. */
+  readonly assignors?: readonly AssignorName[] | undefined
+  readonly sessionTimeoutMs?: number | undefined
 }
 
-const sessionTimeoutMs = 10_000
+interface Joined {
+  readonly leader: string
+  readonly generationId: number
+  readonly protocolName: string | null
+  readonly members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[]
+}
+
+interface MemberAssignment {
+  readonly memberId: string
+  readonly assignment: Uint8Array
+}
+
+const flattened = (
+  topics: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
+): AssignedPartition[] =>
+  topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
+
+/** As Kafka's consumer. Giving up all partitions before each join is safe in a cooperative group, too. */
+const defaultAssignors = ['range', 'cooperative-sticky'] as const
+const defaultSessionTimeoutMs = 10_000
 const rebalanceTimeoutMs = 30_000
 const heartbeatIntervalMs = 3000
 
-/** A member of a classic consumer group with the range assignor: join, sync, heartbeat, commit, leave. */
+/** A member of a classic consumer group: join, sync, heartbeat, commit, leave. */
 export class GroupMember {
   readonly #client: ClusterClient
   readonly #groupId: string
   readonly #topics: readonly string[]
+  readonly #terms: MemberTerms
   #memberId = ''
   #generationId = -1
   #needsRejoin = true
   #heartbeat: NodeJS.Timeout | null = null
 
-  constructor(client: ClusterClient, groupId: string, topics: readonly string[]) {
+  constructor(
+    client: ClusterClient,
+    groupId: string,
+    topics: readonly string[],
+    terms: MemberTerms = {},
+  ) {
+    this.#terms = terms
     this.#client = client
     this.#groupId = groupId
     this.#topics = topics
@@ -51,7 +82,7 @@ export class GroupMember {
     return this.#client.retry(async () => {
       const coordinator = await this.#client.coordinator(this.#groupId)
       const joined = await this.#joinOnce(coordinator)
-      const assignments = joined.leader === this.#memberId ? await this.#assign(joined.members) : []
+      const assignments = joined.leader === this.#memberId ? await this.#assign(joined) : []
       const synced = await coordinator.request(
         apis.syncGroup,
         {
@@ -69,19 +100,12 @@ export class GroupMember {
       this.#needsRejoin = false
       this.#startHeartbeat()
       if (synced.assignment.length === 0) return []
-      const owned = decodeVersioned(consumerProtocolAssignment, synced.assignment)
-      return owned.assignedPartitions.flatMap(({ topic, partitions }) =>
-        partitions.map(partition => ({ topic, partition })),
-      )
+      return flattened(decodeConsumerAssignment(synced.assignment).assignedPartitions)
     })
   }
 
-  async #joinOnce(coordinator: KafkaConnection): Promise<{
-    readonly leader: string
-    readonly generationId: number
-    readonly protocolName: string | null
-    readonly members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[]
-  }> {
+  async #joinOnce(coordinator: KafkaConnection): Promise<Joined> {
+    const { assignors = defaultAssignors, sessionTimeoutMs = defaultSessionTimeoutMs } = this.#terms
     const metadata = encodeVersioned(consumerProtocolSubscription, 1, {
       topics: this.#topics,
       userData: null,
@@ -95,7 +119,7 @@ export class GroupMember {
         rebalanceTimeoutMs,
         memberId: this.#memberId,
         protocolType: 'consumer',
-        protocols: [{ name: 'range', metadata }],
+        protocols: assignors.map(name => ({ name, metadata })),
       },
       rebalanceTimeoutMs + 5000,
     )
@@ -108,43 +132,27 @@ export class GroupMember {
     return response
   }
 
-  /** Assigns by range: members get contiguous shares of each topic's partitions, in the order of their ids. */
-  async #assign(
-    members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
-  ): Promise<{ memberId: string; assignment: Uint8Array }[]> {
-    const subscriptions = members.map(member => ({
-      memberId: member.memberId,
-      topics: decodeConsumerSubscription(member.metadata).topics,
-    }))
-    const owned = new Map(
-      subscriptions.map(({ memberId }) => [
-        memberId,
-        [] as { topic: string; partitions: number[] }[],
-      ]),
-    )
-    for (const topic of new Set(subscriptions.flatMap(subscription => subscription.topics))) {
-      const count = (await this.#client.topic(topic)).partitions.length
-      const takers = subscriptions
-        .filter(each => each.topics.includes(topic))
-        .map(each => each.memberId)
-        .toSorted()
-      takers.forEach((memberId, at) => {
-        const from = Math.floor((count * at) / takers.length)
-        const to = Math.floor((count * (at + 1)) / takers.length)
-        if (to > from)
-          owned.get(memberId)?.push({
-            topic,
-            partitions: Array.from({ length: to - from }, (_, index) => from + index),
-          })
-      })
-    }
-    return [...owned].map(([memberId, assignedPartitions]) => ({
-      memberId,
-      assignment: encodeVersioned(consumerProtocolAssignment, 1, {
-        assignedPartitions,
-        userData: null,
-      }),
-    }))
+  async #assign({ protocolName, members }: Joined): Promise<MemberAssignment[]> {
+    const name = protocolName ?? ''
+    if (!isAssignor(name)) throw new ClientError(`The group has chosen the assignor "${name}".`)
+    const subscribers = members.map(({ memberId, metadata }) => {
+      const { topics, ownedPartitions } = decodeConsumerSubscription(metadata)
+      return { memberId, topics, owned: flattened(ownedPartitions) }
+    })
+    // Another member may wait for a topic that is not there. It has no partitions here.
+    const { topics } = await this.#client.metadata([
+      ...new Set(subscribers.flatMap(each => each.topics)),
+    ])
+    const counts = new Map(topics.map(topic => [topic.name ?? '', topic.partitions.length]))
+    for (const own of this.#topics)
+      if (!counts.get(own)) counts.set(own, (await this.#client.topic(own)).partitions.length)
+    return [...assign(name, subscribers, counts)].map(([memberId, share]) => {
+      const assignedPartitions = [...Map.groupBy(share, each => each.topic)].map(
+        ([topic, group]) => ({ topic, partitions: group.map(each => each.partition) }),
+      )
+      const assigned = { assignedPartitions, userData: null }
+      return { memberId, assignment: encodeVersioned(consumerProtocolAssignment, 1, assigned) }
+    })
   }
 
   #check(errorCode: number): void {
@@ -164,11 +172,14 @@ export class GroupMember {
 
   #startHeartbeat(): void {
     if (this.#heartbeat !== null) return
-    this.#heartbeat = setInterval(() => {
-      this.#beat().catch(() => {
-        // The next beat looks up a coordinator that cannot be reached now. A lost membership shows in its answer.
-      })
-    }, heartbeatIntervalMs)
+    this.#heartbeat = setInterval(
+      () => {
+        this.#beat().catch(() => {
+          // The next beat looks up a coordinator that cannot be reached now. A lost membership shows in its answer.
+        })
+      },
+      Math.min(heartbeatIntervalMs, (this.#terms.sessionTimeoutMs ?? Infinity) / 3),
+    )
     this.#heartbeat.unref()
   }
 
@@ -217,9 +228,6 @@ export class GroupMember {
     }
   }
 }
-
-/** Returns `topic-partition`, as Kafka writes it. */
-export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
 
 /** Says how far a group is in a partition. */
 export interface CommittedOffset extends AssignedPartition {

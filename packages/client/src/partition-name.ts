@@ -1,4 +1,11 @@
-import { partitionName, type AssignedPartition } from './group-member.ts'
+/** A partition that a member of a group has, or may have. */
+export interface AssignedPartition {
+  readonly topic: string
+  readonly partition: number
+}
+
+/** Returns `topic-partition`, as Kafka writes it. */
+export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
 
 export const nameOf = ({ topic, partition }: AssignedPartition): string =>
   partitionName(topic, partition)

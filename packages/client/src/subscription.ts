@@ -1,5 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { GroupMember, partitionName, type AssignedPartition } from './group-member.ts'
+import {
+  GroupMember,
+  partitionName,
+  type AssignedPartition,
+  type MemberTerms,
+} from './group-member.ts'
 import { nameOf } from './partition-name.ts'
 import {
   PartitionReader,
@@ -10,7 +15,10 @@ import {
   type Position,
   type ReaderOptions,
 } from './reader.ts'
-import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
+import { ClientError, type ClusterClient, type TopicMetadata } from './cluster-client.ts'
+
+/** Kafka's `auto.offset.reset`. With `none`, a partition without a usable offset is an error. */
+export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'
 
 /** Says what a subscription reads, in which group, and from where. */
 export interface SubscriptionOptions {
@@ -20,7 +28,8 @@ export interface SubscriptionOptions {
   readonly groupId: string | null
   readonly readCommitted: boolean
   /** Where reading begins in a partition without a committed offset. */
-  readonly startAt: typeof earliest | typeof latest
+  readonly startAt: StartAt
+  readonly member?: MemberTerms
   /** With null, offsets are committed only when `commit` is called, and at a rebalance. */
   readonly autoCommitMs: number | null
   readonly onGone: NonNullable<ReaderOptions['whenGone']>['tell']
@@ -58,9 +67,11 @@ export class Subscription {
     this.#client = client
     this.#options = options
     const { groupId, readCommitted, startAt, onGone } = options
-    this.#member = groupId === null ? null : new GroupMember(client, groupId, this.#names)
-    const whenGone = { to: startAt, tell: onGone }
-    this.#reader = new PartitionReader(client, { readCommitted, whenGone })
+    this.#member =
+      groupId === null ? null : new GroupMember(client, groupId, this.#names, options.member)
+    const whenGone = { to: startAt === latest ? latest : earliest, tell: onGone } as const
+    const mayReset = startAt !== 'none'
+    this.#reader = new PartitionReader(client, { readCommitted, ...(mayReset && { whenGone }) })
   }
 
   /** Returns true if everything that was there has been read; never true during a rebalance. */
@@ -185,17 +196,27 @@ export class Subscription {
 
   async #startsOf(partitions: readonly AssignedPartition[]): Promise<ReadonlyMap<string, number>> {
     const { startAt, readCommitted } = this.#options
+    if (startAt === 'none' && partitions.length > 0) {
+      const names = partitions.map(nameOf).join(', ')
+      throw new ClientError(`Undefined offset with no reset policy for partitions: [${names}]`)
+    }
+    const start = typeof startAt === 'object' ? Math.max(0, Date.now() - startAt.agoMs) : startAt
     const starts = new Map<string, number>()
     const groups = Map.groupBy(partitions, each => {
       const isLater = this.#known?.has(nameOf(each)) === false
-      return `${isLater ? earliest : startAt} ${each.topic}`
+      return `${isLater ? earliest : start} ${each.topic}`
     })
     for (const [key, group] of groups) {
       const [timestamp = '', topic = ''] = key.split(' ')
       const indexes = group.map(({ partition }) => partition)
-      const client = this.#client
-      const found = await listOffsets(client, topic, indexes, Number(timestamp), readCommitted)
-      for (const [partition, offset] of found) starts.set(partitionName(topic, partition), offset)
+      const ask = (at: number): Promise<ReadonlyMap<number, number>> =>
+        listOffsets(this.#client, topic, indexes, at, readCommitted)
+      // A partition without a record of that time begins at the end that it had before the question.
+      const ends = Number(timestamp) >= 0 ? await ask(latest) : null
+      for (const [partition, offset] of await ask(Number(timestamp))) {
+        const next = offset < 0 ? (ends?.get(partition) ?? 0) : offset
+        starts.set(partitionName(topic, partition), next)
+      }
     }
     return starts
   }

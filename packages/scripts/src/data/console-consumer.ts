@@ -1,6 +1,6 @@
 import { ClusterClient } from '@trimaran/client'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
-import { flag, many, one, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { recordSource, type RecordSource } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -43,10 +43,10 @@ export const consoleConsumer: Script = {
     'command-property': many('The same.'),
     'consumer.config': one('A properties file for the consumer.'),
     'enable-systest-events': flag('Also print when the consumer has ended.'),
-    'new-consumer': flag('Accepted for the tools of 1.x and earlier.'),
-    'delete-consumer-offsets': flag('Accepted for the tools of 1.x and earlier.'),
-    'csv-reporter-enabled': flag('Accepted for the tools of 1.x and earlier.'),
-    'metrics-dir': one('Accepted for the tools of 1.x and earlier.'),
+    'new-consumer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
+    'delete-consumer-offsets': noEffect(flag('It is one of the tools of 1.x and earlier.')),
+    'csv-reporter-enabled': noEffect(flag('It is one of the tools of 1.x and earlier.')),
+    'metrics-dir': noEffect(one('It is one of the tools of 1.x and earlier.')),
   },
   run: async (options, context) => {
     const settings = settingsOf(options, { files, lines })

@@ -2,7 +2,7 @@ import { ClusterClient, type Delivery } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { linesOf } from '@trimaran/terminal/lines'
 import { bootstrapServersFor, clusterOptions } from '../cluster.ts'
-import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
 import { logLine } from './log.ts'
@@ -37,18 +37,18 @@ export const consoleProducer: Script = {
     'batch-size': one('Bytes of a batch.'),
     'max-partition-memory-bytes': one('The same.'),
     'max-block-ms': one('How long the topic is waited for.'),
-    timeout: one('Accepted; records are sent as soon as the input pauses.'),
-    'message-send-max-retries': one('Accepted; a record is tried until it is stored or too late.'),
-    'retry-backoff-ms': one('Accepted.'),
-    'request-timeout-ms': one('Accepted.'),
-    'metadata-expiry-ms': one('Accepted.'),
-    'max-memory-bytes': one('Accepted.'),
-    'socket-buffer-size': one('Accepted.'),
-    'queue-size': one('Accepted for the tools of 1.x and earlier.'),
-    'queue-enqueuetimeout-ms': one('Accepted for the tools of 1.x and earlier.'),
-    'key-serializer': one('Accepted for the tools of 1.x and earlier.'),
-    'value-serializer': one('Accepted for the tools of 1.x and earlier.'),
-    'old-producer': flag('Accepted for the tools of 1.x and earlier.'),
+    timeout: noEffect(one('Records are sent as soon as the input pauses.')),
+    'message-send-max-retries': noEffect(one('A record is tried until it is stored or too late.')),
+    'retry-backoff-ms': noEffect(one('It tunes the Java client.')),
+    'request-timeout-ms': noEffect(one('It tunes the Java client.')),
+    'metadata-expiry-ms': noEffect(one('It tunes the Java client.')),
+    'max-memory-bytes': noEffect(one('It tunes the Java client.')),
+    'socket-buffer-size': noEffect(one('It tunes the Java client.')),
+    'queue-size': noEffect(one('It is one of the tools of 1.x and earlier.')),
+    'queue-enqueuetimeout-ms': noEffect(one('It is one of the tools of 1.x and earlier.')),
+    'key-serializer': noEffect(one('It is one of the tools of 1.x and earlier.')),
+    'value-serializer': noEffect(one('It is one of the tools of 1.x and earlier.')),
+    'old-producer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

@@ -2,10 +2,10 @@ import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
-import { flag, many, one, optional, type ScriptOptions } from '../options.ts'
+import { flag, many, noEffect, one, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { everyInterval, printMetrics, untilSignal } from './load.ts'
-import { settingsOf, wholeSetting } from './settings.ts'
+import { settingsOf, warnOfOthers, wholeSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -31,10 +31,10 @@ export const consumerPerfTest: Script = {
     'print-metrics': flag('Print the counters of the client at the end.'),
     'consumer.config': one('A properties file for the consumer.'),
     'command-property': many('A setting of the consumer.'),
-    'socket-buffer-size': one('Accepted.'),
-    threads: one('Accepted for the tools of 2.x and earlier.'),
-    'num-fetch-threads': one('Accepted for the tools of 2.x and earlier.'),
-    'new-consumer': flag('Accepted for the tools of 1.x and earlier.'),
+    'socket-buffer-size': noEffect(one('It tunes the Java client.')),
+    threads: noEffect(one('It is one of the tools of 2.x and earlier.')),
+    'num-fetch-threads': noEffect(one('It is one of the tools of 2.x and earlier.')),
+    'new-consumer': noEffect(flag('It is one of the tools of 1.x and earlier.')),
   },
   run: async (options, context) => {
     const bootstrapServers = bootstrapServersFor(options, context)
@@ -107,6 +107,7 @@ function consumerSettings(options: ScriptOptions): {
     files: ['consumer.config', 'command-config'],
     lines: ['command-property'],
   })
+  warnOfOthers(settings, ['group.id', 'max.partition.fetch.bytes'])
   const group = options.one('group') ?? settings.get('group.id')
   const partitionMaxBytes =
     options.wholeNumber('fetch-size') ?? wholeSetting(settings, 'max.partition.fetch.bytes')

@@ -8,11 +8,12 @@ import {
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
-import { Subscription } from '@trimaran/client/subscription'
+import { type StartAt, Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
+import { groupSettings, memberTermsOf, startAtOf } from './consumer-settings.ts'
 import { logLine } from './log.ts'
-import { isReadCommitted, isTrue, wholeSetting } from './settings.ts'
+import { booleanSetting, isReadCommitted, warnOfOthers, wholeSetting } from './settings.ts'
 import { withShownGroup } from './shown-group.ts'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
@@ -26,6 +27,13 @@ export interface RecordSource {
 type Settings = ReadonlyMap<string, string>
 
 const autoCommitMs = 5000
+const ownSettings = [
+  'auto.commit.interval.ms',
+  'client.id',
+  'enable.auto.commit',
+  'exclude.internal.topics',
+  'group.id',
+]
 
 /** Reads one partition, or topics with or without a group, as the options of kafka-console-consumer say. */
 export function recordSource(
@@ -34,6 +42,8 @@ export function recordSource(
   options: ScriptOptions,
   settings: Settings,
 ): RecordSource {
+  warnOfOthers(settings, [...groupSettings, ...ownSettings])
+  const [startAt, member] = [resetOf(options, settings), memberTermsOf(settings)]
   const groupId = groupOf(options, settings)
   const partition = options.wholeNumber('partition')
   if (partition === undefined && options.has('offset'))
@@ -53,12 +63,13 @@ export function recordSource(
       readCommitted,
     })
   }
-  const commits = groupId !== null && isTrue(settings.get('enable.auto.commit') ?? 'true')
+  const commits = booleanSetting(settings, 'enable.auto.commit') !== false && groupId !== null
   const subscription = new Subscription(client, {
     findTopics,
     groupId,
     readCommitted,
-    startAt: resetOf(options, settings),
+    startAt,
+    member,
     autoCommitMs: commits
       ? (wholeSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
       : null,
@@ -87,10 +98,10 @@ function topicsOf(
     options.one('include') ??
     options.one('whitelist') ??
     (except === undefined ? undefined : `(?!(?:${except})$).*`)
-  if ((topic === undefined) === (expression === undefined))
+  if (['topic', 'include', 'whitelist', 'blacklist'].filter(name => options.has(name)).length !== 1)
     throw new UsageError('Exactly one of --include/--topic is required.')
   if (topic !== undefined) return namedTopics(client, [topic])
-  const withInternal = settings.get('exclude.internal.topics')?.trim() === 'false'
+  const withInternal = booleanSetting(settings, 'exclude.internal.topics') === false
   return matchingTopics(client, expression ?? '', withInternal)
 }
 
@@ -106,7 +117,7 @@ function groupOf(options: ScriptOptions, settings: Settings): string | null {
   return typed ?? configured ?? null
 }
 
-function resetOf(options: ScriptOptions, settings: Settings): typeof earliest | typeof latest {
+function resetOf(options: ScriptOptions, settings: Settings): StartAt {
   const reset = settings.get('auto.offset.reset')?.trim()
   const fromBeginning = options.has('from-beginning')
   if (fromBeginning && reset !== undefined && reset !== 'earliest') {
@@ -114,7 +125,7 @@ function resetOf(options: ScriptOptions, settings: Settings): typeof earliest | 
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${reset}', please remove one option`,
     )
   }
-  return fromBeginning || reset === 'earliest' ? earliest : latest
+  return fromBeginning ? earliest : startAtOf(reset ?? 'latest')
 }
 
 function startOf(options: ScriptOptions): number {

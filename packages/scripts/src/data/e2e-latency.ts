@@ -2,7 +2,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { clientSettings, clusterOptions, tidyHosts, untilReached } from '../cluster.ts'
-import { one, type ScriptOptions } from '../options.ts'
+import { noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { producerOptionsOf } from './producer-settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -23,10 +23,10 @@ export const e2eLatency: Script = {
     'num-records': one('How many records.'),
     'producer-acks': one('1 or all.'),
     'record-size': one('Bytes of each record.'),
-    'record-key-size': one('Accepted.'),
-    'num-headers': one('Accepted.'),
-    'record-header-key-size': one('Accepted.'),
-    'record-header-size': one('Accepted.'),
+    'record-key-size': noEffect(one('Records have a value only.')),
+    'num-headers': noEffect(one('Records have a value only.')),
+    'record-header-key-size': noEffect(one('Records have a value only.')),
+    'record-header-size': noEffect(one('Records have a value only.')),
   },
   run: async options => {
     const wanted = argumentsOf(options)

@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@trimaran/protocol'
 import type { OutgoingRecord } from '@trimaran/client'
-import { isTrue } from './settings.ts'
+import { isOn, warnOfOthers } from './settings.ts'
 
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
@@ -15,6 +15,7 @@ const different = [
   ['null.marker', 'headers.key.separator'],
 ] as const
 
+const switches = ['parse.key', 'parse.headers', 'ignore.error']
 const defaults = {
   'key.separator': '\t',
   'headers.delimiter': '\t',
@@ -27,6 +28,7 @@ const defaults = {
  * and parse.key say so. Bytes stay as they are, whatever their encoding.
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
+  warnOfOthers(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
   const textOf = (name: string): string | undefined =>
     settings.get(name) ?? defaults[name as keyof typeof defaults]
   for (const [one, other] of different) {
@@ -34,12 +36,12 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
       throw new Error(`${one} and ${other} may not be equal`)
   }
   const separator = (name: keyof typeof defaults): Buffer => Buffer.from(textOf(name) ?? '')
-  const ignoresErrors = isTrue(settings.get('ignore.error'))
+  const ignoresErrors = isOn(settings, 'ignore.error')
   const nullMarker = settings.get('null.marker')
   const orNull = (bytes: Buffer): Buffer | null =>
     nullMarker !== undefined && bytes.equals(Buffer.from(nullMarker)) ? null : bytes
-  const hasHeaders = isTrue(settings.get('parse.headers'))
-  const hasKey = isTrue(settings.get('parse.key'))
+  const hasHeaders = isOn(settings, 'parse.headers')
+  const hasKey = isOn(settings, 'parse.key')
   return (line, lineNumber) => {
     let rest = line
     const take = (name: 'key.separator' | 'headers.delimiter', called: string): Buffer | null => {

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@trimaran/client'
 import { deserializerOf, type Deserializer } from './deserializers.ts'
 import { logLine } from './log.ts'
-import { isTrue } from './settings.ts'
+import { isOn, warnOfOthers } from './settings.ts'
 
 /** Returns what is printed for a record; empty if nothing is. */
 export type Formatter = (record: ConsumedRecord) => Uint8Array
@@ -22,6 +22,12 @@ function deserializerFor(
     logLine('ERROR', `There is no deserializer ${wanted} here; the bytes are printed as they are.`)
   return found
 }
+
+const textSettings = [
+  'null.literal',
+  ...['key', 'line', 'headers'].map(part => `${part}.separator`),
+  ...['key', 'value', 'headers'].map(part => `${part}.deserializer`),
+]
 
 /** Prints as Kafka's DefaultMessageFormatter does: the wanted parts, always in this order, with tabs between them. */
 export function messageFormatter(settings: ReadonlyMap<string, string>): Formatter {
@@ -51,12 +57,17 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
     ['print.partition', ({ partition }) => [Buffer.from(`Partition:${partition}`)]],
     ['print.offset', ({ offset }) => [Buffer.from(`Offset:${offset}`)]],
     ['print.delivery', () => [Buffer.from('Delivery:NOT_PRESENT')]],
+    [
+      'print.epoch',
+      ({ leaderEpoch }) => [Buffer.from(`Epoch:${leaderEpoch < 0 ? 'NOT_PRESENT' : leaderEpoch}`)],
+    ],
     ['print.headers', headersOf],
     ['print.key', ({ key }) => [keyBytes(key)]],
     ['print.value', ({ value }) => [valueBytes(value)]],
   ]
+  warnOfOthers(settings, [...textSettings, ...parts.map(([name]) => name)])
   const wanted = parts
-    .filter(([name]) => isTrue(settings.get(name) ?? String(name === 'print.value')))
+    .filter(([name]) => isOn(settings, name, name === 'print.value'))
     .map(([, part]) => part)
   return record =>
     Buffer.concat(

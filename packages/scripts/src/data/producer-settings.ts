@@ -17,7 +17,19 @@ function compressionOf(text: string): Compression {
   throw new UsageError(`Unknown compression name: ${text}; there are ${compressions.join(', ')}.`)
 }
 
-/** Translates Kafka's producer settings for our client. Those that only tune the Java client have no effect. */
+/** @throws UsageError for a partitioner that is not one of Kafka's, since keys would go to other partitions */
+export function isRoundRobin(settings: ReadonlyMap<string, string>): boolean {
+  const className = settings.get('partitioner.class')?.trim() ?? ''
+  if (className.endsWith('RoundRobinPartitioner')) return true
+  if (className === '' || className.endsWith('.DefaultPartitioner')) return false
+  throw new UsageError(
+    `The partitioner ${className} cannot be loaded here; there are the default one and RoundRobinPartitioner.`,
+  )
+}
+
+export const producerSettings = ['acks', 'batch.size', 'compression.type', 'delivery.timeout.ms']
+
+/** Translates `producerSettings` for our client. */
 export function producerOptionsOf(
   settings: ReadonlyMap<string, string>,
 ): Omit<ProducerOptions, 'topic'> {

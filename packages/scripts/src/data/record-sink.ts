@@ -1,7 +1,7 @@
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import { untilReached } from '../cluster.ts'
-import { producerOptionsOf } from './producer-settings.ts'
-import { wholeSetting } from './settings.ts'
+import { isRoundRobin, producerOptionsOf, producerSettings } from './producer-settings.ts'
+import { warnOfOthers, wholeSetting } from './settings.ts'
 import { messageOf } from '@trimaran/terminal/output'
 
 /** Returns how long a producer waits for its topic; a minute by default, as in Kafka. */
@@ -29,6 +29,10 @@ export class RecordSink {
     settings: ReadonlyMap<string, string>,
     onDelivery: (delivery: Delivery) => void,
   ) {
+    // A wrong setting is told before the first line is typed.
+    producerOptionsOf(settings)
+    isRoundRobin(settings)
+    warnOfOthers(settings, [...producerSettings, 'client.id', 'max.block.ms', 'partitioner.class'])
     this.#client = client
     this.#topic = topic
     this.#settings = settings
@@ -64,7 +68,7 @@ export class RecordSink {
     } catch (error) {
       throw new Error(`Topic ${this.#topic} cannot be written to: ${messageOf(error)}`)
     }
-    if (this.#settings.get('partitioner.class')?.endsWith('RoundRobinPartitioner') === true)
+    if (isRoundRobin(this.#settings))
       this.#partitions = (await this.#client.topic(this.#topic)).partitions.length
     return producer
   }

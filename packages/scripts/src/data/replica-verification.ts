@@ -8,7 +8,7 @@ import {
   type TopicMetadata,
 } from '@trimaran/client'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { one, type ScriptOptions } from '../options.ts'
+import { noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logLine, timeText } from './log.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
@@ -32,7 +32,7 @@ export const replicaVerification: Script = {
     time: one('Where to begin: a timestamp, -1 at the end (the default), -2 at the beginning.'),
     'report-interval-ms': one('Milliseconds between two reports (30000).'),
     'fetch-size': one('Bytes of a partition in one fetch.'),
-    'max-wait-ms': one('Accepted.'),
+    'max-wait-ms': noEffect(one('It tunes the Java client.')),
   },
   run: (options, context) =>
     withCluster(options, context, async client => {

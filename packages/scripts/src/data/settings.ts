@@ -1,6 +1,7 @@
 import { UsageError } from '@trimaran/common/tool'
 import { checkSecurityProtocol, clientSettings } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
+import { logLine } from './log.ts'
 
 /** Parses `name=value` as it was typed: blanks and further equals signs belong to the value. */
 function settingOf(text: string): readonly [name: string, value: string] {
@@ -20,7 +21,35 @@ export function settingsOf(
   return new Map([...fromFiles, ...typed])
 }
 
-export const isTrue = (text: string | undefined): boolean => text?.trim().toLowerCase() === 'true'
+/** Every script reads these where it looks for its cluster. */
+const connectionSettings = ['bootstrap.servers', 'security.protocol']
+
+/** Names the settings that the script does not carry out. Most of them only tune the Java client. */
+export function warnOfOthers(settings: ReadonlyMap<string, string>, read: readonly string[]): void {
+  const others = [...settings.keys()].filter(
+    name => !read.includes(name) && !connectionSettings.includes(name),
+  )
+  if (others.length > 0) logLine('WARN', `Without effect here: ${others.join(', ')}.`)
+}
+
+/** A switch of a formatter or a reader. Kafka takes every other word than true for false. */
+export function isOn(settings: ReadonlyMap<string, string>, name: string, unset = false): boolean {
+  const word = settings.get(name)?.trim().toLowerCase() ?? String(unset)
+  if (word !== 'true' && word !== 'false')
+    logLine('WARN', `${name} is true or false; "${word}" counts as false.`)
+  return word === 'true'
+}
+
+/** @throws UsageError if the setting is there and is neither true nor false */
+export function booleanSetting(
+  settings: ReadonlyMap<string, string>,
+  name: string,
+): boolean | undefined {
+  const word = settings.get(name)?.trim().toLowerCase()
+  if (word === undefined) return undefined
+  if (word === 'true' || word === 'false') return word === 'true'
+  throw new UsageError(`${name} must be true or false, not "${word}".`)
+}
 
 /** @throws UsageError if the setting is there and is not a whole number */
 export function wholeSetting(

@@ -1,7 +1,7 @@
 import { earliest, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { clusterOptions, withCluster } from '../cluster.ts'
-import { flag, many, one } from '../options.ts'
+import { flag, many, noEffect, one } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printGone } from './consumer-source.ts'
 import { formatterFor } from './formatters.ts'
@@ -21,11 +21,11 @@ export const simpleConsumerShell: Script = {
     'print-offsets': flag('Print the next offset before each record.'),
     formatter: one('What prints the records: the name of one of the classes of Kafka.'),
     property: many('A setting of the formatter.'),
-    'skip-message-on-error': flag('Accepted.'),
-    replica: one('Accepted; the leader is asked.'),
-    clientId: one('Accepted.'),
-    fetchsize: one('Accepted.'),
-    'max-wait-ms': one('Accepted.'),
+    'skip-message-on-error': noEffect(flag('Every record can be printed.')),
+    replica: noEffect(one('The leader is asked.')),
+    clientId: noEffect(one('The client has an id of its own.')),
+    fetchsize: noEffect(one('It tunes the Java client.')),
+    'max-wait-ms': noEffect(one('It tunes the Java client.')),
   },
   run: async (options, context) => {
     const topic = options.need('topic')

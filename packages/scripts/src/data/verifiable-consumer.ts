@@ -1,23 +1,29 @@
 import {
   ClusterClient,
   partitionName,
-  earliest,
-  latest,
   type AssignedPartition,
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { bootstrapServersFor, clusterOptions, untilReached } from '../cluster.ts'
-import { flag, one, type ScriptOptions } from '../options.ts'
+import { flag, noEffect, one, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
+import { groupSettings, memberTermsOf, startAtOf } from './consumer-settings.ts'
 import { printGone } from './consumer-source.ts'
 import { printEvent } from './events.ts'
 import { pollPatiently } from './patience.ts'
-import { isReadCommitted, settingsOf } from './settings.ts'
+import { isReadCommitted, settingsOf, warnOfOthers } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { namedTopics } from './topic-search.ts'
 
 const autoCommitMs = 5000
+/** Options that are another name for a setting of the consumer. */
+const settingOptions = {
+  'reset-policy': 'auto.offset.reset',
+  'group-protocol': 'group.protocol',
+  'session-timeout': 'session.timeout.ms',
+  'assignment-strategy': 'partition.assignment.strategy',
+}
 
 /** kafka-verifiable-consumer.sh reads as a member of a group, and reports everything that happens to it. */
 export const verifiableConsumer: Script = {
@@ -30,13 +36,15 @@ export const verifiableConsumer: Script = {
     'max-messages': one('End after so many; without it, on Ctrl-C.'),
     verbose: flag('Print every record.'),
     'enable-autocommit': flag('Commit every five seconds, and not after each fetch.'),
-    'reset-policy': one('Where a group begins that is new: earliest (the default) or latest.'),
+    'reset-policy': one(
+      'Where a group begins that is new: earliest (the default), latest or none.',
+    ),
     'consumer.config': one('A properties file for the consumer.'),
-    'group-instance-id': one('Accepted.'),
-    'group-protocol': one('Accepted; the member is a classic one.'),
-    'group-remote-assignor': one('Accepted.'),
-    'session-timeout': one('Accepted.'),
-    'assignment-strategy': one('Accepted; partitions are assigned in ranges.'),
+    'group-instance-id': noEffect(one('The member is a dynamic one.')),
+    'group-protocol': one('classic.'),
+    'group-remote-assignor': noEffect(one('The member is a classic one.')),
+    'session-timeout': one('Milliseconds after which the group drops a silent member.'),
+    'assignment-strategy': one('The class of one of the assignors of Kafka.'),
   },
   run: async (options, context) => {
     const topic = options.need('topic')
@@ -45,6 +53,11 @@ export const verifiableConsumer: Script = {
       files: ['consumer.config', 'command-config'],
       lines: [],
     })
+    for (const [option, name] of Object.entries(settingOptions)) {
+      const value = options.one(option)
+      if (value !== undefined) settings.set(name, value)
+    }
+    warnOfOthers(settings, groupSettings)
     const client = new ClusterClient({ bootstrapServers: bootstrapServersFor(options, context) })
     const stop = stopSignal()
     const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
@@ -55,7 +68,8 @@ export const verifiableConsumer: Script = {
       findTopics: namedTopics(client, [topic]),
       groupId,
       readCommitted: isReadCommitted(settings.get('isolation.level')),
-      startAt: options.one('reset-policy') === 'latest' ? latest : earliest,
+      startAt: startAtOf(settings.get('auto.offset.reset') ?? 'earliest'),
+      member: memberTermsOf(settings),
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
       onGone: printGone,
       onAssigned: printPartitions('partitions_assigned'),

@@ -36,6 +36,7 @@ export const verifiableProducer: Script = {
     if (acks !== undefined) settings.set('acks', acks)
     const client = new ClusterClient({
       bootstrapServers: bootstrapServersFor(options, context),
+      clientId: settings.get('client.id') ?? 'verifiable-producer',
       retryTimeoutMs: maxBlockMsOf(settings),
     })
     const counts = { sent: 0, acked: 0 }

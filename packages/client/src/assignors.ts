@@ -1,0 +1,99 @@
+import { type AssignedPartition as Partition, nameOf } from './partition-name.ts'
+
+export interface Subscriber {
+  readonly memberId: string
+  readonly topics: readonly string[]
+  /** What the member still reads. Members that give up everything before they join name nothing. */
+  readonly owned: readonly Partition[]
+}
+
+type Shares = Map<string, Partition[]>
+type Assignor = (members: readonly Subscriber[], partitions: readonly Partition[]) => Shares
+
+const noShares = (members: readonly Subscriber[]): Shares =>
+  new Map(members.map(({ memberId }) => [memberId, []]))
+const takersOf = (members: readonly Subscriber[], topic: string): Subscriber[] =>
+  members.filter(({ topics }) => topics.includes(topic))
+
+/** Contiguous shares of each topic; the first members get one more. */
+const range: Assignor = (members, partitions) => {
+  const shares = noShares(members)
+  for (const [topic, left] of Map.groupBy(partitions, each => each.topic)) {
+    const takers = takersOf(members, topic)
+    for (const [at, { memberId }] of takers.entries())
+      shares.get(memberId)?.push(...left.splice(0, Math.ceil(left.length / (takers.length - at))))
+  }
+  return shares
+}
+
+const roundrobin: Assignor = (members, partitions) => {
+  const shares = noShares(members)
+  let turn = 0
+  for (const partition of partitions) {
+    while (!members[turn % members.length]?.topics.includes(partition.topic)) turn++
+    shares.get(members[turn++ % members.length]?.memberId ?? '')?.push(partition)
+  }
+  return shares
+}
+
+/** Members keep what they own, until one has two more than another that could take a partition of it. */
+const sticky: Assignor = (members, partitions) => {
+  const shares = noShares(members)
+  const shareOf = ({ memberId }: Subscriber): Partition[] => shares.get(memberId) ?? []
+  const poorest = (topic: string): Partition[] =>
+    takersOf(members, topic)
+      .map(shareOf)
+      .reduce((least, share) => (share.length < least.length ? share : least))
+  const free = new Map(partitions.map(each => [nameOf(each), each]))
+  for (const member of members) {
+    for (const each of member.owned)
+      if (member.topics.includes(each.topic) && free.delete(nameOf(each)))
+        shareOf(member).push(each)
+  }
+  for (const each of free.values()) poorest(each.topic).push(each)
+  for (let hasMoved = true; hasMoved;) {
+    hasMoved = false
+    for (const share of shares.values()) {
+      // From the end, where the partitions are that the member did not own before.
+      const at = share.findLastIndex(({ topic }) => poorest(topic).length + 1 < share.length)
+      for (const moved of at < 0 ? [] : share.splice(at, 1)) poorest(moved.topic).push(moved)
+      hasMoved ||= at >= 0
+    }
+  }
+  return shares
+}
+
+/** A partition that moves goes to nobody first. Its owner gives it up and joins again (KIP-429). */
+const cooperativeSticky: Assignor = (members, partitions) => {
+  const shares = sticky(members, partitions)
+  const held = new Set(members.flatMap(({ owned }) => owned.map(nameOf)))
+  for (const { memberId, owned } of members) {
+    const own = new Set(owned.map(nameOf))
+    const mayRead = (each: Partition): boolean => own.has(nameOf(each)) || !held.has(nameOf(each))
+    shares.set(memberId, shares.get(memberId)?.filter(mayRead) ?? [])
+  }
+  return shares
+}
+
+const assignors = { range, roundrobin, sticky, 'cooperative-sticky': cooperativeSticky }
+
+/** The name of an assignor in the group protocol. */
+export type AssignorName = keyof typeof assignors
+
+export const isAssignor = (name: string): name is AssignorName => Object.hasOwn(assignors, name)
+
+/** Returns the partitions by member id. `counts` has the number of partitions of each topic that is subscribed. */
+export function assign(
+  name: AssignorName,
+  members: readonly Subscriber[],
+  counts: ReadonlyMap<string, number>,
+): ReadonlyMap<string, readonly Partition[]> {
+  const partitions = [...counts.keys()]
+    .toSorted()
+    .filter(topic => takersOf(members, topic).length > 0)
+    .flatMap(topic =>
+      Array.from({ length: counts.get(topic) ?? 0 }, (_, partition) => ({ topic, partition })),
+    )
+  const sorted = members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
+  return assignors[name](sorted, partitions)
+}
