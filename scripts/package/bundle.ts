@@ -15,7 +15,7 @@ const wholeFolders: Readonly<Record<string, readonly string[]>> = {
 
 /** Every command loads these modules. Within the chunks of their packages they would bring the whole server along. */
 const smallChunks: readonly (readonly [RegExp, string])[] = [
-  [/packages\/common\/src\/tool\.ts$/, 'tool'],
+  [/packages\/common\/src\/(tool|text-file)\.ts$/, 'tool'],
   [/packages\/cluster\/src\/processes\/state\.ts$/, 'cluster-state'],
 ]
 

@@ -1,4 +1,5 @@
 import { outcomeText, RetriableError } from '@trimaran/client'
+import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 
@@ -13,7 +14,8 @@ export interface ResponseStatus {
 }
 
 export function requireSuccess({ errorCode, errorMessage }: ResponseStatus): void {
-  if (errorCode !== errorCodes.NONE) throw new CliError(outcomeText(errorCode, errorMessage))
+  if (errorCode !== errorCodes.NONE)
+    throw new CliError(printable(outcomeText(errorCode, errorMessage)))
 }
 
 /** Works like `requireSuccess`, but lets `client.retry` repeat the request if that may help. */

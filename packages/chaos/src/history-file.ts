@@ -1,5 +1,7 @@
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
+import { Readable } from 'node:stream'
+import { encodingOf } from '@trimaran/common/text-file'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import {
   History,
@@ -140,6 +142,15 @@ export class HistoryFile {
   }
 }
 
+/** Yields the text of a file piece by piece, however it was saved: a history may be longer than a string can be. */
+async function* textOf(path: string): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined
+  for await (const bytes of createReadStream(path) as AsyncIterable<Buffer>) {
+    decoder ??= new TextDecoder(encodingOf(bytes))
+    yield decoder.decode(bytes, { stream: true })
+  }
+}
+
 /** Reads a history. A last line that was cut off, for example by a kill, is left out. */
 export async function readHistory(path: string): Promise<History> {
   const history = new History()
@@ -147,7 +158,10 @@ export async function readHistory(path: string): Promise<History> {
   let number = 0
   let broken: string | null = null
   try {
-    for await (const line of createInterface({ input: createReadStream(path) })) {
+    for await (const line of createInterface({
+      input: Readable.from(textOf(path)),
+      crlfDelay: Infinity,
+    })) {
       if (broken !== null) throw new UsageError(broken)
       number++
       try {

@@ -143,3 +143,15 @@ test('a history file is read back whole, except for a last line that was cut off
   expect(history.finallyRead).toEqual(new Set([partition]))
   expect(history.finalStreams).toEqual(new Map([[partition, 'reader']]))
 })
+
+test.each([
+  ['a byte-order mark', '\uFEFF', '\n', 'utf8'],
+  ['UTF-16 and CR LF', '\uFEFF', '\r\n', 'utf16le'],
+  ['UTF-16 without a mark', '', '\n', 'utf16le'],
+  ['CR alone', '', '\r', 'utf8'],
+] as const)('a history with %s is read like any other', async (_, mark, end, encoding) => {
+  const path = join(scratch, 'saved.jsonl')
+  const lines = lossy.map(line => `${JSON.stringify(line)}${end}`)
+  writeFileSync(path, mark + lines.join(''), encoding)
+  expect(judge(await readHistory(path), all)).toEqual(judge(historyOf(lossy), all))
+})

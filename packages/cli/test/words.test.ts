@@ -3,7 +3,7 @@ import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
 import { serverProperties } from '@trimaran/cluster/processes/node-config'
 import { count } from '@trimaran/common/tool'
 import { formatter } from '../src/commands/consume.ts'
-import { table } from '@trimaran/terminal/output'
+import { painted, table } from '@trimaran/terminal/output'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -31,7 +31,7 @@ test('columns of numbers are aligned to the right, and colours take no room', ()
     ['TOPIC', 'HW'],
     [
       ['orders', 7],
-      ['\u001b[31ma\u001b[0m', 1200],
+      [painted(text => `\u001b[31m${text}\u001b[0m`, 'a'), 1200],
     ],
   )
   expect(drawn).toBe('TOPIC     HW\norders     7\n\u001b[31ma\u001b[0m       1200')

@@ -1,28 +1,39 @@
+import { printable } from './printable.ts'
+
+type Paint = (text: string) => string
+
+/** A cell names its colour apart from its text, since control characters in the text are shown escaped. */
+export type Cell = string | number | { readonly text: string; readonly paint: Paint }
+
 export interface TextTableOptions {
   /** A column is aligned to the right if all its cells match this; by default if they are numbers. */
   readonly rightAligned?: RegExp
-  readonly paintTitle?: (title: string) => string
+  readonly paintTitle?: Paint
 }
 
-// oxlint-disable-next-line no-control-regex -- colour sequences take no room on the screen
-const visibleLength = (text: string): number => text.replaceAll(/\u001b\[\d+m/g, '').length
+const plain: Paint = text => text
+
+const shown = (cell: Cell): Exclude<Cell, string | number> =>
+  typeof cell === 'object'
+    ? { text: printable(cell.text), paint: cell.paint }
+    : { text: printable(String(cell)), paint: plain }
 
 export function textTable(
   head: readonly string[],
-  rows: readonly (readonly (string | number)[])[],
-  { rightAligned = /^-?[\d.,]*$/, paintTitle = title => title }: TextTableOptions = {},
+  rows: readonly (readonly Cell[])[],
+  { rightAligned = /^-?[\d.,]*$/, paintTitle = plain }: TextTableOptions = {},
 ): string[] {
-  const cells = rows.map(row => row.map(String))
+  const cells = rows.map(row => row.map(shown))
   const isRight = head.map(
-    (_, at) => cells.length > 0 && cells.every(row => rightAligned.test(row[at] ?? '')),
+    (_, at) => cells.length > 0 && cells.every(row => rightAligned.test(row[at]?.text ?? '')),
   )
   const widths = head.map((title, at) =>
-    Math.max(title.length, ...cells.map(row => visibleLength(row[at] ?? ''))),
+    cells.reduce((most, row) => Math.max(most, row[at]?.text.length ?? 0), title.length),
   )
-  const pad = (text: string, at: number): string => {
-    const gap = ' '.repeat((widths[at] ?? 0) - visibleLength(text))
-    return isRight[at] === true ? gap + text : text + gap
+  const pad = ({ text, paint }: ReturnType<typeof shown>, at: number): string => {
+    const gap = ' '.repeat((widths[at] ?? 0) - text.length)
+    return isRight[at] === true ? gap + paint(text) : paint(text) + gap
   }
-  const titles = head.map((title, at) => paintTitle(pad(title, at)))
+  const titles = head.map((text, at) => pad({ text, paint: paintTitle }, at))
   return [titles, ...cells.map(row => row.map(pad))].map(row => row.join('  ').trimEnd())
 }

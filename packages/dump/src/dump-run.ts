@@ -1,3 +1,4 @@
+import { printableJson } from '@trimaran/common/printable'
 import type { DumpItem } from './dump-items.ts'
 import { itemLine } from './item-lines.ts'
 import type { TextOutput } from './text-output.ts'
@@ -26,7 +27,7 @@ export class DumpRun {
     this.options = options
     this.#output = output
     this.#batchesLeft = options.maxBatches ?? Infinity
-    this.#line = options.json === true ? item => JSON.stringify(item) : itemLine
+    this.#line = options.json === true ? item => printableJson(JSON.stringify(item)) : itemLine
   }
 
   get isAboutIndexes(): boolean {

@@ -1,4 +1,5 @@
 import { count } from '@trimaran/common/tool'
+import { printable, printableJson } from '@trimaran/common/printable'
 import { dim, red } from '@trimaran/terminal/output'
 import type {
   BatchItem,
@@ -73,7 +74,7 @@ function batchLine(batch: BatchItem): string {
 function recordLine(record: RecordItem): string {
   const parts: string[] = []
   if (record.offset !== undefined) parts.push(String(record.offset), timeText(record.timestampMs!))
-  if (record.control !== undefined) parts.push(record.control)
+  if (record.control !== undefined) parts.push(printable(record.control))
   else if (record.value === undefined) {
     parts.push(`key ${bytesText(record.keyBytes!)}`, `value ${bytesText(record.valueBytes!)}`)
   } else parts.push(`${visible(record.key!)} = ${visible(record.value)}`)
@@ -86,14 +87,7 @@ function recordLine(record: RecordItem): string {
 
 const bytesText = (count: number): string => (count < 0 ? 'null' : `${count} bytes`)
 
-/** Escapes control characters: a terminal would obey them. */
-const visible = (text: string | null): string =>
-  text === null
-    ? dim('null')
-    : text.replaceAll(/\p{Cc}/gu, character => {
-        const code = character.charCodeAt(0).toString(16).padStart(2, '0')
-        return character === '\n' ? '\\n' : character === '\t' ? '\\t' : `\\x${code}`
-      })
+const visible = (text: string | null): string => (text === null ? dim('null') : printable(text))
 
 /** Some clients write timestamps that no date can hold. */
 function timeText(timestampMs: number): string {
@@ -122,6 +116,6 @@ function partitionLine(partition: PartitionItem): string {
 function metadataLine({ offset, epoch, record }: MetadataItem): string {
   const { kind, ...rest } = record
   const where = offset === null ? 'snapshot' : String(offset)
-  const content = Object.keys(rest).length === 0 ? '' : ` ${JSON.stringify(rest)}`
+  const content = Object.keys(rest).length === 0 ? '' : ` ${printableJson(JSON.stringify(rest))}`
   return `${where.padStart(widths.position)}  epoch ${epoch}  ${kind}${content}`
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { BATCH_OVERHEAD, type Compression } from '@trimaran/protocol'
+import { markedEncoding, textOfFile } from '@trimaran/common/text-file'
 import { ClientError } from '@trimaran/client'
 import { PreparedBatch } from './prepared-batch.ts'
 
@@ -29,8 +30,20 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
   return Array.from({ length: count }, (_, at) => letters.subarray(at * size, (at + 1) * size))
 }
 
+/** Converts what a byte-order mark calls text, and the ends of lines. Other bytes stay, since values may be binary. */
+function contentOf(file: string, isOfLines: boolean): Buffer {
+  const stored = readFileSync(file)
+  const isMarked = markedEncoding(stored) !== 'utf-8' || stored.indexOf('\uFEFF') === 0
+  const bytes = isMarked ? Buffer.from(textOfFile(stored)) : stored
+  if (!isOfLines) return bytes
+  return Buffer.from(
+    bytes.toString('latin1', 0, 2 * payloadBytesMax).replaceAll('\r', '\n'),
+    'latin1',
+  )
+}
+
 function valuesOf(file: string, delimiter: Buffer): readonly Buffer[] {
-  const content = readFileSync(file)
+  const content = contentOf(file, delimiter.toString() === '\n')
   const values: Buffer[] = []
   for (let at = 0; at < Math.min(content.length, payloadBytesMax);) {
     const end = content.indexOf(delimiter, at)

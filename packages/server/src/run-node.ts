@@ -2,6 +2,7 @@ import { openSync, readFileSync } from 'node:fs'
 import module from 'node:module'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/common/error-codes'
+import { textOfFile } from '@trimaran/common/text-file'
 import type { ServerConfig } from './config/server-config.ts'
 import type { Environment } from './config/environment.ts'
 import { ClusterError } from '@trimaran/common'
@@ -12,7 +13,6 @@ import type { HttpServer } from './http/http-server.ts'
 import type { NodeHost } from './node-host.ts'
 import { endAtOnce } from './ports/end-at-once.ts'
 import type { Logger } from './ports/logger.ts'
-import { textOfFile } from './text-file.ts'
 
 export interface RunNodeOptions {
   /** The path of a server.properties file. If it is null, only the environment and the overrides count. */

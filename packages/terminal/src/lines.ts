@@ -1,4 +1,4 @@
-import { markedEncoding } from '@trimaran/server/text-file'
+import { markedEncoding } from '@trimaran/common/text-file'
 
 const LF = 10
 const CR = 13

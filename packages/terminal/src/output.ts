@@ -1,11 +1,33 @@
 /** The output of commands: tables for people, one JSON document with `--json`, errors on stderr with an exit code. */
 import { stripVTControlCharacters } from 'node:util'
-import { textTable } from '@trimaran/common/text-table'
+import { printableJson, printableLines } from '@trimaran/common/printable'
+import { textTable, type Cell } from '@trimaran/common/text-table'
 import type { ClientError, ClientProblem } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 
+const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
+// oxlint-disable-next-line no-control-regex -- these are the sequences of `paint`
+const ownColour = /(\u001b\[(?:[012]|3[123])m)/
+
+/**
+ * Escapes every control character but line breaks, tabs and our own colours. It cannot tell these from those in a name,
+ * so names go through `printable` or `table` first.
+ */
+export const screened = (text: string): string =>
+  useColour
+    ? text
+        .split(ownColour)
+        .map((part, at) => (at % 2 === 0 ? printableLines(part) : part))
+        .join('')
+    : printableLines(text)
+
 export const printLine = (text = ''): void => {
-  process.stdout.write(`${text}\n`)
+  process.stdout.write(`${screened(text)}\n`)
+}
+
+/** Prints to stderr what is no result: an error, a warning, progress. */
+export const printNotice = (text: string): void => {
+  process.stderr.write(`${screened(text)}\n`)
 }
 
 /** Resolves when the text is written; to false if the reader of stdout is gone. */
@@ -14,9 +36,10 @@ export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
     process.stdout.write(text, error => settle(error === null || error === undefined))
   })
 
-export const printJson = (value: unknown): void => printLine(JSON.stringify(value, null, 2))
+export const printJson = (value: unknown): void => {
+  process.stdout.write(`${printableJson(JSON.stringify(value, null, 2))}\n`)
+}
 
-const useColour = process.stdout.isTTY === true && process.env['NO_COLOR'] === undefined
 const paint =
   (code: number) =>
   (text: string): string =>
@@ -27,10 +50,16 @@ export const red = paint(31)
 export const green = paint(32)
 export const yellow = paint(33)
 
-export const table = (
-  head: readonly string[],
-  rows: readonly (readonly (string | number)[])[],
-): string => textTable(head, rows, { paintTitle: bold }).join('\n')
+export const printWarning = (text: string): void => printNotice(`${yellow('warning:')} ${text}`)
+
+/** Returns a cell of a table that has a colour. */
+export const painted = (colour: (text: string) => string, text: string): Cell => ({
+  text,
+  paint: colour,
+})
+
+export const table = (head: readonly string[], rows: readonly (readonly Cell[])[]): string =>
+  textTable(head, rows, { paintTitle: bold }).join('\n')
 
 /**
  * Breaks a line between words. The lines after the first keep its indentation, and that of a label of one or two
@@ -66,11 +95,11 @@ export function ago(timestampMs: number, nowMs: number): string {
 
 /** Returns the message of an error, with advice for the terminal if the client has named its problem. */
 export function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error)
+  if (!(error instanceof Error)) return printableLines(String(error))
   // `instanceof ClientError` would make every command load the client.
   const { problem } = error as Partial<ClientError>
   const advice = problem === undefined ? null : adviceFor(problem)
-  return advice === null ? error.message : `${error.message} ${advice}`
+  return printableLines(advice === null ? error.message : `${error.message} ${advice}`)
 }
 
 function adviceFor(problem: ClientProblem): string | null {
@@ -92,5 +121,5 @@ function adviceFor(problem: ClientProblem): string | null {
 /** Prints the stack of an unexpected error if TRIMARAN_DEBUG is set. */
 export function printStack(error: unknown): void {
   if (process.env['TRIMARAN_DEBUG'] === undefined || error instanceof CliError) return
-  if (error instanceof Error) process.stderr.write(`${error.stack}\n`)
+  if (error instanceof Error) printNotice(`${error.stack}`)
 }

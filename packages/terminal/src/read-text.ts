@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { UsageError } from '@trimaran/common/tool'
-import { textOfFile } from '@trimaran/server/text-file'
+import { textOfFile } from '@trimaran/common/text-file'
 
 /** Reads a file that the user has named, however it was saved. */
 export function readText(file: string): string {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { postToNode } from '@trimaran/cluster/processes/node-control'
+import { textOfFile } from '@trimaran/common/text-file'
 import { signal, spawnNode, stopNodes, waitUntilGone } from '@trimaran/cluster/processes/processes'
 import { waitUntilReady } from '@trimaran/cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/cluster/processes/state'
@@ -139,8 +140,8 @@ export class LocalTarget implements Target {
 /** Returns true if the node serves the routes of faults, as with `cluster up --override test.faults=true`. */
 function hasFaultRoutes(directory: string, node: number): boolean {
   try {
-    const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'), 'utf8')
-    return /^test\.faults=true$/m.test(settings)
+    const settings = readFileSync(join(nodeDirectory(directory, node), 'server.properties'))
+    return /^\s*test\.faults\s*[=:]\s*true\s*$/m.test(textOfFile(settings))
   } catch {
     return false
   }

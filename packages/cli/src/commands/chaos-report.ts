@@ -1,4 +1,5 @@
 import { count } from '@trimaran/common/tool'
+import { printable } from '@trimaran/common/printable'
 import { median, type FaultCost } from '@trimaran/chaos/history/progress'
 import {
   losses,
@@ -134,15 +135,17 @@ function faultLines(costs: readonly FaultCost[]): string[] {
 function stalestLines({ stalest }: Verdict): string[] {
   if (stalest === null) return []
   const { lagMs, process, partition } = stalest
-  return [`  stalest read  ${secondsText(lagMs)} behind${dim(` (${process}, ${partition})`)}`]
+  return [
+    `  stalest read  ${secondsText(lagMs)} behind${dim(printable(` (${process}, ${partition})`))}`,
+  ]
 }
 
 function evidenceLines({ id, what, operations }: Evidence): string[] {
   return [
     '',
-    `${red(id)} ${what}`,
-    ...operations.map(
-      operation => `${clock(operation.at)}  ${operation.process}  ${operation.what}`,
+    `${red(id)} ${printable(what)}`,
+    ...operations.map(operation =>
+      printable(`${clock(operation.at)}  ${operation.process}  ${operation.what}`),
     ),
   ]
 }

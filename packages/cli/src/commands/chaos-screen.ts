@@ -1,5 +1,5 @@
 import { columnsMax, type Screen } from '@trimaran/chaos/progress'
-import { dim, wrap } from '@trimaran/terminal/output'
+import { dim, screened, wrap } from '@trimaran/terminal/output'
 
 export interface Output {
   readonly isTTY?: boolean
@@ -22,14 +22,14 @@ export class ChaosScreen implements Screen {
 
   say(line: string): void {
     this.clear()
-    this.#output.write(`${wrap(line, columnsMax).join('\n')}\n`)
+    this.#output.write(`${wrap(screened(line), columnsMax).join('\n')}\n`)
   }
 
   show(line: string): void {
     if (!this.#isLive) return this.say(line)
     // A line that the terminal has wrapped cannot be erased. Its end says what is waited for, so that is kept.
     const room = this.#output.columns || columnsMax
-    this.#output.write(`${eraseLine}${dim(line.slice(-room))}`)
+    this.#output.write(`${eraseLine}${dim(screened(line).slice(-room))}`)
     this.#isShowing = true
   }
 

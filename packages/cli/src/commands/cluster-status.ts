@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/server/leaderless'
+import type { Cell } from '@trimaran/common/text-table'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { unreachableLines, warningLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/cluster/containers/compose-cluster'
@@ -14,7 +15,18 @@ import { isInternal } from '@trimaran/cluster/processes/node-status'
 import { quorumFault } from '@trimaran/cluster/processes/quorum-view'
 import { count, exitCodes } from '@trimaran/common/tool'
 import { dirOption, requireCluster, type FoundCluster } from '../find-cluster.ts'
-import { bold, dim, green, printJson, red, table, yellow } from '@trimaran/terminal/output'
+import {
+  bold,
+  dim,
+  green,
+  painted,
+  printJson,
+  printLine,
+  red,
+  screened,
+  table,
+  yellow,
+} from '@trimaran/terminal/output'
 import type { ClusterVerbOptions } from '../program/options.ts'
 
 interface StatusOptions extends ClusterVerbOptions {
@@ -37,7 +49,7 @@ export async function status(options: StatusOptions): Promise<void> {
   if (options.watch === undefined) {
     const view = await see()
     if (options.json === true) printJson(view)
-    else process.stdout.write(`${draw(view, cluster).join('\n')}\n`)
+    else printLine(draw(view, cluster).join('\n'))
     if (options.check === true && faultsOf(view, cluster).length > 0)
       process.exitCode = exitCodes.partly
     return
@@ -46,7 +58,9 @@ export async function status(options: StatusOptions): Promise<void> {
   for (;;) {
     const view = await see()
     const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C ends`)
-    process.stdout.write(`\u001b[H\u001b[2J${fitted(draw(view, cluster)).join('\n')}\n${last}\n`)
+    process.stdout.write(
+      `\u001b[H\u001b[2J${screened(fitted(draw(view, cluster)).join('\n'))}\n${last}\n`,
+    )
     await sleep(pauseMs)
   }
 }
@@ -113,12 +127,11 @@ function named(partitions: readonly PartitionView[]): string {
   return ` (${names.slice(0, namesMax).join(', ')}${others})`
 }
 
-const stateText = (state: NodeView['state']): string =>
-  state === 'running'
-    ? green(state)
-    : state === 'down' || state === 'unresponsive'
-      ? red(state)
-      : yellow(state)
+const stateText = (state: NodeView['state']): Cell =>
+  painted(
+    state === 'running' ? green : state === 'down' || state === 'unresponsive' ? red : yellow,
+    state,
+  )
 
 /** Longer last words of a node are cut off; its log has them in full. */
 const lastWordsLengthMax = 60
@@ -139,7 +152,7 @@ function draw(view: ClusterView, cluster: FoundCluster): readonly string[] {
       node.pid ?? '-',
       node.leaderOf,
       node.replicaOf,
-      node.id === view.controller ? bold('active controller') : lastWordsText(node),
+      node.id === view.controller ? painted(bold, 'active controller') : lastWordsText(node),
     ]),
   )
   // Internal topics come last: __consumer_offsets alone has fifty partitions.
@@ -183,10 +196,10 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
       return [
         partition.topic,
         partition.partition,
-        partition.leader < 0 ? red('none') : partition.leader,
+        partition.leader < 0 ? painted(red, 'none') : partition.leader,
         partition.leaderEpoch,
         partition.isr.join(','),
-        out.length === 0 ? '-' : yellow(out.join(',')),
+        out.length === 0 ? '-' : painted(yellow, out.join(',')),
         partition.highWatermark ?? '-',
         partition.logEndOffset ?? '-',
       ]

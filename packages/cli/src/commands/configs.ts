@@ -1,10 +1,10 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
-import { shellWord } from '@trimaran/common'
+import { printable, printableWord } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
-import { printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import { requireSuccess } from '@trimaran/admin/client'
+import { printJson, printLine, printNotice, table } from '@trimaran/terminal/output'
 import type { ClientVerbOptions } from '../program/options.ts'
 import {
   resourceTypes,
@@ -131,18 +131,17 @@ function printChanges(
 ): void {
   const keys = new Set([...before, ...after].map(config => config.name))
   const back: string[] = []
-  const printNote = (line: string): boolean => process.stderr.write(`${line}\n`)
   for (const key of keys) {
     const old = before.find(config => config.name === key)
     const now = after.find(config => config.name === key)
     if (old?.value === now?.value && old?.configSource === now?.configSource) continue
     const textOf = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
-    printNote(`  ${key}: ${textOf(old)} → ${textOf(now)}`)
-    if (old?.configSource !== ownSource) back.push(`--delete ${shellWord(key)}`)
+    printNotice(printable(`  ${key}: ${textOf(old)} → ${textOf(now)}`))
+    if (old?.configSource !== ownSource) back.push(`--delete ${printableWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
-    else if (!old.isSensitive) back.push(`--set ${shellWord(`${key}=${old.value ?? ''}`)}`)
+    else if (!old.isSensitive) back.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
   if (back.length > 0)
-    printNote(`Back: trimaran configs alter ${kind} ${shellWord(name)} ${back.join(' ')}`)
+    printNotice(`Back: trimaran configs alter ${kind} ${printableWord(name)} ${back.join(' ')}`)
 }

@@ -1,4 +1,5 @@
 import { apis } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
 import {
   commitOffsets,
   fetchCommitted,
@@ -48,7 +49,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     const problem =
       memberCount === 0
         ? null
-        : `"${groupId}" has ${count(memberCount, 'member')}; offsets are set only while it has none. Stop its consumers first.`
+        : `"${printable(groupId)}" has ${count(memberCount, 'member')}; offsets are set only while it has none. Stop its consumers first.`
     if (options.execute === true) {
       if (problem !== null) throw new CliError(problem)
       await commitOffsets(client, groupId, offsets, { memberId: '', generationId: -1 })

@@ -1,4 +1,5 @@
 import { apis, errorCodes } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
 import { partitionName, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
 import { nameOf } from '@trimaran/client/partition-name'
@@ -88,7 +89,7 @@ export async function describe(groupId: string, options: ClientVerbOptions): Pro
     const members = new Map(group.members.map(member => [member.memberId, member]))
     const behind = rows.length === 0 ? '' : `, ${lagText(sumOf(rows))} records behind`
     printLine(
-      `${groupId}: ${group.groupState || 'Empty'}, ${count(group.members.length, 'member')}${behind}`,
+      `${printable(groupId)}: ${group.groupState || 'Empty'}, ${count(group.members.length, 'member')}${behind}`,
     )
     printLine(
       table(

@@ -1,7 +1,8 @@
 import { exitCodes } from '@trimaran/common/tool'
+import { printable } from '@trimaran/common/printable'
 import { errorCodes } from '@trimaran/protocol'
 import { outcomeText } from '@trimaran/client'
-import { printJson, printLine, red } from '@trimaran/terminal/output'
+import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import type { ResponseStatus } from '@trimaran/admin/client'
 
 /**
@@ -21,8 +22,8 @@ export function reportOutcomes(
   if (json === true) printJson(outcomes)
   else {
     for (const { name, ok, error } of outcomes) {
-      if (ok) printLine(`${done} ${name}.`)
-      else process.stderr.write(`${red('error:')} ${name}: ${error}\n`)
+      if (ok) printLine(`${done} ${printable(name)}.`)
+      else printNotice(`${red('error:')} ${printable(`${name}: ${error}`)}`)
     }
   }
   const failed = outcomes.filter(({ ok }) => !ok).length

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { errorCodes } from '@trimaran/protocol'
+import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { nameOf } from '@trimaran/client/partition-name'
 import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { printJson, printLine, red, table } from '@trimaran/terminal/output'
+import { printJson, printLine, printNotice, red, table } from '@trimaran/terminal/output'
 import {
   currentMoves,
   parseBrokers,
@@ -271,7 +272,7 @@ function printResult(
     for (const each of progress) {
       if (each.state === 'done') printLine(`Moved ${nameOf(each)} to ${each.replicas.join(',')}.`)
       else if (each.error !== null)
-        process.stderr.write(`${red('error:')} ${nameOf(each)}: ${each.error}\n`)
+        printNotice(`${red('error:')} ${printable(`${nameOf(each)}: ${each.error}`)}`)
     }
     for (const each of alsoMoving) {
       if (each.state === 'moving')

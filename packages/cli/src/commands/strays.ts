@@ -1,9 +1,10 @@
 import { rmSync } from 'node:fs'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
+import type { Cell } from '@trimaran/common/text-table'
 import { expires, isLoss, type StrayNote } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
 import { confirmed } from '@trimaran/terminal/confirm'
-import { ago, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import { ago, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import { type FindOptions, findFolders, type Folder, untilNoticed } from '../strays/folders.ts'
 import { sizeText } from './topic-sizes.ts'
 
@@ -49,9 +50,9 @@ const jsonOf = ({ path, note }: Folder) => ({
   expires: expires(note),
 })
 
-function stateOf(note: StrayNote): string {
+function stateOf(note: StrayNote): Cell {
   if (note.restoredAtMs !== null) return 'restored'
-  if (isLoss(note)) return red('LOSS')
+  if (isLoss(note)) return painted(red, 'LOSS')
   return expires(note) ? 'expires' : 'kept'
 }
 

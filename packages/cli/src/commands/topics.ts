@@ -4,7 +4,7 @@ import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import type { Command } from 'commander'
-import { printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
+import { painted, printJson, printLine, red, table, yellow } from '@trimaran/terminal/output'
 import { damagedLeadersOf, leaderlessOf } from './leaderless.ts'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientVerbOptions } from '../program/options.ts'
@@ -130,11 +130,11 @@ export async function describe(
         rows.map(row => [
           row.topic,
           row.partition,
-          row.leader < 0 ? red('none') : row.leader,
+          row.leader < 0 ? painted(red, 'none') : row.leader,
           row.leaderEpoch,
           row.replicas.join(','),
-          row.isr.length < row.replicas.length ? yellow(row.isr.join(',')) : row.isr.join(','),
-          row.offline.length === 0 ? '-' : red(row.offline.join(',')),
+          painted(row.isr.length < row.replicas.length ? yellow : String, row.isr.join(',')),
+          row.offline.length === 0 ? '-' : painted(red, row.offline.join(',')),
         ]),
       ),
     )

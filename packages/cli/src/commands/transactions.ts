@@ -1,4 +1,5 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
+import { printable, printableWord } from '@trimaran/common/printable'
 import { nameOf } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -9,7 +10,7 @@ import {
   listTransactions,
   openStates,
 } from '@trimaran/admin/transactions'
-import { ago, dim, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import { ago, dim, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { ClientVerbOptions } from '../program/options.ts'
 
 interface ListOptions extends ClientVerbOptions {
@@ -65,7 +66,7 @@ async function listInPartitions(
     each.producerId,
     each.producerEpoch,
     ago(each.lastTimestampMs, Date.now()),
-    each.transactionalId ?? red('none: it hangs'),
+    each.transactionalId ?? painted(red, 'none: it hangs'),
   ])
   printLine(table(['TOPIC', 'PARTITION', 'START', 'PRODUCER', 'EPOCH', 'LAST WRITE', 'ID'], rows))
   const first = shown.find(hangs)
@@ -82,7 +83,7 @@ export async function describe(id: string, options: ClientVerbOptions): Promise<
   checkId(id)
   const found = await withClient(options, client => describeTransaction(client, id))
   if (options.json === true) return printJson(found)
-  printLine(`${id}: ${found.state}`)
+  printLine(`${printable(id)}: ${found.state}`)
   printLine(`  producer     ${found.producerId}, epoch ${found.producerEpoch}`)
   printLine(`  coordinator  ${found.coordinator}`)
   printLine(`  timeout      ${found.timeoutMs / 1000} s`)
@@ -111,13 +112,14 @@ async function abortById(client: ClusterClient, id: string, { json }: AbortOptio
   const found = await describeTransaction(client, id)
   if (found.state === 'PrepareCommit')
     throw new CliError(
-      `The transaction of ${id} is committed, and only its markers are still due. It cannot be aborted.`,
+      `The transaction of ${printable(id)} is committed, and only its markers are still due. It cannot be aborted.`,
     )
   const fenced = found.state === 'Ongoing'
   if (fenced) await fenceProducer(client, found)
   if (json === true) printJson({ transactionalId: id, formerState: found.state, fenced })
-  else if (fenced) printLine(`Fenced the producer of ${id}, and aborted what it had not committed.`)
-  else printLine(`${id} has nothing to abort: its state is ${found.state}.`)
+  else if (fenced)
+    printLine(`Fenced the producer of ${printable(id)}, and aborted what it had not committed.`)
+  else printLine(`${printable(id)} has nothing to abort: its state is ${found.state}.`)
 }
 
 async function abortHanging(
@@ -138,7 +140,7 @@ async function abortHanging(
   if (hanging.length === 0) {
     throw new CliError(
       `The transaction at offset ${first.startOffset} of ${name} does not hang, and an abort in one partition would tear it apart. ` +
-        `To abort all of it: trimaran transactions abort ${first.transactionalId}`,
+        `To abort all of it: trimaran transactions abort ${printableWord(first.transactionalId ?? '')}`,
     )
   }
   for (const each of hanging) {

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
+import { textOfFile } from '@trimaran/common/text-file'
 
 const fileNames = ['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml']
 
@@ -17,7 +18,7 @@ export function composeDirectory(from = process.cwd()): string | null {
 
 function mentionsTrimaran(file: string): boolean {
   try {
-    return readFileSync(file, 'utf8').includes('trimaran')
+    return textOfFile(readFileSync(file)).includes('trimaran')
   } catch {
     // Compose could not have started anything from a file that cannot be read.
     return false

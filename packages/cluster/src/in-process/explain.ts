@@ -1,5 +1,6 @@
 import { isAbsolute } from 'node:path'
 import type { NodeId, Offset } from '@trimaran/common'
+import { printable } from '@trimaran/common/printable'
 import { explainStatus, leaderlessLines, type LeaderlessReport } from '@trimaran/server/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
 import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
@@ -292,7 +293,7 @@ function heldBackText(one: PartitionReport): string {
 
 function holderText(holder: OpenTransactionReport | undefined): string {
   if (holder === undefined) return 'a marker that is not replicated yet'
-  if (holder.transactionalId !== null) return `transaction ${holder.transactionalId}`
+  if (holder.transactionalId !== null) return `transaction ${printable(holder.transactionalId)}`
   return `a transaction of producer ${holder.producerId} that no running coordinator knows`
 }
 

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { textOfFile } from '@trimaran/server/text-file'
+import { textOfFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { settingsOf } from './settings.ts'
 import { nodeDirectory, type LocalCluster, type LocalNode } from './state.ts'

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { UsageError } from '@trimaran/common/tool'
+import { textOfFile } from '@trimaran/common/text-file'
 
 /** `cluster up` saves this state, so that every other `cluster` command finds the nodes again. */
 export interface LocalCluster {
@@ -39,7 +40,13 @@ const pidFile = (directory: string, id: number): string =>
 
 export function readState(directory: string): LocalCluster | null {
   const file = stateFile(directory)
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as LocalCluster) : null
+  if (!existsSync(file)) return null
+  const text = textOfFile(readFileSync(file))
+  try {
+    return JSON.parse(text) as LocalCluster
+  } catch (error) {
+    throw new UsageError(`${file} is no JSON: ${(error as Error).message}`)
+  }
 }
 
 export function requireState(directory: string): LocalCluster {

@@ -1,0 +1,29 @@
+/** The first bytes of a text tell its encoding: PowerShell's `>` writes UTF-16, editors may add a byte-order mark. */
+export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
+
+/** Every runtime has this class, but this package is compiled without the types of any. */
+declare const TextDecoder: new (encoding: string, options?: { readonly fatal: boolean }) => { decode(bytes: Uint8Array): string }
+
+export function markedEncoding(start: Uint8Array): TextEncoding {
+  if (start[0] === 0xff && start[1] === 0xfe) return 'utf-16le'
+  if (start[0] === 0xfe && start[1] === 0xff) return 'utf-16be'
+  return 'utf-8'
+}
+
+/** Text has no zero bytes of its own. If its first character has one, it is UTF-16 without a byte-order mark. */
+export function encodingOf(bytes: Uint8Array): TextEncoding {
+  const [first, second] = bytes
+  if (first !== 0 && second === 0) return 'utf-16le'
+  return first === 0 && second !== 0 ? 'utf-16be' : markedEncoding(bytes)
+}
+
+/** Decodes a file in any usual encoding and drops its byte-order mark. What is not Unicode is read as Latin-1. */
+export function textOfFile(bytes: Uint8Array): string {
+  const encoding = encodingOf(bytes)
+  if (encoding !== 'utf-8') return new TextDecoder(encoding).decode(bytes)
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes)
+  } catch {
+    return new TextDecoder('windows-1252').decode(bytes)
+  }
+}
