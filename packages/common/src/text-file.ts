@@ -2,7 +2,10 @@
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
 /** Every runtime has this class, but this package is compiled without the types of any. */
-declare const TextDecoder: new (encoding: string, options?: { readonly fatal: boolean }) => { decode(bytes: Uint8Array): string }
+declare const TextDecoder: new (
+  encoding: string,
+  options?: { readonly fatal: boolean },
+) => { decode(bytes: Uint8Array): string }
 
 export function markedEncoding(start: Uint8Array): TextEncoding {
   if (start[0] === 0xff && start[1] === 0xfe) return 'utf-16le'
