@@ -140,7 +140,9 @@ test('what is copied to another cluster keeps key, headers and time, and a copie
         await readFrom(cluster.bootstrapServers, count),
       )
       running.child.kill('SIGTERM')
-      expect((await running.ended).code).toBe(143)
+      const { code, stderr } = await running.ended
+      expect(code).toBe(143)
+      expect(stderr).toMatch(/WARN Only records are copied.*\n.*WARN Aborted records arrive/)
     }
     expect((await mirror(file('itself', servers)).ended).stderr).toContain('the same cluster')
   } finally {

@@ -13,10 +13,12 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
 
 const commitIntervalMs = 60_000
+const notCopied =
+  'Only records are copied: not the partitions and settings of topics, empty topics, or the offsets of groups. connect-mirror-maker.sh copies these, too.'
 
 /** kafka-mirror-maker.sh copies topics from one cluster to another. Kafka had it until 3.x. */
 export const mirrorMaker: Script = {
-  purpose: 'Copies topics from one cluster to another, each record at least once.',
+  purpose: `Copies records from one cluster to another, each at least once. ${notCopied}`,
   options: {
     'consumer.config': one('A properties file: bootstrap.servers of the source, and group.id.'),
     'producer.config': one('A properties file: bootstrap.servers of the target.'),
@@ -53,6 +55,7 @@ export const mirrorMaker: Script = {
       const reached = Promise.all([untilReached(source), untilReached(target)])
       if ((await stop.orDone(reached)) !== 'stopped') {
         await refuseItself(source, target)
+        warnOfLosses(from)
         await copyAll(subscription, new Target(target, to, options), stop)
       }
     } finally {
@@ -61,6 +64,17 @@ export const mirrorMaker: Script = {
     }
     return stop.exitCode
   },
+}
+
+/** The defaults are Kafka's. They suit a mirror that runs all the time, and spoil a move to another cluster. */
+function warnOfLosses(from: ReadonlyMap<string, string>): void {
+  logLine('WARN', notCopied)
+  const advice = (text: string, setting: string): void =>
+    logLine('WARN', `${text}, unless --consumer.config has ${setting}.`)
+  if (!isReadCommitted(from.get('isolation.level')))
+    advice('Aborted records arrive as ordinary ones', 'isolation.level=read_committed')
+  if (!from.has('auto.offset.reset'))
+    advice('A new group leaves out the records that are there', 'auto.offset.reset=earliest')
 }
 
 function includedBy(options: ScriptOptions): string {
