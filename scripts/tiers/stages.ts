@@ -220,7 +220,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'campaign',
     name: 'recipes',
-    about: 'the recipes for recovery in docs/operations.md',
+    about: 'the recipes for recovery and for the move from Kafka in docs/operations.md',
     files: [recipes],
     workers: 1,
   },
@@ -244,6 +244,13 @@ export const stages: readonly Stage[] = [
     name: 'tutorials',
     about: "the commands of Kafka's tutorials",
     files: ['test-cluster/walkthrough/*'],
+  },
+  {
+    tier: 'campaign',
+    name: 'on-top',
+    about: 'Kafka Connect, MirrorMaker 2, Trogdor and Canal',
+    files: ['test-cluster/on-top/*'],
+    workers: 1,
   },
   {
     tier: 'campaign',

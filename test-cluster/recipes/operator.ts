@@ -11,7 +11,7 @@ import { onTestFinished, vi } from 'vitest'
 const root = join(import.meta.dirname, '../..')
 
 /** Returns the `sh` blocks under a heading. */
-function recipe(heading: string): string[] {
+export function recipe(heading: string): string[] {
   const page = readFileSync(join(root, 'docs/operations.md'), 'utf8')
   const section = page.split(/^#{2,3} /m).find(each => each.startsWith(`${heading}\n`)) ?? ''
   return Array.from(section.matchAll(/^```sh\n([^]*?)^```/gm), match => match[1] as string)

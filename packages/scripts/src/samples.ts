@@ -1,3 +1,5 @@
+import { apacheSamples } from './apache-samples.ts'
+
 /** The files of Kafka's `config` that tutorials edit, with the settings that they look for. */
 export const sampleFiles: Readonly<Record<string, string>> = {
   'server.properties': `# The settings of one node. Every key of Kafka is understood; docs/configuration.md has the rest.
@@ -49,4 +51,5 @@ compression.type=none
 bootstrap.servers=localhost:9092
 group.id=test-consumer-group
 `,
+  ...apacheSamples,
 }

@@ -1,7 +1,7 @@
 import type { ScriptLoaders } from '../script.ts'
 
 const notHere = () => import('./not-here.ts')
-const connect = async () => (await notHere()).connect
+const apache = () => import('./apache-programs.ts')
 
 export const serverScripts: ScriptLoaders = {
   'kafka-server-start': async () => (await import('./start.ts')).serverStart,
@@ -14,9 +14,9 @@ export const serverScripts: ScriptLoaders = {
   'zookeeper-server-stop': async () => (await notHere()).zookeeperStop,
   'kafka-metadata-shell': async () => (await notHere()).metadataShell,
   'kafka-jmx': async () => (await notHere()).jmx,
-  trogdor: async () => (await notHere()).trogdor,
-  'connect-distributed': connect,
-  'connect-standalone': connect,
-  'connect-mirror-maker': connect,
-  'connect-plugin-path': connect,
+  trogdor: async () => (await apache()).trogdor,
+  'connect-distributed': async () => (await apache()).connectDistributed,
+  'connect-standalone': async () => (await apache()).connectStandalone,
+  'connect-mirror-maker': async () => (await apache()).connectMirrorMaker,
+  'connect-plugin-path': async () => (await apache()).connectPluginPath,
 }

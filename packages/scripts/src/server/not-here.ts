@@ -22,7 +22,7 @@ export const zookeeperStop = needless(
   'there is no ZooKeeper to stop: the nodes keep the metadata themselves.',
 )
 
-/** Programs in Java that work with any cluster, but are not part of this one. */
+/** Programs in Java that look into a broker of Kafka, which a node is not. */
 const isElsewhere = (name: string, advice: string): Script => ({
   purpose: `${name} is not part of Trimaran.`,
   options: {},
@@ -34,16 +34,6 @@ const isElsewhere = (name: string, advice: string): Script => ({
     return 1
   },
 })
-
-export const connect = isElsewhere(
-  'Kafka Connect',
-  "Start Apache's own, with bootstrap.servers of this cluster in its properties.",
-)
-
-export const trogdor = isElsewhere(
-  'Trogdor',
-  'trimaran perf loads a cluster, and trimaran chaos run breaks it on purpose.',
-)
 
 export const jmx = isElsewhere(
   'JmxTool',

@@ -1,5 +1,8 @@
 import { CliError } from '@trimaran/common/tool'
-import type { Script } from '../script.ts'
+import type { Script, ScriptContext } from '../script.ts'
+import { apachePrograms } from './apache-programs.ts'
+import { classPathOf, namesOn } from './jars.ts'
+import { launch, type JavaProgram } from './java.ts'
 
 /** The scripts by class name. The packages changed from release to release, the class names hardly did. */
 const scriptOfClass: Readonly<Record<string, string>> = {
@@ -8,8 +11,6 @@ const scriptOfClass: Readonly<Record<string, string>> = {
   ClientMetricsCommand: 'kafka-client-metrics',
   ClusterTool: 'kafka-cluster',
   ConfigCommand: 'kafka-configs',
-  ConnectDistributed: 'connect-distributed',
-  ConnectStandalone: 'connect-standalone',
   ConsoleConsumer: 'kafka-console-consumer',
   ConsoleProducer: 'kafka-console-producer',
   ConsumerGroupCommand: 'kafka-consumer-groups',
@@ -43,23 +44,66 @@ const scriptOfClass: Readonly<Record<string, string>> = {
   ZooKeeperMainWithTlsSupportForKafka: 'zookeeper-shell',
 }
 
-/** kafka-run-class.sh runs the script that does what a class of Kafka's does. */
+const usage = 'USAGE: kafka-run-class.sh [-daemon] [-name NAME] [-loggc] CLASS [options]'
+
+/** A class of the user's may have the same last name as one of Kafka's. */
+function scriptFor(className: string): string | undefined {
+  const [, last = ''] =
+    /^(?:(?:kafka|org\.apache\.(?:kafka|zookeeper))\.(?:\w+\.)*)?(\w+)$/.exec(className) ?? []
+  return Object.hasOwn(scriptOfClass, last) ? scriptOfClass[last] : undefined
+}
+
+function parse(all: readonly string[]) {
+  const args = [...all]
+  let isDaemon = false
+  let name: string | undefined
+  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
+    if (arg === '-daemon') isDaemon = true
+    else if (arg === '-name') name = args.shift()
+    else if (arg === '-loggc') process.stderr.write('notice: -loggc has no effect.\n')
+    else if (arg.startsWith('-')) throw new CliError(`${arg} is not an option. ${usage}`)
+    else return { className: arg, args, isDaemon, name }
+  }
+  throw new CliError(`No class is named. ${usage}`)
+}
+
+function programOf(className: string, context: ScriptContext): JavaProgram {
+  if (namesOn(classPathOf(context)).length === 0) {
+    const known = Object.keys(scriptOfClass).join(', ')
+    throw new CliError(
+      `${className} is Java, and neither libs nor CLASSPATH has a jar. These classes need none: ${known}.`,
+    )
+  }
+  return {
+    title: className,
+    mainClass: className,
+    artifact: null,
+    name: className,
+    heap: '-Xmx256M',
+    logLevel: 'WARN',
+  }
+}
+
+/** kafka-run-class.sh runs the script that does what a class of Kafka's does, and any other class in Java. */
 export const runClass: Script = {
   purpose:
     'Runs the tool that a class of Kafka stands for: kafka-run-class.sh kafka.tools.GetOffsetShell …',
   takesAnything: true,
   options: {},
-  run: async (_, { args }) => {
-    const at = args.findIndex(arg => !arg.startsWith('-'))
-    const className = args[at] ?? ''
-    const name = scriptOfClass[className.split('.').at(-1) ?? '']
-    if (name === undefined) {
-      const what =
-        className === '' ? 'No class is named' : `${className} is Java, and cannot run here`
-      const known = Object.keys(scriptOfClass).join(', ')
-      throw new CliError(`${what}. These classes have a counterpart: ${known}.`)
+  run: async (_, context) => {
+    if (context.args[0] === '--help') {
+      process.stdout.write(`${runClass.purpose}\n\n${usage}\n`)
+      return 0
     }
-    const { runScript } = await import('../run.ts')
-    return runScript(name, args.slice(at + 1))
+    const { className, args, isDaemon, name } = parse(context.args)
+    // These come first, since MirrorMaker 2 has the last name of the old MirrorMaker.
+    const apache = apachePrograms.find(({ mainClass }) => mainClass === className)
+    const script = apache === undefined ? scriptFor(className) : undefined
+    if (script !== undefined) {
+      const { runScript } = await import('../run.ts')
+      return runScript(script, isDaemon ? ['-daemon', ...args] : args)
+    }
+    const program = apache ?? programOf(className, context)
+    return launch({ ...program, name: name ?? program.name }, { args, isDaemon }, context)
   },
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
-import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { closeSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isEveryInterface } from '@trimaran/common'
 import { parseProperties } from '@trimaran/server/config/properties-file'
@@ -8,11 +8,12 @@ import type { StartedNode } from '@trimaran/server/run-node'
 import { RetriableError } from '@trimaran/client'
 import { shellEnvironment } from '@trimaran/cluster/processes/shell-environment'
 import { mallocSettings, threadPoolSettings } from '@trimaran/cluster/processes/processes'
-import { CliError, UsageError, parseOverrides } from '@trimaran/common/tool'
+import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
 import { flag, many, one } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
+import { logDirectory } from './folders.ts'
 import { formatArgumentsOf } from './format-arguments.ts'
 import { growQuorum, noticeOfOtherMachines, settingsBeside } from './zookeeper-era.ts'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -51,21 +52,6 @@ export const serverStart: Script = {
     await runInForeground({ file, overrides, given, logs })
     return 0
   },
-}
-
-/** Returns lOG_DIR, as in Kafka; otherwise `logs` beside the `bin` that holds the script. */
-function logDirectory({ environment }: ScriptContext): string {
-  const bin = environment['TRIMARAN_SCRIPT_DIRECTORY']
-  const directory =
-    environment['LOG_DIR'] ?? (bin === undefined ? 'logs' : join(dirname(resolve(bin)), 'logs'))
-  try {
-    mkdirSync(directory, { recursive: true })
-  } catch (error) {
-    throw new CliError(
-      `The log cannot be written to ${directory} (${(error as Error).message}); LOG_DIR names another directory.`,
-    )
-  }
-  return directory
 }
 
 const outFileName = 'kafkaServer.out'

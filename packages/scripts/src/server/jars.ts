@@ -1,0 +1,84 @@
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
+import { basename, delimiter, dirname, join } from 'node:path'
+import { shellWord } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { messageOf } from '@trimaran/terminal/output'
+import type { ScriptContext } from '../script.ts'
+import { besideBin } from './folders.ts'
+
+/** The release of Apache Kafka whose programs are fetched. */
+export const kafkaVersion = '4.3.1'
+const log4jVersion = '2.24.3'
+
+/** All programs share one folder, so Maven resolves their jars together: a library is there in one version. */
+const artifacts = [
+  ...['connect-runtime', 'connect-file', 'connect-mirror', 'kafka-tools', 'trogdor'].map(name => [
+    'org.apache.kafka',
+    name,
+    kafkaVersion,
+  ]),
+  ...['log4j-slf4j-impl', 'log4j-core'].map(name => [
+    'org.apache.logging.log4j',
+    name,
+    log4jVersion,
+  ]),
+]
+
+const dependencies = artifacts.map(
+  ([group, name, version]) =>
+    `    <dependency><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version></dependency>`,
+)
+
+const pom = `<!-- The jars that Kafka's scripts need for Apache's own programs. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>trimaran</groupId>
+  <artifactId>libs</artifactId>
+  <version>${kafkaVersion}</version>
+  <packaging>pom</packaging>
+  <dependencies>
+${dependencies.join('\n')}
+  </dependencies>
+</project>
+`
+
+/** Returns the entries of CLASSPATH, and then the jars in `libs`, in the order of Kafka's scripts. */
+export function classPathOf(context: ScriptContext): string[] {
+  const given = (context.environment['CLASSPATH'] ?? '').split(delimiter)
+  return [...given.filter(entry => entry !== ''), join(besideBin(context, 'libs'), '*')]
+}
+
+function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory)
+  } catch {
+    return []
+  }
+}
+
+/** Returns the names of the jars and folders that a class path stands for. */
+export const namesOn = (classPath: readonly string[]): string[] =>
+  classPath.flatMap(entry =>
+    basename(entry) === '*'
+      ? namesIn(dirname(entry)).filter(name => name.endsWith('.jar'))
+      : [basename(entry)],
+  )
+
+/** Any release will do, so that the `libs` of a Kafka that is there can be used. */
+export const hasJar = (classPath: readonly string[], artifact: string): boolean =>
+  namesOn(classPath).some(name => new RegExp(`^${artifact}-\\d.*\\.jar$`).test(name))
+
+/** Returns the command that fetches the jars into `libs`. Maven takes their list only from a file, which is written here. */
+export function fetchCommand(libs: string): string {
+  const file = join(libs, `apache-kafka-${kafkaVersion}.pom`)
+  try {
+    mkdirSync(libs, { recursive: true })
+    writeFileSync(file, pom)
+  } catch (error) {
+    throw new CliError(
+      `The jars of Apache Kafka are not in ${libs}, and cannot be put there (${messageOf(error)}). Name them in CLASSPATH, or write the scripts into a folder of your own: trimaran scripts kafka/bin`,
+    )
+  }
+  // Maven takes the directory as relative to the file.
+  return `mvn -q -f ${shellWord(file)} dependency:copy-dependencies -DoutputDirectory=.`
+}

@@ -1,0 +1,162 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { accessSync, closeSync, constants, existsSync, openSync, statSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { shellWord } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import type { ScriptContext } from '../script.ts'
+import { besideBin, logDirectory } from './folders.ts'
+import { classPathOf, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
+
+type Environment = ScriptContext['environment']
+
+/** A program in Java, which is started as Kafka's `kafka-run-class.sh` would start it. */
+export interface JavaProgram {
+  /** What messages call the program. */
+  readonly title: string
+  readonly mainClass: string
+  /** The artifact of Apache Kafka that has the class, or null for a class of the user's. */
+  readonly artifact: string | null
+  /** A daemon writes to `logs/NAME.out`. */
+  readonly name: string
+  readonly heap: string
+  /** The level of the log on the console, unless a file says otherwise. */
+  readonly logLevel: 'INFO' | 'WARN'
+  /** The settings for Log4j in `config`. */
+  readonly logSettings?: string
+}
+
+export interface Launch {
+  readonly args: readonly string[]
+  readonly isDaemon: boolean
+}
+
+/** Runs the program in the place of this process, or as a daemon. Resolves to the exit code. */
+export async function launch(
+  program: JavaProgram,
+  { args, isDaemon }: Launch,
+  context: ScriptContext,
+): Promise<number> {
+  const java = findJava(context.environment)
+  const classPath = classPathOf(context)
+  const hasJars = program.artifact === null || hasJar(classPath, program.artifact)
+  if (java === null || !hasJars)
+    throw new CliError(missingText(program, { hasJava: java !== null, hasJars }, context))
+  const options = [...jvmOptions(program, context), '-cp', classPath.join(delimiter)]
+  const all = [...options, program.mainClass, ...args]
+  if (!isDaemon) return runInPlace(java, all)
+  const outFile = join(logDirectory(context), `${program.name}.out`)
+  const out = openSync(outFile, 'a')
+  const child = spawn(java, all, { detached: true, stdio: ['ignore', out, out] })
+  closeSync(out)
+  await once(child, 'spawn')
+  child.unref()
+  process.stderr.write(`${program.title} starts as process ${child.pid}, and logs to ${outFile}.\n`)
+  return 0
+}
+
+/** The JVM keeps this process's id, so every signal reaches it, even SIGKILL. Windows has no such call. */
+function runInPlace(java: string, args: readonly string[]): number {
+  if (process.execve === undefined || process.platform === 'win32')
+    return spawnSync(java, args, { stdio: 'inherit' }).status ?? 1
+  // Node has made its pipes non-blocking, and Java would drop what a slow reader does not take at once.
+  for (const stream of [process.stdout, process.stderr])
+    (stream as { _handle?: { setBlocking?(blocks: boolean): void } })['_handle']?.setBlocking?.(
+      true,
+    )
+  return process.execve(java, [java, ...args], process.env)
+}
+
+function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
+  const words = (name: string): string[] | null => context.environment[name]?.match(/\S+/g) ?? null
+  const jmxPort = words('JMX_PORT')?.[0]
+  const jmx = '-Dcom.sun.management.jmxremote'
+  const openJmx = [`${jmx}.authenticate=false`, `${jmx}.ssl=false`]
+  return [
+    ...(words('KAFKA_HEAP_OPTS') ?? [program.heap]),
+    ...(words('KAFKA_JVM_PERFORMANCE_OPTS') ?? []),
+    ...(words('KAFKA_JMX_OPTS') ?? (jmxPort === undefined ? [] : openJmx)),
+    ...(jmxPort === undefined ? [] : [`${jmx}.port=${jmxPort}`]),
+    ...(program.logSettings === undefined ? [] : [`-Dkafka.logs.dir=${logDirectory(context)}`]),
+    ...(words('KAFKA_LOG4J_OPTS') ?? [logOption(program, context)]),
+    ...(words('KAFKA_OPTS') ?? []),
+  ]
+}
+
+function logOption({ logSettings, logLevel }: JavaProgram, context: ScriptContext): string {
+  const file = logSettings === undefined ? null : join(besideBin(context, 'config'), logSettings)
+  return file !== null && existsSync(file)
+    ? `-Dlog4j2.configurationFile=${file}`
+    : `-Dorg.apache.logging.log4j.level=${logLevel}`
+}
+
+function findJava(environment: Environment): string | null {
+  const home = environment['JAVA_HOME']
+  if (home === undefined || home === '') return findProgram('java', environment['PATH'])
+  const java = findProgram('java', join(home, 'bin'))
+  if (java !== null) return java
+  throw new CliError(`JAVA_HOME is ${home}, which has no bin/java. Correct it, or unset it.`)
+}
+
+function findProgram(name: string, path = ''): string | null {
+  const names = process.platform === 'win32' ? [`${name}.exe`, `${name}.cmd`] : [name]
+  const directories = path.split(delimiter).filter(directory => directory !== '')
+  const files = directories.flatMap(directory => names.map(each => join(directory, each)))
+  return files.find(isExecutable) ?? null
+}
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK)
+    return statSync(file).isFile()
+  } catch {
+    return false
+  }
+}
+
+/** What installs Java, and what installs Maven with a Java, by the package manager that a machine has. */
+const installers: Readonly<Record<string, { java: string; maven: string }>> = {
+  'apt-get': {
+    java: 'sudo apt-get update && sudo apt-get install -y default-jre-headless',
+    maven: 'sudo apt-get update && sudo apt-get install -y default-jre-headless maven',
+  },
+  dnf: {
+    java: 'sudo dnf install -y java-21-openjdk-headless',
+    maven: 'sudo dnf install -y java-21-openjdk-headless maven',
+  },
+  apk: {
+    java: 'sudo apk add openjdk21-jre-headless',
+    maven: 'sudo apk add openjdk21-jre-headless maven',
+  },
+  brew: {
+    java: 'brew install --cask temurin',
+    maven: 'brew install --cask temurin && brew install maven',
+  },
+}
+
+/** Says what is missing, and ends with the one command that brings all of it. */
+function missingText(
+  { title }: JavaProgram,
+  { hasJava, hasJars }: { readonly hasJava: boolean; readonly hasJars: boolean },
+  context: ScriptContext,
+): string {
+  const path = context.environment['PATH']
+  const needsMaven = !hasJars && findProgram('mvn', path) === null
+  const programs = [...(hasJava ? [] : ['Java 17 or later']), ...(needsMaven ? ['Maven'] : [])]
+  const libs = besideBin(context, 'libs')
+  const jars = `the jars of Apache Kafka ${kafkaVersion}, in ${shellWord(libs)} or in CLASSPATH`
+  const needs = [...programs, ...(hasJars ? [] : [jars])].join('; ')
+  const text = `${title} is a program in Java. It needs what is not here: ${needs}.`
+  const fetch = hasJars ? [] : [fetchCommand(libs)]
+  const withCommand = (words: string, steps: readonly string[]): string =>
+    `${text}\n${words}\n\n  ${steps.join(' && ')}\n`
+  if (programs.length === 0) return withCommand('This command fetches them:', fetch)
+  const [, installer] = Object.entries(installers).find(([name]) => findProgram(name, path)) ?? []
+  if (installer === undefined) {
+    const install = `Install ${programs.join(' and ')}`
+    return hasJars ? `${text}\n${install}.` : withCommand(`${install}, and then run:`, fetch)
+  }
+  const install = installer[needsMaven ? 'maven' : 'java']
+  const own = process.getuid?.() === 0 ? install.replaceAll('sudo ', '') : install
+  return withCommand('This command brings it:', [own, ...fetch])
+}

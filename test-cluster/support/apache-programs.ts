@@ -1,0 +1,19 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { ownEnvironment, run, runOk } from './run.ts'
+
+const downloadTimeoutMs = 600_000
+/** These programs run for seconds and have little to do. */
+export const smallJvm = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+
+export const javaEnvironment = (): NodeJS.ProcessEnv =>
+  ownEnvironment({ KAFKA_JVM_PERFORMANCE_OPTS: smallJvm, MAVEN_OPTS: smallJvm, CLASSPATH: '' })
+
+/** Does what a user does whose scripts in `home` have no jars yet: types the command that they print. */
+export async function fetchJars(home: string): Promise<void> {
+  const env = javaEnvironment()
+  const { code, stderr } = await run(join(home, 'bin/trogdor.sh'), ['agent'], { env })
+  const [, command] = /^ {2}(\S.*)$/m.exec(stderr) ?? []
+  assert(code === 1 && command !== undefined, `no command is printed: ${stderr}`)
+  await runOk('sh', ['-c', command], { env, timeoutMs: downloadTimeoutMs })
+}
