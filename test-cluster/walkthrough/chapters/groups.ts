@@ -135,8 +135,21 @@ export const groups: Chapter = {
     },
     {
       id: 'groups-17',
-      what: 'log collection, messaging, stream processing',
-      untried: 'the table of clients above has what connects; Spark and Flink use the Java client',
+      what: 'log collection: the lines of a file go to a topic',
+      proof: ['test-cluster/on-top/apache-programs.test.ts', 'a standalone worker follows a file'],
+    },
+    {
+      id: 'groups-18',
+      what: 'messaging: producers and consumers know only the topic',
+      proof: [kafkaJsTests, 'a broker restarts in the middle'],
+    },
+    {
+      id: 'groups-19',
+      what: 'stream processing, here with Kafka Streams; [Flink](compatibility.md#on-top) runs, too',
+      proof: [
+        'test-cluster/compat/transactions/streams.test.ts',
+        'counts the words of 100,000 lines',
+      ],
     },
   ],
 }

@@ -151,13 +151,15 @@ export const logs: Chapter = {
     },
     {
       id: 'logs-18',
-      what: 'reading takes no longer where a log is large',
-      untried: 'a log that would show it takes hours to write',
+      what: 'reading costs no more where a log is large',
+      proof: ['packages/log/test/read-cost.test.ts', 'a fetch reads no more of a large log'],
     },
     {
       id: 'logs-19',
       what: 'a million records a second',
-      untried: '[benchmarks](benchmarks.md) have what one machine does',
+      differs:
+        'where three nodes and their client share two cores, [a little fewer](benchmarks.md#throughput) of 100 B are written, and more are read',
+      proof: ['test-cluster/bench/throughput.ts', '1 KiB and 100 B records'],
     },
     {
       id: 'logs-20',

@@ -16,7 +16,7 @@ function httpAddress(kafka: KafkaFolder): string {
 const get = (kafka: KafkaFolder, path: string): Promise<string> =>
   kafka.ok(`curl -sf http://${httpAddress(kafka)}${path}`)
 
-const noCmak = 'CMAK is not here, and asks a ZooKeeper'
+const noCmak = 'CMAK reads and writes the ZooKeeper of a Kafka before 4'
 
 export const monitoring: Chapter = {
   title: 'Monitoring',
@@ -59,7 +59,7 @@ export const monitoring: Chapter = {
     {
       id: 'monitoring-1',
       command: './bin/cmak -Dconfig.file=conf/application.conf -Dhttp.port=8080',
-      untried: `${noCmak}; the commands above do what its pages do`,
+      untried: `${noCmak}; [Kafdrop](compatibility.md#on-top) has such pages, and works`,
     },
     { id: 'monitoring-2', what: 'CMAK on port 9000, with a password', untried: noCmak },
     {
@@ -71,8 +71,9 @@ export const monitoring: Chapter = {
     },
     {
       id: 'monitoring-7',
-      what: 'a web page that shows what Kafka has in ZooKeeper',
-      untried: 'it asks a ZooKeeper; `zookeeper-shell.sh` shows the same',
+      what: 'zkWeb, a web page that shows what Kafka has in ZooKeeper',
+      untried:
+        'a program for ZooKeeper, which does not hold the metadata; `zookeeper-shell.sh` shows brokers and topics',
     },
   ],
 }

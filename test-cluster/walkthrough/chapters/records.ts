@@ -1,9 +1,9 @@
 import { expect } from 'vitest'
-import type { Chapter } from '../row.ts'
+import type { Chapter, Proof } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
 const consume = `kafka-console-consumer.sh ${bootstrap} --topic test`
-const noMySql = 'neither MySQL nor Canal is here'
+const canal: Proof = ['test-cluster/on-top/canal.test.ts', 'the changes of a table arrive as JSON']
 
 export const records: Chapter = {
   title: 'Records',
@@ -71,28 +71,22 @@ export const records: Chapter = {
         'brokers are listed with their endpoints',
       ],
     },
-    { id: 'records-9', what: 'MySQL with `binlog-format=ROW`', untried: noMySql },
-    { id: 'records-10', what: 'a user of MySQL for Canal', untried: noMySql },
-    { id: 'records-11', what: '`canal.deployer-1.1.4`', untried: noMySql },
+    {
+      id: 'records-9',
+      what: 'a database with `binlog-format=ROW`, here MariaDB in the place of MySQL',
+      proof: canal,
+    },
+    { id: 'records-10', what: 'a user of the database for Canal', proof: canal },
+    { id: 'records-11', what: '`canal.deployer-1.1.4`', proof: canal },
     {
       id: 'records-12',
       what: '`canal.serverMode=kafka`, `canal.mq.servers=host:9092`',
-      untried: `${noMySql}; the requests that its producer, of Kafka 1.1, sends are tried in all versions`,
-      proof: [
-        'packages/broker/test/produce-fetch.test.ts',
-        'stored with acks=all, every Fetch reads',
-      ],
+      proof: canal,
     },
     {
       id: 'records-13',
       what: '`canal.mq.topic=canal-topic` is created for its first record',
-      check: async kafka => {
-        const produce = 'kafka-console-producer.sh --broker-list localhost:9092 --topic canal-topic'
-        const change = '{"type":"INSERT","table":"t","data":[{"id":"1"}]}'
-        await kafka.ok(produce, { input: `${change}\n` })
-        const read = `kafka-console-consumer.sh ${bootstrap} --topic canal-topic --from-beginning`
-        expect(await kafka.ok(`${read} --max-messages 1`)).toBe(`${change}\n`)
-      },
+      proof: canal,
     },
     {
       id: 'records-14',
@@ -102,11 +96,17 @@ export const records: Chapter = {
         'requests of one connection are appended',
       ],
     },
-    { id: 'records-15', command: 'sh startup.sh', untried: noMySql },
+    {
+      id: 'records-15',
+      what: '`sh startup.sh`',
+      differs:
+        'Canal is taken from Maven Central, which lacks this script, so `java` starts its class `CanalLauncher`',
+      proof: canal,
+    },
     {
       id: 'records-16',
-      what: 'changes of a table as JSON at the console',
-      untried: `${noMySql}; such a record is written and read above`,
+      what: 'inserts, updates and deletes as JSON at the console; with MariaDB the table has to be there before Canal starts',
+      proof: canal,
     },
   ],
 }

@@ -5,6 +5,9 @@ import type { KafkaFolder } from '../kafka-folder.ts'
 import type { Chapter } from '../row.ts'
 
 const bootstrap = '--bootstrap-server localhost:9092'
+const apachePrograms = 'test-cluster/on-top/apache-programs.test.ts'
+const needsJars =
+  "the script starts Apache's own program, and the first time prints [the command that fetches it](cli.md#apaches-own-programs)"
 
 /** Writes a file beside the scripts, as the tutorials do. */
 function writeJson(kafka: KafkaFolder, name: string, content: unknown): void {
@@ -34,9 +37,13 @@ export const tools: Chapter = {
     },
     {
       id: 'programs-2',
-      command: 'bin/connect-standalone.sh config/connect-standalone.properties',
-      says: 'is a program of its own, in Java',
-      lacks: "Kafka Connect is Java; Apache's own works with this cluster",
+      what: '`bin/connect-standalone.sh config/connect-standalone.properties`, `connect-distributed.sh`',
+      differs: needsJars,
+      proof: [
+        apachePrograms,
+        'a standalone worker follows a file',
+        'a distributed worker runs as a daemon',
+      ],
     },
     {
       id: 'programs-3',
@@ -162,9 +169,9 @@ export const tools: Chapter = {
     },
     {
       id: 'programs-19',
-      command: 'bin/trogdor.sh agent --agent.config trogdor.conf --node-name node0',
-      says: 'is a program of its own, in Java',
-      lacks: 'Trogdor is Java; `trimaran perf` and `trimaran chaos run` load and break a cluster',
+      what: '`bin/trogdor.sh agent --agent.config config/trogdor.conf --node-name node0`',
+      differs: needsJars,
+      proof: [apachePrograms, 'Trogdor runs a round trip'],
     },
   ],
 }
