@@ -174,10 +174,8 @@ describe.skipIf(!javaIsThere())("Apache's own programs", { timeout }, () => {
     )
     const isDone = async () => (await ask('tasks/trip'))?.state === 'DONE'
     await eventually('the task is done', isDone, ...both)
-    expect(await ask('tasks/trip')).toMatchObject({
-      error: '',
-      status: { totalUniqueSent: 500, totalReceived: 500 },
-    })
+    const { error = '', status } = await ask('tasks/trip')
+    expect([error, status]).toEqual(['', { totalUniqueSent: 500, totalReceived: 500 }])
     expect(await probe.values('trip')).toHaveLength(500)
   })
 })

@@ -113,6 +113,7 @@ export class KafkaFolder {
     const environment = {
       TMPDIR: this.root,
       KAFKA_HOME: home,
+      CLASSPATH: '',
       PATH: `${bin}:${process.env['PATH'] ?? ''}`,
       // Without this Node would compile the same sources again in each TMPDIR.
       NODE_COMPILE_CACHE: join(tmpdir(), 'node-compile-cache'),

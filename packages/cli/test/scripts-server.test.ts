@@ -21,7 +21,7 @@ const portOf = (id: number): number => 23_650 + id
 /** Runs a script as a shell does. TMPDIR keeps other nodes of this machine out of it. */
 const script = (name: string, ...args: readonly string[]): Promise<Outcome> =>
   new Promise(settle => {
-    const env = { ...process.env, TMPDIR: home, KAFKA_NODE_ID: '77' }
+    const env = { ...process.env, TMPDIR: home, CLASSPATH: '', KAFKA_NODE_ID: '77' }
     execFile(join(home, 'bin', name), args, { cwd: home, env }, (error, stdout, stderr) =>
       settle({ code: error === null ? 0 : Number(error.code), stdout, stderr }),
     )
