@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { sampleFiles } from '@trimaran/scripts/samples'
 import { kafkaScript } from './support/kafka-script.ts'
-import { startTrimaran } from './support/local-cli.ts'
+import { startTrimaran, trimaran } from './support/local-cli.ts'
 
 let home: string
 
@@ -103,6 +103,19 @@ test('Java takes the place of the script, with its process id and its exit code'
   const { code, stdout, stderr } = await ended
   expect({ code, stderr }).toEqual({ code: 7, stderr: '' })
   expect(stdout).toMatch(new RegExp(`^${child.pid} .* [a-z.]+trogdor.agent.Agent -n node0\n$`))
+})
+
+test('Java outlives its terminal under nohup, and only then', async () => {
+  withEverything()
+  program('path/java', 'kill -HUP $$')
+  await trimaran('scripts', join(home, 'bin'))
+  const env = { ...process.env, PATH: `${home}/path:/usr/bin:/bin` }
+  const end = (first: string) =>
+    once(spawn(first, [join(home, 'bin/trogdor.sh'), 'agent'], { env }), 'exit')
+  expect(await Promise.all([end('nohup'), end('env')])).toEqual([
+    [0, null],
+    [null, 'SIGHUP'],
+  ])
 })
 
 test('without the jars, a script prints a command that gives Maven their list', async () => {

@@ -1,5 +1,6 @@
 import { UsageError } from '@trimaran/common/tool'
 import { actionsHelp, checkedOptions } from './actions.ts'
+import { isUnderNohup } from './nohup.ts'
 import { flag, optionsHelp, parseOptions } from './options.ts'
 import { scripts } from './table.ts'
 import { messageOf, printStack } from '@trimaran/terminal/output'
@@ -18,6 +19,7 @@ export async function runScript(called: string, args: readonly string[]): Promis
     process.stderr.write(`${Object.keys(scripts).toSorted().join('\n')}\n`)
     return failed
   }
+  if (isUnderNohup()) process.on('SIGHUP', () => {})
   const script = await load()
   const table = {
     ...script.options,

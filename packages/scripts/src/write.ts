@@ -3,6 +3,7 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { count, CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
+import { nohupProbe } from './nohup.ts'
 import { sampleFiles } from './samples.ts'
 import { scripts } from './table.ts'
 
@@ -48,6 +49,7 @@ function wrapper(name: string): string {
 # Kafka's ${name}, carried out by Trimaran.
 TRIMARAN_SCRIPT_DIRECTORY=$(cd "$(dirname "$0")" && pwd)
 export TRIMARAN_SCRIPT_DIRECTORY
+${nohupProbe}
 node=${shellWord(process.execPath)}
 program=${shellWord(program)}
 if [ -x "$node" ] && [ -f "$program" ]; then

@@ -37,7 +37,12 @@ export const server: Chapter = {
     {
       id: 'server-6',
       command: 'nohup ./bin/kafka-server-start.sh ./config/server.properties &',
-      check: serves,
+      check: async kafka => {
+        await serves(kafka)
+        // A terminal that is closed sends this signal.
+        await kafka.ok(`kill -HUP ${kafka.nodePids().join(' ')}`)
+        await serves(kafka)
+      },
     },
     {
       id: 'server-2',

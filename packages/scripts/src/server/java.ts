@@ -4,6 +4,7 @@ import { accessSync, closeSync, constants, existsSync, openSync, statSync } from
 import { delimiter, join } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
+import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
 import { besideBin, logDirectory } from './folders.ts'
 import { classPathOf, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
@@ -64,7 +65,8 @@ function runInPlace(java: string, args: readonly string[]): number {
     (stream as { _handle?: { setBlocking?(blocks: boolean): void } })['_handle']?.setBlocking?.(
       true,
     )
-  return process.execve(java, [java, ...args], process.env)
+  const before = isUnderNohup() ? ['/bin/sh', '-c', 'trap "" HUP; exec "$0" "$@"'] : []
+  return process.execve(before[0] ?? java, [...before, java, ...args], process.env)
 }
 
 function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
