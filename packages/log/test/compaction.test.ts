@@ -158,6 +158,23 @@ test('a load of more keys than the table has slots for takes one pass, which als
   )
 })
 
+test('a load that will not fit is read twice only up to an eighth of the table', () => {
+  const stepsWith = (compactionKeyBytesMax: number): number => {
+    const bench = new Bench({ config, compactionKeyBytesMax })
+    for (let segment = 0; segment < 20; segment++) {
+      const puts = Array.from({ length: 20 }, (_, number) => put(`${segment}-${number}`, '1'))
+      appendAndRoll(bench, puts)
+    }
+    const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
+    let count = 0
+    while (pass?.step()) count++
+    expect(bench.log.firstDirtyOffset).toBe(400)
+    return count
+  }
+  // A step reads a segment here, and an eighth of 200 keys is in the first two.
+  expect(stepsWith(5_000) - stepsWith(50_000)).toBe(2)
+})
+
 test('keys that all repeat take several passes, and only the newest of each stays', () => {
   const roomy = { ...config, segmentBytes: 100_000 }
   const bench = new Bench({ config: roomy, compactionKeyBytesMax: 2_500 })

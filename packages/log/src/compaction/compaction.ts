@@ -244,18 +244,24 @@ export class Compaction implements CompactionPass {
   *#noteKeys(all: Sources, fromOffset: Offset, aborted: AbortedData): Steps<NotedKeys> {
     const { compactionKeyBytesMax, random } = this.#state.context
     const newest = new NewestByKey(compactionKeyBytesMax(), random.bytes(16))
-    const noted = yield* this.#fill(newest, all, { readFrom: fromOffset, fromOffset }, aborted)
-    if (noted.endOffset === all.ends.at(-1)) return noted
     // Every further pass would copy the log again. A log that has grown this much has mostly new keys, which need no slot.
-    if (!isMostlyDirty(all.sources, fromOffset) || !newest.keepOnlyRepeated()) return noted
-    return yield* this.#fill(newest, all, { readFrom: 0, fromOffset }, aborted)
+    const mayFilter = isMostlyDirty(all.sources, fromOffset)
+    const plain = { readFrom: fromOffset, fromOffset, endsForFilter: mayFilter }
+    const noted = yield* this.#fill(newest, all, plain, aborted)
+    if (noted.endOffset === all.ends.at(-1) || !mayFilter || !newest.keepOnlyRepeated())
+      return noted
+    return yield* this.#fill(
+      newest,
+      all,
+      { readFrom: 0, fromOffset, endsForFilter: false },
+      aborted,
+    )
   }
 
-  /** The table only meets the keys from `readFrom` up to `fromOffset`, and notes those after them. */
   *#fill(
     newest: NewestByKey,
     { sources, ends }: Sources,
-    { readFrom, fromOffset }: { readonly readFrom: Offset; readonly fromOffset: Offset },
+    { readFrom, fromOffset, endsForFilter }: Filling,
     aborted: AbortedData,
   ): Steps<NotedKeys> {
     let endOffset = ends.at(-1) as Offset
@@ -286,6 +292,11 @@ export class Compaction implements CompactionPass {
         const step = yield* readStep(segment, position)
         hasRoom = step.batches.every(fits)
         position = step.endPosition
+        const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
+        if (!hasRoom || !endsForFilter || readEnd <= fromOffset) continue
+        if (!newest.needsFilter((readEnd - fromOffset) / (endOffset - fromOffset))) continue
+        endOffset = readEnd
+        hasRoom = false
       }
     }
     const liveEndOffset = Math.min(endOffset, firstDeletion, newest.firstSuperseded)
@@ -396,6 +407,14 @@ export class Compaction implements CompactionPass {
     }
     return parts
   }
+}
+
+/** The table only meets the keys from `readFrom` up to `fromOffset`, and notes those after them. */
+interface Filling {
+  readonly readFrom: Offset
+  readonly fromOffset: Offset
+  /** With this the filling ends as soon as it is likely that the keys will not fit. */
+  readonly endsForFilter: boolean
 }
 
 /** Returns true if at least two thirds of the bytes are in segments that begin at `dirtyFrom` or later. */

@@ -14,6 +14,8 @@ const growthFactor = 4
 const firstSlotCountMin = 16
 /** With this share of a table for its filter, the keys of a load take 2.5 B each, the false matches included. */
 const filterShare = 1 / 4
+/** Below this share of its keys a table makes no forecast: the first records of any log have new keys. */
+const forecastShareMin = 1 / 8
 
 interface Shard {
   slots: Int32Array
@@ -51,6 +53,14 @@ export class NewestByKey {
 
   get sizeBytes(): number {
     return this.#shards.reduce((sum, { slots }) => sum + slots.buffer.byteLength, 0)
+  }
+
+  /** Returns true if a filter is possible, and keys that go on as in the `readShare` of the records will not fit without. */
+  needsFilter(readShare: number): boolean {
+    if (this.#slotCountMax * filterShare < 1) return false
+    const keyCount = this.#shards.reduce((sum, shard) => sum + shard.keyCount, 0)
+    const usedShare = keyCount / (this.#shards.length * this.#slotCountMax * loadMax)
+    return usedShare >= forecastShareMin && usedShare > readShare
   }
 
   /**
