@@ -1,65 +1,76 @@
-import type { Clock, LogEvent } from '@trimaran/common'
+import { type Clock, type LogEvent, within } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
 import { forward } from './forward.ts'
-import {
-  clusterMetadataTopic,
-  consumerOffsetsTopic,
-  internalTopics,
-  topicNameProblem,
-  transactionStateTopic,
-} from './topics.ts'
+import { metadataWaitMs } from './image-waiters.ts'
+import type { Propagation } from './propagation.ts'
+import { consumerOffsetsTopic, internalTopics, transactionStateTopic } from './topics.ts'
 
 /** Clients may ask for any number of names, so creations in flight are limited. A name has up to 249 characters. */
 const inFlightMax = 1000
 /** A creation that failed is not tried again before this time. Clients ask every tenth of a second. */
 const retryAfterMs = 250
 
+const { LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
+
+/** After these a later attempt may succeed: a cluster that is starting has no controller, or too few brokers. */
+const passingErrors: ReadonlySet<number> = new Set([
+  errorCodes.REQUEST_TIMED_OUT,
+  errorCodes.NOT_CONTROLLER,
+  errorCodes.INVALID_REPLICATION_FACTOR,
+])
+
 /**
  * Creates topics that clients name before they exist (`auto.create.topics.enable`) and the internal ones. A name is asked
- * for once at a time, however many clients ask; they learn of the topic from the metadata, as with Kafka.
+ * for once at a time, however many clients ask.
  */
 export class TopicAutoCreator {
   readonly #clock: Clock
   readonly #controller: ControllerChannel
+  readonly #propagation: Propagation
   readonly #config: BrokerConfig
   readonly #logEvent: LogEvent
-  readonly #inFlight = new Map<string, Promise<boolean>>()
+  readonly #inFlight = new Map<string, Promise<number>>()
 
   constructor(options: {
     readonly clock: Clock
     readonly controller: ControllerChannel
+    readonly propagation: Propagation
     readonly config: BrokerConfig
     readonly logEvent: LogEvent
   }) {
     this.#clock = options.clock
     this.#controller = options.controller
+    this.#propagation = options.propagation
     this.#config = options.config
     this.#logEvent = options.logEvent
   }
 
-  /** Returns the error for a topic that does not exist, and begins to create the topic if it may exist. */
-  requested(name: string): number {
-    if (topicNameProblem(name) !== null || name === clusterMetadataTopic) {
-      return errorCodes.INVALID_TOPIC_EXCEPTION
-    }
-    void this.create(this.#definition(name))
-    return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+  /**
+   * Begins or joins the creation of a topic. Resolves when the live brokers know it, when the controller has refused it,
+   * or a moment after the creation began. The result is the error for a client if the topic is still unknown then.
+   */
+  create(name: string): Promise<number> {
+    const underWay = this.#inFlight.get(name)
+    if (underWay !== undefined) return underWay
+    if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
+    const waited = within(this.#clock, metadataWaitMs, this.#create(name)).then(
+      errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
+    )
+    this.#inFlight.set(name, waited)
+    return waited
   }
 
-  /** Joins a creation of the same name that is under way. Resolves with false if the topic was not created. */
-  create(topic: TopicToCreate): Promise<boolean> {
-    const underWay = this.#inFlight.get(topic.name)
-    if (underWay !== undefined) return underWay
-    if (this.#inFlight.size >= inFlightMax) return Promise.resolve(false)
-    const created = this.#send(topic)
-    this.#inFlight.set(topic.name, created)
-    void created.then(isThere => {
-      if (isThere) this.#inFlight.delete(topic.name)
-      else this.#deleteLater(topic.name)
-    })
-    return created
+  async #create(name: string): Promise<number> {
+    const errorCode = await this.#send(this.#definition(name))
+    if (errorCode !== errorCodes.NONE) {
+      this.#deleteLater(name)
+      return passingErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
+    }
+    await this.#propagation.wait()
+    this.#inFlight.delete(name)
+    return LEADER_NOT_AVAILABLE
   }
 
   #definition(name: string): TopicToCreate {
@@ -72,8 +83,8 @@ export class TopicAutoCreator {
     this.#clock.wakeAt(this.#clock.monotonicMs() + retryAfterMs, () => this.#inFlight.delete(name))
   }
 
-  /** Resolves with false if the controller refuses, or does not answer. */
-  async #send(topic: TopicToCreate): Promise<boolean> {
+  /** Resolves with NONE if the topic exists now. */
+  async #send(topic: TopicToCreate): Promise<number> {
     const response = await forward(
       this.#controller,
       'createTopics',
@@ -81,9 +92,10 @@ export class TopicAutoCreator {
       this.#config.requestTimeoutMs,
     )
     const outcome = response.kind === 'failed' ? response : response.response.topics[0]
-    if (outcome === undefined) return false
+    if (outcome === undefined) return errorCodes.UNKNOWN_SERVER_ERROR
     const { errorCode, errorMessage } = outcome
-    if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return true
+    if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
+      return errorCodes.NONE
     const level = internalTopics.has(topic.name) ? 'warn' : 'info'
     this.#logEvent(level, 'topic not created automatically', {
       topic: topic.name,
@@ -91,7 +103,7 @@ export class TopicAutoCreator {
       errorMessage,
       ...adviceFor(topic, errorCode),
     })
-    return false
+    return errorCode
   }
 }
 

@@ -16,11 +16,13 @@ import type { BrokerServices } from './api/handler.ts'
 import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
 import { registerBrokerGauges } from './broker-gauges.ts'
-import type {
-  BrokerChannel,
-  ControllerChannel,
-  ReplicaFetchRequest,
-  ReplicaFetchResponse,
+import {
+  awaitMetadataMaxMs,
+  type AwaitMetadataRequest,
+  type BrokerChannel,
+  type ControllerChannel,
+  type ReplicaFetchRequest,
+  type ReplicaFetchResponse,
 } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
 import type { ConnectionContext } from './connection.ts'
@@ -31,6 +33,7 @@ import { ImageWaiters } from './image-waiters.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
+import { Propagation } from './propagation.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { topicReplicaConfig } from './topic-configs.ts'
@@ -78,7 +81,7 @@ export class Broker implements MetadataPublisher {
   #stopped: Promise<void> | null = null
 
   constructor(options: BrokerOptions) {
-    const { nodeId, clusterId, config, ports, controller } = options
+    const { nodeId, clusterId, config, ports, controller, peers } = options
     const { clock, random, logEvent } = ports
     const image = (): Image => this.#image
     const brokerEpoch = (): BrokerEpoch => this.brokerEpoch
@@ -91,7 +94,7 @@ export class Broker implements MetadataPublisher {
       random,
       logs: options.logs,
       controller,
-      peers: options.peers,
+      peers,
       config: {
         ...config.replication,
         topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
@@ -116,7 +119,8 @@ export class Broker implements MetadataPublisher {
     }
     this.#groups = new Groups(shared)
     const groups = this.#groups.coordinator
-    this.transactions = new Transactions({ ...shared, groups, peers: options.peers })
+    this.transactions = new Transactions({ ...shared, groups, peers })
+    const propagation = new Propagation({ ...shared, controller, peers })
     const services: BrokerServices = {
       ...shared,
       clusterId,
@@ -125,7 +129,8 @@ export class Broker implements MetadataPublisher {
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
-      topicCreator: new TopicAutoCreator({ clock, controller, config, logEvent }),
+      propagation,
+      topicCreator: new TopicAutoCreator({ clock, controller, propagation, config, logEvent }),
       metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)
@@ -201,6 +206,11 @@ export class Broker implements MetadataPublisher {
   /** Serves the fetch of a follower on another broker. */
   replicaFetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     return this.#replicas.replicaFetches.fetch(request)
+  }
+
+  /** Serves a node that is about to tell a client of a change. */
+  awaitMetadata({ metadataOffset }: AwaitMetadataRequest): Promise<void> {
+    return this.#imageWaiters.until(image => image.endOffset >= metadataOffset, awaitMetadataMaxMs)
   }
 
   /** Hands its leaderships over while it still serves; resolves when it may stop. */

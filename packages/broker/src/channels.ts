@@ -90,8 +90,19 @@ export interface TransactionChannel {
   writeMarkers(leader: BrokerId, request: WriteMarkersRequest): Promise<WriteMarkersResponse>
 }
 
+export interface MetadataChannel {
+  /** Resolves when the broker has applied the metadata, or after `awaitMetadataMaxMs`. May reject with a ClusterError. */
+  awaitMetadata(broker: BrokerId, request: AwaitMetadataRequest): Promise<unknown>
+}
+export interface AwaitMetadataRequest {
+  /** The end of the metadata that the broker is to have. */
+  readonly metadataOffset: Offset
+}
+/** This is above the default of `broker.session.timeout.ms`, so a broker that stays behind is fenced before it is asked again. */
+export const awaitMetadataMaxMs = 10_000
+
 /** Everything that one broker asks of another. */
-export interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel {}
+export interface BrokerChannel extends ReplicaFetchChannel, TransactionChannel, MetadataChannel {}
 
 /** A leader asks this before it appends a transaction's first batch to a partition (KIP-890). */
 export type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>

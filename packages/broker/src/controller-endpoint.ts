@@ -3,12 +3,13 @@ import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ControllerServices, QuorumView } from './api/60-describe-cluster.ts'
 import { controllerHandlers } from './api/table.ts'
-import type { ControllerChannel } from './channels.ts'
+import type { ControllerChannel, MetadataChannel } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { Dispatcher } from './dispatch.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { BrokerMetrics } from './metrics.ts'
+import { Propagation } from './propagation.ts'
 
 export interface ControllerEndpointOptions {
   readonly nodeId: BrokerId
@@ -17,6 +18,7 @@ export interface ControllerEndpointOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly controller: ControllerChannel
+  readonly peers: MetadataChannel
   readonly metrics: BrokerMetrics
   /** The newest metadata that the node has applied. */
   readonly image: () => Image
@@ -42,7 +44,8 @@ export class ControllerEndpoint {
   constructor({ knowsMetadata, ...options }: ControllerEndpointOptions) {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
     this.#knowsMetadata = knowsMetadata
-    const services = { ...options, imageWaiters: this.#imageWaiters }
+    const shared = { ...options, imageWaiters: this.#imageWaiters }
+    const services = { ...shared, propagation: new Propagation(shared) }
     this.#dispatcher = new Dispatcher(services, controllerHandlers)
   }
 

@@ -108,11 +108,14 @@ export class Dispatcher<S extends AdminServices> {
     return { kind: 'request', entry, header, request: entry.decode(apiVersion, reader) }
   }
 
-  /** KIP-511: a client that asks in an unknown version gets the served ones, in the oldest encoding. */
+  /**
+   * KIP-511: a client that asks in an unknown version is told the versions of ApiVersions, in the oldest encoding. Given
+   * the whole table, franz-go would not ask again, and never learn the features.
+   */
   #versionsInOldest(correlationId: number): readonly Uint8Array[] {
     return encodeResponse(apis.apiVersions, 0, correlationId, {
       errorCode: errorCodes.UNSUPPORTED_VERSION,
-      apiKeys: this.#advertised,
+      apiKeys: this.#advertised.filter(({ apiKey }) => apiKey === apis.apiVersions.key),
     })
   }
 

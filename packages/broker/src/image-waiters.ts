@@ -2,7 +2,7 @@ import type { Clock } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
 /** A broker is at most a few heartbeats behind the controller. After this time a client is answered all the same. */
-const waitMaxMs = 1000
+export const metadataWaitMs = 1000
 /** Every waiter is tested at each new image. If there are this many, further admin clients get their answer at once. */
 const waitersMax = 100
 
@@ -22,7 +22,7 @@ export class ImageWaiters {
     this.#image = image
   }
 
-  until(isMet: (image: Image) => boolean): Promise<void> {
+  until(isMet: (image: Image) => boolean, waitMs = metadataWaitMs): Promise<void> {
     if (isMet(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const settle = (): void => {
@@ -31,7 +31,7 @@ export class ImageWaiters {
       resolve()
     }
     const waiter: Waiter = { isMet, settle }
-    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMaxMs, settle)
+    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMs, settle)
     this.#waiting.add(waiter)
     return promise
   }

@@ -368,7 +368,10 @@ test('elections are asked of the controller and grouped by topic', async () => {
   })
   const all = await elect(1, null)
   expect(all.replicaElectionResults[0]?.partitionResult.map(p => p.partitionId)).toEqual([1])
-  expect(cluster.controller.log.at(-1)?.request).toEqual({ kind: 'unclean', partitions: null })
+  expect(cluster.controller.log.findLast(({ kind }) => kind === 'electLeaders')?.request).toEqual({
+    kind: 'unclean',
+    partitions: null,
+  })
   expect((await elect(7, null)).errorCode).toBe(errorCodes.INVALID_REQUEST)
 })
 
@@ -393,7 +396,9 @@ test('a reassignment is asked of the controller, and listed by this broker when 
     allowReplicationFactorChange: false,
     responses: [{ name: 'a', partitions: [{ partitionIndex: 1, errorCode: errorCodes.NONE }] }],
   })
-  expect(cluster.controller.log.at(-1)?.request).toEqual({
+  expect(
+    cluster.controller.log.findLast(({ kind }) => kind === 'alterPartitionReassignments')?.request,
+  ).toEqual({
     allowReplicationFactorChange: false,
     partitions: [{ topic: 'a', partition: 1, replicas: [1] }],
   })

@@ -21,6 +21,7 @@ const endpoint = new ControllerEndpoint({
   clock: cluster.clock,
   logEvent: () => {},
   controller: cluster.controller,
+  peers: { awaitMetadata: (id, request) => cluster.broker(id).awaitMetadata(request) },
   metrics: new BrokerMetrics(),
   image: () => cluster.controller.image,
   quorum: () => ({ leaderId: 7, voters }),

@@ -78,11 +78,11 @@ test('a negative correlation id is echoed', async () => {
   expect(readResponse(apis.metadata, 1, response ?? [], -5).brokers).toHaveLength(1)
 })
 
-test('an unknown version of ApiVersions gets the served versions in the oldest encoding (KIP-511)', async () => {
+test('an unknown version of ApiVersions gets the versions of that key alone, in the oldest encoding (KIP-511)', async () => {
   const response = await client.raw(header(18, 99, ...noClientId, 0))
   const body = readResponse(apis.apiVersions, 0, response ?? [], 77)
   expect(body.errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
-  expect(body.apiKeys).toContainEqual({ apiKey: 18, minVersion: 0, maxVersion: 4 })
+  expect(body.apiKeys).toEqual([{ apiKey: 18, minVersion: 0, maxVersion: 4 }])
 })
 
 test('the answer to ApiVersions has a header without tagged fields in every version', async () => {

@@ -122,18 +122,37 @@ test('a partition without a leader is LEADER_NOT_AVAILABLE', async () => {
   })
 })
 
-test('an unknown topic is created once however many clients ask, and exists at the next request', async () => {
+test('an unknown topic is created once however many clients ask, and is in their answers', async () => {
   const ask = { topics: [{ name: 'fresh', topicId: zeroUuid }], allowAutoTopicCreation: true }
   const first = await Promise.all(
     [1, 2, 3].map(() => cluster.client(1).call(apis.metadata, 12, ask)),
   )
   expect(first.map(response => response.topics[0]?.errorCode)).toEqual(
-    Array.from({ length: 3 }, () => errorCodes.UNKNOWN_TOPIC_OR_PARTITION),
+    Array.from({ length: 3 }, () => errorCodes.NONE),
   )
-  await cluster.clock.run(10)
   expect(cluster.controller.count('createTopics')).toBe(1)
   const second = await cluster.client(2).call(apis.metadata, 12, ask)
   expect(second.topics[0]).toMatchObject({ errorCode: errorCodes.NONE, name: 'fresh' })
+})
+
+test.each([
+  ['INVALID_REPLICATION_FACTOR', 'LEADER_NOT_AVAILABLE'],
+  ['INVALID_TOPIC_EXCEPTION', 'UNKNOWN_TOPIC_OR_PARTITION'],
+])('a topic that the controller refuses with %s is %s at once', async (refusal, error) => {
+  cluster.controller.overrides.createTopics = () => ({
+    topics: [{ errorCode: errorCodes[refusal] }],
+  })
+  const { topics } = await cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
+  expect(topics[0]?.errorCode).toBe(errorCodes[error])
+})
+
+test('a topic whose creation takes long is LEADER_NOT_AVAILABLE after a second, and from then on at once', async () => {
+  cluster.controller.overrides.createTopics = () => new Promise(() => {})
+  const ask = () => cluster.client().call(apis.metadata, 1, { topics: [{ name: 'fresh' }] })
+  const first = ask()
+  await cluster.clock.run(1000)
+  for (const { topics } of [await first, await ask()])
+    expect(topics[0]?.errorCode).toBe(errorCodes.LEADER_NOT_AVAILABLE)
 })
 
 test('a topic that a client names gets the number of partitions that is set for the broker that it asked', async () => {

@@ -182,13 +182,25 @@ test('after a failed verification the next batch does not get in first (KAFKA-14
   expect(await send(9, second)).toEqual([NONE])
 })
 
-test('a producer begins at 0 on a log without records (KAFKA-15591), and always under version 2', async () => {
-  const { client, sendAnswered } = await leader()
-  const second = inTransaction({ baseSequence: 1 })
-  expect(await sendAnswered(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
-  await client.produce('orders', batchOf(['old']))
-  expect(await sendAnswered(12, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
+test('under version 2 a producer begins at 0 (KAFKA-15591)', async () => {
+  const { sendAnswered } = await leader()
+  expect(await sendAnswered(12, inTransaction({ baseSequence: 1 }))).toBe(
+    OUT_OF_ORDER_SEQUENCE_NUMBER,
+  )
 })
+
+test.each(['nothing', 'a marker'])(
+  'under version 1 sequences run on in a topic that was made again and has %s',
+  async content => {
+    const { send, sendAnswered, mark } = await leader()
+    if (content === 'a marker') await mark()
+    const [first, second] = [inTransaction({ baseSequence: 7 }), inTransaction({ baseSequence: 8 })]
+    expect(await sendAnswered(9, first, errorCodes.NOT_COORDINATOR)).toBe(NOT_ENOUGH_REPLICAS)
+    expect(await sendAnswered(9, second)).toBe(OUT_OF_ORDER_SEQUENCE_NUMBER)
+    expect(await sendAnswered(9, first)).toBe(NONE)
+    expect(await send(9, second)).toEqual([NONE])
+  },
+)
 
 test('first sequences are forgotten after their time, and when there are too many', () => {
   const { clock } = new TestCluster()

@@ -4,3 +4,11 @@ export const pause = (clock: Clock, delayMs: number): Promise<void> =>
   new Promise(resolve => {
     clock.wakeAt(clock.monotonicMs() + delayMs, resolve)
   })
+
+/** Waits for the promise, but no longer than `waitMs`. Resolves with undefined then, and the work goes on. */
+export function within<T>(clock: Clock, waitMs: number, work: Promise<T>): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const cancel = clock.wakeAt(clock.monotonicMs() + waitMs, () => resolve(undefined))
+    work.finally(cancel).then(resolve, reject)
+  })
+}

@@ -81,6 +81,13 @@ export function endOfEmptied(batches: Uint8Array): Offset | null {
   return endOffset
 }
 
+/** Returns the offset at which a read goes on after these batches, which were read from `offset`. */
+export function offsetAfter(batches: Uint8Array, offset: Offset): Offset {
+  let last = -1
+  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) last = at
+  return last < 0 ? offset : readBatchHeader(batches, last).lastOffset + 1
+}
+
 /** Returns the first of the batches, as far as they fit into an answer that has less room than they were read for. */
 export function batchesWithin(
   batches: Uint8Array,

@@ -1,3 +1,4 @@
+import { SharedSync } from '@trimaran/common'
 import type { Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import { formatEpochs } from './directory/checkpoints.ts'
@@ -6,7 +7,6 @@ import { epochsFileName, metadataFileName, parentOf } from './directory/file-nam
 import type { LeaderEpochs } from './leader-epochs.ts'
 import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
-import { SharedSync } from './shared-sync.ts'
 
 export interface Durability {
   readonly recoveryPoint: Offset

@@ -11,6 +11,7 @@ export type { RecoveryReport } from './log-state.ts'
 export {
   batchesWithin,
   endOfEmptied,
+  offsetAfter,
   type Fetched,
   type FetchLimits,
   nothingFetched,

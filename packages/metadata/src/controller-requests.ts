@@ -74,11 +74,13 @@ const quorumReplica = {
   /** The time is in Unix milliseconds, or −1 if the replica has never fetched. */
   lastFetchTimestampMs: int(6),
   lastCaughtUpTimestampMs: int(7),
+  /** The newest format that the replica reads; 0 if it has not said so, or the controller is of format 1. */
+  formatVersion: int(20),
 }
 export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 export interface ControllerCall {
-  /** Stands for the call on the wire. The calls between brokers have 14, 19 and 20 (server/src/rpc/envelope.ts). */
+  /** Stands for the call on the wire. The calls between brokers have 14 and 19 to 21 (server/src/rpc/envelope.ts). */
   readonly number: number
   readonly request: Fields
   readonly response: Fields

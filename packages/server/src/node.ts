@@ -357,6 +357,7 @@ export class ClusterNode {
       clock: this.#ports.clock,
       logEvent: this.#ports.logEvent,
       controller: this.#channel,
+      peers: new PeerBrokerChannel(this.#rpc),
       metrics,
       image: () => this.image,
       quorum: () => this.raft.status,

@@ -164,9 +164,7 @@ export const transactionMutations = {
     rule: 'a partition that has refused the first batch of a producer takes its second',
     edits: [producers('header.baseSequence <= guard.firstSequenceMax', 'true')],
     focus: 'coordinators',
-    test: produceTest(
-      'a producer begins at 0 on a log without records (KAFKA-15591), and always under version 2',
-    ),
+    test: produceTest('under version 2 a producer begins at 0 (KAFKA-15591)'),
   },
   lateBatchIsFatal: {
     row: 'KAFKA-19690',

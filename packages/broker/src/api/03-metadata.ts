@@ -3,7 +3,8 @@
  *
  * - v0 knows no null: the empty array asks for all topics; from v1 null does, and the empty array asks for none.
  * - v0–3 always allow automatic creation, v4+ say whether they do. `auto.create.topics.enable` must be on as well.
- *   While the topic is being created the answer is UNKNOWN_TOPIC_OR_PARTITION, as with Kafka.
+ *   The answer waits a moment for such a topic. If it is still being created then, the error is LEADER_NOT_AVAILABLE, as
+ *   with Kafka on ZooKeeper. KRaft says UNKNOWN_TOPIC_OR_PARTITION at once, which kafkajs does not retry.
  * - v0 leaves brokers that are down out of replicas and ISR (REPLICA_NOT_AVAILABLE); v5+ lists them as offline.
  * - A live leader without the client's listener is LISTENER_NOT_FOUND from v6, LEADER_NOT_AVAILABLE before.
  * - When asked, v8–10 tell the operations allowed on the cluster, v8+ those on topics (KIP-430). v10+ tells topic ids,
@@ -20,28 +21,27 @@ import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { clusterOperations, notAsked, topicOperations } from '../authorized-operations.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
-import { clusterView, internalTopics, topicNameProblem } from '../topics.ts'
+import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.metadata>
 type Response = ResponseOf<typeof apis.metadata>
 type TopicResponse = Response['topics'][number]
+/** The error for each topic that was to be created, in case it is still unknown. */
+type CreationErrors = ReadonlyMap<string, number>
+
+const noErrors: CreationErrors = new Map()
 
 export const metadata = handler({
   api: apis.metadata,
   versions: { min: 0, max: 13 },
   handle: (request, context) => {
-    const { brokers, controllerId } = clusterView(context)
-    const withClusterOperations = request.includeClusterAuthorizedOperations
-    return {
-      throttleTimeMs: 0,
-      brokers,
-      clusterId: context.clusterId,
-      controllerId,
-      topics: topicResponses(request, context),
-      clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
-      errorCode: errorCodes.NONE,
-    }
+    const names = namesToCreate(request, context)
+    if (names.length === 0) return answer(request, noErrors, context)
+    const creations = names.map(
+      async name => [name, await context.topicCreator.create(name)] as const,
+    )
+    return Promise.all(creations).then(errors => answer(request, new Map(errors), context))
   },
   errorResponse: ({ topics }, errorCode, image) => ({
     brokers: [],
@@ -52,7 +52,43 @@ export const metadata = handler({
   }),
 })
 
-function topicResponses(request: Request, context: HandlerContext): TopicResponse[] {
+const mayCreate = (request: Request, { config }: HandlerContext): boolean =>
+  config.autoCreateTopicsEnable && request.allowAutoTopicCreation
+
+function namesToCreate(request: Request, context: HandlerContext): string[] {
+  if (request.topics === null || !mayCreate(request, context)) return []
+  const { topicsByName } = context.image()
+  const names = new Set<string>()
+  for (const { name, topicId } of request.topics) {
+    if (name === null || topicsByName.has(name) || isTooNew(name, topicId, context)) continue
+    if (topicNameProblem(name) === null && name !== clusterMetadataTopic) names.add(name)
+  }
+  return [...names]
+}
+
+/** Topics can be asked for by id from v12 on, though the field came with v10. */
+const isTooNew = (name: string | null, topicId: string, { header }: HandlerContext): boolean =>
+  header.apiVersion < 12 && (name === null || topicId !== zeroUuid)
+
+function answer(request: Request, errors: CreationErrors, context: HandlerContext): Response {
+  const { brokers, controllerId } = clusterView(context)
+  const withClusterOperations = request.includeClusterAuthorizedOperations
+  return {
+    throttleTimeMs: 0,
+    brokers,
+    clusterId: context.clusterId,
+    controllerId,
+    topics: topicResponses(request, errors, context),
+    clusterAuthorizedOperations: withClusterOperations ? clusterOperations : notAsked,
+    errorCode: errorCodes.NONE,
+  }
+}
+
+function topicResponses(
+  request: Request,
+  errors: CreationErrors,
+  context: HandlerContext,
+): TopicResponse[] {
   const image = context.image()
   const operations = request.includeTopicAuthorizedOperations ? topicOperations : notAsked
   const views = new PartitionViews(image, context.connection.listenerName)
@@ -68,24 +104,26 @@ function topicResponses(request: Request, context: HandlerContext): TopicRespons
     const asked = name ?? topicId
     if (seen.has(asked)) continue
     seen.add(asked)
-    if (context.header.apiVersion < 12 && (name === null || topicId !== zeroUuid)) {
+    if (isTooNew(name, topicId, context)) {
       responses.push(failedTopic(errorCodes.INVALID_REQUEST, name ?? '', topicId))
       continue
     }
     const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
     if (topic !== undefined) responses.push(describe(topic))
     else if (name === null) responses.push(failedTopic(errorCodes.UNKNOWN_TOPIC_ID, null, topicId))
-    else responses.push(failedTopic(missing(name, request, context), name, zeroUuid))
+    else
+      responses.push(
+        failedTopic(errors.get(name) ?? missing(name, request, context), name, zeroUuid),
+      )
   }
   return responses
 }
 
 function missing(name: string, request: Request, context: HandlerContext): number {
-  const mayCreate = context.config.autoCreateTopicsEnable && request.allowAutoTopicCreation
-  if (mayCreate) return context.topicCreator.requested(name)
-  return topicNameProblem(name) === null
-    ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    : errorCodes.INVALID_TOPIC_EXCEPTION
+  const isReserved = name === clusterMetadataTopic && mayCreate(request, context)
+  return isReserved || topicNameProblem(name) !== null
+    ? errorCodes.INVALID_TOPIC_EXCEPTION
+    : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
 
 function describeTopic(

@@ -33,7 +33,7 @@ export const findCoordinator = handler({
   handle: (request, context) => {
     const topic = placementOf(request.keyType, context)?.topic
     if (!topic || context.image().topicsByName.has(topic.name)) return answer(request, context)
-    return untilCreated(topic, context).then(() => answer(request, context))
+    return context.topicCreator.create(topic.name).then(() => answer(request, context))
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
     ...none(errorCode, null),
@@ -53,13 +53,6 @@ function placementOf(
   if (keyType === keyTypes.group) return { topic: config.consumerOffsetsTopic, keys: groups }
   if (keyType !== keyTypes.transaction) return null
   return { topic: config.transactionStateTopic, keys: transactions.coordinator }
-}
-
-/** Waits for the topic for a moment only, and not at all if the controller refuses to create it. */
-export async function untilCreated(topic: TopicToCreate, context: HandlerContext): Promise<void> {
-  const isThere = context.imageWaiters.until(image => image.topicsByName.has(topic.name))
-  const created = context.topicCreator.create(topic)
-  await Promise.race([isThere, created.then(comes => (comes ? isThere : undefined))])
 }
 
 function answer(

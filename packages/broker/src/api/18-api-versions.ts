@@ -2,7 +2,7 @@
  * ApiVersions v0–4: which keys and versions this broker serves. The answer is the table of handlers itself, so what is
  * advertised works.
  *
- * - A version that is not served is answered in v0 with UNSUPPORTED_VERSION and the table (KIP-511, in dispatch.ts).
+ * - A version that is not served is answered in v0 with UNSUPPORTED_VERSION and this key alone (KIP-511, in dispatch.ts).
  * - v3+ carries the client's software name and version, kept on the connection; malformed → INVALID_REQUEST (KIP-511).
  * - Produce is advertised from 0 though 0–2 are refused: old librdkafka reads "compression allowed" from it
  *   (KAFKA-18659).

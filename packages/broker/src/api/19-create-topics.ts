@@ -4,7 +4,7 @@
  * - −1 for partitions and replication factor: the cluster's defaults (KIP-464). validateOnly creates nothing.
  * - The same name twice: INVALID_REQUEST for it, the rest is created. The quorum's own topic cannot be created.
  * - v5+ tells the topic's configuration (KIP-525), v7+ its id (KIP-516).
- * - After a success this broker answers once its own metadata show the topic, if that comes soon: clients ask it next.
+ * - The answer waits a moment until every live broker knows the topics, also those that existed already.
  *
  * Not done: throttling of mutations (v6, KIP-599); the throttle time is always 0.
  */
@@ -73,7 +73,7 @@ async function create(
   }
   if (request.validateOnly) return
   logChange(context, 'topics created', created)
-  await context.imageWaiters.until(image => created.every(name => image.topicsByName.has(name)))
+  if (failure === null) await context.propagation.wait()
 }
 
 /** −1 stands for the cluster's default, which is small. */

@@ -3,7 +3,7 @@
  * afterwards.
  *
  * - v6 names topics by name or by id (KIP-516): both or neither is INVALID_REQUEST, and so is a topic named twice.
- * - Answered once this broker's own metadata have forgotten the topics, if that comes soon.
+ * - The answer waits a moment until every live broker has forgotten the topics.
  *
  * Not done: throttling of mutations (v5, KIP-599).
  */
@@ -95,10 +95,7 @@ async function remove(
     'topics deleted',
     doneOf(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
   )
-  const gone = responses.flatMap(({ errorCode, topicId }) =>
-    errorCode === errorCodes.NONE && topicId !== undefined ? [topicId] : [],
-  )
-  await context.imageWaiters.until(image => gone.every(id => !image.topicsById.has(id)))
+  if (failure === null) await context.propagation.wait()
   return responses
 }
 

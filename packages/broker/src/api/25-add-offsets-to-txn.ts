@@ -8,7 +8,6 @@
 import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
-import { untilCreated } from './10-find-coordinator.ts'
 import { fencedCodeFor } from './fenced-code.ts'
 import { handler } from './handler.ts'
 
@@ -19,7 +18,7 @@ export const addOffsetsToTxn = handler({
   versions: { min: 0, max: 4 },
   handle: async ({ groupId, ...transaction }, context) => {
     const isThere = () => context.image().topicsByName.has(consumerOffsetsTopic)
-    if (!isThere()) await untilCreated(context.config.consumerOffsetsTopic, context)
+    if (!isThere()) await context.topicCreator.create(consumerOffsetsTopic)
     if (!isThere()) return { throttleTimeMs: 0, errorCode: errorCodes.COORDINATOR_NOT_AVAILABLE }
     const codes = await context.transactions.coordinator.addPartitions({
       ...transaction,

@@ -2,7 +2,7 @@
  * CreatePartitions v0–3: more partitions for a topic, never fewer (KIP-195). Forwarded to the controller.
  *
  * - A topic named twice is INVALID_REQUEST. validateOnly changes nothing.
- * - Answered once this broker's own metadata show the partitions, if that comes soon.
+ * - The answer waits a moment until every live broker knows the partitions.
  *
  * Not done: throttling of mutations (v3, KIP-599).
  */
@@ -65,11 +65,7 @@ async function grow(
       'partitions added',
       grown.map(({ name, count }) => `${name} to ${count}`),
     )
-    await context.imageWaiters.until(image =>
-      grown.every(
-        ({ name, count }) => (image.topicsByName.get(name)?.partitions.length ?? count) >= count,
-      ),
-    )
+    await context.propagation.wait()
   }
   return results.map(({ name, errorCode, errorMessage }) => ({ name, errorCode, errorMessage }))
 }

@@ -49,6 +49,7 @@ export const electLeaders = handler({
       doneOf(results).map(({ topic, partition }) => `${topic}-${partition}`),
       { electionType: kind },
     )
+    await context.propagation.wait()
     const listed =
       partitions === null
         ? results.filter(result => result.errorCode !== errorCodes.ELECTION_NOT_NEEDED)

@@ -3,13 +3,12 @@
  * (KIP-455). v1 can hold the replication factor (KIP-860). Forwarded to the controller; each partition by itself.
  *
  * - A partition named twice is INVALID_REQUEST, because it is open which of the two was meant.
- * - Answered when the move has begun, or is over already. The answer waits a moment for this broker's own metadata, so
- *   that ListPartitionReassignments shows the move here as well.
+ * - Answered when the move has begun, or is over already. The answer waits a moment until every live broker knows of it,
+ *   so that ListPartitionReassignments shows the move anywhere.
  * - A controller that does not answer is the error of the partitions asked of it, and of the whole if nothing was done.
  *
  * Not done: throttled replication. `leader.` and `follower.replication.throttled.rate` and `.replicas` limit nothing.
  */
-import type { Image, PartitionImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { forward, type Forwarded, inParts } from '../forward.ts'
 import { duplicatesOf } from './duplicates.ts'
@@ -84,7 +83,7 @@ async function reassign(
   { timeoutMs, allowReplicationFactorChange }: Request,
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
-  const { clock, controller, imageWaiters } = context
+  const { clock, controller, propagation } = context
   const deadlineMs = clock.monotonicMs() + timeoutMs
   const responses: PartitionResponse[] = []
   let failure: Failure | null = null
@@ -118,24 +117,8 @@ async function reassign(
         : `${topic}-${partition} to ${replicas.join(',')}`,
     ),
   )
-  await imageWaiters.until(image => begun.every(each => isShown(image, each)))
+  if (failure === null) await propagation.wait()
   return { responses, failure: null }
-}
-
-function isShown(image: Image, { topic, partition, replicas }: Asked): boolean {
-  const found = image.topicsByName.get(topic)?.partitions[partition]
-  return found === undefined || (replicas === null ? !isMoving(found) : isTarget(found, replicas))
-}
-
-const isMoving = ({ addingReplicas, removingReplicas }: PartitionImage): boolean =>
-  addingReplicas.length + removingReplicas.length > 0
-
-function isTarget(
-  { replicas, removingReplicas }: PartitionImage,
-  target: readonly number[],
-): boolean {
-  const staying = replicas.filter(id => !removingReplicas.includes(id))
-  return staying.join() === target.join()
 }
 
 function byTopic(request: Request, responses: readonly PartitionResponse[]): TopicResponse[] {

@@ -18,7 +18,10 @@ export const unregisterBroker = handler({
       context.config.requestTimeoutMs,
     )
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
-    if (errorCode === errorCodes.NONE) logChange(context, 'broker unregistered', [`${brokerId}`])
+    if (errorCode === errorCodes.NONE) {
+      logChange(context, 'broker unregistered', [`${brokerId}`])
+      await context.propagation.wait()
+    }
     return { throttleTimeMs: 0, errorCode, errorMessage }
   },
   errorResponse: (_request, errorCode) => ({ throttleTimeMs: 0, errorCode, errorMessage: null }),

@@ -105,6 +105,7 @@ async function send(
     if (errorCode !== errorCodes.NONE || validateOnly || resource === undefined) continue
     logConfigChange(context, before, resource)
   }
+  if (forwarded.kind === 'answered' && !validateOnly) await context.propagation.wait()
   return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
     errorCode,
     errorMessage,

@@ -10,6 +10,7 @@ import type { ConsumerSessions } from '../consumer-sessions.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
+import type { Propagation } from '../propagation.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
@@ -25,6 +26,7 @@ export interface AdminServices {
   image(): Image
   readonly controller: ControllerChannel
   readonly imageWaiters: ImageWaiters
+  readonly propagation: Propagation
   readonly metrics: BrokerMetrics
 }
 

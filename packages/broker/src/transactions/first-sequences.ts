@@ -6,7 +6,7 @@ import type { PartitionName } from '../replication/types.ts'
 export const firstSequenceCountMax = 20_000
 
 /**
- * Remembers the lowest sequence that a producer has offered to a partition that does not know it. Under transaction
+ * Remembers the lowest sequence that a producer has offered to a partition without batches of it. Under transaction
  * version 1 such a producer may begin at any sequence. If its first batch is refused and the next one in flight were
  * taken, the retry of the first would be out of order for ever (KAFKA-14920).
  */

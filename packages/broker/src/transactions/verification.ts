@@ -100,19 +100,20 @@ export class Verification {
     if (addsPartitions) return
     for (const part of partitions) {
       const hosted = this.#options.replicas.partition(part.topicId, part.partition)
-      if (part.header && hosted?.producer(producerId))
+      if (part.header && hasBatches(hosted, producerId))
         this.#firstSequences.forget(part, part.header)
     }
   }
 
-  /** Under transaction version 1 sequences run on, so a partition that has forgotten a producer takes any. */
+  /**
+   * Under transaction version 1 sequences run on, so a partition without batches of a producer takes any: it may have
+   * forgotten them, or its topic was deleted and made again.
+   */
   #firstSequenceMax(part: PartitionToVerify, hosted: HostedPartition | undefined): number {
     const { header } = part
     if (header === undefined) return 0
-    if (hosted?.producer(header.producerId)) return header.baseSequence
-    const lowest = this.#firstSequences.lowest(part, header)
-    // A log that never had a record has forgotten nothing (KAFKA-15591).
-    return hosted?.logEndOffset === 0 ? 0 : lowest
+    if (hasBatches(hosted, header.producerId)) return header.baseSequence
+    return this.#firstSequences.lowest(part, header)
   }
 
   async #ask(
@@ -143,6 +144,9 @@ export class Verification {
     return verdicts
   }
 }
+
+const hasBatches = (hosted: HostedPartition | undefined, producerId: number): boolean =>
+  (hosted?.producer(producerId)?.batches.length ?? 0) > 0
 
 /** Translates the coordinator's code into one that the client expects of a partition. */
 function refusal(code: number, request: VerificationRequest): Verdict {

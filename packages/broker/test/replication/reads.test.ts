@@ -4,7 +4,9 @@ import { expect, test } from 'vitest'
 import { highWatermarkLingerMs } from '../../src/replication/leader/fetch-sessions.ts'
 import {
   batchOf,
+  Cluster,
   clusterWithRecord,
+  replicaConfig,
   startedCluster,
   topicId,
   watch,
@@ -43,6 +45,19 @@ test('a fetch waits for minBytes, but no longer than maxWaitMs', async () => {
   void cluster.append(1)
   await cluster.clock.run(2)
   expect(second.value?.records.length).toBe(2 * (askedFor - 1))
+})
+
+test('a follower with a backlog does not wait for replica.fetch.min.bytes', async () => {
+  const limit = 2.5 * batchOf(1).length
+  const cluster = new Cluster({
+    ...replicaConfig(),
+    replicaFetchMinBytes: limit,
+    replicaFetchMaxBytes: limit,
+  })
+  await cluster.start()
+  for (let count = 0; count < 21; count++) void cluster.append(1)
+  await cluster.clock.run(100)
+  expect(cluster.log(2).logEndOffset).toBe(20)
 })
 
 test('a follower that is far behind gets what one message between nodes holds, answer after answer', async () => {

@@ -174,6 +174,7 @@ export class TestCluster {
     return {
       fetch: (to, request) => call(to, broker => broker.replicaFetch(request)),
       addOrVerify: (to, request) => call(to, broker => broker.transactions.addOrVerify(request)),
+      awaitMetadata: (to, request) => call(to, broker => broker.awaitMetadata(request)),
       writeMarkers: (to, request) => call(to, broker => broker.transactions.writeMarkers(request)),
     }
   }

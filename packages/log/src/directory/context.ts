@@ -9,6 +9,7 @@ import {
   Slots,
   type TopicId,
   unlimitedRoom,
+  SharedSync,
 } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import { FilePool } from '../segment/file-pool.ts'
@@ -17,7 +18,6 @@ import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import { StrayFolders } from '../set-aside/stray-folders.ts'
-import { SharedSync } from '../shared-sync.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { DirectoryNames } from './directory-names.ts'
 import { parentOf } from './file-names.ts'

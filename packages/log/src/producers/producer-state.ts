@@ -153,7 +153,7 @@ export class ProducerStates {
     return (
       checkEpoch(entry, header) ??
       opening ??
-      checkSequence(entry, header) ??
+      checkSequence(entry, header, terms?.guard) ??
       checkTransaction(entry, header)
     )
   }
@@ -383,12 +383,18 @@ function checkEpoch(entry: ProducerEntry, header: BatchHeader): ProducerVerdict 
   )
 }
 
-function checkSequence(entry: ProducerEntry, header: BatchHeader): ProducerVerdict | null {
+function checkSequence(
+  entry: ProducerEntry,
+  header: BatchHeader,
+  guard: TransactionGuard | undefined,
+): ProducerVerdict | null {
   // Only a coordinator's batch for a producer has no sequence. Validation refuses such batches of clients.
   if (header.baseSequence < 0) return null
   const isNewEpoch = header.producerEpoch !== entry.producerEpoch
   const last = isNewEpoch ? undefined : entry.batches.at(-1)
-  const expected = last === undefined ? 0 : (last.lastSequence + 1) % sequenceCount
+  // A marker has no sequence. If it is all that is known, the batches before it may have gone with a deleted topic.
+  const first = isNewEpoch ? 0 : (guard?.firstSequenceMax ?? 0)
+  const expected = last === undefined ? first : (last.lastSequence + 1) % sequenceCount
   if (header.baseSequence === expected) return null
   return rejected(
     errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER,

@@ -49,7 +49,7 @@ export interface MarkerResult {
 export interface TransactionGuard {
   readonly leaderEpoch: number
   readonly logEndOffset: number
-  /** A producer that the log does not know may not begin above this sequence, or an earlier batch would be lost. */
+  /** A producer of which the log knows no batch may not begin above this sequence, or an earlier batch would be lost. */
   readonly firstSequenceMax: number
 }
 

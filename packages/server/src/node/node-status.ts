@@ -274,6 +274,7 @@ export function describeQuorum(
       logEndOffset: replica.hasFetched ? replica.endOffset : -1,
       lastFetchTimestampMs: timeOf(replica.lastFetchMs),
       lastCaughtUpTimestampMs: timeOf(replica.lastCaughtUpMs),
+      formatVersion: replica.formatVersion,
     }
   })
   const voters = replicas.filter(({ isVoter }) => isVoter)
@@ -298,4 +299,5 @@ const toUnheard = ({ nodeId, directoryId, host, port }: Voter): QuorumReplica =>
   logEndOffset: -1,
   lastFetchTimestampMs: -1,
   lastCaughtUpTimestampMs: -1,
+  formatVersion: 0,
 })

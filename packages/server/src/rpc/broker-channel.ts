@@ -1,7 +1,9 @@
 import type { BrokerId } from '@trimaran/common'
+import { awaitMetadataMaxMs } from '@trimaran/broker'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
+  AwaitMetadataRequest,
   Broker,
   BrokerChannel,
   ReplicaFetchRequest,
@@ -42,6 +44,10 @@ export class PeerBrokerChannel implements BrokerChannel {
       .request(leader, 'writeMarkers', request, transactionCallTimeoutMs)
       .then(markerResultsFromWire)
   }
+
+  awaitMetadata(broker: BrokerId, request: AwaitMetadataRequest): Promise<unknown> {
+    return this.#rpc.request(broker, 'awaitMetadata', request, awaitMetadataMaxMs)
+  }
 }
 
 /** The other end of the channel: how a broker serves each call. */
@@ -55,4 +61,5 @@ export const brokerServers: {
   addOrVerify: (broker, request) => broker.transactions.addOrVerify(request),
   writeMarkers: (broker, request) =>
     broker.transactions.writeMarkers(request).then(markerResultsToWire),
+  awaitMetadata: (broker, request) => broker.awaitMetadata(request).then(() => ({})),
 }

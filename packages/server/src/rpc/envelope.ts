@@ -3,6 +3,7 @@ import { bool, bytes, int, text, type MessageOf } from '@trimaran/common/message
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
+  AwaitMetadataRequest,
   ReplicaFetchRequest,
   ReplicaFetchResponse,
   WriteMarkersRequest,
@@ -30,6 +31,7 @@ export interface BrokerRequests {
   replicaFetch: { request: ReplicaFetchRequest; response: ReplicaFetchResponse }
   addOrVerify: { request: AddOrVerifyRequest; response: AddOrVerifyResponse }
   writeMarkers: { request: WriteMarkersRequest; response: WireMarkerResults }
+  awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
 }
 /** Everything that one node can ask of another's controller or broker. */
 export interface PeerRequests extends ControllerRequests, BrokerRequests {}
@@ -89,7 +91,10 @@ export type Envelope =
   | { readonly kind: 'failure'; readonly failure: Failure }
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
 
-const brokerCalls = { replicaFetch, addOrVerify, writeMarkers }
+/** The answer comes when the broker has applied the metadata up to the offset. */
+const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, response: {} }
+
+const brokerCalls = { replicaFetch, addOrVerify, writeMarkers, awaitMetadata }
 export const isBrokerCall = (call: PeerRequestKind): call is keyof BrokerRequests =>
   call in brokerCalls
 

@@ -12,6 +12,7 @@ import {
   type Fetched,
   type FetchLimits,
   nothingFetched,
+  offsetAfter,
   type PartitionLog,
 } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
@@ -198,7 +199,23 @@ export class ConsumerReads {
     }
     // An empty request has nothing to wait for.
     if (isUrgent || newsBytes >= request.minBytes || request.partitions.length === 0) return results
-    return null
+    return newsBytes > 0 && attempt.hasRoom && this.#hasBacklog(request, results) ? results : null
+  }
+
+  /**
+   * Whole batches seldom fill a limit. So a partition that has more than it gave counts with its whole limit, as in
+   * Kafka. If all have more, no wait can add to the answer.
+   */
+  #hasBacklog(request: FetchRequest, results: readonly FetchResult[]): boolean {
+    let availableBytes = 0
+    let haveAllMore = true
+    for (const [at, { fetchOffset, maxBytes }] of request.partitions.entries()) {
+      const result = results[at] as FetchResult
+      const hasMore = offsetAfter(result.records, fetchOffset) < visibleEnd(result, request)
+      availableBytes += Math.max(result.records.length, hasMore ? maxBytes : 0)
+      haveAllMore &&= hasMore
+    }
+    return haveAllMore || availableBytes >= request.minBytes
   }
 
   #read(
@@ -285,8 +302,10 @@ export class ConsumerReads {
 const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
   leading !== null || (following !== null && allowFollower)
 
-const visibleEnd = (partition: Partition, { isolation }: FetchRequest): Offset =>
-  isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark
+const visibleEnd = (
+  partition: Pick<Partition, 'lastStableOffset' | 'highWatermark'>,
+  { isolation }: FetchRequest,
+): Offset => (isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark)
 
 /** Records that are neither in memory nor loaded are left for the next fetch. */
 function fetchFrom(

@@ -1,4 +1,5 @@
 import { type BrokerId, EndOfTurn, partitionKey } from '@trimaran/common'
+import { offsetAfter } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type {
   ReplicaFetchPartition,
@@ -26,6 +27,11 @@ export const responseBytesMax = 960 * 1024
 export const readingFilesMax = 8
 /** Each other broker needs one session. This leaves room for brokers that have restarted under another id. */
 const sessionsMax = 2048
+
+interface Found {
+  readonly position: FollowerPosition
+  readonly result: ReplicaFetchResult
+}
 
 /**
  * The leader's side of incremental fetches (after KIP-227). A session remembers what the follower asked for. A fetch
@@ -257,6 +263,12 @@ export class FetchSessions {
     })
   }
 
+  /** A follower with a backlog does not wait for `minBytes`, which whole batches within its limits may never reach. */
+  readonly #hasMore = ({ position, result }: Found): boolean => {
+    const partition = this.#context.table.get(position.topicId, position.partition)
+    return offsetAfter(result.records, position.fetchOffset) < (partition?.logEndOffset ?? 0)
+  }
+
   /**
    * Reads the queued positions, and answers the parked fetch if that is worth a message. At the end of a turn it takes
    * `minBytes` of records, an error or a divergence. After lingering, a high watermark is enough. At the deadline even
@@ -270,7 +282,7 @@ export class FetchSessions {
     const { request } = parked
     const queue = [...takeNextToRead(session), ...session.queue]
     session.queue = []
-    const found: { readonly position: FollowerPosition; readonly result: ReplicaFetchResult }[] = []
+    const found: Found[] = []
     const roomBytes = Math.min(request.maxBytes, responseBytesMax)
     let sizeBytes = 0
     let isUrgent = isDeadline
@@ -294,7 +306,8 @@ export class FetchSessions {
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
       else if (occasion === 'lingered' && result.records.length === 0) isUrgent = true
     }
-    if (!isUrgent && sizeBytes < Math.max(request.minBytes, 1)) {
+    const isEnough = sizeBytes > 0 && (sizeBytes >= request.minBytes || found.some(this.#hasMore))
+    if (!isUrgent && !isEnough) {
       for (const { position } of found) this.#enqueue(position)
       if (found.length > 0) this.#linger(session)
       if (mayBeginRead(session)) this.#answerAtEndOfTurn(session)
