@@ -167,7 +167,7 @@ async function open(config: ServerConfig, logger: Logger, options: OpenOptions):
     import('./config/data-directory.ts'),
     import('./start-room.ts'),
     import('@grpc/grpc-js'),
-    import('level'),
+    import('./quorum-store/load-level.ts').then(({ loadLevel }) => loadLevel()),
   ])
   const random = systemRandom()
   const wanted = clusterIdToClaim(config, storedClusterId(config.dataDirectory))

@@ -5,6 +5,7 @@ import { promisify } from 'node:util'
 import { assert, markOwned } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize } from '@trimaran/common'
 import { diskError } from './disk-errors.ts'
+import { syncDirectoryAsyncAt, syncDirectoryAt } from './sync-directory.ts'
 
 /** Linux takes no more parts than this in one writev (IOV_MAX). */
 const partsPerWriteMax = 1024
@@ -387,24 +388,6 @@ function sizeOr(fd: number, otherwise: number): number {
     return fs.fstatSync(fd).size
   } catch {
     return otherwise
-  }
-}
-
-function syncDirectoryAt(full: string): void {
-  const fd = fs.openSync(full, 'r')
-  try {
-    fs.fsyncSync(fd)
-  } finally {
-    fs.closeSync(fd)
-  }
-}
-
-async function syncDirectoryAsyncAt(full: string): Promise<void> {
-  const handle = await fs.promises.open(full, 'r')
-  try {
-    await handle.sync()
-  } finally {
-    await handle.close()
   }
 }
 

@@ -2,6 +2,7 @@ import * as fs from 'node:fs'
 import { dirname } from 'node:path'
 import { checked, corrupt, withCrc } from './quorum-log-codec.ts'
 import { diskError } from '../ports/disk-errors.ts'
+import { syncDirectoryAt } from '../ports/sync-directory.ts'
 
 /** The file has two slots, a sector apart, which are written in turn. So a power loss damages only one of them. */
 const slotBytes = 512
@@ -55,9 +56,7 @@ export class DurableMarker {
       fs.writeSync(this.#fd, both, 0, both.length, 0)
       fs.fsyncSync(this.#fd)
       fs.renameSync(temporary, path)
-      const directory = fs.openSync(dirname(path), 'r')
-      fs.fsyncSync(directory)
-      fs.closeSync(directory)
+      syncDirectoryAt(dirname(path))
     } catch (error) {
       throw diskError('write', path, error)
     }

@@ -8,6 +8,7 @@ import type { DurableState, Entry, QuorumStore, QuorumWrite, Snapshot } from '@t
 import type { Ballast } from '../node/disk-space.ts'
 import { diskError, isNoRoom } from '../ports/disk-errors.ts'
 import { hasSomeRoom } from '../ports/room-probe.ts'
+import { loadLevel } from './load-level.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
   corrupt,
@@ -68,7 +69,7 @@ export class LevelQuorumStore implements QuorumStore {
 
   static async open(options: LevelQuorumStoreOptions): Promise<LevelQuorumStore> {
     const { directory } = options
-    const { Level } = await import('level')
+    const Level = await loadLevel()
     const markerPath = join(directory, 'last-durable')
     mkdirSync(directory, { recursive: true })
     const marked = DurableMarker.read(markerPath)

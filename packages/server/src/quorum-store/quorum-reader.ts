@@ -12,6 +12,7 @@ import { join } from 'node:path'
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { Entry, SnapshotId } from '@trimaran/raft'
 import { type Database, openDatabase, snapshotContent, stateKey } from './level-quorum-store.ts'
+import { loadLevel } from './load-level.ts'
 import { decodeEntry, decodeState, type StoredState } from './quorum-log-codec.ts'
 
 /** An item of a quorum log's directory: its state, its snapshot, an entry, or a problem between them. */
@@ -52,7 +53,7 @@ export async function* readQuorum(directory: string): AsyncGenerator<QuorumItem>
   for (const signal of signals) process.once(signal, stop)
   try {
     copyDatabase(source, copy)
-    const { Level } = await import('level')
+    const Level = await loadLevel()
     const db: Database = new Level(copy, { valueEncoding: 'buffer' })
     await openDatabase(db)
     try {

@@ -9,6 +9,7 @@ import {
 } from '@trimaran/log/formats'
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { StoredPartition } from '../recover-quorum.ts'
+import { syncDirectoryAt } from '../ports/sync-directory.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
@@ -86,9 +87,7 @@ export async function replaceStore(
   for (const name of present) fs.renameSync(join(directory, name), join(former, name))
   for (const name of storeNames) fs.renameSync(join(made, name), join(directory, name))
   fs.rmdirSync(made)
-  const descriptor = fs.openSync(directory, 'r')
-  fs.fsyncSync(descriptor)
-  fs.closeSync(descriptor)
+  syncDirectoryAt(directory)
   return present.length > 0 ? former : null
 }
 
