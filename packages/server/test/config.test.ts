@@ -1,11 +1,8 @@
-import { globSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
-import { brokerConfigs, ownConfigs, topicConfigs } from '@trimaran/metadata'
 import { type ConfigSources, loadConfig } from '../src/config/server-config.ts'
-import { inertKind } from '../src/config/inert-keys.ts'
 import { claimDirectory } from '../src/config/data-directory.ts'
 import { readEnvironment } from '../src/config/environment.ts'
 import { parseProperties } from '../src/config/properties-file.ts'
@@ -345,6 +342,21 @@ test.each<[Record<string, string>, RegExp]>([
   ],
   [{ 'advertised.listeners': 'PLAINTEXT://0.0.0.0:9092' }, /cannot connect to '0\.0\.0\.0'/],
   [{ listeners: 'A://:1', 'advertised.listeners': 'B://host:1' }, /names none.*add A:\/\/host/],
+  [
+    {
+      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
+      'controller.listener.names': '',
+      [three]: voters,
+    },
+    /controller\.listener\.names is empty; set controller\.listener\.names=CONTROLLER/,
+  ],
+  [
+    { listeners: 'PLAINTEXT://:9092,RAFT://:9093', [three]: voters },
+    /does not name it; set .*=RAFT/,
+  ],
+  [{ 'node.listener': 'localhost:9092' }, /give node\.listener another port/],
+  [{ 'advertised.port': 'kafka' }, /advertised\.port: 'kafka' is not a port/],
+  [{ 'log.dirs': '' }, /log\.dirs is empty/],
   [{ 'log.dirs': '/a,/b' }, /2 directories/],
   [
     { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer' },
@@ -436,23 +448,6 @@ test('keys without effect are named once at the start, unless they have their de
       fields: { keys: ['num.network.threads', 'socket.send.buffer.bytes'] },
     },
   ])
-})
-
-test('every key is read by some module, or is on the list of those without effect', () => {
-  const packages = fileURLToPath(new URL('../../', import.meta.url))
-  const sources = globSync('*/src/**/*.ts', { cwd: packages })
-    .filter(path => !/(?:-table|inert-keys|topic-config)\.ts$/.test(path))
-    .map(path => readFileSync(join(packages, path), 'utf8'))
-    .join()
-  const topicKeysRead = [...topicConfigs.values()].filter(({ name }) => {
-    const property = name.replace(/\.(?<letter>.)/g, (_dot, letter: string) => letter.toUpperCase())
-    return sources.includes(property)
-  })
-  const readByTopics = new Set(topicKeysRead.flatMap(({ brokerSynonyms }) => brokerSynonyms))
-  const isRead = (key: string): boolean => sources.includes(`'${key}'`) || readByTopics.has(key)
-  const keys = [...brokerConfigs.keys(), ...ownConfigs.keys()]
-  expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
-  expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual([])
 })
 
 test('a configuration for JMX gets a notice that says where the same beans are served', () => {

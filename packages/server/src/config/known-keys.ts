@@ -45,6 +45,7 @@ const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.l
 export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
   const inert = { promised: [] as string[], tuning: [] as string[], usual: [] as string[] }
+  const ofOthers: string[] = []
   for (const [key, text] of given) {
     if (refusedKeys.includes(key) && text !== '') {
       throw badConfig(
@@ -52,7 +53,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
       )
     }
     const def = settingDef(key)
-    if (def !== undefined && text !== '') {
+    if (def !== undefined) {
       const parsed = parseConfigValue(def, text)
       if (!parsed.ok) {
         const valid = def.validText === '' ? '' : ` (valid: ${def.validText})`
@@ -67,10 +68,11 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
         fields: { key },
       })
     }
-    const isDefault = def === undefined || text.trim() === def.defaultValue
+    const isDefault = def === undefined || text.trim() === (def.defaultValue ?? '')
     const inertAs = isDefault ? null : inertKind(key, text.trim())
-    if (inertAs !== null && text !== '') inert[inertAs].push(key)
+    if (inertAs !== null) inert[inertAs].push(key)
     const kind = kindOfKey(key)
+    if (kind === 'client') ofOthers.push(key)
     if (kind === 'unknown' && key !== 'cluster.id') {
       const nearest = nearestKey(key)
       notices.push({
@@ -87,6 +89,10 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   if (inert.tuning.length > 0) {
     const phrase = 'configuration keys without effect: there is nothing to tune by them'
     notices.push({ level: 'info', phrase, fields: { keys: inert.tuning } })
+  }
+  if (ofOthers.length > 0) {
+    const phrase = 'configuration keys without effect: they are for clients or plugins'
+    notices.push({ level: 'info', phrase, fields: { keys: ofOthers } })
   }
   return notices
 }

@@ -52,6 +52,7 @@ export function addressesOf(given: ReadonlyMap<string, string>, place: Place): N
       host: place.isAlone ? commonHost(listeners) : '',
       port: voter?.port ?? freeNodePort(all),
     }
+  requireOwnPort(given, nodeListener, listeners)
   const nodeAdvertised = optionalAddress(given, 'node.advertised.listener') ??
     voter ??
     withHost(controllerListener(given, 'advertised.listeners'), ownHost) ?? {
@@ -64,6 +65,31 @@ export function addressesOf(given: ReadonlyMap<string, string>, place: Place): N
     nodeListener: { host: nodeListener.host, port: nodeListener.port },
     nodeAdvertised: { host: nodeAdvertised.host, port: nodeAdvertised.port },
   }
+}
+
+/** Without this check the node would end with "address already in use", and that would be its own doing. */
+function requireOwnPort(
+  given: ReadonlyMap<string, string>,
+  { host, port }: HostPort,
+  listeners: readonly NamedAddress[],
+): void {
+  const isOnHost = (other: string): boolean =>
+    other === host || isEveryInterface(other) || isEveryInterface(host)
+  const taken = listeners.find(each => port !== 0 && each.port === port && isOnHost(each.host))
+  if (taken === undefined) return
+  const clash = `listener ${taken.name} is for clients, but its port ${port} is the one at which other nodes reach this one`
+  if (optionalAddress(given, 'node.listener') !== null)
+    throw badConfig(`${clash}; give node.listener another port`)
+  const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not name it'
+  throw badConfig(
+    `${clash}, and controller.listener.names ${state}; set controller.listener.names=${taken.name}, or give the listener another port`,
+  )
+}
+
+function olderPort(text: string): number {
+  const port = Number(text)
+  if (Number.isInteger(port) && port >= 0 && port <= 65_535) return port
+  throw badConfig(`advertised.port: '${text}' is not a port; use a number up to 65535`)
 }
 
 /** Returns the default port of nodes, or a higher one if clients are served there, as brokers with ZooKeeper may do. */
@@ -99,7 +125,7 @@ function advertisedOf(
     return listeners.map(listener => ({
       name: listener.name,
       host: host ?? reachable(listener.host) ?? ownHost,
-      port: port === undefined ? listener.port : Number(port),
+      port: port === undefined ? listener.port : olderPort(port),
     }))
   }
   const advertised = parseListeners('advertised.listeners', text).filter(isClients)

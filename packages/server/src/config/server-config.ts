@@ -3,6 +3,7 @@ import { uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
 import { settingDef, Settings } from '@trimaran/metadata'
 import type { ListenerLimits } from '../listener/kafka-listener.ts'
+import { settleEmptyValues } from './empty-values.ts'
 import { type Environment, readEnvironment } from './environment.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
@@ -82,11 +83,11 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
     ...Object.entries(overrides ?? {}),
   ])
   const placeholders = dropPlaceholders(given)
-  if (given.get('listeners') === '') given.delete('listeners')
+  const ofEmpty = settleEmptyValues(given, defaults)
   const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
   if (isDerived) given.set('listeners', fromEnvironment.listeners)
   setDefaults(given, defaults)
-  const notices = [...fromEnvironment.notices, ...placeholders, ...checkKeys(given)]
+  const notices = [...fromEnvironment.notices, ...placeholders, ...ofEmpty, ...checkKeys(given)]
   const nodeId = nodeIdOf(given)
   const { voters, joins } = quorumOf(given, nodeId, fromEnvironment.formatArguments)
   const roles = rolesOf(given, nodeId, { voters, joins })
@@ -131,14 +132,11 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
   }
 }
 
-/** An empty value counts as not given, because compose files write `${NAME:-}`. */
 function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {
-  const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
   for (const [key, value] of Object.entries(defaults)) {
     // `log.dir` is the older name of `log.dirs`, and a default for `log.dirs` would win over it.
-    const other = key === 'log.dirs' && isGiven('log.dir')
-    if (other) given.delete(key)
-    else if (!isGiven(key)) given.set(key, value)
+    if (key === 'log.dirs' && given.has('log.dir')) given.delete(key)
+    else if (!given.has(key)) given.set(key, value)
   }
 }
 
@@ -192,9 +190,7 @@ function rolesOf(
 }
 
 function withOwnDefaults(given: ReadonlyMap<string, string>, isOnly: boolean): Map<string, string> {
-  const properties = new Map(
-    [...given].filter(([key, text]) => settingDef(key) !== undefined && text !== ''),
-  )
+  const properties = new Map([...given].filter(([key]) => settingDef(key) !== undefined))
   const setUnlessGiven = (key: string, value: number): void => {
     if (!properties.has(key)) properties.set(key, String(value))
   }
