@@ -34,6 +34,7 @@ const config: ReplicaConfig = {
   highWatermarkCheckpointIntervalMs: neverMs,
   recoveryPointCheckpointIntervalMs: neverMs,
   retentionCheckIntervalMs: neverMs,
+  producerExpirationCheckIntervalMs: neverMs,
   cleanerBackoffMs: null,
 }
 

@@ -68,7 +68,7 @@ export function brokerConfig(
     nodePort,
     directoryId,
     properties: given,
-    rack: settings.text('broker.rack'),
+    rack: settings.text('broker.rack') || null,
     logDir: (logDirs.split(',')[0] ?? '').trim(),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),
     autoCreated: {
@@ -134,6 +134,7 @@ const replicationConfig = (settings: Settings): BrokerConfig['replication'] => (
   ),
   recoveryPointCheckpointIntervalMs: settings.number('log.flush.offset.checkpoint.interval.ms'),
   retentionCheckIntervalMs: settings.number('log.retention.check.interval.ms'),
+  producerExpirationCheckIntervalMs: settings.number('producer.id.expiration.check.interval.ms'),
   cleanerBackoffMs: settings.boolean('log.cleaner.enable')
     ? settings.number('log.cleaner.backoff.ms')
     : null,

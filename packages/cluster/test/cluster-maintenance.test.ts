@@ -8,7 +8,7 @@ const dayMs = 86_400_000
 
 interface Sent {
   readonly key?: string
-  readonly value: string
+  readonly value: string | null
   readonly ageMs?: number
 }
 
@@ -21,7 +21,7 @@ async function send(cluster: Cluster, topic: string, records: readonly Sent[]): 
       records: [
         {
           key: key === undefined ? null : Buffer.from(key),
-          value: Buffer.from(value),
+          value: value === null ? null : Buffer.from(value),
           headers: [],
           timestampMs,
         },
@@ -56,6 +56,25 @@ test('after compact, consumers read only the last value of each key, whichever n
   await cluster.kill(leader)
   await until(() => cluster.lagOf('nobody', 'prices') === 7)
   expect(await valuesIn(cluster, 'prices')).toEqual(['3', '4'])
+})
+
+test('compact removes a tombstone at the end of a topic when its time is over', async () => {
+  const cluster = await start({ nodes: 1 })
+  const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': dayMs }
+  await cluster.createTopic({ name: 'prices', partitions: 1, configs })
+  await send(cluster, 'prices', [
+    { key: 'milk', value: '1' },
+    { key: 'tea', value: '2' },
+    { key: 'tea', value: null },
+  ])
+  const countAfterCompact = async () => {
+    await cluster.compact('prices')
+    return (await valuesIn(cluster, 'prices')).length
+  }
+  expect(await countAfterCompact()).toBe(2)
+  expect(await countAfterCompact()).toBe(2)
+  await cluster.clock.advance(dayMs)
+  expect(await countAfterCompact()).toBe(1)
 })
 
 test('compact and expire refuse a topic with another cleanup.policy', async () => {

@@ -479,12 +479,11 @@ export class PartitionLog {
 
   /**
    * Removes whole segments that are expired by time, by size or by the log's start, all below the high watermark; an
-   * expired active segment is rolled first. Also forgets expired producers. Returns the number of segments removed.
+   * expired active segment is rolled first. Returns the number of segments removed.
    */
   enforceRetention(highWatermark: Offset, nowWallMs: number): number {
     const state = this.#state
     if (state.segments === null) return 0
-    state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
     if (this.#context.failed !== null) return 0
     return guarded(state, () => {
       const count = readNow(removableCount(state, highWatermark, nowWallMs))
@@ -496,6 +495,13 @@ export class PartitionLog {
       this.incrementLogStartOffset(Math.max(state.logStartOffset, state.segments.first.baseOffset))
       return count
     })
+  }
+
+  /** Forgets the producers that have been silent for `producer.id.expiration.ms`. */
+  expireProducers(nowWallMs: number): void {
+    const state = this.#state
+    if (state.segments !== null)
+      state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
   }
 
   /** Works like `prepareTruncation`, for `enforceRetention`. */
@@ -519,19 +525,21 @@ export class PartitionLog {
    * Starts a compaction pass (`cleanup.policy=compact`), which runs by calling `step` until that returns false. Returns
    * null if the topic is not compacted or a pass would gain too little. Without `deletionsMayGo`, tombstones and
    * transaction markers stay, whatever their age: a replica that has not copied them yet would keep the deleted
-   * records, or an open transaction, for ever. `config` replaces the log's own for this pass.
+   * records, or an open transaction, for ever. `config` replaces the log's own for this pass. With
+   * `evenIfClean` a log without new records gets a pass, too, which removes the tombstones whose time is over.
    */
   startCompaction(
     highWatermark: Offset,
     nowWallMs: number,
     deletionsMayGo = true,
     config = this.config,
+    evenIfClean = false,
   ): CompactionPass | null {
     const state = this.#state
     if (state.segments === null) return null
     if (!config.cleanupCompact || this.#context.failed !== null) return null
     const limits = compactionLimits(state, highWatermark, { config, nowWallMs, deletionsMayGo })
-    const plan = readNow(planCompaction(state, limits))
+    const plan = readNow(planCompaction(state, limits, evenIfClean))
     return plan && new Compaction(state, limits, plan)
   }
 

@@ -122,10 +122,10 @@ test('silent producers are forgotten in time, those with an open transaction are
   const timestampMs = 1_700_000_000_000
   produce(bench, { baseSequence: 0, timestampMs })
   produce(bench, { producerId: 10, baseSequence: 0, timestampMs, isTransactional: true })
-  bench.log.enforceRetention(0, timestampMs)
-  bench.log.enforceRetention(0, timestampMs + 999)
+  bench.log.expireProducers(timestampMs)
+  bench.log.expireProducers(timestampMs + 999)
   expect(bench.log.producerCount).toBe(2)
-  bench.log.enforceRetention(0, timestampMs + 1000)
+  bench.log.expireProducers(timestampMs + 1000)
   expect(bench.log.producerCount).toBe(1)
   expect(produce(bench, { producerId: 10, baseSequence: 5, isTransactional: true })).toMatchObject(
     outOfOrder,
@@ -139,7 +139,7 @@ test.each(['process', 'clean stop', null] as const)(
     const bench = new Bench({ config: { retentionMs: -1 } })
     const old = { baseSequence: 0, timestampMs: 1_000_000_000_000 }
     produce(bench, old)
-    const look = () => bench.log.enforceRetention(1, bench.clock.wallMs())
+    const look = () => bench.log.expireProducers(bench.clock.wallMs())
     if (end === null)
       for (let seconds = 0; seconds < 100; seconds++, bench.clock.advance(1000)) look()
     else if (end === 'clean stop') await bench.restart()

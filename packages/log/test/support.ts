@@ -205,7 +205,7 @@ export function tenBatches(options: BenchOptions = {}): Bench {
 
 /** Lets all producers without an open transaction expire, which takes two looks. */
 export function forgetProducers({ log }: Bench): void {
-  for (const nowWallMs of [2e15, 3e15]) log.enforceRetention(0, nowWallMs)
+  for (const nowWallMs of [2e15, 3e15]) log.expireProducers(nowWallMs)
 }
 
 export function headersIn(bytes: Uint8Array): BatchHeader[] {

@@ -56,6 +56,7 @@ export interface ReplicaConfig {
   readonly recoveryPointCheckpointIntervalMs: number
   /** log.retention.check.interval.ms (300000) */
   readonly retentionCheckIntervalMs: number
+  readonly producerExpirationCheckIntervalMs: number
   /** log.cleaner.backoff.ms (15000), or null if log.cleaner.enable is false */
   readonly cleanerBackoffMs: number | null
 }

@@ -63,7 +63,7 @@ test('a producer expires by the time of its marker, so a new leader still knows 
   const cluster = await startedCluster()
   await mark(cluster, { coordinatorEpoch: 4 })
   for (const hours of [1, 2])
-    cluster.log(2).enforceRetention(0, cluster.clock.wallMs() + hours * 3_600_000)
+    cluster.log(2).expireProducers(cluster.clock.wallMs() + hours * 3_600_000)
   cluster.elect(2)
   const { value } = await mark(cluster, { coordinatorEpoch: 3 }, 2)
   expect(value?.errorCode).toBe(errorCodes.TRANSACTION_COORDINATOR_FENCED)

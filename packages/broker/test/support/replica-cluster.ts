@@ -34,6 +34,7 @@ export const replicaConfig = (
   highWatermarkCheckpointIntervalMs: 5_000,
   recoveryPointCheckpointIntervalMs: 60_000,
   retentionCheckIntervalMs: 300_000,
+  producerExpirationCheckIntervalMs: 600_000,
   cleanerBackoffMs: null,
 })
 

@@ -77,6 +77,7 @@ interface CompactionPlan {
 export function* planCompaction(
   state: LogState,
   limits: CompactionLimits,
+  evenIfClean = false,
 ): Reading<CompactionPlan | null> {
   const { segments } = state
   const { config } = limits
@@ -97,7 +98,7 @@ export function* planCompaction(
     }
     count++
   }
-  if (dirtyBytes === 0) return null
+  if (dirtyBytes === 0) return evenIfClean && cleanBytes > 0 ? { count, dirtyFrom } : null
   const isWorthIt = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
   if (!isWorthIt && !isOverdue) return null
   return { count, dirtyFrom }

@@ -173,7 +173,7 @@ function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
     coordinatorEpoch: int32At(bytes, at + 34),
     currentTransactionFirstOffset: int64At(bytes, at + 38),
     lastTimestampMs: timestampMs,
-    isSilent: false,
+    silentSinceWallMs: null,
     batches: lastSequence < 0 ? [] : [last],
   }
 }

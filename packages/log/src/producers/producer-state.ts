@@ -36,8 +36,8 @@ export interface ProducerEntry {
   /** Where the open transaction begins; −1 if none is open. */
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
-  /** This is true if no batch has come since `expire` last looked. */
-  isSilent: boolean
+  /** When `expire` first looked after the last batch; null until then. */
+  silentSinceWallMs: number | null
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
   /** The markers that this replica has appended as a leader. Only guards need them, so no snapshot has them. */
@@ -103,7 +103,6 @@ export class ProducerStates {
   #undetermined: OffsetSpan[] = noneUndetermined
   /** End of the last batch that changed anything here. */
   #changedAt: Offset = 0
-  #lookedAtWallMs = -Infinity
   /** Offset of the newest marker whose producer has been forgotten. */
   #forgottenMarkerOffset: Offset = -1
 
@@ -213,7 +212,7 @@ export class ProducerStates {
       entry.batches = []
     }
     entry.lastTimestampMs = header.maxTimestampMs
-    entry.isSilent = false
+    entry.silentSinceWallMs = null
     if (marker !== null) return this.#end(entry, header, marker)
     if (header.baseSequence >= 0) {
       entry.batches.push({
@@ -251,7 +250,7 @@ export class ProducerStates {
         coordinatorEpoch: -1,
         currentTransactionFirstOffset: -1,
         lastTimestampMs: -1,
-        isSilent: false,
+        silentSinceWallMs: null,
         batches: [],
       }
     } else {
@@ -317,18 +316,15 @@ export class ProducerStates {
 
   /**
    * Forgets producers whose last record is older than `expirationMs`, but none with an open transaction, and none that
-   * has appended since the last look: its records may carry timestamps of years ago, and its last batch may be sent
-   * again. It looks only every few minutes, which leaves the time for that.
+   * has appended in the last minutes: its records may carry timestamps of years ago, and its last batch may be sent
+   * again. That time counts from the first call after the batch.
    */
   expire(nowWallMs: number, expirationMs: number): number {
-    const sinceMs = nowWallMs - this.#lookedAtWallMs
-    if (sinceMs >= 0 && sinceMs < Math.min(silenceMs, expirationMs)) return 0
-    this.#lookedAtWallMs = nowWallMs
     let expired = 0
     for (const entry of this.#entries.values()) {
-      const { isSilent } = entry
-      entry.isSilent = true
-      if (!isSilent || entry.currentTransactionFirstOffset >= 0) continue
+      entry.silentSinceWallMs = Math.min(entry.silentSinceWallMs ?? nowWallMs, nowWallMs)
+      if (entry.currentTransactionFirstOffset >= 0) continue
+      if (nowWallMs - entry.silentSinceWallMs < Math.min(silenceMs, expirationMs)) continue
       if (nowWallMs - entry.lastTimestampMs < expirationMs) continue
       this.#forget(entry)
       expired++

@@ -2,7 +2,7 @@ import { must } from '@trimaran/common'
 import { checkedConfigValue, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
 import { brokerConfigDef } from './config-tables.ts'
 
-/** Keys that Kafka does not have. Clients can neither describe nor alter them. */
+/** Keys that Kafka does not have, or keeps internal. Clients can neither describe nor alter them. */
 export const ownConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 compressed.batches.inspect | boolean | true | R |  | Whether compressed batches are unpacked and checked even if their topic does not need their content.
@@ -13,6 +13,7 @@ log.level | string | info | R |  | The least severe level that is logged, or sil
 memory.limit.bytes | long | -1 | R | >=-1 | The memory that the process may have, from which the sizes of its buffers follow; -1 is the limit of its container, 0 is none.
 node.advertised.listener | string | null | R |  | The host:port that other nodes are told; by default it follows from the voters or node.listener.
 node.listener | string | null | R |  | The host:port where other nodes connect; by default that of the controller listener.
+producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | How often a broker looks for producers that have been silent for producer.id.expiration.ms.
 test.faults | boolean | false | R |  | Lets any process on this machine fail the node through its http.listener. For chaos tests only.
 test.peer.addresses | string | null | R |  | Where other nodes are dialled (id@host:port,…), so that a proxy can cut links. Needs test.faults.
 test.transaction.first.epoch | int | 0 | R | 0..32766 | The epoch with which a new transactional id begins, so that tests reach the last one soon.

@@ -22,7 +22,7 @@ const fullDiskCheckMs = 1_000
 /** A job visits this many logs per turn of the event loop. At some 20 µs each the loop stalls for about a millisecond. */
 const logsPerTurn = 64
 
-/** Runs the periodic jobs: ISR checks, checkpoints, fsyncs, retention, compaction. Long ones take many turns. */
+/** Runs the periodic jobs: ISR checks, checkpoints, fsyncs, expiry, retention, compaction. Long ones take many turns. */
 export class Housekeeping {
   readonly #options: HousekeepingOptions
   readonly #timers = new Set<Timer>()
@@ -45,6 +45,9 @@ export class Housekeeping {
     this.#every(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
     this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
     this.#every(config.retentionCheckIntervalMs, () => this.retain())
+    this.#every(config.producerExpirationCheckIntervalMs, () =>
+      this.#spread(table, ({ log }) => log.expireProducers(context.clock.wallMs())),
+    )
     this.#every(flushCheckMs, () =>
       this.#spread(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
     )

@@ -22,13 +22,24 @@ export async function compactNow(
   const endOffset = log.logEndOffset
   log.roll()
   while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs)
+  // The first pass runs without new records too, for the tombstones whose time is over.
   // A pass ends early when another one, or retention, has changed the log under it.
-  while (log.firstDirtyOffset < endOffset && !log.isClosed) {
+  for (
+    let isFirst = true;
+    (isFirst || log.firstDirtyOffset < endOffset) && !log.isClosed;
+    isFirst = false
+  ) {
     await log.prepareCompaction(partition.highWatermark, clock.wallMs())
     const config = { ...log.config, minCleanableDirtyRatio: 0, minCompactionLagMs: 0 }
     const { isr, replicas } = partition.image
     const areAllInSync = isr.length === replicas.length
-    const pass = log.startCompaction(partition.highWatermark, clock.wallMs(), areAllInSync, config)
+    const pass = log.startCompaction(
+      partition.highWatermark,
+      clock.wallMs(),
+      areAllInSync,
+      config,
+      isFirst,
+    )
     if (pass === null) return
     while (await pass.stepAsync()) {
       if (context.disks.own.spareBytes('compaction') <= 0) return pass.abandon()
