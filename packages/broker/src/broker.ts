@@ -28,6 +28,7 @@ import type { BrokerConfig } from './config.ts'
 import type { ConnectionContext } from './connection.ts'
 import { ConsumerSessions } from './consumer-sessions.ts'
 import { Dispatcher } from './dispatch.ts'
+import { EarlyBatches } from './early-batches.ts'
 import { Groups } from './groups.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
@@ -129,6 +130,7 @@ export class Broker implements MetadataPublisher {
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
+      earlyBatches: new EarlyBatches(clock),
       propagation,
       topicCreator: new TopicAutoCreator({ clock, controller, propagation, config, logEvent }),
       metrics: this.metrics,

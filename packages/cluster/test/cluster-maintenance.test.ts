@@ -73,7 +73,7 @@ test('compact removes a tombstone at the end of a topic when its time is over', 
   }
   expect(await countAfterCompact()).toBe(2)
   expect(await countAfterCompact()).toBe(2)
-  await cluster.clock.advance(dayMs)
+  await cluster.clock.jump(cluster.clock.nowMs() + dayMs)
   expect(await countAfterCompact()).toBe(1)
 })
 

@@ -10,6 +10,7 @@
  * - With NOT_LEADER_OR_FOLLOWER, v10+ names the present leader and its endpoint (KIP-951). v13 names topics by id
  *   (KIP-516).
  * - Internal topics refuse clients with INVALID_TOPIC_EXCEPTION, whatever the client calls itself.
+ * - A producer's batch does not overtake one that came before this broker led the partition: `early-batches.ts`.
  * - `compression.type` other than `producer`: a batch in another codec is encoded anew.
  * - A transactional batch needs the transactional id in its request, or it is TRANSACTIONAL_ID_AUTHORIZATION_FAILED.
  *   Before it opens a transaction, the coordinator verifies the partition, or from v12 on adds it (KIP-890). Later
@@ -138,13 +139,17 @@ function checkRequest(
   const unpacking = { leftBytes: unpackedBytesMax }
   const topics = request.topicData.map(({ name, topicId, partitionData }) => {
     const topic = byId ? image.topicsById.get(topicId) : image.topicsByName.get(name)
+    const asked = byId ? topicId : name
     const partitions = partitionData.map((partition): CheckedPartition => {
       const { index, records } = partition
       const sizeBytes = records?.length ?? 0
+      const hosted = topic && context.replicas.partition(topic.id, index)
+      const isLeader = hosted?.role === 'leader'
+      if (!isLeader) context.earlyBatches.note(asked, index, records)
       const checked = checkPartition(request, topic, partition, unpacking, context)
       if ('errorCode' in checked)
         return { topic, index, sizeBytes, recordCount: 0, outcome: checked }
-      batches.push(checked)
+      batches.push(isLeader ? context.earlyBatches.inOrder(asked, checked, hosted) : checked)
       const { recordCount } = checked.header
       return { topic, index, sizeBytes, recordCount, outcome: batches.length - 1 }
     })

@@ -7,6 +7,7 @@ import type { ControllerChannel } from '../channels.ts'
 import type { BrokerConfig } from '../config.ts'
 import type { ConnectionContext } from '../connection.ts'
 import type { ConsumerSessions } from '../consumer-sessions.ts'
+import type { EarlyBatches } from '../early-batches.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
@@ -41,6 +42,7 @@ export interface BrokerServices extends AdminServices {
   readonly transactions: Transactions
   readonly verification: Verification
   readonly consumerSessions: ConsumerSessions
+  readonly earlyBatches: EarlyBatches
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds
 }

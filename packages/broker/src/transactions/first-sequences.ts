@@ -24,10 +24,7 @@ export class FirstSequences {
   /** Notes the batch, and returns the lowest sequence so far. */
   lowest(name: PartitionName, header: BatchHeader): number {
     const nowMs = this.#clock.monotonicMs()
-    for (const [key, { sinceMs }] of this.#offered) {
-      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs) break
-      this.#offered.delete(key)
-    }
+    this.#dropOld(nowMs)
     const key = keyOf(name, header)
     const offered = this.#offered.get(key) ?? { sequence: header.baseSequence, sinceMs: nowMs }
     offered.sequence = Math.min(offered.sequence, header.baseSequence)
@@ -35,8 +32,22 @@ export class FirstSequences {
     return offered.sequence
   }
 
+  /** Returns true if a batch with a lower sequence was noted. */
+  hasEarlier(name: PartitionName, header: BatchHeader): boolean {
+    if (this.#offered.size === 0) return false
+    this.#dropOld(this.#clock.monotonicMs())
+    return (this.#offered.get(keyOf(name, header))?.sequence ?? Infinity) < header.baseSequence
+  }
+
   forget(name: PartitionName, header: BatchHeader): void {
     if (this.#offered.size > 0) this.#offered.delete(keyOf(name, header))
+  }
+
+  #dropOld(nowMs: number): void {
+    for (const [key, { sinceMs }] of this.#offered) {
+      if (this.#offered.size < firstSequenceCountMax && nowMs - sinceMs < this.#expirationMs) break
+      this.#offered.delete(key)
+    }
   }
 }
 
