@@ -45,7 +45,7 @@ export class ControllerEndpoint {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
     this.#knowsMetadata = knowsMetadata
     const shared = { ...options, imageWaiters: this.#imageWaiters }
-    const services = { ...shared, propagation: new Propagation(shared) }
+    const services: ControllerServices = { ...shared, propagation: new Propagation(shared) }
     this.#dispatcher = new Dispatcher(services, controllerHandlers)
   }
 

@@ -499,9 +499,8 @@ export class PartitionLog {
 
   /** Forgets the producers that have been silent for `producer.id.expiration.ms`. */
   expireProducers(nowWallMs: number): void {
-    const state = this.#state
-    if (state.segments !== null)
-      state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
+    if (this.#state.segments === null) return
+    this.#state.producers.expire(nowWallMs, this.config.producerIdExpirationMs)
   }
 
   /** Works like `prepareTruncation`, for `enforceRetention`. */
