@@ -412,7 +412,9 @@ test('a reassignment is asked of the controller, and listed by this broker when 
   expect((await reassign([['a', 1, null]])).responses[0]?.partitions[0]?.errorCode).toBe(
     errorCodes.NONE,
   )
-  expect(cluster.controller.log.at(-1)?.request).toMatchObject({
+  expect(
+    cluster.controller.log.findLast(({ kind }) => kind === 'alterPartitionReassignments')?.request,
+  ).toMatchObject({
     partitions: [{ replicas: null }],
   })
 })
