@@ -51,7 +51,7 @@ describe('transactions on one node', { timeout: 120_000 }, () => {
       'transactional.id.expiration.ms': '1',
       'transaction.remove.expired.transaction.cleanup.interval.ms': '100',
       'producer.id.expiration.ms': '1',
-      'log.retention.check.interval.ms': '100',
+      'producer.id.expiration.check.interval.ms': '100',
     })
     await until('the partition has forgotten its producers', async () => {
       const request = { topics: [{ name: topic, partitionIndexes: [0] }] }
