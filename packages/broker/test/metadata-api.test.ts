@@ -75,6 +75,8 @@ test('a topic is found by its id from v12 on, and refused by it before', async (
     name: 'orders',
     topicId: topic.id,
   })
+  const asJava = { ...byId, topics: [{ name: '', topicId: topic.id }] }
+  expect((await client.call(apis.metadata, 12, asJava)).topics).toEqual(found.topics)
   const refused = await client.call(apis.metadata, 10, byId)
   expect(refused.topics[0]?.errorCode).toBe(errorCodes.INVALID_REQUEST)
   const unknown = await client.call(apis.metadata, 12, {

@@ -45,7 +45,8 @@ export const metadata = handler({
   },
   errorResponse: ({ topics }, errorCode, image) => ({
     brokers: [],
-    topics: (topics ?? []).map(({ name, topicId }) => {
+    topics: (topics ?? []).map(({ name: sent, topicId }) => {
+      const name = nameAsked(sent, topicId)
       const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
       return failedTopic(errorCode, name ?? topic?.name ?? null, topic?.id ?? topicId)
     }),
@@ -65,6 +66,10 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
   }
   return [...names]
 }
+
+/** Returns null for a topic that is asked for by id. The admin client of Java sends the empty name beside the id. */
+const nameAsked = (name: string | null, topicId: string): string | null =>
+  name === '' && topicId !== zeroUuid ? null : name
 
 /** Topics can be asked for by id from v12 on, though the field came with v10. */
 const isTooNew = (name: string | null, topicId: string, { header }: HandlerContext): boolean =>
@@ -100,7 +105,8 @@ function topicResponses(
   }
   const responses: TopicResponse[] = []
   const seen = new Set<string>()
-  for (const { name, topicId } of topics) {
+  for (const { name: sent, topicId } of topics) {
+    const name = nameAsked(sent, topicId)
     const asked = name ?? topicId
     if (seen.has(asked)) continue
     seen.add(asked)
