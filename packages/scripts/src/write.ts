@@ -40,21 +40,33 @@ function writeSamples(directory: string): void {
   printLine(`Their settings are in ${directory}.`)
 }
 
-/** `npx` keeps packages in a cache that may be emptied. The script then calls `npx` to get the package again. */
+/**
+ * An upgrade of Homebrew or nvm removes the Node of today, and `npx` may empty the cache that holds the program. The
+ * script then looks on the PATH and in the project around it. It never asks npm, which would fetch whatever has our name.
+ */
 function wrapper(name: string): string {
   const program = resolve(process.argv[1] ?? '')
   const isThere = statSync(program, { throwIfNoEntry: false })?.isFile() === true
   if (!isThere) throw new Error(`${program} is not there`)
   return `#!/bin/sh
 # Kafka's ${name}, carried out by Trimaran.
-TRIMARAN_SCRIPT_DIRECTORY=$(cd "$(dirname "$0")" && pwd)
+TRIMARAN_SCRIPT_DIRECTORY=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
 export TRIMARAN_SCRIPT_DIRECTORY
 ${nohupProbe}
 node=${shellWord(process.execPath)}
 program=${shellWord(program)}
-if [ -x "$node" ] && [ -f "$program" ]; then
-  exec "$node" "$program" script ${name} "$@"
-fi
-exec npx trimaran script ${name} "$@"
+[ -x "$node" ] || node=$(command -v node) || {
+  echo "${name}: there is no node on the PATH. Install Node.js." >&2
+  exit 1
+}
+above=$TRIMARAN_SCRIPT_DIRECTORY
+while [ ! -f "$program" ] && [ -n "$above" ]; do
+  [ -f "$above/node_modules/.bin/trimaran" ] && exec "$above/node_modules/.bin/trimaran" script ${name} "$@"
+  above=\${above%/*}
+done
+[ -f "$program" ] && exec "$node" "$program" script ${name} "$@"
+command -v trimaran >/dev/null && exec trimaran script ${name} "$@"
+printf '%s: %s is gone. Install Trimaran, and write the scripts again: trimaran scripts DIRECTORY\\n' ${name} "$program" >&2
+exit 1
 `
 }
